@@ -1,6 +1,5 @@
 /** An owner's operations on offers, and the view of a trade that both sides share. */
 
-import { offeredData } from './parts.ts';
 import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
 import { extentShape } from '../dataset/table/extent.ts';
@@ -11,6 +10,7 @@ import { titleLengthMax, unitLengthMax } from './datasets.ts';
 import { contributorView } from './network.ts';
 import { query, task } from './operation.ts';
 import { pageRequest, pageView, searchRequest } from './page.ts';
+import { offeredData } from './parts.ts';
 import { dryRunView, requirementWordsView } from './requests.ts';
 import {
   address,

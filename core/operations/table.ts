@@ -3,7 +3,7 @@
  * Amounts are in wei, written as decimal strings. Times are in Unix seconds, unless the field's name ends in `Ms`.
  * Offer ids and Poseidon hashes are decimal strings. Other ids and hashes are lower-case hexadecimal.
  */
-import { partOperations } from './parts.ts';
+
 import type { z } from 'zod';
 import { catalogueOperations } from './catalogue.ts';
 import { datasetOperations } from './datasets.ts';
@@ -12,6 +12,7 @@ import { historyOperations } from './history.ts';
 import { identityOperations } from './identity.ts';
 import { networkOperations } from './network.ts';
 import { offerOperations } from './offers.ts';
+import { partOperations } from './parts.ts';
 import { purchaseOperations } from './purchases.ts';
 import { requestOperations } from './requests.ts';
 import { version1Operations } from './version-1.ts';

@@ -1,5 +1,5 @@
 /** Cuts a stored table: writes the part to a new folder, or describes it without writing anything. */
-import { timeWithOffset, cellText } from '../../dataset/table/csv.ts';
+import { cellText, timeWithOffset } from '../../dataset/table/csv.ts';
 import { type CutTable, cutBlocks, cutInto, cutView, describeCut, firstCells } from '../../dataset/table/cut.ts';
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { type CutPlan, planCut } from '../../dataset/table/cut-plan.ts';

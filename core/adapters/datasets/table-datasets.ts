@@ -9,6 +9,7 @@ import { say, verbatim } from '../../base/sentence.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type ReadingAnswers, withExpectedUnits } from '../../dataset/import/answers.ts';
+import { type BeyondTable, beyondTable, readingKey } from '../../dataset/import/beyond-table.ts';
 import { answersForLater } from '../../dataset/import/columns/units.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
@@ -17,14 +18,18 @@ import { fillTable, tableOf } from '../../dataset/import/rows/filled-table.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
+import type { CutChoice } from '../../dataset/table/cut-choice.ts';
+import { type CutPlan, planCut } from '../../dataset/table/cut-plan.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';
 import type { MisreadUnit } from '../../dataset/units/misread.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
+import type { Lineage } from '../../sharing/lineage.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { type Exported, type ExportTarget, exportTable } from '../export/export-table.ts';
+import { hashedFiles } from '../import/file-hashes.ts';
 import { type Inputs, inputFiles, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
@@ -34,6 +39,7 @@ import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile } from './copy-to-new-file.ts';
 import { datasetPaths, finishImport, removeDatasetFiles } from './home-folders.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
+import { type CutContents, cutContentsOf, cutFactsOf, writeCut } from './table-cut.ts';
 import {
   committedOriginal,
   holdsTable,
@@ -74,7 +80,12 @@ export interface ImportChoices {
   readonly answers?: ReadingAnswers;
   /** If set, the import is refused if the file raises a question or a loss whose topic is not listed (doubts.ts). */
   readonly accepted?: readonly string[];
+  /** Whether the dataset keeps the imported file. The default is true. */
+  readonly original?: boolean;
 }
+
+/** What only an import knows about the lineage of its dataset. */
+type ImportSource = Pick<Lineage, 'file' | 'files' | 'reading' | 'period'> & { readonly beyond: BeyondTable };
 
 /** How an import has read its files. It is plain data, because the import may run in another process. */
 export interface ImportReport extends Pick<Reading, 'decisions' | 'questions' | 'losses'> {
@@ -82,6 +93,7 @@ export interface ImportReport extends Pick<Reading, 'decisions' | 'questions' | 
   readonly chosen: readonly string[] | null;
   /** The owner's answers, in the form that a preset keeps for later files. */
   readonly answers: ReadingAnswers;
+  readonly source: ImportSource;
 }
 
 /** The interface of {@link TableDatasets}. The object behind the interface may run in another process. */
@@ -113,7 +125,7 @@ export class TableDatasets {
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, fileName, picked, columns: names, answers = {}, accepted }: ImportChoices,
+    { units, fileName, picked, columns: names, answers = {}, accepted, original: keepsFile = true }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument & { readonly report: ImportReport }> {
     // We read the files twice: first to detect their format, then to import their cells.
@@ -130,15 +142,40 @@ export class TableDatasets {
     const chosen = picked ?? indexesOfColumns(found, names);
     if (chosen?.some((index) => found[index] === undefined)) throw fileChanged();
     const kept = chosen === undefined ? {} : { columns: new Set(chosen) };
-    const original = originalOf(await inputFiles(source));
+    const files = await inputFiles(source);
+    const original = originalOf(files);
     const named = { ...original, name: fileName ?? original.name };
     const folder = datasetPaths.imported(this.#home, datasetId);
-    const document = await writeTableFolder(folder, (room) => fillTable(reading, kept, room), named, signal);
+    const document = await writeTableFolder(folder, (room) => fillTable(reading, kept, room), keepsFile ? named : null, signal);
     await confirmUnitsIn(folder);
     const { decisions, questions, losses } = reading;
     const some = found.filter((_, index) => picked?.includes(index) !== false).map(({ name }) => name);
     const report = { decisions, questions, losses, chosen: some.length < found.length ? some : (names ?? null) };
-    return { ...document, report: { ...report, answers: answersForLater(reading, answers) } };
+    const origin = {
+      ...(await hashedFiles(files, document.original ?? named, signal)),
+      reading: readingKey(answers),
+      beyond: beyondTable(reading, answers, kept.columns),
+      period: (await withTable(folder, (table) => planCut(table, {}))).period,
+    };
+    return { ...document, report: { ...report, answers: answersForLater(reading, answers), source: origin } };
+  }
+
+  /** Finds the rows and columns of a part. @throws AppError `PART_INVALID`, `PART_EMPTY` */
+  cutPlan(datasetId: Hex, choice: CutChoice): Promise<CutPlan> {
+    return withTable(this.ownFolder(datasetId), (table) => planCut(table, choice));
+  }
+
+  cutContents(datasetId: Hex, choice: CutChoice): Promise<CutContents> {
+    return cutContentsOf(this.ownFolder(datasetId), choice);
+  }
+
+  cutFacts(datasetId: Hex, choice: CutChoice): ReturnType<typeof cutFactsOf> {
+    return cutFactsOf(this.ownFolder(datasetId), choice);
+  }
+
+  /** Writes a part into a temporary folder. `finishImport` completes the part. */
+  cut(datasetId: Hex, partId: Hex, choice: CutChoice, withOriginal: boolean, options: TransferOptions): Promise<void> {
+    return writeCut(this.ownFolder(datasetId), datasetPaths.imported(this.#home, partId), choice, withOriginal, options);
   }
 
   /** Returns the columns whose recorded unit disagrees with the original file. */

@@ -60,14 +60,20 @@ export interface Original {
 export async function writeTableFolder(
   folder: string,
   fill: (room: TableRoom) => Promise<TableFacts>,
-  original: Original,
+  original: Original | null,
   signal: AbortSignal | undefined,
 ): Promise<TableDocument> {
   await rm(folder, { recursive: true, force: true });
   try {
     await writing(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }));
     const { columns, rows, key } = await writeCells(folder, ({ put, scratch }) => fill({ put, scratch: cancellable(scratch, signal) }));
-    const document = { columns: [...columns], rows, key, original: await writeOriginal(folder, original, signal), seed: null };
+    const document = {
+      columns: [...columns],
+      rows,
+      key,
+      original: original && (await writeOriginal(folder, original, signal)),
+      seed: null,
+    };
     await describeFolder(folder, document);
     return document;
   } catch (error) {

@@ -31,16 +31,16 @@ export async function misreadUnitsIn(folder: string): Promise<readonly MisreadUn
     if (!isAppError(error)) throw error;
   }
   const found = misreadUnits(columns, (title) => stated.get(title) ?? []);
-  await ifWritable(() => keep(folder, found));
+  await ifWritable(() => keepMisreadUnits(folder, found));
   return found;
 }
 
 /** Records that the units of a dataset are right. */
 export function confirmUnitsIn(folder: string): Promise<void> {
-  return keep(folder, []);
+  return keepMisreadUnits(folder, []);
 }
 
-function keep(folder: string, found: readonly MisreadUnit[]): Promise<void> {
+export function keepMisreadUnits(folder: string, found: readonly MisreadUnit[]): Promise<void> {
   return writeFileAtomically(join(folder, resultName), utf8(JSON.stringify(found)));
 }
 

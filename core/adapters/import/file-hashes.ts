@@ -1,9 +1,11 @@
-/** Hashes a file and some of its beginnings in one pass. The hash of a beginning shows whether a file is an earlier file that has grown. */
-import type { Original } from '../datasets/table-folder.ts';
+/** Hashes imported files. The hash of a beginning shows whether a file is an earlier file that has grown. */
+
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { unreadable } from '../../dataset/import/refusals.ts';
+import type { Lineage } from '../../sharing/lineage.ts';
+import { type InputFile, originalOf } from './input-file.ts';
 
 export interface FileHashes {
   readonly sha256: Hex;
@@ -31,8 +33,24 @@ export async function hashesOfFile(path: string, lengths: readonly number[], sig
   return { sha256: toHex(hash.digest()), beginnings };
 }
 
-/** Describes a file that is not stored, as a stored original is described. */
-export async function describeFile({ name, pieces }: Original, signal?: AbortSignal): Promise<{ name: string; size: number; sha256: Hex }> {
+type Described = NonNullable<Lineage['file']>;
+
+/**
+ * Identifies the files of an import. `file` describes the original, which is hashed here unless it was stored.
+ * The archive of several files differs with each import, so `files` also has the hash of each of them.
+ */
+export async function hashedFiles(
+  inputs: readonly InputFile[],
+  original: Described | ReturnType<typeof originalOf>,
+  signal?: AbortSignal,
+): Promise<Pick<Lineage, 'file' | 'files'>> {
+  const { name, size, sha256 } = 'pieces' in original ? await described(original, signal) : original;
+  const files = [sha256];
+  if (inputs.length > 1) for (const input of inputs) files.push((await described(originalOf([input]), signal)).sha256);
+  return { file: { name, size, sha256 }, files };
+}
+
+async function described({ name, pieces }: ReturnType<typeof originalOf>, signal?: AbortSignal): Promise<Described> {
   const hash = createHash('sha256');
   let size = 0;
   for await (const piece of pieces()) {

@@ -35,6 +35,20 @@ function readAs(command: Command): Command {
     .option('--repeated-hour <which>', 'summer or standard: how to read an ambiguous hour when the clocks go back');
 }
 
+function addCut(dataset: Command): void {
+  homeCommand(dataset, 'cut', 'make a part: a new dataset with chosen columns and rows, and without the original file')
+    .argument('<dataset>', 'id of the dataset')
+    .option('--columns <names...>', 'names or numbers of the columns to keep; the time column always comes along')
+    .option('--from <time>', 'the start of the period, which is included; a time without a zone is in the zone of the dataset')
+    .option('--to <time>', 'the end of the period, which is not included; a date means the start of that day')
+    .option('--every <length>', 'one row for each interval, counted from midnight, such as 30s, 15min, 1h or 1d; needs --take')
+    .option('--take <which>', 'the value of an interval: mean, min, max or last')
+    .option('--round <column=places...>', 'round a column to this many decimal places; -1 rounds to tens')
+    .option('--rename <old=new...>', 'give a column another name')
+    .option('--name <name>', 'name of the part (default: its columns and days)')
+    .action(async (datasetId, options) => (await import('./cut-action.ts')).cut(datasetId, options));
+}
+
 export function datasetCommand(): Command {
   const dataset = new Command('dataset').description('import data, encrypt it, record it on chain');
   readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
@@ -56,17 +70,7 @@ export function datasetCommand(): Command {
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'index of the pseudonym that owns the dataset', '0')
     .action(async (files, options) => (await importActions()).importFiles(files, options));
-  homeCommand(dataset, 'cut', 'make a part: a new dataset with chosen columns and rows, and without the original file')
-    .argument('<dataset>', 'id of the dataset')
-    .option('--columns <names...>', 'names or numbers of the columns to keep; the time column always comes along')
-    .option('--from <time>', 'the start of the period, which is included; a time without a zone is in the zone of the dataset')
-    .option('--to <time>', 'the end of the period, which is not included; a date means the start of that day')
-    .option('--every <length>', 'one row for each interval, counted from midnight, such as 30s, 15min, 1h or 1d; needs --take')
-    .option('--take <which>', 'the value of an interval: mean, min, max or last')
-    .option('--round <column=places...>', 'round a column to this many decimal places; -1 rounds to tens')
-    .option('--rename <old=new...>', 'give a column another name')
-    .option('--name <name>', 'name of the part (default: its columns and days)')
-    .action(async (datasetId, options) => (await import('./cut-action.ts')).cut(datasetId, options));
+  addCut(dataset);
   homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));

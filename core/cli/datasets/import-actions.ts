@@ -1,9 +1,9 @@
 /** Implements `vouchsafe dataset inspect|import`. */
 
-import { english } from '../../base/sentence.ts';
 import { resolve } from 'node:path';
 import { type InputFile, type Inputs, inputFiles } from '../../adapters/import/input-file.ts';
 import { inspectTable } from '../../adapters/import/inspect.ts';
+import { english } from '../../base/sentence.ts';
 import { withAnswer, withExpectedUnits } from '../../dataset/import/answers.ts';
 import { stepOf } from '../../dataset/table/rounding.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';

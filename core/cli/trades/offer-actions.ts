@@ -1,6 +1,5 @@
 /** Implements `vouchsafe offer check|make|continue|list`. */
 
-import { hintAtPart, tellContents } from './offer-contents.ts';
 import { formatCoins } from '../../base/coins.ts';
 import type { Sentence } from '../../base/sentence.ts';
 import type { OfferView } from '../../operations/offers.ts';
@@ -18,6 +17,7 @@ import { tellProgress } from '../progress.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
+import { hintAtPart, tellContents } from './offer-contents.ts';
 import { showRecords } from './trade-records.ts';
 import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { tellBeforeFirstTrade } from './trust-words.ts';

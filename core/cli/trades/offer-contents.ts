@@ -20,7 +20,9 @@ export async function tellContents(call: Call, offered: Offered): Promise<void> 
   const beyond = original?.beyond.map((words) => `    ${english(words)}`) ?? [];
   const more = [
     ...(unasked.length > 0 ? [`  Columns that were not requested: ${titleList(unasked)}.`] : []),
-    ...(original && unasked.length + beyond.length > 0 ? [`  The original file "${original.name}"${beyond.length > 0 ? ', with:' : '.'}`] : []),
+    ...(original && unasked.length + beyond.length > 0
+      ? [`  The original file "${original.name}"${beyond.length > 0 ? ', with:' : '.'}`]
+      : []),
     ...beyond,
   ];
   if (more.length > 0) warn('The buyer gets more than was asked for:', ...more, 'To offer only what was asked, use --only-asked.');

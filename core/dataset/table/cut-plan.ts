@@ -58,7 +58,8 @@ export function isNoPart(error: unknown): boolean {
 
 /** Returns whether the part would equal the table. */
 export function keepsAll({ columns, firstRow, endRow, every }: CutPlan, table: Pick<Table, 'columns' | 'rows'>): boolean {
-  const isKept = ({ title, decimals }: Column, at: number) => columns[at]?.column.title === title && columns[at].column.decimals === decimals;
+  const isKept = ({ title, decimals }: Column, at: number) =>
+    columns[at]?.column.title === title && columns[at].column.decimals === decimals;
   return every === null && endRow - firstRow === table.rows && table.columns.every(isKept);
 }
 
@@ -87,7 +88,8 @@ function describedColumns(all: readonly Column[], choice: CutChoice): CutPlan['c
   const { columns: chosen, every, round = [], rename = [] } = choice;
   const changed = [...round, ...rename].map(({ column }) => column);
   const unknown = [...(chosen ?? []), ...changed].find((position) => all[position] === undefined);
-  if (unknown !== undefined) throw invalidPart(say`The dataset has no column ${unknown + 1}.`, say`Choose among the columns of the dataset.`);
+  if (unknown !== undefined)
+    throw invalidPart(say`The dataset has no column ${unknown + 1}.`, say`Choose among the columns of the dataset.`);
   const isKept = (position: number) => all[position]?.kind === 'time' || chosen?.includes(position) !== false;
   const absent = all.find((_, position) => changed.includes(position) && !isKept(position));
   if (absent !== undefined)

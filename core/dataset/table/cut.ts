@@ -26,7 +26,10 @@ export async function* cutBlocks(
   onBlock?: (done: number, total: number) => void,
 ): AsyncGenerator<Cells[], CutTable> {
   const { every, firstRow, endRow } = plan;
-  const cutters = plan.columns.map(({ source, column }) => ({ source, cutter: cutterOf(table.columns[source] as Column, column, every?.take) }));
+  const cutters = plan.columns.map(({ source, column }) => ({
+    source,
+    cutter: cutterOf(table.columns[source] as Column, column, every?.take),
+  }));
   const intervalsIn = every && intervalFinder(table, every.ms);
   const outputs = cutters.map(({ cutter }) => cutter.output);
   const finished = function* () {
@@ -164,7 +167,8 @@ interface Cutter {
 
 function cutterOf(before: Column, column: Column, take: Take | undefined): Cutter {
   const output = new Output(column);
-  if (take === undefined && column.decimals === before.decimals) return { output, add: (cells) => output.pushAll(cells), finish: () => column };
+  if (take === undefined && column.decimals === before.decimals)
+    return { output, add: (cells) => output.pushAll(cells), finish: () => column };
   if (column.kind === 'time') return intervalCutter(column, output);
   return reducingCutter(column.kind === 'text' ? lastText(column) : new NumberReducer(before, column, take ?? 'last'), output);
 }
@@ -177,7 +181,10 @@ function intervalCutter(column: Column, output: Output): Cutter {
     add: (_, intervals) => {
       for (const startMs of intervals?.startsMs ?? []) {
         if ((startMs - (last ?? startMs)) / stepMs > SPREAD_MAX)
-          throw invalidPart(say`The times have a gap that is too long for such short intervals.`, say`Choose an interval of whole seconds.`);
+          throw invalidPart(
+            say`The times have a gap that is too long for such short intervals.`,
+            say`Choose an interval of whole seconds.`,
+          );
         last = startMs;
         output.push(BigInt(startMs / stepMs));
       }

@@ -18,7 +18,8 @@ export function intervalText(everyMs: number): string {
 
 /** Returns the start of the interval that holds `atMs`. `everyMs` is at most a day. Without a zone, the clock shows UTC. */
 export function intervalStart(atMs: number, everyMs: number, zone: Zone | null): number {
-  const offsetAt = (ms: number) => (zone === null || Math.abs(ms) > 1000 * ZONE_SECONDS_MAX ? 0 : 1000 * zone.offsetAt(Math.floor(ms / 1000)));
+  const offsetAt = (ms: number) =>
+    zone === null || Math.abs(ms) > 1000 * ZONE_SECONDS_MAX ? 0 : 1000 * zone.offsetAt(Math.floor(ms / 1000));
   const startOnClock = (clock: number) => clock - ((clock - Math.floor(clock / DAY_MS) * DAY_MS) % everyMs);
   const offset = offsetAt(atMs);
   const clock = startOnClock(atMs + offset);

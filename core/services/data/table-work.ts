@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import type { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
 import { readingAnswers } from '../../dataset/import/answers.ts';
+import { cutChoice } from '../../dataset/table/cut-choice.ts';
 import { exportFormats } from '../../dataset/table/exported.ts';
 import { offerIdText, path } from '../../operations/shapes.ts';
 import { parseRequirement, type Requirement } from '../../proofs/conditions/words.ts';
@@ -32,6 +33,7 @@ const choices = z.object({
   columns: z.array(z.string().max(1000)).max(1024).exactOptional(),
   answers: readingAnswers.exactOptional(),
   accepted: z.array(z.string()).exactOptional(),
+  original: z.boolean().exactOptional(),
 });
 const keyed = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4096) });
 const input = z.union([path, keyed]);
@@ -55,6 +57,10 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
   finishImport: { takes: [id], writes: (datasetId) => datasetId },
   remove: { takes: [id], writes: (datasetId) => datasetId },
+  cutPlan: { takes: [id, cutChoice] },
+  cutContents: { takes: [id, cutChoice] },
+  cutFacts: { takes: [id, cutChoice] },
+  cut: { takes: [id, id, cutChoice, z.boolean()], writes: (_, partId) => partId },
   misreadUnits: { takes: [id] },
   confirmUnits: { takes: [id] },
   header: { takes: [inputs, readingAnswers] },

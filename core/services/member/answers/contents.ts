@@ -28,7 +28,10 @@ export function contentsView({ plan, columns, rows, firstRows }: CutContents): C
   const zone = zoneOf(columns);
   const timeOfRow = (ms: number) => (every === null ? ms : intervalStart(ms, every.ms, zone));
   return {
-    columns: columns.map((column, position) => ({ ...tableColumnView(column, plan.columns[position]?.source ?? 0), rounded: column.rounded })),
+    columns: columns.map((column, position) => ({
+      ...tableColumnView(column, plan.columns[position]?.source ?? 0),
+      rounded: column.rounded,
+    })),
     rows,
     period: period && { firstMs: timeOfRow(period.firstMs), lastMs: timeOfRow(period.lastMs) },
     firstRows: firstRows.map((cells) => cells.map((cell) => clipped(cell))),

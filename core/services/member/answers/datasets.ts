@@ -1,31 +1,31 @@
 /** Answers the operations on the profile's datasets. */
 
-import { zoneOf } from '../../../dataset/table/exported.ts';
-import { askedPeriod, crossesPeriod } from '../../../proofs/conditions/asked-period.ts';
-import { underSources } from '../../../sharing/lineage.ts';
-import { knownParts, lineages } from '../datasets/lineage.ts';
-import { makePart, planPart } from '../datasets/parts.ts';
-import { type Caller, watchFor } from '../progress.ts';
-import { contentsView, lossesOf } from './contents.ts';
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../../base/bytes.ts';
 import { mapInTurns } from '../../../base/in-turn.ts';
+import { zoneOf } from '../../../dataset/table/exported.ts';
 import { misreadWords } from '../../../dataset/units/misread.ts';
 import { type DatasetView, goesOnByItself } from '../../../operations/datasets.ts';
 import { matches, type Page, pageOf } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import { askedPeriod, crossesPeriod } from '../../../proofs/conditions/asked-period.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { underSources } from '../../../sharing/lineage.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { copyWithUnits } from '../datasets/copy.ts';
 import { confirmUnits, datasetNamed, datasetOverview, datasets, isRemovable, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
 import { importDataset } from '../datasets/importing.ts';
+import { knownParts, lineages } from '../datasets/lineage.ts';
+import { makePart, planPart } from '../datasets/parts.ts';
 import { tableOfDataset } from '../datasets/tables.ts';
 import type { Answers } from '../member.ts';
 import { type Member, obstacleOf, progressOf } from '../member.ts';
+import { type Caller, watchFor } from '../progress.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { sales } from '../trade/selling.ts';
 import { requireUpgraded } from '../trade/tools.ts';
 import { tableColumnView } from './column-view.ts';
+import { contentsView, lossesOf } from './contents.ts';
 import { storedAnswers } from './stored.ts';
 import type { WatchedFiles } from './watched-folder.ts';
 
@@ -86,7 +86,9 @@ async function datasetList(member: Member, { search, partsOf, ...page }: Request
   const known = search ? await lineages(participant) : undefined;
   const parts = await knownParts(participant);
   const { newestFirst } = await datasetOverview(participant);
-  const listed = underSources(newestFirst, (datasetId) => parts.get(datasetId)?.sourceId, partsOf as Hex | undefined).map(({ item }) => item);
+  const listed = underSources(newestFirst, (datasetId) => parts.get(datasetId)?.sourceId, partsOf as Hex | undefined).map(
+    ({ item }) => item,
+  );
   const found = listed.filter(({ datasetId, name }) => {
     const { file, columns = [] } = known?.get(datasetId) ?? {};
     return matches(search, name, file?.name, ...columns.filter((title) => title !== null));
@@ -117,7 +119,11 @@ async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> 
   return viewOf(member, work, (await sales(member.participant)).filter((offer) => offer.datasetId === datasetId).length);
 }
 
-async function datasetCut(member: Member, { datasetId, cut, name }: RequestOf<'dataset.cut'>, caller: Caller): Promise<ResponseOf<'dataset.cut'>> {
+async function datasetCut(
+  member: Member,
+  { datasetId, cut, name }: RequestOf<'dataset.cut'>,
+  caller: Caller,
+): Promise<ResponseOf<'dataset.cut'>> {
   const { participant } = member;
   const watch = watchFor(caller, 'cut');
   const planned = await planPart(participant, await tableOfDataset(participant, datasetId as Hex, watch), cut);
@@ -136,7 +142,9 @@ async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex): Prom
   const source = await tableOfDataset(participant, datasetId);
   const known = await matcher.columnsOf(source);
   // If only a part can meet the conditions, the offer of that part checks them.
-  const slots = crossesPeriod(known, askedPeriod(requirement)) ? requirement.slots.map((slot) => ({ ...slot, claims: [] })) : requirement.slots;
+  const slots = crossesPeriod(known, askedPeriod(requirement))
+    ? requirement.slots.map((slot) => ({ ...slot, claims: [] }))
+    : requirement.slots;
   const work = await copyWithUnits(participant, source, known, { ...requirement, slots });
   member.changed('datasets');
   return viewOf(member, work, 0);
@@ -194,7 +202,16 @@ async function partView(member: Member, datasetId: Hex): Promise<DatasetView['pa
 type FileFacts = Pick<DatasetView, 'hasOriginal' | 'zone' | 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'>;
 
 /** The placeholder for a dataset whose files are missing. */
-const noFile: FileFacts = { hasOriginal: false, zone: null, fileName: '', fileBytes: 0, fileSha256: `0x${'00'.repeat(32)}`, rows: 0, columns: [], misreadUnits: [] };
+const noFile: FileFacts = {
+  hasOriginal: false,
+  zone: null,
+  fileName: '',
+  fileBytes: 0,
+  fileSha256: `0x${'00'.repeat(32)}`,
+  rows: 0,
+  columns: [],
+  misreadUnits: [],
+};
 
 async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<FileFacts | undefined> {
   const tables = await participant.tables;
@@ -203,7 +220,16 @@ async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<Fil
   const { name: fileName, size: fileBytes, sha256: fileSha256 } = original ?? { name: '', size: 0, sha256: noFile.fileSha256 };
   const misreadUnits = (await tables.misreadUnits(datasetId)).map(misreadWords);
   const zone = zoneOf(columns)?.name ?? null;
-  return { hasOriginal: original !== null, zone, fileName, fileBytes, fileSha256, rows, columns: columns.map(tableColumnView), misreadUnits };
+  return {
+    hasOriginal: original !== null,
+    zone,
+    fileName,
+    fileBytes,
+    fileSha256,
+    rows,
+    columns: columns.map(tableColumnView),
+    misreadUnits,
+  };
 }
 
 const filesMissing: DatasetView['obstacle'] = {

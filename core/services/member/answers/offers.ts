@@ -1,7 +1,5 @@
 /** Answers the operations on offers. Every step that changes a trade runs as a job of the agenda. */
 
-import { partForOffer } from '../trade/offered-data.ts';
-import { offerContents } from './contents.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { OfferView, StatedView, TradeTrustView } from '../../../operations/offers.ts';
@@ -17,11 +15,13 @@ import type { Answers, Member } from '../member.ts';
 import { type Caller, watchFor } from '../progress.ts';
 import type { OfferSeen } from '../trade/buying.ts';
 import { endingBlock, endTrade, requireDone } from '../trade/ending.ts';
+import { partForOffer } from '../trade/offered-data.ts';
 import { pastTrades } from '../trade/past-trades.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { draftSale, saleNamed, tryRequest } from '../trade/selling.ts';
 import { requireUpgraded } from '../trade/tools.ts';
 import { termsView } from './catalogue.ts';
+import { offerContents } from './contents.ts';
 import { listOffers } from './offer-list.ts';
 import { columnsView, findTrade, offerGet } from './offer-views.ts';
 import { listEarnings, listPayments } from './payments.ts';
@@ -71,7 +71,8 @@ async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller:
       : await partForOffer(participant, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
   if (work !== source) member.changed('datasets');
   // The window has told the user that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
-  if (work.state !== 'ready' && (!caller.isCommand || part !== undefined)) await agenda.attend({ kind: 'dataset', id: work.datasetId }, caller);
+  if (work.state !== 'ready' && (!caller.isCommand || part !== undefined))
+    await agenda.attend({ kind: 'dataset', id: work.datasetId }, caller);
   const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions });
   member.changed('offers', 'datasets');
   const deposit = String(depositOf((await requestNamed(participant, requestId as Hex)).request));

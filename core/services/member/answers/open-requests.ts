@@ -155,6 +155,10 @@ function isOfferable({ requestId }: KnownRequest['request'], datasetId: Hex, ver
 const ranks = new Map(matchView.shape.verdict.options.map((verdict, rank) => [verdict, rank]));
 const rankOf = (verdict: MatchView['verdict']) => ranks.get(verdict) as number;
 
-function viewOf({ datasetId, datasetName, ready }: Candidate, columns: MatchView['columns'], found: ReturnType<Uses['verdictOf']>): MatchView {
+function viewOf(
+  { datasetId, datasetName, ready }: Candidate,
+  columns: MatchView['columns'],
+  found: ReturnType<Uses['verdictOf']>,
+): MatchView {
   return { datasetId, datasetName, ready, columns, ...found };
 }

@@ -2,13 +2,14 @@
  * Handles terms of use. An owner attaches them to a dataset, and a buyer reads and accepts them.
  * Invariant: the buyer pays only after agreeing to the offer's terms, and after the buyer's home has stored the text of those terms.
  */
-import { lineageDocument, lineageSchema } from '../../../sharing/lineage.ts';
+
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { licences, TERMS_LENGTH_MAX } from '../../../base/licences.ts';
 import { say } from '../../../base/sentence.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { lineageDocument, lineageSchema } from '../../../sharing/lineage.ts';
 import { answersOf } from '../../../sharing/service-ports.ts';
 import { licenceOf, statedIn, termsHash, termsSchema } from '../../../sharing/trade/terms-of-use.ts';
 import { datasetNamed } from '../datasets/datasets.ts';

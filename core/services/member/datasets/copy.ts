@@ -2,8 +2,7 @@
  * Adds missing units of measurement to a dataset by making a copy, which is a new dataset with its own id and seed.
  * The units cannot be changed in place, because they are hashed into the dataset's commitment.
  */
-import { lineageOf } from './lineage.ts';
-import { addDataset, newDataset } from './tables.ts';
+
 import { datasetPaths } from '../../../adapters/datasets/home-folders.ts';
 import { copyTable } from '../../../adapters/datasets/table-copy.ts';
 import { AppError } from '../../../base/app-error.ts';
@@ -14,6 +13,8 @@ import type { Requirement } from '../../../proofs/conditions/words.ts';
 import { DATASET_NAME_LENGTH_MAX, type DatasetWork } from '../../../sharing/dataset-record.ts';
 import { attachedDocument, termsChoiceSchema, termsOfDataset } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
+import { lineageOf } from './lineage.ts';
+import { addDataset, newDataset } from './tables.ts';
 
 /**
  * Copies a dataset and adds the units that `requirement` asks for.

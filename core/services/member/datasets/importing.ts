@@ -1,7 +1,7 @@
 /** Imports the files that an owner has chosen, in the app or with a command, and keeps the settings as a preset if asked. */
 
-import { beyondSentences } from '../../../dataset/import/beyond-table.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { beyondSentences } from '../../../dataset/import/beyond-table.ts';
 import { acceptedBy, topicsOf } from '../../../dataset/import/doubts.ts';
 import { sureSpelling } from '../../../dataset/units/spelling.ts';
 import type { ImportRequest } from '../../../operations/datasets.ts';

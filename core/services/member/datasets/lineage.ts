@@ -87,5 +87,7 @@ export async function partsOf(participant: Participant, datasetId: Hex): Promise
   const made = await knownParts(participant);
   const existing = new Set((await datasetOverview(participant)).newestFirst.map((work) => work.datasetId));
   const ids = [...made.keys()].map((id) => ({ datasetId: id }));
-  return underSources(ids, (id) => made.get(id)?.sourceId, datasetId).flatMap(({ item }) => (existing.has(item.datasetId) ? item.datasetId : []));
+  return underSources(ids, (id) => made.get(id)?.sourceId, datasetId).flatMap(({ item }) =>
+    existing.has(item.datasetId) ? item.datasetId : [],
+  );
 }

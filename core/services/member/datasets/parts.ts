@@ -102,5 +102,8 @@ function nameOf({ columns, period, every }: CutPlan): string {
   const days = period === null ? [] : [[...new Set([dayOf(period.firstMs), dayOf(period.lastMs)])].join(' – ')];
   const details = [...days, ...(every === null ? [] : [`${intervalText(every.ms)} ${every.take}`])];
   const end = `${more}${details.length === 0 ? '' : ` (${details.join(', ')})`}`;
-  return `${titles.slice(0, TITLES_IN_NAME).join(', ').slice(0, DATASET_NAME_LENGTH_MAX - end.length)}${end}`.toWellFormed();
+  return `${titles
+    .slice(0, TITLES_IN_NAME)
+    .join(', ')
+    .slice(0, DATASET_NAME_LENGTH_MAX - end.length)}${end}`.toWellFormed();
 }

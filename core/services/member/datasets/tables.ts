@@ -1,7 +1,5 @@
 /** Imports a table, records it on the chain, and proves its readings. Every action is safe to repeat. */
 
-import type { Lineage } from '../../../sharing/lineage.ts';
-import { lineageOfTable, saveLineage } from './lineage.ts';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { proveSegments } from '../../../adapters/datasets/readings-ahead.ts';
@@ -23,12 +21,14 @@ import {
 } from '../../../sharing/dataset-record.ts';
 import { datasetMachine } from '../../../sharing/dataset-workflow.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
+import type { Lineage } from '../../../sharing/lineage.ts';
 import type { TradeTools } from '../../../sharing/trade/tools.ts';
 import { supervision, transferOf, type Watch } from '../../../sharing/watch.ts';
 import { advance } from '../../../sharing/workflow.ts';
 import type { Participant } from '../home/participant.ts';
 import { provingKeyOf, tradeTools } from '../trade/tools.ts';
 import { datasetNamed } from './datasets.ts';
+import { lineageOfTable, saveLineage } from './lineage.ts';
 
 export interface TableChoice extends ImportChoices {
   readonly name?: string;

@@ -2,24 +2,25 @@
  * Finds out what the user's earlier offers mean for a new one. Two offers of one dataset conflict if either offer is exclusive.
  * Datasets that overlap count as one dataset, and the offer of a part counts as an offer of its source.
  */
-import { lineages } from './lineage.ts';
-import { overlapFinder } from './overlaps.ts';
-import type { KnownRequest } from '../trade/requests-seen.ts';
-import type { Lineage } from '../../../sharing/lineage.ts';
-import type { Footprint } from '../../../sharing/trade/overlap.ts';
-import { type AskedPeriod, askedPeriod } from '../../../proofs/conditions/asked-period.ts';
+
 import type { Hex } from '../../../base/bytes.ts';
 import { type MatchView, matchingVerdicts } from '../../../operations/requests.ts';
+import { type AskedPeriod, askedPeriod } from '../../../proofs/conditions/asked-period.ts';
+import type { Lineage } from '../../../sharing/lineage.ts';
 import { exclusiveConflict } from '../../../sharing/trade/exclusivity.ts';
 import type { DatasetUse } from '../../../sharing/trade/market.ts';
 import { jointUse } from '../../../sharing/trade/markets.ts';
 import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
+import type { Footprint } from '../../../sharing/trade/overlap.ts';
 import type { Participant } from '../home/participant.ts';
 import { whileOnline } from '../member.ts';
 import { remembered, revisionsOf } from '../remembered.ts';
 import type { DatasetMatch } from '../trade/matcher.ts';
+import type { KnownRequest } from '../trade/requests-seen.ts';
 import { sales } from '../trade/selling.ts';
 import { datasets } from './datasets.ts';
+import { lineages } from './lineage.ts';
+import { overlapFinder } from './overlaps.ts';
 
 export interface Uses {
   /** Returns whether the user has an offer for the request, of any dataset or of this one. An offer that ended unsold does not count. */
@@ -45,30 +46,37 @@ async function readUses(participant: Participant, all: readonly SaleWork[]): Pro
     ({ requestId }) => requestId,
   );
   const origins = all.length === 0 ? new Map<Hex, Lineage>() : await lineages(participant);
-  const useOf = await useFinder(participant, new Set(all.map(({ datasetId }) => datasetId)));
+  const jointUseOf = await jointUseFinder(participant, new Set(all.map(({ datasetId }) => datasetId)));
   const sourcesOf = ({ datasetId }: SaleWork) => [datasetId, origins.get(datasetId)?.part?.sourceId ?? datasetId];
   const wholeUses = new Map<Hex, DatasetUse>();
   return {
-    hasOffer: (requestId, datasetId) => made.get(requestId)?.some((sale) => datasetId === undefined || sourcesOf(sale).includes(datasetId)) ?? false,
+    hasOffer: (requestId, datasetId) =>
+      made.get(requestId)?.some((sale) => datasetId === undefined || sourcesOf(sale).includes(datasetId)) ?? false,
     verdictOf: ({ request, requirement }, datasetId, { columns, ...match }, now) => {
       const offers = made.get(request.requestId) ?? [];
       const own = origins.get(datasetId);
       const file = match.verdict === 'no-unit' ? own?.file?.sha256 : undefined;
       const isSame = (offered: Hex) => offered === datasetId || (file !== undefined && origins.get(offered)?.file?.sha256 === file);
-      if (offers.some((sale) => (sale.state === 'offered' || sale.state === 'ended') && sourcesOf(sale).some(isSame))) return { verdict: 'answered' };
+      if (offers.some((sale) => (sale.state === 'offered' || sale.state === 'ended') && sourcesOf(sale).some(isSame)))
+        return { verdict: 'answered' };
       // An offer that is being prepared does not conflict with itself.
-      if (own === undefined || !matchingVerdicts.includes(match.verdict) || offers.some((sale) => sourcesOf(sale).includes(datasetId))) return match;
-      const whole = wholeUses.get(datasetId) ?? useOf(own);
+      if (own === undefined || !matchingVerdicts.includes(match.verdict) || offers.some((sale) => sourcesOf(sale).includes(datasetId)))
+        return match;
+      const whole = wholeUses.get(datasetId) ?? jointUseOf(own);
       wholeUses.set(datasetId, whole);
       if (exclusiveConflict(whole, request, now) === null) return match;
-      const conflict = exclusiveConflict(useOf(askedFootprint(own, columns, askedPeriod(requirement))), request, now);
+      const conflict = exclusiveConflict(jointUseOf(askedFootprint(own, columns, askedPeriod(requirement))), request, now);
       return conflict === null ? { ...match, onlyAsPart: true } : { verdict: conflict };
     },
   };
 }
 
 /** Narrows the readings of a dataset to those that a request asks for, without reading the table. */
-function askedFootprint(whole: Footprint, positions: DatasetMatch['columns'], { fromMs = -Infinity, latestMs = Infinity }: AskedPeriod): Footprint {
+function askedFootprint(
+  whole: Footprint,
+  positions: DatasetMatch['columns'],
+  { fromMs = -Infinity, latestMs = Infinity }: AskedPeriod,
+): Footprint {
   const { firstMs = -Infinity, lastMs = Infinity } = whole.period ?? {};
   return {
     ...whole,
@@ -79,7 +87,7 @@ function askedFootprint(whole: Footprint, positions: DatasetMatch['columns'], { 
 }
 
 /** Returns a function that sums up the offers of all datasets that are known to overlap some readings. */
-async function useFinder(participant: Participant, offered: ReadonlySet<Hex>): Promise<(footprint: Footprint) => DatasetUse> {
+async function jointUseFinder(participant: Participant, offered: ReadonlySet<Hex>): Promise<(footprint: Footprint) => DatasetUse> {
   const single = new Map<Hex, DatasetUse>();
   await whileOnline(async () => {
     for (const datasetId of offered) single.set(datasetId, await participant.trade.usageOf(datasetId));

@@ -2,8 +2,7 @@
  * Turns the files of a watched folder into datasets. A record is permanent, so a file is recorded only if nothing needs a decision.
  * A file waits for the owner if no preset fits, if the preset leaves a doubt, or if the file repeats rows of an earlier dataset.
  */
-import { lineageOf } from './lineage.ts';
-import { overlapFinder } from './overlaps.ts';
+
 import { basename, parse } from 'node:path';
 import { withTable } from '../../../adapters/datasets/table-folder.ts';
 import { hashesOfFile } from '../../../adapters/import/file-hashes.ts';
@@ -19,6 +18,8 @@ import { inheritTerms } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
 import { removeDataset } from './datasets.ts';
 import { importPresets } from './import-presets.ts';
+import { lineageOf } from './lineage.ts';
+import { overlapFinder } from './overlaps.ts';
 import { type FileDataset, fileDatasets, noteSharedRows } from './shared-rows.ts';
 import { importTable } from './tables.ts';
 

@@ -1,12 +1,13 @@
 /** Works out the part of a dataset that a request asks for: the columns that answer it, the time column, and the rows of its period. */
-import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
-import { encodeSlots } from '../../../proofs/conditions/encoding.ts';
-import { type Match, matchOf } from '../../../proofs/conditions/matching.ts';
+
 import type { Hex } from '../../../base/bytes.ts';
 import type { CutChoice } from '../../../dataset/table/cut-choice.ts';
 import type { Column } from '../../../dataset/table/table.ts';
 import type { PartChoice } from '../../../operations/parts.ts';
 import { askedPeriod } from '../../../proofs/conditions/asked-period.ts';
+import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
+import { encodeSlots } from '../../../proofs/conditions/encoding.ts';
+import { type Match, matchOf } from '../../../proofs/conditions/matching.ts';
 import { claimTest, type KnownColumn } from '../../../proofs/conditions/trial.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
 import type { Participant } from '../home/participant.ts';
@@ -45,7 +46,12 @@ export async function askedFacts(
 }
 
 /** Matches the rows within the requested period. Reads only the columns that could answer the request. Errors: see {@link askedFacts}. */
-export async function matchOfPart(participant: Participant, datasetId: Hex, columns: readonly Column[], requirement: Requirement): Promise<Match> {
+export async function matchOfPart(
+  participant: Participant,
+  datasetId: Hex,
+  columns: readonly Column[],
+  requirement: Requirement,
+): Promise<Match> {
   const tables = await participant.tables;
   const period = askedPeriod(requirement);
   const named = columnsAsked(requirement, columns);

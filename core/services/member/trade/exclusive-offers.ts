@@ -75,7 +75,12 @@ export function acceptOverlapOf({ documents }: Participant, offerId: string): Pr
 const inTurnOf = takeTurnsByKey<Participant>();
 
 /** Returns an outbox that sends the offer only if no other dataset stands in the way. The market checks the offered dataset itself. */
-export function guardedOutbox(participant: Participant, outbox: TradeTools['outbox'], request: Terms, work: SaleWork): TradeTools['outbox'] {
+export function guardedOutbox(
+  participant: Participant,
+  outbox: TradeTools['outbox'],
+  request: Terms,
+  work: SaleWork,
+): TradeTools['outbox'] {
   const { datasetId, offerId } = work;
   return {
     ...outbox,
@@ -134,5 +139,8 @@ function wordsOf({ conflict, exclusiveUntil }: Obstacle): { readonly what: Sente
     };
   if (exclusiveUntil < BigInt(Number.MAX_SAFE_INTEGER))
     return { what: say`You have sold this dataset exclusively to one buyer, until ${new Date(Number(exclusiveUntil) * 1000)}.`, remedy };
-  return { what: say`You have offered this dataset exclusively to one buyer.`, remedy: say`Take that offer back, or wait until it has ended.` };
+  return {
+    what: say`You have offered this dataset exclusively to one buyer.`,
+    remedy: say`Take that offer back, or wait until it has ended.`,
+  };
 }

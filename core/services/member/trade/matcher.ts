@@ -3,20 +3,21 @@
  * A dataset with rows outside the requested period is matched by the part within that period.
  * Requests and datasets never change, so each pair is matched only once.
  */
-import { askedPeriod, crossesPeriod } from '../../../proofs/conditions/asked-period.ts';
-import { knownParts } from '../datasets/lineage.ts';
-import { matchOfPart } from './asked-part.ts';
+
 import { setImmediate as pause } from 'node:timers/promises';
 import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type InTurn, mapInTurns, takeTurns } from '../../../base/in-turn.ts';
+import { askedPeriod, crossesPeriod } from '../../../proofs/conditions/asked-period.ts';
 import { type Match, matcherOf } from '../../../proofs/conditions/matching.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
 import { datasets, READS_AT_ONCE } from '../datasets/datasets.ts';
+import { knownParts } from '../datasets/lineage.ts';
 import { renewedDocument } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
 import { remembered } from '../remembered.ts';
+import { matchOfPart } from './asked-part.ts';
 import type { KnownRequest } from './requests-seen.ts';
 
 /** The result of matching one dataset against a request. A version 1 dataset is `unchecked` until it is recorded again as version 2. */

@@ -61,6 +61,9 @@ export async function partForOffer(
 ): Promise<{ readonly work: DatasetWork; readonly positions: readonly number[] }> {
   const { planned, existing, positions } = await offeredData(participant, requestId, source, choices);
   if (existing?.state !== 'ready')
-    await requireOfferable(participant, requestId, source, choices, { datasetId: existing?.datasetId ?? null, footprint: planned.footprint });
+    await requireOfferable(participant, requestId, source, choices, {
+      datasetId: existing?.datasetId ?? null,
+      footprint: planned.footprint,
+    });
   return { work: existing ?? (await makePart(participant, planned, { forOffer: true }, watch)).work, positions };
 }

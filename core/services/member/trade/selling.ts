@@ -3,12 +3,6 @@
  * Every action is safe to repeat.
  */
 
-import type { PartChoice } from '../../../operations/parts.ts';
-import type { DatasetWork } from '../../../sharing/dataset-record.ts';
-import { whileOnline } from '../../../sharing/while-online.ts';
-import { lineageOf } from '../datasets/lineage.ts';
-import { askedFacts } from './asked-part.ts';
-import { acceptOverlapOf, guardedOutbox, requireFree } from './exclusive-offers.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { proveStatement } from '../../../adapters/proving/prove-statement.ts';
 import { AppError } from '../../../base/app-error.ts';
@@ -16,6 +10,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { Commitment } from '../../../dataset/table/commitment.ts';
 import type { Column } from '../../../dataset/table/table.ts';
+import type { PartChoice } from '../../../operations/parts.ts';
 import { answerOf } from '../../../proofs/conditions/answer.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
 import { encodeSlots } from '../../../proofs/conditions/encoding.ts';
@@ -24,15 +19,20 @@ import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import { isMet, type TriedSlot, tryColumns } from '../../../proofs/conditions/trial.ts';
 import type { ProvedStatement } from '../../../proofs/proof.ts';
 import { requireCurrentJudges } from '../../../sharing/authorities/split.ts';
+import type { DatasetWork } from '../../../sharing/dataset-record.ts';
 import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { roundingOf } from '../../../sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn } from '../../../sharing/trade/terms-of-use.ts';
 import type { Watch } from '../../../sharing/watch.ts';
+import { whileOnline } from '../../../sharing/while-online.ts';
 import { advance } from '../../../sharing/workflow.ts';
 import { leaveTerms, termsOfDataset } from '../catalogue/terms-of-use.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
+import { lineageOf } from '../datasets/lineage.ts';
 import { proveReadings, readyTable } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
+import { askedFacts } from './asked-part.ts';
+import { acceptOverlapOf, guardedOutbox, requireFree } from './exclusive-offers.ts';
 import { requestNamed } from './requests-seen.ts';
 import { provingKeyOf, tradeTools } from './tools.ts';
 
@@ -160,16 +160,19 @@ export async function advanceSale(participant: Participant, offerId: string, wat
   const { request } = await requestNamed(participant, work.requestId);
   const tools = tradeTools(participant, watch, request.market);
   const outbox = guardedOutbox(participant, tools.outbox, request, work);
-  const machine = saleMachine({ ...tools, outbox }, {
-    dataset,
-    request,
-    ciphertextPath: tables.ciphertextPath(work.datasetId),
-    prove: async () => proveAnswer(participant, work, await tables.commitment(dataset), watch),
-    leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
-    proveReadings: async ({ positions }) => {
-      if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions, request.market);
+  const machine = saleMachine(
+    { ...tools, outbox },
+    {
+      dataset,
+      request,
+      ciphertextPath: tables.ciphertextPath(work.datasetId),
+      prove: async () => proveAnswer(participant, work, await tables.commitment(dataset), watch),
+      leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
+      proveReadings: async ({ positions }) => {
+        if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions, request.market);
+      },
     },
-  });
+  );
   return advance(machine, work, { ...(watch.signal ? { signal: watch.signal } : {}), onState: ({ state }) => watch.onState?.(state) });
 }
 

@@ -16,7 +16,8 @@ import { attachTerms, termsOfDataset } from '../../../../../core/services/member
 import { datasetNamed, datasets, removeDataset } from '../../../../../core/services/member/datasets/datasets.ts';
 import { savePreset } from '../../../../../core/services/member/datasets/import-presets.ts';
 import { importDataset } from '../../../../../core/services/member/datasets/importing.ts';
-import { sharedRowsFinder } from '../../../../../core/services/member/datasets/shared-rows.ts';
+import { lineageOf } from '../../../../../core/services/member/datasets/lineage.ts';
+import { overlapFinder } from '../../../../../core/services/member/datasets/overlaps.ts';
 import { importTable } from '../../../../../core/services/member/datasets/tables.ts';
 import { WatchedFolder, type WatchPorts } from '../../../../../core/services/member/datasets/watched-folder.ts';
 import type { Participant } from '../../../../../core/services/member/home/participant.ts';
@@ -54,6 +55,8 @@ beforeEach(async () => {
   await savePreset(documents, preset);
 });
 afterEach(() => rm(home, { recursive: true }));
+
+const overlapsOf = async (datasetId: Hex) => new Set((await overlapFinder(participant))(await lineageOf(participant, datasetId)).yes);
 
 function open(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
   return WatchedFolder.open({
@@ -167,8 +170,7 @@ test.each([
   const second = await byHand(name, watched);
   expect(await later(watched)).toContain(`${name} imported`);
   expect(watched.files[0]?.repeats).toBe('log');
-  const sharingRows = await sharedRowsFinder(participant);
-  for (const datasetId of [first, second]) expect(sharingRows(datasetId)).toEqual([second, first]);
+  for (const datasetId of [first, second]) expect(await overlapsOf(datasetId)).toEqual(new Set([second, first]));
   expect(published).toEqual(['log']);
 });
 
@@ -182,7 +184,7 @@ test('links a dataset only with the earlier datasets whose rows it has', async (
     expect(await later(watched)).toEqual(['log.csv waiting']);
     ids.unshift(await byHand('log.csv', watched));
   }
-  expect((await sharedRowsFinder(participant))(first)).toEqual(ids.slice(1));
+  expect(await overlapsOf(first)).toEqual(new Set(ids.slice(1)));
 });
 
 test('keeps the files that have arrived if the same folder is chosen again', async () => {
