@@ -41,6 +41,8 @@ export const offerContentsView = contentsView.extend({
   /** The dataset that would be offered. Null if the part has not been made yet. */
   offeredId: id32.nullable(),
   isRecorded: z.boolean(),
+  /** An estimate of how long this computer still has to prove readings for the offer. */
+  provingSeconds: z.number(),
   /** The file that the dataset holds, and what that file holds beyond the offered table. */
   original: z.strictObject({ name: line(255), bytes: z.int(), isIncluded: z.boolean(), beyond: z.array(said) }).nullable(),
   becomesPublic: z.array(said),

@@ -19,6 +19,7 @@ import type { Participant } from '../home/participant.ts';
 import { whileOnline } from '../member.ts';
 import { obstacleAmong, overlapping } from '../trade/exclusive-offers.ts';
 import { offeredData } from '../trade/offered-data.ts';
+import { provingSecondsFor } from '../trade/readings-needed.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { standingSale } from '../trade/selling.ts';
 import { clipped, tableColumnView } from './column-view.ts';
@@ -68,6 +69,7 @@ export async function offerContents(participant: Participant, asked: RequestOf<'
     cut: planned.cut,
     asked: [...data.asked],
     offeredId: existing?.datasetId ?? null,
+    provingSeconds: await provingSecondsFor(participant, request, { ...contents, datasetId: existing?.datasetId ?? null, positions }),
     isRecorded: existing?.state === 'ready',
     original: await originalOf(participant, planned),
     becomesPublic: [
