@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
 import { extentShape } from '../dataset/table/extent.ts';
+import { previewLevel, previewLevels } from '../dataset/table/preview-shape.ts';
 import { offerStates } from '../sharing/chain-reader.ts';
 import { saleStates } from '../sharing/trade/market.ts';
 import { termsOfUseView } from './catalogue.ts';
@@ -11,6 +12,7 @@ import { contributorView } from './network.ts';
 import { query, task } from './operation.ts';
 import { pageRequest, pageView, searchRequest } from './page.ts';
 import { offeredData } from './parts.ts';
+import { previewOperations } from './previews.ts';
 import { dryRunView, requirementWordsView } from './requests.ts';
 import {
   address,
@@ -95,6 +97,8 @@ export const statedView = z.strictObject({
   notes: z.strictObject({ doubts: z.array(said), rounding: z.array(said), isRounded: z.boolean() }).nullable(),
   /** The hash of this description. An owner can replace an open offer, so a buyer names the description that it agrees to. */
   described: id32.exactOptional(),
+  /** The level of the offer's preview. It is `unknown` if this program cannot check it. */
+  preview: z.enum([...previewLevels, 'unknown']).exactOptional(),
 });
 export type StatedView = z.infer<typeof statedView>;
 
@@ -119,6 +123,7 @@ export const periodText = z.string().regex(/^\d{4}(-(0[1-9]|1[0-2]))?$/);
 const place = z.int().min(0);
 
 export const offerOperations = {
+  ...previewOperations,
   /** Lists the offers for a request in which this profile takes part, or those of `everybody`. `sales` counts the owner's earlier sales. */
   'requirement.offers': query(
     requirementRef.extend({ everybody: z.boolean().exactOptional() }),
@@ -139,6 +144,7 @@ export const offerOperations = {
     offeredData.extend({
       acceptOverlap: z.boolean().exactOptional(),
       acceptUnits: z.boolean().exactOptional(),
+      preview: previewLevel.exactOptional(),
     }),
     offerView,
   ),

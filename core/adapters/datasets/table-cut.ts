@@ -9,7 +9,8 @@ import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
-import { tablePaths, withTable, writeTableFolder } from './table-folder.ts';
+import { type KeyedFolder, storedFile } from './keyed-folder.ts';
+import { withTable, writeTableFolder } from './table-folder.ts';
 import { keepMisreadUnits, misreadUnitsIn } from './unit-check.ts';
 
 const FIRST_ROWS = 5;
@@ -21,7 +22,7 @@ export interface CutContents extends CutTable {
 }
 
 /** @throws AppError `PART_INVALID`, `PART_EMPTY` */
-export function cutContentsOf(source: string, choice: CutChoice): Promise<CutContents> {
+export function cutContentsOf(source: KeyedFolder, choice: CutChoice): Promise<CutContents> {
   return withTable(source, async (table) => {
     const plan = await planCut(table, choice);
     const { columns, rows } = await describeCut(table, plan);
@@ -39,7 +40,7 @@ export function cutContentsOf(source: string, choice: CutChoice): Promise<CutCon
 }
 
 /** Returns the columns of the part with their facts. `source` is a column's position in the table. Errors: see {@link cutContentsOf}. */
-export function cutFactsOf(source: string, choice: CutChoice): Promise<(KnownColumn & { readonly source: number })[]> {
+export function cutFactsOf(source: KeyedFolder, choice: CutChoice): Promise<(KnownColumn & { readonly source: number })[]> {
   return withTable(source, async (table) => {
     const plan = await planCut(table, choice);
     const known = await sampleColumns(await cutView(table, plan));
@@ -49,8 +50,8 @@ export function cutFactsOf(source: string, choice: CutChoice): Promise<(KnownCol
 
 /** Writes the part to the new folder `target`, or deletes that folder after an error. Errors: see {@link cutContentsOf}. */
 export function writeCut(
-  source: string,
-  target: string,
+  source: KeyedFolder,
+  target: KeyedFolder,
   choice: CutChoice,
   withOriginal: boolean,
   { signal, onProgress }: TransferOptions,
@@ -61,8 +62,8 @@ export function writeCut(
       signal?.throwIfAborted();
       onProgress?.(done, total);
     });
-    const file = { path: tablePaths.original(source), key: original?.key ?? null };
-    const kept = withOriginal && original !== null ? { name: original.name, pieces: () => KeyedFile.pieces(file) } : null;
+    const file = withOriginal ? await storedFile(source, 'original') : null;
+    const kept = file && original && { name: original.name, pieces: () => KeyedFile.pieces(file) };
     const misread = await misreadUnitsIn(source);
     await writeTableFolder(target, ({ put }) => cutInto(blocks, put), kept, signal);
     const inherited = plan.columns.flatMap(({ source: position, column: { title } }) =>

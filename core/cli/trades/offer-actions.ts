@@ -2,6 +2,7 @@
 
 import { formatCoins } from '../../base/coins.ts';
 import type { Sentence } from '../../base/sentence.ts';
+import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { OfferView } from '../../operations/offers.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import { misreadUnit } from '../../proofs/conditions/asked-unit.ts';
@@ -18,6 +19,7 @@ import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 import { hintAtPart, tellContents } from './offer-contents.ts';
+import { tellPreview } from './preview-actions.ts';
 import { showRecords } from './trade-records.ts';
 import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { tellBeforeFirstTrade } from './trust-words.ts';
@@ -27,6 +29,7 @@ interface OfferOptions extends HomeOptions {
   readonly onlyAsked?: boolean;
   readonly acceptUnits?: boolean;
   readonly acceptOverlap?: boolean;
+  readonly preview?: PreviewLevel;
   readonly shortWindows?: boolean;
 }
 
@@ -78,7 +81,7 @@ export function check(requestId: string, datasetId: string, options: OfferOption
 
 /** Proves that a dataset meets a request, and offers the dataset. */
 export function make(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
-  const { home, acceptUnits = false, acceptOverlap = false } = options;
+  const { home, acceptUnits = false, acceptOverlap = false, preview } = options;
   warnIgnored('--short-windows', options.shortWindows, 'you need not act after making the offer');
   return withMember(options, async (call) => {
     const { asked, slots } = await tryOffer(call, requestId, datasetId, options);
@@ -102,10 +105,11 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       tell(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
       print(`Your deposit is ${deposit} coins. You lose it only if the data differs from what you recorded.`);
     };
-    const offer = await call('offer.make', { ...asked, acceptUnits, acceptOverlap }, { onProgress });
+    const offer = await call('offer.make', { ...asked, acceptUnits, acceptOverlap, ...(preview && { preview }) }, { onProgress });
     if (asked.part !== undefined) print(`The offer holds the dataset ${offer.datasetId}.`);
     addResult({ datasetId: offer.datasetId });
     await printOffer(call, offer, home);
+    if (preview !== undefined) await tellPreview(call, offer.offerId, preview, home);
   });
 }
 

@@ -25,11 +25,13 @@ import { offerContents } from './contents.ts';
 import { listOffers } from './offer-list.ts';
 import { columnsView, findTrade, offerGet } from './offer-views.ts';
 import { listEarnings, listPayments } from './payments.ts';
+import { previewAnswers } from './previews.ts';
 import { trialView } from './trial-view.ts';
 
 export function offerAnswers(member: Member): Answers<'requirement.offers' | 'offer.' | 'market.stated'> {
   const { participant } = member;
   return {
+    ...previewAnswers(member),
     'requirement.offers': (asked, caller) => offersForRequest(member, asked, caller),
     'offer.dryRun': async ({ requestId, datasetId, columns, part }, caller) => {
       requireUpgraded(participant);
@@ -121,8 +123,15 @@ async function offersForRequest(
 
 function statedView(seen: OfferSeen | null): StatedView {
   if (seen === null) return { columns: null, terms: null, extent: null, notes: null };
-  const { terms, extent, described, notes } = seen;
-  return { columns: columnsView(seen), terms: termsView(terms), extent, described, notes };
+  const { terms, extent, described, notes, preview } = seen;
+  return {
+    columns: columnsView(seen),
+    terms: termsView(terms),
+    extent,
+    described,
+    notes,
+    ...(preview && { preview: preview === 'unknown' ? preview : preview.level }),
+  };
 }
 
 export async function trustIn({ network, documents }: Pick<Participant, 'network' | 'documents'>): Promise<TradeTrustView> {

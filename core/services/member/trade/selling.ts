@@ -9,6 +9,7 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { Commitment } from '../../../dataset/table/commitment.ts';
+import type { PreviewLevel } from '../../../dataset/table/preview-shape.ts';
 import type { Column } from '../../../dataset/table/table.ts';
 import type { PartChoice } from '../../../operations/parts.ts';
 import { answerOf } from '../../../proofs/conditions/answer.ts';
@@ -33,6 +34,7 @@ import { proveReadings, readyTable } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
 import { askedFacts } from './asked-part.ts';
 import { acceptOverlapOf, guardedOutbox, requireFree } from './exclusive-offers.ts';
+import { claimOf, keepsDraft, leavePreview, requirePreviewNodes } from './previews.ts';
 import { requestNamed } from './requests-seen.ts';
 import { provingKeyOf, tradeTools } from './tools.ts';
 
@@ -74,6 +76,7 @@ export interface OfferChoices {
   readonly acceptUnits?: boolean | undefined;
   /** Offers the data although the home cannot tell whether an exclusive trade has the same readings. */
   readonly acceptOverlap?: boolean | undefined;
+  readonly preview?: PreviewLevel | undefined;
   /** Skips the check for exclusive trades, to show that the market refuses the offer too. */
   readonly breaksExclusive?: boolean;
 }
@@ -86,9 +89,10 @@ export async function requireOfferable(
   participant: Participant,
   requestId: Hex,
   { datasetId, pseudonymIndex }: DatasetWork,
-  { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive }: OfferChoices & { readonly part?: PartChoice | undefined },
+  choices: OfferChoices & { readonly part?: PartChoice | undefined },
   offered: Parameters<typeof requireFree>[2],
 ): Promise<number[]> {
+  const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
   const { request } = await requestNamed(participant, requestId);
   requireCurrentJudges(participant.network, request.market);
   // If the chain is unreachable, skip two checks: whether the owner's enrolment is valid, and whether an exclusive offer conflicts.
@@ -97,6 +101,7 @@ export async function requireOfferable(
   const { slots } = await tryRequest(participant, requestId, datasetId, columns, part);
   if (!isMet(slots, acceptUnits)) throw notMet(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
   if (!breaksExclusive) await whileOnline(() => requireFree(participant, request, offered, acceptOverlap), undefined);
+  if (choices.preview !== undefined) await requirePreviewNodes(participant, request.market);
   return slots.map(({ position }) => position as number);
 }
 
@@ -120,8 +125,9 @@ export async function draftSale(participant: Participant, requestId: Hex, datase
   const dataset = await readyTable(participant, datasetId);
   const offerId = tradeOfferId(requestId, datasetId).toString();
   if (choices.acceptOverlap) await acceptOverlapOf(participant, offerId);
+  const { preview } = choices;
   const known = await standingSale(participant, offerId);
-  if (known !== undefined) return known;
+  if (known !== undefined && (await keepsDraft(participant, known, preview))) return known;
   const { requirement } = await requestNamed(participant, requestId);
   const footprint = await lineageOf(participant, datasetId);
   const positions = await requireOfferable(participant, requestId, dataset, choices, { datasetId, footprint });
@@ -134,7 +140,16 @@ export async function draftSale(participant: Participant, requestId: Hex, datase
       consequence: 'Nothing was offered. You would have lost your deposit.',
       remedy: 'Do not answer this request. Report it to the operator of the network.',
     });
-  const work: SaleWork = { version: 2, state: 'drafted', offerId, requestId, datasetId, pseudonymIndex: dataset.pseudonymIndex, positions };
+  const work: SaleWork = {
+    version: 2,
+    state: 'drafted',
+    offerId,
+    requestId,
+    datasetId,
+    pseudonymIndex: dataset.pseudonymIndex,
+    positions,
+    ...(preview && { preview }),
+  };
   await documents.save(saleDocument(offerId), saleWorkSchema, work);
   return work;
 }
@@ -159,20 +174,18 @@ export async function advanceSale(participant: Participant, offerId: string, wat
   const tables = await participant.tables;
   const { request } = await requestNamed(participant, work.requestId);
   const tools = tradeTools(participant, watch, request.market);
-  const outbox = guardedOutbox(participant, tools.outbox, request, work);
-  const machine = saleMachine(
-    { ...tools, outbox },
-    {
-      dataset,
-      request,
-      ciphertextPath: tables.ciphertextPath(work.datasetId),
-      prove: async () => proveAnswer(participant, work, await tables.commitment(dataset), watch),
-      leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
-      proveReadings: async ({ positions }) => {
-        if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions, request.market);
-      },
+  const guarded = { ...tools, outbox: guardedOutbox(participant, tools.outbox, request, work) };
+  const machine = saleMachine(guarded, {
+    dataset,
+    request,
+    ciphertextPath: tables.ciphertextPath(work.datasetId),
+    prove: async () => proveAnswer(participant, work, await tables.commitment(dataset), watch),
+    leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
+    leavePreview: (words) => leavePreview(participant, work, request, words),
+    proveReadings: async ({ positions }) => {
+      if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions, request.market);
     },
-  );
+  });
   return advance(machine, work, { ...(watch.signal ? { signal: watch.signal } : {}), onState: ({ state }) => watch.onState?.(state) });
 }
 
@@ -199,13 +212,14 @@ export async function sendSale(
     prove: async () => ({ statement, words }),
     proveReadings: async () => undefined,
     leaveTerms: async () => undefined,
+    leavePreview: async () => undefined,
   };
   return advance(saleMachine(tradeTools(participant, {}, request.market), ports), work);
 }
 
 async function proveAnswer(
   participant: Participant,
-  { requestId, datasetId, offerId, positions }: SaleWork,
+  { requestId, datasetId, offerId, positions, preview }: SaleWork,
   commitment: Commitment,
   { signal, onProgress }: Watch,
 ): Promise<{ readonly statement: ProvedStatement; readonly words: string }> {
@@ -219,6 +233,7 @@ async function proveAnswer(
     terms: await termsOfDataset(participant, datasetId),
     extent: await (await participant.tables).extent(datasetId),
     rounding: roundingOf(columns),
+    ...(preview && { preview: await claimOf(participant, datasetId, preview) }),
   };
   const words = describedOffer(answerOf(columns, positions), stated);
   if (words === null)
