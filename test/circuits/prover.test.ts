@@ -16,6 +16,7 @@ import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import type { ProofAnswer, ProofJob } from '../../core/adapters/proving/proof-jobs.ts';
 import { createProver, decimalInputs } from '../../core/adapters/proving/prover.ts';
 import type { ProverRequest, ProverResponse } from '../../core/adapters/proving/prover-process.ts';
+import { WitnessCalculator } from '../../core/adapters/proving/witness-calculator.ts';
 import { type Groth16Proof, type Prover, proofShape, type Statement } from '../../core/proofs/proof.ts';
 import { provingFiles, readingsExample } from './readings-example.ts';
 import { calculateWitness, witnessValues } from './witness.ts';
@@ -110,6 +111,11 @@ it('the verifier refuses a proof that was made from a tampered witness', async (
   const made = await groth16.prove(keys.provingKeyPath, { type: 'mem', data: forged });
   expect(made.publicSignals).toEqual(statement.publicSignals.map(String));
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proofShape.parse(made.proof))).toBe(false);
+});
+
+it("the witness equals the one from circom's own library", async () => {
+  const witness = await new WitnessCalculator().calculate(decimalInputs(statement.inputs), (await provingFiles(circuit)).witnessCalculator);
+  expect(Buffer.from(witness).equals(await calculateWitness(circuit, statement.inputs))).toBe(true);
 });
 
 it('the prover refuses to prove a false statement, and can then prove a true one', async () => {

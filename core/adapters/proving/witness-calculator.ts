@@ -4,9 +4,9 @@
  */
 
 import { setFlagsFromString } from 'node:v8';
-import { WitnessCalculatorBuilder } from 'circom_runtime';
 import { releaseGarbage } from '../system/small-heap.ts';
 import type { ArtifactFile } from './artifact-files.ts';
+import { type CircomProgram, runProgram } from './circom-program.ts';
 import { freeAtOnce, readArtifact } from './proof-engine.ts';
 
 /** The program's error code for a failed constraint. */
@@ -20,16 +20,8 @@ const WITNESSES_PER_LOAD = 32;
 /** The statement is false: a constraint of the circuit fails. */
 export class StatementFalseError extends Error {}
 
-/** A circuit's program, ready to compute one witness after another. */
-interface LoadedProgram {
-  readonly sha256: string;
-  readonly calculator: Awaited<ReturnType<typeof WitnessCalculatorBuilder>>;
-  /** Returns the error that the program raised. This is needed because circom_runtime replaces that error with a generic `Error`. */
-  readonly failure: () => Error | undefined;
-}
-
 export class WitnessCalculator {
-  #loaded: LoadedProgram | undefined;
+  #loaded: { readonly sha256: string; readonly exports: CircomProgram } | undefined;
   #witnesses = 0;
 
   /** Returns the witness in snarkjs' format "wtns". @throws StatementFalseError, DamagedFileError */
@@ -37,15 +29,14 @@ export class WitnessCalculator {
     if (++this.#witnesses % WITNESSES_PER_LOAD === 0 || this.#loaded?.sha256 !== program.sha256) {
       this.#loaded = undefined;
       releaseGarbage();
-      this.#loaded = await load(program);
+      this.#loaded = { sha256: program.sha256, exports: await load(program) };
     }
-    const { calculator, failure } = this.#loaded;
     try {
-      return await calculator.calculateWTNSBin(inputs, false);
+      return runProgram(this.#loaded.exports, inputs);
     } catch (error) {
       // Discard the program, because the error may have left it in an inconsistent state.
       this.#loaded = undefined;
-      throw failure() ?? error;
+      throw error;
     }
   }
 }
@@ -66,15 +57,13 @@ function compileOnce(program: Uint8Array<ArrayBuffer>): WebAssembly.Module {
   }
 }
 
-async function load(program: ArtifactFile): Promise<LoadedProgram> {
-  let failure: Error | undefined;
+async function load(program: ArtifactFile): Promise<CircomProgram> {
   let messages = '';
   const instance = await WebAssembly.instantiate(compileOnce(await readArtifact(program)), {
     runtime: {
       exceptionHandler(code: number): void {
         const text = messages.trim() || `error ${code} of the circuit's program`;
-        failure = code === CONSTRAINT_FAILS ? new StatementFalseError(text) : new Error(text);
-        throw failure;
+        throw code === CONSTRAINT_FAILS ? new StatementFalseError(text) : new Error(text);
       },
       printErrorMessage(): void {
         const getCharacter = instance.exports['getMessageChar'] as () => number;
@@ -86,5 +75,5 @@ async function load(program: ArtifactFile): Promise<LoadedProgram> {
       showSharedRWMemory(): void {},
     },
   });
-  return { sha256: program.sha256, calculator: await WitnessCalculatorBuilder(instance), failure: () => failure };
+  return instance.exports as unknown as CircomProgram;
 }

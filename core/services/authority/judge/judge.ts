@@ -259,9 +259,7 @@ export class Judge {
   async #inThread<Answer>(script: URL, data: object): Promise<Answer> {
     this.#stopped.signal.throwIfAborted();
     const thread = new Worker(script, {
-      // The Poseidon library loads a package that mistakes every thread for one of its own workers.
-      // That package then runs the script at the URL `mod`, so pass an empty script.
-      workerData: { ...data, mod: 'data:,' },
+      workerData: data,
       resourceLimits: JUDGE_LIMITS,
     });
     const stop = () => void thread.terminate();

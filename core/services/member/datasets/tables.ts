@@ -10,7 +10,8 @@ import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { type ReadingsProofs, readingsProofs } from '../../../proofs/conditions/statements.ts';
+import type { ColumnCommitment } from '../../../dataset/table/commitment.ts';
+import { readingsProofs } from '../../../proofs/conditions/statements.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import type { ProvedStatement } from '../../../proofs/proof.ts';
 import {
@@ -170,25 +171,36 @@ export async function proveReadings(
       return otherwise;
     });
   };
-  const columns: { readonly position: number; readonly proofs: ReadingsProofs; readonly first: number }[] = [];
+  // The proofs hold the cells of a column. They are built when needed, so that only one column is in memory at a time.
+  const proofsOf = async (column: ColumnCommitment, position: number) =>
+    readingsProofs(column, await tables.cells(datasetId, position), hash);
+  const columns: { readonly column: ColumnCommitment; readonly position: number; readonly first: number }[] = [];
   for (const [position, column] of commitment.columns.entries()) {
     if (column.summary === null || positions?.includes(position) === false) continue;
     if (await unlessOffline(() => trade.isProved(column.content), false)) continue;
-    const proofs = readingsProofs(column, await tables.cells(datasetId, position), hash);
     const state = await unlessOffline(() => trade.readingsOf(account.address, column.content), 0n);
-    columns.push({ position, proofs, first: state === 0n ? 0 : proofs.states.indexOf(state) });
+    columns.push({ column, position, first: state === 0n ? 0 : (await proofsOf(column, position)).states.indexOf(state) });
   }
-  const total = columns.reduce((sum, { proofs, first }) => sum + proofs.states.length - 1 - first, 0);
+  const total = columns.reduce((sum, { column, first }) => sum + column.segments.length - first, 0);
   let done = 0;
   watch.onProgress?.({ step: 'prove', done, total });
-  for (const { position, proofs, first } of columns) {
-    for (let from = first; from < proofs.states.length - 1; from += PROOFS_PER_TRANSACTION) {
-      const until = Math.min(from + PROOFS_PER_TRANSACTION, proofs.states.length - 1);
-      const proved = await proveSegments({ tables, prover, key }, { datasetId, position, proofs, from, until }, watch.signal, () =>
-        watch.onProgress?.({ step: 'prove', done: ++done, total }),
-      );
-      await unlessOffline(() => sendReadings(tools, dataset, position, from, proved), undefined);
+  // The next proofs are made while a transaction becomes final.
+  let sending: Promise<void> | undefined;
+  try {
+    for (const { column, position, first } of columns) {
+      const proofs = await proofsOf(column, position);
+      for (let from = first; from < column.segments.length; from += PROOFS_PER_TRANSACTION) {
+        const until = Math.min(from + PROOFS_PER_TRANSACTION, column.segments.length);
+        const proved = await proveSegments({ tables, prover, key }, { datasetId, position, proofs, from, until }, watch.signal, () =>
+          watch.onProgress?.({ step: 'prove', done: ++done, total }),
+        );
+        await sending;
+        sending = unlessOffline(() => sendReadings(tools, dataset, position, from, proved), undefined);
+        sending.catch(() => undefined); // the error is thrown where `sending` is awaited
+      }
     }
+  } finally {
+    await sending;
   }
   if (offline !== undefined) throw offline;
 }

@@ -2,6 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { afterAll, expect, test, vi } from 'vitest';
 import { fileIn } from '../../../../../core/adapters/datasets/keyed-folder.ts';
 import { TableDatasets } from '../../../../../core/adapters/datasets/table-datasets.ts';
@@ -41,6 +42,6 @@ test('checks a commitment without a note in full, as earlier releases leave it',
 test.each(['table', 'original'])('refuses a dataset whose %s has changed since it was hashed', async (name) => {
   const [{ folder, encrypt }, other] = [await committed(2.6), await committed(2.7)];
   const { path, key } = fileIn(folder, name);
-  writeFileSync(path, sealBytes(key, Buffer.concat(await Array.fromAsync(KeyedFile.pieces(fileIn(other.folder, name))))));
+  writeFileSync(path, sealBytes(key, await buffer(KeyedFile.pieces(fileIn(other.folder, name)))));
   await expect(encrypt()).rejects.toMatchObject({ code: 'DATASET_NOT_SOUND' });
 });

@@ -47,7 +47,7 @@ async function judged(bytes: Uint8Array): Promise<{ ok: boolean; step?: number; 
   const expected = { datasetId: seed, datasetRoot: 1n, asked: null };
   const data: JudgedFile = { ciphertext, folder: `${ciphertext}-table`, key: { key, label }, expected };
   const thread = new Worker(new URL('../../../../../core/services/authority/judge/judge-thread.ts', import.meta.url), {
-    workerData: { ...data, mod: 'data:,' },
+    workerData: data,
     resourceLimits: JUDGE_LIMITS,
   });
   try {

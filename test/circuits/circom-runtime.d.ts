@@ -1,4 +1,4 @@
-/** The part of circom_runtime that the project uses. */
+/** The part of circom_runtime that the tests use. */
 declare module 'circom_runtime' {
   interface Calculator {
     /** Computes a witness, and returns it in snarkjs' file format "wtns". */
