@@ -1,209 +1,280 @@
 /**
- * Times three tasks on a network of twelve validators: selling the sample file, selling it to a second buyer, and proving a large file.
- * The services run in their own processes. This benchmark needs Linux's /proc to measure memory.
- * `--sample-rows N` (default all) sets the number of rows in the sample file. `--rows N` (default 1,000,000) does so for the large file.
- * `--proofs N|all` (default 20) sets the number of proofs for the large file.
+ * Times trades at the size of a real plant, and compares them with the released program and with DuckDB. Needs Linux's /proc.
+ * Members type commands, so the times include starting the program and unlocking the home. A buyer's request is not counted.
+ * `--only ROW,ROW` chooses rows, and `--scale 0.1` multiplies the number of rows in each file.
  */
 import assert from 'node:assert/strict';
-import type { ChildProcess } from 'node:child_process';
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import type { Hex } from '../../core/base/bytes.ts';
-import { ready, spawnService, stopService } from '../../core/demo/service-processes.ts';
-import type { Requirement } from '../../core/proofs/conditions/words.ts';
-import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
-import type { Participant } from '../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../core/services/member/home/participant-home.ts';
-import { advanceBuying, askFor, publishRequest } from '../../core/services/member/trade/buying.ts';
-import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
-import { asOperator } from '../../core/services/operator/as-operator.ts';
-import { entityRoles } from '../../core/sharing/chain-reader.ts';
-import { cheapCost } from '../kit/cheap-passphrase.ts';
-import { createStoryNetwork, writeSampleRows } from '../kit/story-network.ts';
+import { fileURLToPath } from 'node:url';
+import { parseArgs, promisify } from 'node:util';
+import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
+import { createProver } from '../../core/adapters/proving/prover.ts';
+import { createWasmProver } from '../../core/adapters/proving/wasm-prover.ts';
+import { mapInTurns } from '../../core/base/in-turn.ts';
+import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
+import { calculateWitness } from '../circuits/witness.ts';
+import { vouchsafe } from '../kit/command-line.ts';
+import { releasedCheckout } from '../kit/released-program.ts';
+import { duckdb } from './duckdb.ts';
+import { figure } from './figures.ts';
+import { type Market, type Member, passphrase, startMarket } from './trade/market.ts';
+import { type Measured, measure, together } from './trade/meter.ts';
+import { timeOfRow, writePlantFile } from './trade/plant-file.ts';
 
+/** The rows that need no running network come last, so idle services do not disturb them. */
+const rows = { large, part, import: importing, cells, tenfold, proof, demo };
 const { values } = parseArgs({
-  options: {
-    'sample-rows': { type: 'string', default: '22695' },
-    rows: { type: 'string', default: '1000000' },
-    proofs: { type: 'string', default: '20' },
-  },
+  options: { only: { type: 'string', default: Object.keys(rows).join() }, scale: { type: 'string', default: '1' } },
 });
-const [sampleRows, rows] = [Number(values['sample-rows']), Number(values.rows)];
-const proofsMax = values.proofs === 'all' ? Number.MAX_SAFE_INTEGER : Number(values.proofs);
-if (![sampleRows, rows, proofsMax].every((count) => Number.isInteger(count) && count > 0)) {
-  process.stderr.write('usage: npm run bench -- trade [--sample-rows NUMBER] [--rows NUMBER] [--proofs NUMBER|all]\n');
+const [only, scale] = [values.only.split(','), Number(values.scale)];
+if (!(scale >= 0.001) || only.some((name) => !Object.hasOwn(rows, name))) {
+  process.stderr.write(`usage: npm run bench -- trade [--only ${Object.keys(rows).join()}] [--scale NUMBER, at least 0.001]\n`);
   process.exit(2);
 }
 
-const COIN = 10n ** 18n;
-const requirement: Requirement = {
-  version: 2,
-  slots: [
-    { asks: 'value', kind: 'number', unit: '', claims: [{ fact: 'greatest', atMost: '110' }] },
-    { asks: 'time', kind: 'time', claims: [{ fact: 'span', atLeast: '0' }] },
-  ],
-  keywords: [],
-};
-const lock = { passphrase: 'a passphrase of a benchmark', cost: cheapCost };
+const scaled = (count: number) => Math.ceil(count * scale);
+const LARGE_ROWS = scaled(1_500_000);
+const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-trade-'));
-const services: ChildProcess[] = [];
-const people = new Set<Participant>();
+let network: Promise<Market> | undefined;
+/** The owner and the buyer who use this program, and those who use the released one. */
+const pairs = new Map<string | undefined, { readonly owner: Member; readonly buyer: Member }>();
+let largeImport: Measured<{ datasetId: string }> | undefined;
 
 try {
-  await startNetwork();
-  const owner = await member('owner', entityRoles.owner);
-  await measureSample(owner);
-  await measureLargeFile(owner);
+  print('', 'wall', 'processor', 'largest process');
+  for (const [name, row] of Object.entries(rows)) {
+    if (!only.includes(name)) continue;
+    // A failed row must not cost the figures of the others.
+    await row().catch((error: unknown) => {
+      process.exitCode = 1;
+      console.error(`The row "${name}" failed:`, error);
+    });
+  }
 } finally {
-  for (const person of people) await person.close();
-  await Promise.all(services.map(stopService));
+  await stopNetwork();
   rmSync(folder, { recursive: true });
 }
 
-async function measureSample(owner: Participant): Promise<void> {
-  const file = join(folder, 'sample.csv');
-  await writeSampleRows(file, sampleRows);
-  const [datasetId, recording] = await timed(() => record(owner, file));
-  const readings = await prove(owner, datasetId, Number.MAX_SAFE_INTEGER);
-  const first = await sell(owner, datasetId, 'first');
-  const [whole, proving] = [recording + readings.seconds + first.offering + first.buying, readings.seconds + first.proving];
-  row(`the sample, ${(await (await owner.tables).document(datasetId)).rows} rows: from file to paid`, seconds(whole));
-  row('  import, encrypt, upload, record', seconds(recording));
-  row(`  ${readings.total} proofs of readings, until they are final`, seconds(readings.seconds));
-  row('  offer, with its proof', seconds(first.offering));
-  row('  buy, receive, check, confirm', seconds(first.buying));
-  row(`  all proofs, ${Math.round((100 * proving) / whole)} % of the time`, seconds(proving));
-  row("not counted: the buyer's request, with its proof", seconds(first.asking));
-  const second = await sell(owner, datasetId, 'second');
-  row('a second buyer: from request to paid', seconds(second.offering + second.buying));
-  row('  offer, with its proof', seconds(second.offering));
-  row('  buy, receive, check, confirm', seconds(second.buying));
+async function large(): Promise<void> {
+  const what = `${count(LARGE_ROWS)} rows of 15 columns, from file to paid, checked on delivery`;
+  const whole = await sellOnDelivery(what, importLarge);
+  result(what, `${seconds(whole.wall)}; largest process ${whole.largest.megabytes} MB`, '100 s; 600 MB');
 }
 
-async function measureLargeFile(owner: Participant): Promise<void> {
-  const file = writeLargeFile();
-  const [datasetId, recording] = await timed(() => record(owner, file));
-  row(`${rows} rows of one column with time: recorded`, seconds(recording));
-  const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim().split(' ');
-  const [prover, ...others] = children.filter((child) => services.every(({ pid }) => String(pid) !== child));
-  assert(prover !== undefined && others.length === 0, "only the owner's prover may run beside the services");
-  // Resets Linux's peak memory counter.
-  for (const id of ['self', prover]) writeFileSync(`/proc/${id}/clear_refs`, '5');
-  const peaks = { program: 0, prover: 0 };
-  const made = await prove(owner, datasetId, proofsMax, () => {
-    [peaks.program, peaks.prover] = [megabytes('self', 'VmHWM'), megabytes(prover, 'VmHWM')];
-  });
-  row(`  ${made.done} of ${made.total} proofs`, seconds(made.seconds));
-  const projected = made.preparing + ((made.seconds - made.preparing) * made.total) / made.done;
-  if (made.done < made.total) row(`  all ${made.total} proofs: a projection, not measured`, `${(projected / 60).toFixed(1)} min`);
-  row('  peak memory of the prover', `${peaks.prover} MB`);
-  row('  peak memory of the main program', `${peaks.program} MB`);
-  row('  both, with their shared program files counted once', `${peaks.program + peaks.prover - megabytes(prover, 'RssFile')} MB`);
+/** Memory depends on the rows, not on the columns. `--only large --scale 10` takes all 15 columns, ten minutes and 20 GB of disk. */
+async function tenfold(): Promise<void> {
+  const what = `${count(10 * LARGE_ROWS)} rows of 3 columns, from file to paid, checked on delivery`;
+  const whole = await sellOnDelivery(what, async () => importFile((await members()).owner, plantFile(10 * LARGE_ROWS, 3)));
+  result(what, `${seconds(whole.wall)}; largest process ${whole.largest.megabytes} MB`, '600 MB');
 }
 
-async function record(owner: Participant, file: string): Promise<Hex> {
-  const { datasetId } = await importTable(owner, file, { pseudonymIndex: 0, units: new Map() });
-  assert.equal((await advanceTable(owner, datasetId)).state, 'ready');
-  return datasetId;
+async function sellOnDelivery(what: string, importIt: typeof importLarge): Promise<Measured> {
+  const { owner, buyer } = await members();
+  heading(what);
+  const requestId = await ask(buyer, '--check-on-delivery');
+  const imported = await step('dataset import', importIt());
+  const { datasetId } = imported.result;
+  const recorded = await command(owner, 'dataset publish --no-proofs', datasetId);
+  const offered = await command(owner, 'offer make', requestId, datasetId);
+  return together([imported, recorded, offered, ...(await buy(buyer, offered.result.offerId))]);
 }
 
-/** Proves readings and sends the proofs to the market. Stops after `limit` proofs. */
-async function prove(owner: Participant, datasetId: Hex, limit: number, onProof?: () => void) {
-  const enough = new AbortController();
-  const begun = performance.now();
-  const made = { done: 0, total: 0, preparing: 0, seconds: 0 };
-  const onProgress = ({ step, done, total }: { step: string; done: number; total: number }) => {
-    if (step !== 'prove' || enough.signal.aborted) return;
-    Object.assign(made, { done, total, seconds: since(begun) });
-    if (done === 0) made.preparing = made.seconds;
-    onProof?.();
-    if (done === limit && done < total) enough.abort();
+async function part(): Promise<void> {
+  const [{ owner, buyer }, { datasetId }] = [await members(), (await importLarge()).result];
+  const day = scaled(86_400);
+  const period = ['--time-from', timeOfRow(day), '--time-to', timeOfRow(2 * day - 1)];
+  const sell = async (what: string, to: Member) => {
+    heading(what);
+    const offered = await command(owner, 'offer make --only-asked', await ask(to, ...period), datasetId);
+    return { offered, whole: together([offered, ...(await buy(to, offered.result.offerId))]) };
   };
+  const what = `${count(day)} rows of one column out of that table, every reading proved`;
+  const first = await sell(what, buyer);
+  result(what, `offered in ${seconds(first.offered.wall)}, paid after ${seconds(first.whole.wall)}`, '90 s');
+  const second = await sell('The same part for a second buyer', await (await market()).admit());
+  assert.equal(second.offered.result.datasetId, first.offered.result.datasetId, 'the second buyer must get the same part');
+  result('The same part for a second buyer', `offered in ${seconds(second.offered.wall)}, paid after ${seconds(second.whole.wall)}`, '5 s');
+}
+
+async function importing(): Promise<void> {
+  const what = `Importing ${count(LARGE_ROWS)} rows of 15 columns, over DuckDB's reading`;
+  const [file, database, { owner }] = [plantFile(LARGE_ROWS, 15), await duckdb(), await members(await releasedCheckout())];
+  heading(what);
+  const ours = await step('dataset import', importLarge());
+  const released = await step('dataset import, released', importFile(owner, file));
+  if ('missing' in database) return result(what, `not measured; the import takes ${seconds(ours.wall)}`, `4 times. ${database.missing}`);
+  const read = () => run(...database.command(`CREATE TABLE plant AS FROM read_csv('${file}'); SELECT count(*) FROM plant`));
+  const theirs = await step('DuckDB', measure(read));
+  assert.match(theirs.result.stdout, new RegExp(`${LARGE_ROWS} rows`));
+  result(what, `${times(ours.wall / theirs.wall)}; released ${times(released.wall / theirs.wall)}`, '4 times');
+}
+
+async function cells(): Promise<void> {
+  const what = `Recording and receiving ${count(20 * scaled(200_000))} cells, without proofs`;
+  const [file, checkout] = [plantFile(scaled(200_000), 20), await releasedCheckout()];
+  const [current, released] = [await members(), await members(checkout)];
+  const script = fileURLToPath(new URL('./trade/released-step.ts', import.meta.url));
+  const releasedStep = ({ home }: Member, ...words: string[]) => run(process.execPath, [script, checkout, home, passphrase, ...words]);
+  const trade = async ({ owner, buyer }: typeof current, requestId: string, record: (datasetId: string) => Promise<unknown>) => {
+    const imported = await step('dataset import', importFile(owner, file));
+    const { datasetId } = imported.result;
+    const recorded = await step(
+      'record',
+      measure(() => record(datasetId)),
+    );
+    const { offerId } = await owner.types('offer', 'make', requestId, datasetId);
+    return together([imported, recorded, await command(buyer, 'purchase accept', offerId)]).wall;
+  };
+  heading(what);
+  const requestId = await ask(current.buyer, '--check-on-delivery');
+  const ours = await trade(current, requestId, (id) => current.owner.types('dataset', 'publish', id, '--no-proofs'));
+  print('  with the released program:');
+  const theirs = await trade(released, (await releasedStep(released.buyer, 'ask')).stdout, (id) =>
+    releasedStep(released.owner, 'record', id),
+  );
+  result(what, `${seconds(ours)}; released ${seconds(theirs)}; ${times(ours / theirs)}`, '0.2 times');
+}
+
+/** The programs take turns, so that a change in the machine's speed affects all of them. */
+async function proof(): Promise<void> {
+  await stopNetwork();
+  const what = 'A proof from inputs to verified, over the prover alone';
+  const [statement, files] = [readingsExample('readings', await loadPoseidon()), await provingFiles('readings')];
+  const witness = await calculateWitness('readings', statement.inputs);
+  const engine = createWasmProver() ?? assert.fail('the fast prover does not work on this machine');
+  const { createProver: createReleased } = await import(`${await releasedCheckout()}/core/adapters/proving/prover.ts`);
+  const products = [createProver, createReleased as typeof createProver].map((create) => create(async () => files));
+  const candidates = [
+    { name: 'the prover alone', atOnce: 1, prove: () => engine.prove(witness, new AbortController().signal) },
+    // An owner's program has two proofs under way at a time.
+    { name: 'from inputs to verified', atOnce: 2, prove: async () => products[0]?.prove('readings', statement) },
+    { name: 'from inputs to verified, released', atOnce: 2, prove: async () => products[1]?.prove('readings', statement) },
+  ].map((candidate) => ({ ...candidate, seconds: 0 }));
+  const [turns, proofs] = [2, Math.min(8, scaled(8))];
   try {
-    await proveReadings(owner, datasetId, { signal: enough.signal, onProgress });
-    made.seconds = since(begun);
-  } catch (error) {
-    if (error !== enough.signal.reason) throw error;
+    await engine.load(files.provingKey);
+    for (const { prove } of candidates) await prove();
+    for (let turn = 0; turn < turns; turn++)
+      for (const each of candidates) {
+        const begun = performance.now();
+        await mapInTurns(Array(proofs).keys(), each.atOnce, each.prove);
+        each.seconds += (performance.now() - begun) / 1000 / proofs / turns;
+      }
+  } finally {
+    for (const prover of [engine, ...products]) await prover.close();
   }
-  return made;
+  heading(`${what} (mean of ${turns * proofs})`);
+  for (const each of candidates) print(`  ${each.name}`, `${each.seconds.toFixed(2)} s`);
+  const [alone, ours, theirs] = candidates.map((each) => each.seconds) as [number, number, number];
+  result(what, `${times(ours / alone)}; released ${times(theirs / alone)}`, '1.1 times');
 }
 
-/** Sells the dataset to a new buyer and returns the duration of each step, in seconds. */
-async function sell(owner: Participant, datasetId: Hex, name: string) {
-  const buyer = await member(name, entityRoles.consumer);
-  const terms = { price: String(COIN), deadline: Math.floor(Date.now() / 1000) + 7 * 24 * 3600, exclusiveUntil: 0, everyReading: true };
-  const [{ requestId }, asking] = await timed(async () => publishRequest(buyer, (await askFor(buyer, requirement, terms, 0)).requestId));
-  const begun = performance.now();
-  let proving = 0;
-  const onState = (state: string) => {
-    if (state === 'proved') proving = since(begun);
+async function demo(): Promise<void> {
+  await stopNetwork();
+  const what = 'The demo, with keys at hand';
+  const checkout = await releasedCheckout();
+  // Makes the keys if they are missing. Both programs take them from the same cache.
+  for (const circuit of ['requirement', 'readings']) await provingFiles(circuit);
+  const show = async (program: { checkout?: string }) => {
+    const { code, errors } = await vouchsafe(['demo', ...(scale < 1 ? ['--rows', String(scaled(22_695))] : [])], program);
+    assert.equal(code, 0, errors);
   };
-  const { offerId } = await draftSale(owner, requestId, datasetId);
-  await advanceSale(owner, offerId, { onState });
-  const offering = since(begun);
-  const [bought, buying] = await timed(() => advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true }));
-  assert(bought.state === 'ended' && bought.outcome === 'paid' && bought.received, 'the data must be received and paid for');
-  people.delete(buyer);
-  await buyer.close();
-  return { asking, proving, offering, buying };
+  heading(what);
+  const ours = await step(
+    'demo',
+    measure(() => show({})),
+  );
+  const theirs = await step(
+    'demo, released',
+    measure(() => show({ checkout })),
+  );
+  result(what, `${seconds(ours.wall)}; released ${seconds(theirs.wall)}; ${times(ours.wall / theirs.wall)}`, '0.67 times');
 }
 
-async function startNetwork(): Promise<void> {
-  const { services: planned } = await createStoryNetwork(folder, lock.passphrase);
-  const start = ({ kind, homes }: (typeof planned)[number]) => {
-    const service = spawnService(kind, homes, lock.passphrase);
-    services.push(service);
-    return ready(service, kind, homes.length);
-  };
-  await Promise.all(planned.filter(({ kind }) => kind === 'validator').map(start));
-  await Promise.all(planned.filter(({ kind }) => kind !== 'validator').map(start));
+function market(): Promise<Market> {
+  network ??= startMarket(mkdtempSync(join(folder, 'market-')));
+  return network;
 }
 
-async function member(name: string, roles: number): Promise<Participant> {
-  const networkHome = join(folder, 'network');
-  const networkFile = readFileSync(join(networkHome, 'network.json'), 'utf8');
-  const { participant } = await createParticipant({ home: join(folder, name), lock, networkFile });
-  people.add(participant);
-  const { applicationId } = await participant.membership.apply({ name, contact: name, roles });
-  await asOperator({ networkHome, lock }, async (operator) => {
-    await operator.decide(applicationId, 'approve', '');
-    await operator.fund(participant.keysOf(0).account.address, 20n * COIN);
-  });
-  await participant.membership.enrol(1);
-  return participant;
+async function stopNetwork(): Promise<void> {
+  const running = network;
+  network = undefined;
+  await (await running)?.stop();
 }
 
-/** Writes a CSV file with one reading per minute, and returns its path. */
-function writeLargeFile(): string {
-  const file = join(folder, 'large.csv');
-  const lineOf = (at: number) => `${new Date(Date.UTC(2020, 0, 1, 0, at)).toISOString()},${(60 + 40 * Math.sin(at * at)).toFixed(3)}\n`;
-  writeFileSync(file, 'time,value\n');
-  for (let from = 0; from < rows; from += 10_000)
-    appendFileSync(file, Array.from({ length: Math.min(10_000, rows - from) }, (_, index) => lineOf(from + index)).join(''));
-  return file;
+async function members(checkout?: string) {
+  const { admit } = await market();
+  const pair = pairs.get(checkout) ?? { owner: await admit(checkout), buyer: await admit(checkout) };
+  pairs.set(checkout, pair);
+  return pair;
 }
 
-function megabytes(processId: string, figure: 'VmHWM' | 'RssFile'): number {
-  return Math.round(
-    (Number(new RegExp(`^${figure}:\\s+(\\d+) kB$`, 'm').exec(readFileSync(`/proc/${processId}/status`, 'utf8'))?.[1]) * 1024) / 1e6,
+function plantFile(length: number, columns: number): string {
+  const path = join(folder, `plant-${length}-${columns}.csv`);
+  if (!existsSync(path)) writePlantFile(path, length, columns);
+  return path;
+}
+
+/** Several rows need the large table, which is imported once. */
+async function importLarge() {
+  largeImport ??= await importFile((await members()).owner, plantFile(LARGE_ROWS, 15));
+  return largeImport;
+}
+
+function importFile(owner: Member, file: string): Promise<Measured<{ datasetId: string }>> {
+  return measure(() => owner.types('dataset', 'import', file));
+}
+
+async function ask(buyer: Member, ...options: readonly string[]): Promise<string> {
+  const conditions = ['--column', 'sensor 1', '--unit', 'bar', '--between', '0', '100'];
+  return (await buyer.types('requirement', 'publish', ...conditions, '--price', '1', ...options)).requestId;
+}
+
+async function buy(buyer: Member, offerId: string): Promise<Measured[]> {
+  const [accepted, confirmed] = [await command(buyer, 'purchase accept', offerId), await command(buyer, 'purchase confirm', offerId)];
+  assert.equal(confirmed.result.outcome, 'paid');
+  return [accepted, confirmed];
+}
+
+function command(member: Member, words: string, ...ids: readonly string[]) {
+  return step(
+    words,
+    measure(() => member.types(...words.split(' '), ...ids)),
   );
 }
 
-async function timed<Result>(work: () => Promise<Result>): Promise<[Result, number]> {
-  const begun = performance.now();
-  return [await work(), since(begun)];
+async function step<Result>(name: string, measuring: Promise<Measured<Result>>): Promise<Measured<Result>> {
+  const measured = await measuring;
+  const { wall, processor, largest } = measured;
+  print(`  ${name}`, seconds(wall), seconds(processor), `${largest.megabytes} MB, ${largest.name}`);
+  return measured;
 }
 
-function since(begunMs: number): number {
-  return (performance.now() - begunMs) / 1000;
+function heading(what: string): void {
+  process.stdout.write(`\n${what}\n`);
+}
+
+function result(what: string, text: string, goal: string): void {
+  process.stdout.write(`  RESULT: ${text}. Goal: ${goal}\n`);
+  figure(what, text);
+}
+
+function print(name: string, wall = '', processor = '', memory = ''): void {
+  process.stdout.write(`${`${name.padEnd(40)}${wall.padStart(10)}${processor.padStart(12)}   ${memory}`.trimEnd()}\n`);
+}
+
+function count(number: number): string {
+  return number.toLocaleString('en');
 }
 
 function seconds(value: number): string {
   return `${value.toFixed(1)} s`;
 }
 
-function row(name: string, figure: string): void {
-  process.stdout.write(`${name.padEnd(56)}${figure.padStart(10)}\n`);
+function times(ratio: number): string {
+  return `${ratio.toFixed(2)} times`;
 }

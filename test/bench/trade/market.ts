@@ -1,0 +1,49 @@
+/** A network of twelve validators whose members type commands, each with this program or with the released one. */
+import assert from 'node:assert/strict';
+import type { ChildProcess } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { ready, spawnService, stopService } from '../../../core/demo/service-processes.ts';
+import { vouchsafe } from '../../kit/command-line.ts';
+import { createStoryNetwork } from '../../kit/story-network.ts';
+
+export const passphrase = 'a passphrase of a benchmark';
+
+export type Market = Awaited<ReturnType<typeof startMarket>>;
+export type Member = Awaited<ReturnType<Market['admit']>>;
+
+/** Starts a network in `folder`. `stop` deletes the folder. */
+export async function startMarket(folder: string) {
+  const [network, running] = [join(folder, 'network'), new Array<ChildProcess>()];
+  const { services } = await createStoryNetwork(folder, passphrase);
+  const start = ({ kind, homes }: (typeof services)[number]) => {
+    const service = spawnService(kind, homes, passphrase);
+    running.push(service);
+    return ready(service, kind, homes.length);
+  };
+  await Promise.all(services.filter(({ kind }) => kind === 'validator').map(start));
+  await Promise.all(services.filter(({ kind }) => kind !== 'validator').map(start));
+  let members = 0;
+  return {
+    /** Adds a member who uses the program in `checkout`. The home has the real passphrase hash, so each command pays for unlocking. */
+    async admit(checkout?: string) {
+      const home = join(folder, `member-${++members}`);
+      const types = (...words: string[]) => answerOf([...words, '--home', home], checkout);
+      const { applicationId } = await types('join', '--network', join(network, 'network.json'), '--name', 'Ada');
+      await answerOf(['pkg', 'approve', applicationId, '--network-home', network]);
+      const { pseudonyms } = await types('identity', 'enrol', '--count', '1');
+      await answerOf(['network', 'fund', pseudonyms[0].address, '20', '--home', network]);
+      return { home, types };
+    },
+    async stop(): Promise<void> {
+      await Promise.all(running.map(stopService));
+      rmSync(folder, { recursive: true });
+    },
+  };
+}
+
+async function answerOf(words: readonly string[], checkout?: string) {
+  const { code, output, errors } = await vouchsafe([...words, '--json'], { passphrase, msMax: 3_600_000, ...(checkout && { checkout }) });
+  assert.equal(code, 0, `${words.join(' ')}: ${errors}`);
+  return JSON.parse(output);
+}
