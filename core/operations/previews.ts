@@ -1,9 +1,11 @@
 /** The operations on previews, and the form in which people read a preview. */
+
 import { z } from 'zod';
 import { KINDS } from '../dataset/table/constants.ts';
+import { cutChoice } from '../dataset/table/cut-choice.ts';
 import { previewLevel } from '../dataset/table/preview-shape.ts';
 import { query } from './operation.ts';
-import { id32, line, nothing, offerRef } from './shapes.ts';
+import { datasetRef, id32, line, nothing, offerRef } from './shapes.ts';
 
 /** A number with a decimal point, or a time in ISO 8601. Null if it is missing. */
 const figure = line(100).nullable();
@@ -45,6 +47,23 @@ export const previewOperations = {
       described: id32.nullable(),
       isChecked: z.boolean(),
       judges: z.strictObject({ outdated: z.array(z.string()), silent: z.array(z.string()) }),
+    }),
+  ),
+  /**
+   * Returns the preview that a part would have. `together` adds what sent previews show of the same readings.
+   * It lacks `leftOut` of them, whose datasets are deleted or old.
+   */
+  'offer.planPreview': query(
+    datasetRef.extend({ cut: cutChoice, level: previewLevel }),
+    z.strictObject({
+      preview: previewView,
+      together: z
+        .strictObject({
+          earlier: z.array(z.strictObject({ name: line(200), level: previewLevel })),
+          leftOut: z.int(),
+          preview: previewView,
+        })
+        .nullable(),
     }),
   ),
   /** Lists the storage nodes and the judges that lack a rule of this program. */

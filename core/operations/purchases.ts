@@ -37,6 +37,7 @@ export const originView = z
     price: wei,
     extent: extentShape,
     isAsStated: z.boolean().nullable(),
+    hasFalsePreview: z.literal(true).exactOptional(),
     terms: termsOfUseView,
     doubts: z.array(said),
     rounding: z.array(said),

@@ -43,6 +43,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'offer check': ['offer.dryRun'],
   'offer make': ['offer.make'],
   'offer continue': ['offer.continue'],
+  'offer preview': ['offer.preview', 'offer.planPreview', 'offer.updatesNeeded'],
   'offer list': ['offer.list'],
   'offer earnings': ['offer.payments', 'offer.earnings'],
   'purchase fetch': ['offer.get', 'purchase.fetch', 'market.stated'],

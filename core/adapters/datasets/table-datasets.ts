@@ -191,6 +191,13 @@ export class TableDatasets {
     return withTable(this.ownFolder(datasetId), (table) => previewOf(table, fromHex(seed), level, signal));
   }
 
+  /** Returns the preview of a part that is not made yet. It has no seed, so its salt means nothing. */
+  cutPreview(datasetId: Hex, choice: CutChoice, level: PreviewLevel): Promise<string> {
+    return withTable(this.ownFolder(datasetId), async (table) =>
+      previewOf(await cutView(table, await planCut(table, choice)), new Uint8Array(32), level),
+    );
+  }
+
   receivedPreview(offerId: string, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
     return previewOfReceived(this.receivedFolder(offerId), level, signal);
   }

@@ -1,9 +1,9 @@
-/** Implements `vouchsafe offer preview`, and words what needs an update. */
+/** Implements `vouchsafe offer preview` and the option `--preview`, and words what needs an update. */
 
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { PreviewView } from '../../operations/previews.ts';
-import type { ResponseOf } from '../../operations/table.ts';
+import type { RequestOf, ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/member.ts';
 import { offerIdArgument } from '../arguments.ts';
 import { addResult, print } from '../output.ts';
@@ -19,8 +19,7 @@ export function showPreview(offer: string, options: HomeOptions): Promise<void> 
   return withMember(options, async (call) => {
     const { preview, described, isChecked, judges } = await call('offer.preview', { offerId });
     if (described !== null) await call('purchase.read', { offers: [{ offerId, described }] });
-    const { level, rows, first, last, width, columns, sample } = preview;
-    addResult({ offerId, level, rows, first, last, width, columns, sample, checked: isChecked, judges });
+    addResult({ offerId, ...previewJson(preview), checked: isChecked, judges });
     print(...previewLines(preview), '');
     if (isChecked) print('Checked: if the delivered data gives another preview, the buyer gets the price and the deposit.');
     else print('NOT CHECKED: too few judges are known to compare the delivered data with this preview. A false one may be paid for.');
@@ -28,6 +27,27 @@ export function showPreview(offer: string, options: HomeOptions): Promise<void> 
     if (judges.silent.length > 0) print(`These judges did not answer: ${judges.silent.join(', ')}`);
     print('A preview cannot show that readings are genuine.');
   });
+}
+
+/** Shows the owner the preview that an offer would have. */
+export async function showPlanned(call: Call, asked: RequestOf<'offer.contents'>, level: PreviewLevel): Promise<void> {
+  const { cut } = await call('offer.contents', asked);
+  const { preview, together } = await call('offer.planPreview', { datasetId: asked.datasetId, cut, level });
+  addResult({ preview: previewJson(preview), together: together && { ...together, preview: previewJson(together.preview) } });
+  print('', 'The buyer would see this before paying:', ...previewLines(preview));
+  if (together === null) return;
+  const { earlier, leftOut } = together;
+  print(
+    '',
+    'Previews add up. You have sent others that may show the same readings:',
+    ...earlier.map((each) => `  ${each.name} (${each.level})`),
+  );
+  if (leftOut > 0) print(`  and ${leftOut} more, which are not included below`);
+  print('Together they show:', ...readingLines(together.preview));
+}
+
+function previewJson({ shown: _, ...fields }: PreviewView): object {
+  return fields;
 }
 
 /** Tells the owner where to see the preview of a new offer. */
@@ -46,9 +66,14 @@ export function updateLines({ storageNodes, judges }: ResponseOf<'offer.updatesN
   ];
 }
 
-function previewLines({ rows, first, last, width, columns, sample, shown }: PreviewView): string[] {
+function previewLines(preview: PreviewView): string[] {
+  const { rows, first, last, width } = preview;
+  return [`${rows} rows of ${width} columns${first === null ? '' : `, from ${first} to ${last}`}`, ...readingLines(preview)];
+}
+
+function readingLines({ width, columns, sample, shown }: PreviewView): string[] {
   const names = columns.map((column) => nameForPeople(column));
-  const lines = [`${rows} rows of ${width} columns${first === null ? '' : `, from ${first} to ${last}`}`];
+  const lines: string[] = [];
   for (const [position, { kind, step, runs }] of columns.entries())
     lines.push(`${names[position]}: ${kind}${kind === 'number' ? ` in steps of ${step}` : ''}`, ...chartLines(runs ?? []));
   if (shown < width) lines.push(`The preview has room for the content of the first ${shown} columns.`);
@@ -56,7 +81,7 @@ function previewLines({ rows, first, last, width, columns, sample, shown }: Prev
   const table = [names.slice(0, shown), ...sample.map((row) => row.map((cell) => cell ?? ''))];
   const widthOf = (position: number) => Math.max(...table.map((row) => row[position]?.length ?? 0));
   const aligned = table.map((row) => `  ${row.map((cell, position) => cell.padEnd(widthOf(position))).join('  ')}`.trimEnd());
-  return [...lines, '', `${sample.length} rows from the middle:`, ...aligned];
+  return [...lines, '', 'Sample rows:', ...aligned];
 }
 
 /** Draws the mean of each run as a bar between the column's least and greatest value. */

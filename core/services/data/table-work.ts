@@ -64,6 +64,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   extent: { takes: [id] },
   hasTextOfSameNumber: { takes: [id, requirement, z.array(position).max(8)] },
   preview: { takes: [facts, previewLevel] },
+  cutPreview: { takes: [id, cutChoice, previewLevel] },
   receivedPreview: { takes: [offerIdText, previewLevel] },
   receivedExtent: { takes: [offerIdText] },
   recompute: { takes: [offerIdText, id] },

@@ -19,6 +19,20 @@ export function remembered<Value>(): Remembered<Value> {
   };
 }
 
+/** Creates the memory for the last `size` values of each open home, by key. A failure is not remembered. */
+export function recent<Value>(size: number): (participant: Participant, key: string, compute: () => Promise<Value>) => Promise<Value> {
+  const kept = new WeakMap<Participant, Map<string, Promise<Value>>>();
+  return (participant, key, compute) => {
+    const values = kept.get(participant) ?? new Map<string, Promise<Value>>();
+    const value = values.get(key) ?? compute();
+    values.delete(key);
+    kept.set(participant, values.set(key, value));
+    for (const old of [...values.keys()].slice(0, -size)) values.delete(old);
+    value.catch(() => values.delete(key));
+    return value;
+  };
+}
+
 function isSame(left: unknown, right: unknown): boolean {
   if (left === right) return true;
   return Array.isArray(left) && Array.isArray(right) && left.length === right.length && left.every((item, at) => isSame(item, right[at]));

@@ -8,6 +8,7 @@ import { Checkbox, formatCoins, KeyValueList, Notice, Query, Text, usePersonName
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
+import { PreviewAssurance } from '../previews/offer-preview.tsx';
 import { checkName } from './check-choice.tsx';
 import { Doubts, ProvedColumns, SaidLines } from './offer-notes.tsx';
 
@@ -51,6 +52,7 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
     >
       <Text strong>{t('ask.buy.text', { price: formatCoins(price, language), owner: nameOf(owner, 'owner') })}</Text>
       <Text>{t('ask.buy.consequence')}</Text>
+      {described !== undefined && stated.data?.preview !== undefined && <PreviewAssurance offerId={offerId} described={described} />}
       <Doubts doubts={notes?.doubts ?? []} />
       {notes?.isRounded && (
         <Notice kind="warning" title={ofData('roundedTitle')}>

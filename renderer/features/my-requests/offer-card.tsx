@@ -1,7 +1,9 @@
 /** The card that shows an offer to its buyer: key details, who acts next, and the available actions. */
+
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { OfferView } from '../../../core/operations/offers.ts';
+import type { ResponseOf } from '../../../core/operations/table.ts';
 import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
@@ -21,6 +23,7 @@ import {
   Text,
   toast,
 } from '../../ui/index.ts';
+import { OfferChart } from '../previews/offer-preview.tsx';
 import { type Agreement, BuyDialog } from './buy-dialog.tsx';
 import { type BuyerAction, buyerTurn, isAskedFirst, isDone } from './buyer-turn.ts';
 import { Disclosure } from './disclosure.tsx';
@@ -28,15 +31,26 @@ import { useNowSeconds } from './now.ts';
 import styles from './offer-card.module.css';
 import { OfferFacts } from './offer-facts.tsx';
 
+export type ComparedOffer = ResponseOf<'requirement.offers'>[number];
+
+/** Returns the hash of an offer's description if the offer has a preview and is still running. */
+export function previewedAs({ stated, chainState }: ComparedOffer): string | undefined {
+  return stated?.preview !== undefined && (chainState === 'open' || chainState === 'sold') ? stated.described : undefined;
+}
+
 interface OfferProps {
-  readonly offer: OfferView;
+  readonly offer: ComparedOffer;
   /** True if this card has the screen's primary button. */
   readonly isPrimary: boolean;
   readonly isSought: boolean;
+  /** True if one of the neighbouring offers has a preview. */
+  readonly comparesPreviews: boolean;
 }
 
-export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
+export function OfferCard({ offer, isPrimary, isSought, comparesPreviews }: OfferProps) {
   const t = useTexts('my-requests');
+  const ofPreview = useTexts('previews');
+  const described = previewedAs(offer);
   const { turn, mine, next, others } = buyerTurn(offer, useNowSeconds());
   const language = useLanguage();
   const actions = useBuyerActions(offer);
@@ -51,11 +65,17 @@ export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
         <PersonName address={offer.owner} side="owner" />
         {next !== 'buy' && <StateBadge state={turn === 'openLate' ? 'unsold' : offer.chainState} />}
       </Row>
+      {comparesPreviews && (
+        <div>
+          {described !== undefined && <OfferChart offer={offer} described={described} />}
+          {offer.stated?.preview === undefined && <Text tone="quiet">{ofPreview('none')}</Text>}
+        </div>
+      )}
       <OfferFacts offer={offer} />
       <Stack gap={2}>
         <div className={mine ? styles.turnMine : styles.turn}>
           <div className={styles.turnText}>
-            <p>{t(`turn.${turn}`, { price })}</p>
+            <p>{turn === 'refused' && offer.received ? ofPreview('turn.refused') : t(`turn.${turn}`, { price })}</p>
             {offer.dueAt !== null && offer.chainState !== 'open' && (
               <Text size="small">{t('due', { time: formatTime(offer.dueAt * 1000, language) })}</Text>
             )}
@@ -111,7 +131,7 @@ function useBuyerActions({ offerId }: OfferView) {
   const [, navigate] = useLocation();
   // When the data arrives, this effect opens it. An effect runs only while the card is mounted.
   // So the app does not redirect a buyer who has already left this screen.
-  const hasArrived = purchases.buy.value?.received === true;
+  const hasArrived = purchases.buy.value?.received === true && purchases.buy.value.workState !== 'refused';
   useEffect(() => {
     if (hasArrived) navigate(`/received/${offerId}`);
   }, [hasArrived, navigate, offerId]);

@@ -1,6 +1,5 @@
 /** Shows the offers for a request side by side. All offers prove the same conditions, so the conditions appear only once. */
 import { BadgeCheck, Coins, PackageSearch } from 'lucide-react';
-import type { OfferView } from '../../../core/operations/offers.ts';
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
 import { unitDoubt } from '../../../core/proofs/conditions/unit-doubt.ts';
@@ -9,11 +8,11 @@ import { EmptyState, Notice, Stack } from '../../ui/index.ts';
 import { isProved, leadingOffer } from './buyer-turn.ts';
 import { useNowSeconds } from './now.ts';
 import styles from './offer-card.module.css';
-import { OfferCard } from './offer-card.tsx';
+import { type ComparedOffer, OfferCard, previewedAs } from './offer-card.tsx';
 import { useConditionsText } from './request-words.ts';
 
 interface ComparisonProps {
-  readonly offers: readonly OfferView[];
+  readonly offers: readonly ComparedOffer[];
   readonly words: RequirementWordsView | null;
   /** The offer to scroll to, if the user followed a link to it. */
   readonly offerId: string | null;
@@ -36,6 +35,7 @@ export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonPr
   const leading = leadingOffer(offers, offerId, now);
   const coverage = words && coverageOf(words);
   const isOnDelivery = offers.some(({ checkOnDelivery }) => checkOnDelivery);
+  const comparesPreviews = offers.some((offer) => previewedAs(offer) !== undefined);
   const isDoubtful = offers.some(({ answer }) =>
     words?.slots.some((slot, index) => answer?.[index] && unitDoubt(slot, answer[index]) !== null),
   );
@@ -53,9 +53,15 @@ export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonPr
         {isOnDelivery && `${t('check.delivery.offer')} `}
         {coverage?.afterDelivery && t('afterDelivery', { conditions: conditions(coverage.afterDelivery) })} {t('notProved')}
       </p>
-      <div className={styles.offers}>
+      <div className={comparesPreviews ? styles.previewed : styles.offers}>
         {offers.map((offer) => (
-          <OfferCard key={offer.offerId} offer={offer} isPrimary={offer === leading} isSought={offer.offerId === offerId} />
+          <OfferCard
+            key={offer.offerId}
+            offer={offer}
+            isPrimary={offer === leading}
+            isSought={offer.offerId === offerId}
+            comparesPreviews={comparesPreviews}
+          />
         ))}
       </div>
     </Stack>

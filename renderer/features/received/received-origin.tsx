@@ -15,11 +15,13 @@ export const LINES_MAX = 5;
 /** Warns if the delivered data differs from what the offer stated, or may not mean what was requested. */
 export function OriginWarnings({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
+  const ofPreview = useTexts('previews');
   const { data: origin } = useCall('market.origin', { offerId });
   if (!origin) return null;
   return (
     <>
       {origin.isAsStated === false && <Notice kind="warning">{t('notAsStated')}</Notice>}
+      {origin.hasFalsePreview && <Notice kind="warning">{ofPreview('differs')}</Notice>}
       <Doubts doubts={origin.doubts} />
       {origin.concealed.length > 0 && (
         <Notice kind="warning" title={t('concealedTitle')}>

@@ -45,6 +45,7 @@ export function receivedAnswers(member: Member): Answers<'received.' | 'market.o
         price: String(request.price),
         extent,
         isAsStated,
+        ...(origin.hasFalsePreview && { hasFalsePreview: origin.hasFalsePreview }),
         terms: termsView(stated.terms),
         ...columnNotes(origin),
         renamed: positions === null ? [] : renamedColumns({ requirement, positions }, columns),

@@ -201,11 +201,16 @@ export async function advanceBuying(
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
       const { words: sold } = await participant.trade.offerWords(offerId);
-      const checkPreview = async () => ((await isAsPreviewed(participant, id, sold, watch.signal)) ? null : FALSE_PREVIEW);
+      const origin = { owner, requestId, datasetId, stated: statedIn(sold) };
+      const checkPreview = async () => {
+        if (await isAsPreviewed(participant, id, sold, watch.signal)) return null;
+        await keepOrigin(participant, id, { ...origin, hasFalsePreview: true });
+        return FALSE_PREVIEW;
+      };
       // `tables.receive` creates a folder at this path only after it has unpacked and checked the data.
       // So if the folder exists, only the preview is left to check.
       if (existsSync(tables.receivedFolder(id))) return checkPreview();
-      await keepOrigin(participant, id, { owner, requestId, datasetId, stated: statedIn(sold) });
+      await keepOrigin(participant, id, origin);
       await provedPositions(participant, id, requirement);
       const expected = { datasetId, datasetRoot, ciphertextHash, asked };
       const verdict = await tables.receive(id, datasetId, key, label, expected, transferOf(participant, watch));

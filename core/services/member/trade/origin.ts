@@ -33,6 +33,8 @@ const originSchema = z.strictObject({
   datasetId: hexOfLength(32),
   stated: statedShape,
   receivedAtMs: z.number(),
+  /** Set if the data differs from the preview of its offer. */
+  hasFalsePreview: z.literal(true).exactOptional(),
 });
 type KeptOrigin = z.infer<typeof originSchema>;
 
@@ -136,6 +138,7 @@ export async function writeOriginNote(participant: Participant, offerId: string,
       say`Checked after delivery: the data is exactly what the owner recorded.`,
       ...(origin?.isAsStated === true ? [say`Rows and period are as the offer stated.`] : []),
       ...(origin?.isAsStated === false ? [say`Rows or period differ from what the offer stated.`] : []),
+      ...(origin?.hasFalsePreview ? [say`The data differs from the preview of the offer.`] : []),
       ...(origin === null ? [] : columnNotes(origin).doubts),
       say`A proof cannot show that readings are genuine.`,
     ],

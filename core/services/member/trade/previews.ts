@@ -9,6 +9,7 @@ import { assert } from '../../../base/assert.ts';
 import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { sealBox } from '../../../crypto/message-box.ts';
+import type { CutChoice } from '../../../dataset/table/cut-choice.ts';
 import { previewHash } from '../../../dataset/table/preview.ts';
 import { PREVIEW_VERSION, type Preview, type PreviewLevel, previewLevel } from '../../../dataset/table/preview-shape.ts';
 import { answersOf, failureToTell } from '../../../sharing/service-ports.ts';
@@ -18,12 +19,17 @@ import { bindingClaimIn, openPreview, type PreviewClaim, previewLabel } from '..
 import { PREVIEW_RULE } from '../../../sharing/trade/rules.ts';
 import { readyTable } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
-import { remembered } from '../remembered.ts';
+import { recent } from '../remembered.ts';
 import { tradeTools } from './tools.ts';
 import { nodesKnowing } from './updates.ts';
 
 export const previewSentDocument = (datasetId: Hex) => `preview-sent-${datasetId.slice(2)}`;
 const sentSchema = z.strictObject({ version: z.literal(1), levels: z.array(previewLevel) });
+
+export async function datasetsPreviewed({ documents }: Participant): Promise<Hex[]> {
+  const prefix = previewSentDocument('0x');
+  return (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
+}
 
 /** Returns the levels at which a preview of the dataset has left this home. */
 export async function levelsSent({ documents }: Participant, datasetId: Hex): Promise<PreviewLevel[]> {
@@ -37,13 +43,21 @@ export async function notePreviewSent(participant: Participant, datasetId: Hex, 
   await participant.documents.save(previewSentDocument(datasetId), sentSchema, { version: 1, levels: [...levels, claim.level] });
 }
 
-/** An offer needs its preview twice: for the hash, and for the storage nodes. */
-const lastPreview = remembered<string>();
+/** A preview never changes, and a window asks for it again after each event. */
+const made = recent<string>(16);
+const fetched = recent<Preview>(64);
 
 /** Returns the preview of one of the owner's recorded datasets, as canonical JSON. */
 export async function ownPreview(participant: Participant, datasetId: Hex, level: PreviewLevel): Promise<string> {
   const dataset = await readyTable(participant, datasetId);
-  return lastPreview(participant, [datasetId, level], async () => (await participant.tables).preview(dataset, level, {}));
+  return made(participant, `${datasetId} ${level}`, async () => (await participant.tables).preview(dataset, level, {}));
+}
+
+/** Returns the preview that a part would have, but for its salt. */
+export function plannedPreview(participant: Participant, datasetId: Hex, cut: CutChoice, level: PreviewLevel): Promise<string> {
+  return made(participant, JSON.stringify([datasetId, cut, level]), async () =>
+    (await participant.tables).cutPreview(datasetId, cut, level),
+  );
 }
 
 /** Returns the field for the description of an offer. */
@@ -106,12 +120,11 @@ export async function leavePreview(participant: Participant, work: SaleWork, req
 }
 
 /** Fetches the preview of an offer for one of the user's requests. @throws AppError `PREVIEW_FALSE`, `PREVIEW_MISSING` */
-export async function fetchPreview(
-  participant: Participant,
-  offer: TradeOffer,
-  pseudonymIndex: number,
-  claim: PreviewClaim,
-): Promise<Preview> {
+export function fetchPreview(participant: Participant, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
+  return fetched(participant, JSON.stringify([String(offer.offerId), claim]), () => askNodes(participant, offer, pseudonymIndex, claim));
+}
+
+async function askNodes(participant: Participant, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
   const keys = participant.keysOf(pseudonymIndex);
   const nodes = tradeTools(participant, {}, offer.market).proxies(keys);
   let isFalse = false;
@@ -129,7 +142,7 @@ export async function fetchPreview(
     });
   throw new AppError('PREVIEW_MISSING', {
     what: 'No storage node that answers has the preview of this offer.',
-    consequence: 'You cannot see the data before you buy.',
+    consequence: 'The data cannot be seen before the purchase.',
     remedy: 'If the offer is still open, try again later, or buy another offer.',
   });
 }

@@ -1,0 +1,86 @@
+/** Shows the preview of an offer to its buyer, and whether the judges check it. */
+import { BadgeCheck, TriangleAlert } from 'lucide-react';
+import { useState } from 'react';
+import type { OfferView } from '../../../core/operations/offers.ts';
+import type { ResponseOf } from '../../../core/operations/table.ts';
+import { errorViewOf, useCall } from '../../api/client.ts';
+import { useSaid, useTexts } from '../../app/texts.ts';
+import { Badge, Button, Dialog, Notice, Row, Skeleton, Stack, Text } from '../../ui/index.ts';
+import { hasChart, PreviewChart, PreviewContent } from './preview-content.tsx';
+
+type Fetched = ResponseOf<'offer.preview'>;
+
+/** `described` is the description that the buyer reads. The call fails if the offer has another one. */
+function usePreview(offerId: string, described: string) {
+  return useCall('offer.preview', { offerId, described });
+}
+
+/** The part of an offer's card: the chart of the first requested column that has one. */
+export function OfferChart({ offer, described }: { readonly offer: OfferView; readonly described: string }) {
+  const t = useTexts('previews');
+  const [isOpen, setOpen] = useState(false);
+  const result = usePreview(offer.offerId, described);
+  if (result.data === undefined) return <Missing result={result} />;
+  const { preview, isChecked } = result.data;
+  const charts = preview.columns.filter(hasChart);
+  // A preview cuts long titles.
+  const asked = offer.answer?.flatMap(
+    ({ title }) => charts.find((each) => each.title === title) ?? charts.find((each) => title.startsWith(each.title)) ?? [],
+  );
+  const column = asked?.[0] ?? charts[0];
+  return (
+    <Stack gap={2}>
+      {column ? <PreviewChart column={column} rows={preview.rows} /> : <Text tone="quiet">{t('chart.none')}</Text>}
+      <Row justify="between" wrap>
+        <Badge tone={isChecked ? 'success' : 'warning'} icon={isChecked ? <BadgeCheck /> : <TriangleAlert />}>
+          {t(isChecked ? 'checked' : 'unchecked')}
+        </Badge>
+        <Button size="small" onPress={() => setOpen(true)}>
+          {t(preview.sample.length > 0 ? 'open.rows' : 'open.chart')}
+        </Button>
+      </Row>
+      <Dialog isOpen={isOpen} onClose={() => setOpen(false)} title={t('title')} size="large">
+        <Stack gap={3}>
+          <Assurance fetched={result.data} />
+          <PreviewContent preview={preview} />
+        </Stack>
+      </Dialog>
+    </Stack>
+  );
+}
+
+/** Says before a purchase what the offer's preview is worth. */
+export function PreviewAssurance({ offerId, described }: { readonly offerId: string; readonly described: string }) {
+  const result = usePreview(offerId, described);
+  return result.data === undefined ? <Missing result={result} /> : <Assurance fetched={result.data} />;
+}
+
+function Assurance({ fetched: { isChecked, judges } }: { readonly fetched: Fetched }) {
+  const t = useTexts('previews');
+  return (
+    <Notice kind={isChecked ? 'success' : 'warning'} title={t(isChecked ? 'checked' : 'unchecked')}>
+      <p>{t(isChecked ? 'checked.text' : 'unchecked.text')}</p>
+      {judges.outdated.length > 0 && <p>{t('update.judges', { names: judges.outdated.join(', ') })}</p>}
+      {!isChecked && judges.silent.length > 0 && <p>{t('silent', { names: judges.silent.join(', ') })}</p>}
+    </Notice>
+  );
+}
+
+function Missing({ result: { error, refetch } }: { readonly result: ReturnType<typeof usePreview> }) {
+  const t = useTexts('ui');
+  const inWords = useSaid();
+  if (error === null) return <Skeleton lines={3} />;
+  const { what, consequence } = errorViewOf(error);
+  return (
+    <Notice kind="warning" title={inWords(what)}>
+      <Stack gap={2}>
+        <p>{inWords(consequence)}</p>
+        <Row>
+          <Button size="small" onPress={() => void refetch()}>
+            {t('error.retry')}
+          </Button>
+        </Row>
+      </Stack>
+    </Notice>
+  );
+}

@@ -1,0 +1,70 @@
+/** Lets the owner choose the preview of an offer. Shows what it reveals, alone and together with earlier previews of the same readings. */
+import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
+import { type PreviewLevel, previewLevels } from '../../../core/dataset/table/preview-shape.ts';
+import type { ResponseOf } from '../../../core/operations/table.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Notice, Query, RadioCards, Stack, Text } from '../../ui/index.ts';
+import { PreviewContent, Readings } from './preview-content.tsx';
+
+interface ChoiceProps {
+  readonly datasetId: string;
+  /** The part of the dataset that is offered. Without it, the whole dataset is offered. */
+  readonly cut?: CutChoice | undefined;
+  readonly level: PreviewLevel | null;
+  readonly onChange: (level: PreviewLevel | null) => void;
+}
+
+export function PreviewChoice({ datasetId, cut = {}, level, onChange }: ChoiceProps) {
+  const t = useTexts('previews');
+  return (
+    <Stack gap={3}>
+      <RadioCards
+        label={t('choice')}
+        value={level ?? 'none'}
+        onChange={(id) => onChange(id === 'none' ? null : id)}
+        options={(['none', ...previewLevels] as const).map((id) => ({ id, title: t(`level.${id}`), detail: t(`level.${id}.text`) }))}
+      />
+      {level !== null && <Planned datasetId={datasetId} cut={cut} level={level} />}
+    </Stack>
+  );
+}
+
+function Planned(asked: { readonly datasetId: string; readonly cut: CutChoice; readonly level: PreviewLevel }) {
+  const t = useTexts('previews');
+  const planned = useCall('offer.planPreview', asked);
+  const nodes = useCall('offer.updatesNeeded', {}).data?.storageNodes ?? [];
+  return (
+    <>
+      {nodes.length > 0 && <Notice kind="warning">{t('update.nodes', { numbers: nodes.join(', ') })}</Notice>}
+      <Query result={planned}>
+        {({ preview, together }) => (
+          <>
+            <Text strong>{t('buyerSees')}</Text>
+            <PreviewContent preview={preview} />
+            {together !== null && <Together together={together} />}
+          </>
+        )}
+      </Query>
+    </>
+  );
+}
+
+function Together({ together }: { readonly together: NonNullable<ResponseOf<'offer.planPreview'>['together']> }) {
+  const t = useTexts('previews');
+  const { earlier, leftOut, preview } = together;
+  return (
+    <>
+      <Notice kind="warning" title={t('together.title', { count: earlier.length + leftOut })}>
+        <p>{t('together.text')}</p>
+        <ul>
+          {[...earlier.entries()].map(([place, { name, level }]) => (
+            <li key={place}>{`${name}: ${t(`level.${level}`)}`}</li>
+          ))}
+        </ul>
+        {leftOut > 0 && <p>{t('together.leftOut', { count: leftOut })}</p>}
+      </Notice>
+      <Readings preview={preview} />
+    </>
+  );
+}

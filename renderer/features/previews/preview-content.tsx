@@ -1,0 +1,125 @@
+/** Shows all that a preview holds. The owner and the buyer see the same component. */
+import { useMemo, useState } from 'react';
+import type { PreviewView } from '../../../core/operations/previews.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
+import { localDecimal } from '../../model/figures.ts';
+import { Chart, Count, KeyValueList, Select, Stack, Text, Time } from '../../ui/index.ts';
+import styles from '../datasets/file-preview.module.css';
+import { WideTable } from '../datasets/parts.tsx';
+
+type Column = PreviewView['columns'][number];
+
+/** Returns the Unix milliseconds of a preview's time, or null if it is missing or beyond the calendar. */
+function msOf(time: string | null): number | null {
+  const ms = time?.endsWith('Z') ? Date.parse(time) : Number.NaN;
+  return Number.isNaN(ms) ? null : ms;
+}
+
+export function hasChart({ runs }: Column): boolean {
+  return runs?.some(({ least }) => least !== null) === true;
+}
+
+/** Draws the least, mean and greatest value of each run. Runs stand at their first times, or at their first rows if a time is missing. */
+export function PreviewChart({ column, rows }: { readonly column: Column; readonly rows: number }) {
+  const t = useTexts('previews');
+  const series = useMemo(() => {
+    const runs = column.runs ?? [];
+    const times = runs.flatMap(({ time }) => msOf(time) ?? []);
+    const figures = (name: 'least' | 'mean' | 'greatest') => runs.map((run) => (run[name] === null ? null : Number(run[name])));
+    return {
+      ...(times.length === runs.length
+        ? { axis: 'time' as const, at: times }
+        : { axis: 'row' as const, at: runs.map((_, run) => Math.floor((run * rows) / runs.length) + 1) }),
+      ...{ minimum: figures('least'), mean: figures('mean'), maximum: figures('greatest') },
+    };
+  }, [column, rows]);
+  return <Chart label={column.title} description={t('chart.description', { column: column.title })} unit={column.unit} {...series} />;
+}
+
+export function PreviewContent({ preview }: { readonly preview: PreviewView }) {
+  const t = useTexts('previews');
+  const language = useLanguage();
+  const { rows, width, columns, shown } = preview;
+  const [first, last] = [msOf(preview.first), msOf(preview.last)];
+  const period = first !== null && last !== null && (
+    <span>
+      <Time ms={first} /> – <Time ms={last} />
+    </span>
+  );
+  const described = (column: Column) =>
+    column.kind === 'number'
+      ? t('columnInSteps', { column: columnName(column), step: localDecimal(column.step ?? '', language) })
+      : column.title;
+  return (
+    <Stack gap={3}>
+      <KeyValueList
+        items={[
+          { label: t('rows'), value: <Count value={rows} /> },
+          ...(period ? [{ label: t('period'), value: period }] : []),
+          { label: t('columns'), value: columns.map(described).join('; '), ...(shown < width && { help: t('tooWide', { shown, width }) }) },
+        ]}
+      />
+      <Readings preview={preview} />
+    </Stack>
+  );
+}
+
+/** Shows the chart of one column at a time, and the sample rows. */
+export function Readings({ preview }: { readonly preview: PreviewView }) {
+  const t = useTexts('previews');
+  const [chosen, setChosen] = useState<string>();
+  const options = preview.columns.flatMap((column, position) =>
+    hasChart(column) ? { id: String(position), label: columnName(column) } : [],
+  );
+  const id = (options.find((option) => option.id === chosen) ?? options[0])?.id;
+  const column = preview.columns[Number(id)];
+  return (
+    <Stack gap={3}>
+      {options.length > 1 && <Select label={t('chart.of')} value={id ?? null} onChange={setChosen} options={options} />}
+      {column ? <PreviewChart column={column} rows={preview.rows} /> : <Text tone="quiet">{t('chart.none')}</Text>}
+      {preview.sample.length > 0 && <Sample preview={preview} />}
+    </Stack>
+  );
+}
+
+function Sample({ preview: { columns, sample, shown } }: { readonly preview: PreviewView }) {
+  const t = useTexts('previews');
+  const language = useLanguage();
+  const heads = columns.slice(0, shown).map((column, position) => ({ ...column, position }));
+  const title = t('sample', { count: sample.length });
+  const cellText = ({ kind }: Column, cell: string | null) => {
+    if (cell === null) return '–';
+    if (kind === 'time') return cell.replace('T', ' ').replace('Z', '');
+    return kind === 'number' ? localDecimal(cell, language) : cell;
+  };
+  return (
+    <Stack gap={2}>
+      <Text strong>{title}</Text>
+      <WideTable label={title}>
+        <table className={styles.table}>
+          <thead>
+            <tr>
+              {heads.map((column) => (
+                <th key={column.position} scope="col" data-kind={column.kind}>
+                  {column.kind === 'time' ? `${column.title} (UTC)` : columnName(column)}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {[...sample.entries()].map(([row, cells]) => (
+              <tr key={row}>
+                {heads.map((column) => (
+                  <td key={column.position} data-kind={column.kind}>
+                    {cellText(column, cells[column.position] ?? null)}
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </WideTable>
+    </Stack>
+  );
+}
