@@ -21,14 +21,13 @@ import type { StoryListener, StoryPlan } from './story-parts.ts';
 /** Checks that the circuit refuses the false statement, and that the contract refuses a proof of a weaker statement. */
 export async function forceRefusals(
   plan: StoryPlan,
-  { requestId, datasetId, trial }: DataNotFitting,
+  { requestId, datasetId, positions }: DataNotFitting,
   listener: StoryListener,
 ): Promise<void> {
   const owner = await openParticipant({ home: join(plan.folder, 'owner'), lock: plan.lock });
   try {
     const commitment = await (await owner.tables).commitment(await datasetNamed(owner, datasetId));
     const { requirement } = await requestNamed(owner, requestId);
-    const positions = trial.slots.map(({ position }) => position ?? 0);
     const hash = await loadPoseidon();
     const prove = (asked: Requirement) => {
       const binding = tradeBinding(tradeOfferId(requestId, datasetId));

@@ -1,21 +1,29 @@
 /**
- * Demonstrates a version 2 trade from request to payment. Then tries a second sale, which fails because the first sale was exclusive.
+ * Demonstrates the sale of a part with a preview, from request to payment. A second sale then fails, because the first was exclusive.
  * Each stage checks the existing state first, so the demo can resume after it is killed.
  */
 
-import { rm } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { withTable } from '../adapters/datasets/table-folder.ts';
 import { inspectTable } from '../adapters/import/inspect.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
+import { csvOf } from '../dataset/table/csv.ts';
 import { readUnit } from '../dataset/units/spelling.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import { datasets } from '../services/member/datasets/datasets.ts';
+import { knownParts } from '../services/member/datasets/lineage.ts';
+import { makePart } from '../services/member/datasets/parts.ts';
 import { advanceTable, importTable, proveReadings } from '../services/member/datasets/tables.ts';
 import type { Participant } from '../services/member/home/participant.ts';
 import { advanceBuying, askFor, publishRequest, requests, saveBought } from '../services/member/trade/buying.ts';
+import { offeredData } from '../services/member/trade/offered-data.ts';
+import { fetchPreview } from '../services/member/trade/previews.ts';
 import { advanceSale, draftSale, sales, type Trial, tryRequest } from '../services/member/trade/selling.ts';
+import type { TradeOffer } from '../sharing/trade/market.ts';
+import { bindingClaimIn } from '../sharing/trade/preview-claim.ts';
 import type { RequestWork } from '../sharing/trade/request-workflow.ts';
 import type { Watch } from '../sharing/watch.ts';
 import { digestOf, inOrder, type StoryListener, type StoryPlan, short } from './story-parts.ts';
@@ -26,13 +34,16 @@ export class DataNotFitting extends Error {
   readonly trial: Trial;
   readonly requestId: Hex;
   readonly datasetId: Hex;
+  /** The positions of the requested columns in the part `datasetId`. `trial` has those in the imported file. */
+  readonly positions: readonly number[];
   override name = 'DataNotFitting';
 
-  constructor(trial: Trial, requestId: Hex, datasetId: Hex) {
+  constructor(trial: Trial, requestId: Hex, datasetId: Hex, positions: readonly number[]) {
     super('the data does not meet the requirement');
     this.trial = trial;
     this.requestId = requestId;
     this.datasetId = datasetId;
+    this.positions = positions;
   }
 }
 
@@ -53,15 +64,18 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
     request !== null,
   );
 
-  const datasetId = await recorded(plan, owner, buyer, listener);
+  listener.stage(4, 'Encrypt');
+  away(listener, 'the buyer, two proxies of four');
+  const { sourceId, datasetId, positions } = await cutOut(plan, owner, requestId, listener);
+  await recordPart(datasetId, owner, buyer, listener);
 
   listener.stage(7, 'Offer');
   away(listener, 'the buyer, the PKG, one proxy of four');
-  const trial = await tryRequest(owner, requestId, datasetId);
-  if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId);
+  const trial = await tryRequest(owner, requestId, sourceId);
+  if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId, positions);
   listener.check('dry run: every condition holds on the local data', true);
   const [known] = (await sales(owner)).filter((sale) => sale.requestId === requestId);
-  const { offerId } = known ?? (await draftSale(owner, requestId, datasetId));
+  const { offerId } = known ?? (await draftSale(owner, requestId, datasetId, { preview: 'rows' }));
   await advanceSale(owner, offerId, { onState: (state) => listener.done(`the offer is ${state}`) });
   const offered = await whenVisible(() => buyer.trade.offer(BigInt(offerId)));
   listener.check(
@@ -71,13 +85,14 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
 
   listener.stage(8, 'Buy and receive');
   away(listener, 'the owner, two proxies of four');
+  await tellPreview(buyer, offered, listener);
   const watch: Watch = { onState: (state) => listener.done(`the purchase is ${state}`) };
   const received = await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true }, watch);
   listener.check('the data decrypts, and its root matches the root on the chain', received.state === 'ended' && received.received);
   const copy = join(plan.folder, 'received.csv');
   await rm(copy, { force: true });
   await saveBought(buyer, offerId, copy);
-  const [sent, arrived] = [await digestOf(plan.data), await digestOf(copy)];
+  const [sent, arrived] = [await digestOf(await savedPart(plan, owner, datasetId)), await digestOf(copy)];
   listener.check(`the received file equals the sent one: SHA-256 ${arrived}`, sent === arrived);
 
   listener.stage(9, 'Pay');
@@ -101,14 +116,38 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
   await tellSecondSale(requirement, datasetId, owner, buyer, listener);
 }
 
-/** Stages 4 to 6: encrypts the dataset, records it on the chain and proves every reading. */
-async function recorded(plan: StoryPlan, owner: Participant, buyer: Participant, listener: StoryListener): Promise<Hex> {
-  listener.stage(4, 'Encrypt');
-  away(listener, 'the buyer, two proxies of four');
-  const [known] = await datasets(owner);
-  const datasetId = known?.datasetId ?? (await importTable(owner, plan.data, { pseudonymIndex: 0, units: new Map() })).datasetId;
-  const { rows, columns } = await (await owner.tables).document(datasetId);
+/** Imports the file, and makes the part that holds only what the request asks for. */
+async function cutOut(plan: StoryPlan, owner: Participant, requestId: Hex, listener: StoryListener) {
+  const parts = await knownParts(owner);
+  const known = (await datasets(owner)).find(({ datasetId }) => !parts.has(datasetId));
+  const source = known ?? (await importTable(owner, plan.data, { pseudonymIndex: 0, units: new Map() }));
+  const { rows, columns } = await (await owner.tables).document(source.datasetId);
   listener.done(`${rows} rows of ${columns.length} columns are imported`);
+  const { planned, positions } = await offeredData(owner, requestId, source, { part: {} });
+  const { work } = await makePart(owner, planned, { forOffer: true });
+  listener.done(`a part is cut: the ${planned.plan.columns.length} requested columns, without the original file`);
+  return { sourceId: source.datasetId, datasetId: work.datasetId, positions };
+}
+
+/** Writes the owner's part as CSV, and returns the file's path. */
+async function savedPart({ folder }: StoryPlan, owner: Participant, datasetId: Hex): Promise<string> {
+  const path = join(folder, 'sent.csv');
+  await withTable((await owner.tables).ownFiles(datasetId), (table) => writeFile(path, csvOf(table)));
+  return path;
+}
+
+async function tellPreview(buyer: Participant, offer: TradeOffer | null, listener: StoryListener): Promise<void> {
+  if (offer?.state !== 'open') return;
+  const claim = bindingClaimIn((await buyer.trade.offerWords(offer.offerId)).words);
+  // An earlier version of the demo may have made the offer in a kept folder.
+  if (claim === null) return;
+  const { shown } = await fetchPreview(buyer, offer, 0, claim);
+  const [runs, rows] = [Math.max(...shown.map((column) => column.runs.length)), shown[0]?.sample.length];
+  listener.done(`the buyer sees a preview with the hash on the chain: a chart of ${runs} points and ${rows} sample rows`);
+}
+
+/** Stages 4 to 6: encrypts the dataset, records it on the chain and proves every reading. */
+async function recordPart(datasetId: Hex, owner: Participant, buyer: Participant, listener: StoryListener): Promise<void> {
   const work = await advanceTable(owner, datasetId, {
     onState: (state) => {
       listener.done(`the dataset is ${state}`);
@@ -126,7 +165,6 @@ async function recorded(plan: StoryPlan, owner: Participant, buyer: Participant,
   listener.stage(6, 'Prove every reading, once for all buyers');
   away(listener, 'the buyer, the PKG, the proxies');
   await proveReadings(owner, datasetId, { onProgress: ({ done, total }) => total > 0 && listener.progress(`proof ${done} of ${total}`) });
-  return datasetId;
 }
 
 /** Stage 10: shows that the market refuses a second offer of the dataset while the first buyer has exclusive use of it. */

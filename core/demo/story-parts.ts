@@ -7,7 +7,7 @@ import type { DocumentLock } from '../crypto/sealed-document.ts';
 
 /** The inputs of a demo run. */
 export interface StoryPlan {
-  /** The working folder. It contains the `network` folder, and the demo adds the owner's home, the buyer's home and the received file. */
+  /** The working folder. It contains the `network` folder, and the demo adds both homes, and the sent and the received file. */
   readonly folder: string;
   readonly lock: DocumentLock;
   readonly data: string;

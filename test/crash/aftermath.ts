@@ -60,7 +60,6 @@ const threshold = 2;
 export async function examineStories(
   network: Network,
   stories: readonly string[],
-  data: string,
   passphrase: string,
   found: Aftermath,
 ): Promise<Traces[]> {
@@ -77,8 +76,8 @@ export async function examineStories(
         await consumer.close();
         await owner.close();
       }
-      if ((await sha256Of(join(folder, 'received.csv'))) !== (await sha256Of(data)))
-        found.violations.push(`${basename(folder)}: the received file differs from the original`);
+      if ((await sha256Of(join(folder, 'received.csv'))) !== (await sha256Of(join(folder, 'sent.csv'))))
+        found.violations.push(`${basename(folder)}: the received file differs from the sent part`);
     }
     const topics = loadContractArtifact('dataRecords').abi.encodeFilterTopics('DataRecorded', []);
     const records = (await provider.getLogs({ address: network.contracts.dataRecords, topics, fromBlock: 0 })).length;
@@ -105,8 +104,8 @@ async function examineOutbox({ outbox }: Participant, provider: JsonRpcProvider,
  */
 async function examineTrade(network: Network, story: string, owner: Participant, consumer: Participant, found: Aftermath): Promise<Traces> {
   const [allDatasets, allOffers, allPurchases] = [await datasets(owner), await sales(owner), await boughtOffers(consumer)];
-  const [dataset, purchase] = [allDatasets[0], allPurchases[0]];
-  if (allDatasets.length !== 1 || allOffers.length !== 2 || allPurchases.length !== 1)
+  const [dataset, purchase] = [allDatasets.find(({ state }) => state === 'ready'), allPurchases[0]];
+  if (allDatasets.length !== 2 || allOffers.length !== 2 || allPurchases.length !== 1)
     found.violations.push(`${story}: ${allDatasets.length} datasets, ${allOffers.length} offers, ${allPurchases.length} purchases`);
   const offer = allOffers.find(({ offerId }) => offerId === purchase?.offerId);
   assert(

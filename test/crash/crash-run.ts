@@ -108,7 +108,7 @@ class CrashRun {
         const home = join(this.#folder, 'story-1', 'owner');
         for (const violation of await crashRunCommand(home, passphrase, runKills, seed)) this.#violation(violation);
       }
-      const traces = await examineStories(network, this.#storyFolders, data, passphrase, this.#found);
+      const traces = await examineStories(network, this.#storyFolders, passphrase, this.#found);
       await this.#stopServices();
       await examineHomes(this.#folder, this.#storyFolders, traces, this.#acknowledged, passphrase, this.#found);
     } finally {

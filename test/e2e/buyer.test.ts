@@ -98,13 +98,23 @@ test('the buyer compares two offers, and can buy only after agreeing to the term
   const requestId = (await ask(window, 'requirement.mine', {})).items[0]?.requestId ?? '';
   await hands.become('Ada');
   for (const datasetId of datasets)
-    await offered(window, (await ask(window, 'offer.make', { requestId, datasetId, columns: null })).offerId);
+    await offered(
+      window,
+      (await ask(window, 'offer.make', { requestId, datasetId, columns: null, preview: datasetId === datasets[0] ? 'rows' : 'chart' }))
+        .offerId,
+    );
   await hands.become('Carl');
   await hands.open('My requests');
   await look('requests');
   await hands.choose(/hydraulic press/);
   await sees('Proved: Every value between 50 and 110');
   const cards = ['600', '320'].map((rows) => window.getByRole('article').filter({ has: window.getByText(rows, { exact: true }) }));
+  for (const card of cards) await card.getByRole('img', { name: /least, mean and greatest values of value/ }).waitFor();
+  await hands.press('See sample rows');
+  await window.getByRole('dialog').getByText('Checked preview').waitFor();
+  expect(await window.getByRole('region', { name: '20 sample rows' }).getByRole('row').count()).toBe(21);
+  await look('preview');
+  await window.keyboard.press('Escape');
   const [first, second] = await Promise.all(cards.map((card) => card.boundingBox()));
   await look('offers');
   expect(await window.locator('main button[class*="primary"]').allInnerTexts()).toEqual(['Buy']);

@@ -1,10 +1,13 @@
 /** Trades between this program and the released one, in both directions, and on the services of both. Rita never updates her program. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { networkFolders } from '../../core/services/network/folders.ts';
+import { networkShape } from '../../core/services/operator/founding/creation.ts';
 import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
-import { type Run, type Service, serve } from '../kit/command-line.ts';
+import { type Run, type Service, serve, vouchsafe } from '../kit/command-line.ts';
 import { releasedCheckout } from '../kit/released-program.ts';
 import { createStoryNetwork, storyServices } from '../kit/story-network.ts';
 import { draft, type Member, memberAt, sell, typist } from '../kit/typing-member.ts';
@@ -55,6 +58,33 @@ describe('on a network that the released program made', () => {
 
   test('a new owner records without proofs, and sells to a released buyer who needs them', async () =>
     sell(nina, rita, await draft(nina), { recording: ['--no-proofs'] }));
+
+  test('a preview needs one updated storage node, is not called checked under a released judge, and disturbs no released party', async () => {
+    const { datasetId } = await draft(nina);
+    await nina.types('dataset', 'publish', datasetId);
+    const request = ['requirement', 'publish', '--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '1'];
+    const offer = ['offer', 'make', (await rita.types(...request)).requestId, datasetId, '--columns', '2', '--preview', 'rows'];
+    expect((await vouchsafe([...offer, '--home', nina.home], current)).errors).toMatch(/PREVIEW_NEEDS_UPDATE.*1, 2, 3, 4/s);
+
+    await services?.stop();
+    const { validators, pkg, proxies } = networkFolders(network, await networkShape(network));
+    const running = [await serve(['validator', '--home', ...validators.flat()], validators.flat().length, released)];
+    services = { stop: async () => void (await Promise.all(running.map((service) => service.stop()))) };
+    running.push(await serve(['pkg', '--home', pkg], 1, released));
+    for (const home of proxies) running.push(await serve(['proxy', '--home', home], 1, home === proxies[2] ? current : released));
+    expect((await nina.types('status')).updatesNeeded).toEqual({ storageNodes: [1, 2, 4], judges: [expect.any(String)] });
+
+    const { offerId } = await nina.types(...offer);
+    // A copy of Rita's home shows what she would see after an update.
+    cpSync(rita.home, `${rita.home}-updated`, { recursive: true });
+    expect(await memberAt(`${rita.home}-updated`, current).types('offer', 'preview', offerId)).toMatchObject({
+      ...{ level: 'rows', rows: 40, first: '2024-03-01T10:10:00Z', sample: [expect.anything(), expect.anything()] },
+      ...{ checked: false, judges: { outdated: [expect.any(String)] } },
+    });
+    await rita.types('purchase', 'accept', offerId);
+    expect(await typist(released)('judge', offerId, '--decide', '--network-home', network)).toMatchObject({ asRecorded: true });
+    expect(await nina.types('offer', 'continue', offerId)).toMatchObject({ state: 'paid' });
+  });
 
   test('after the operator and an owner update, her old draft is recorded and sold to a released buyer', async () => {
     const ada = await admit(network, released, 'Ada', released);

@@ -30,10 +30,13 @@ import { leafHash, rootOver } from '../../core/dataset/table/commitment.ts';
 import { previewHash } from '../../core/dataset/table/preview.ts';
 import { FALSE_PREVIEW } from '../../core/dataset/table/preview-shape.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
+import { planPreview } from '../../core/services/member/answers/preview-plan.ts';
+import { viewOfOwn } from '../../core/services/member/answers/preview-views.ts';
 import { previewAnswers } from '../../core/services/member/answers/previews.ts';
 import { readCatalogue, unlistDataset } from '../../core/services/member/catalogue/catalogue.ts';
 import { agreeToTerms, attachTerms } from '../../core/services/member/catalogue/terms-of-use.ts';
 import { datasetNamed } from '../../core/services/member/datasets/datasets.ts';
+import { makePart, planPart } from '../../core/services/member/datasets/parts.ts';
 import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import type { Member } from '../../core/services/member/member.ts';
@@ -579,6 +582,25 @@ describe('a preview', () => {
     expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
     expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'at-fault', received: true });
     await saveBought(buyer, String(offerId), join(net.folder, `${offerId}.csv`));
+    expect(await originOf(buyer, String(offerId))).toMatchObject({ hasFalsePreview: true });
+  });
+
+  test('of a part is known to the owner before the part exists, also together with the previews sent before', async () => {
+    const minute = (count: number) => Date.UTC(2026, 0, 1, 0, count);
+    const cut = { columns: [1], fromMs: minute(10), toMs: minute(110), rename: [{ column: 1, title: 'oven' }] };
+    const { preview, together } = await planPreview(owner, { datasetId, cut, level: 'rows' });
+    const { work } = await makePart(owner, await planPart(owner, await datasetNamed(owner, datasetId), cut), {});
+    expect(viewOfOwn(await (await owner.tables).preview(work, 'rows', {}))).toEqual(preview);
+    expect(together).toMatchObject({ earlier: [{ level: 'rows' }], leftOut: 0 });
+    const joined = together?.preview;
+    expect([joined?.columns[1]?.title, joined?.columns[1]?.runs?.length, joined?.sample.length]).toEqual(['oven', 15 + 5, 15 + 5]);
+    expect(joined?.sample.slice(4, 6)).toEqual([
+      ['2026-01-01T01:01:00Z', '26.1'],
+      ['2026-01-01T02:22:00Z', '24.2'],
+    ]);
+    // The same preview again reveals nothing new, and other data has nothing in common with it.
+    for (const id of [datasetId, await imported()])
+      expect((await planPreview(owner, { datasetId: id, cut: {}, level: 'rows' })).together).toBeNull();
   });
 
   test('is not shown if the judge would check another one, or if the owner withholds it', async () => {

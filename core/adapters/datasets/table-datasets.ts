@@ -181,7 +181,7 @@ export class TableDatasets extends HomeFolders {
 
   /** Returns the preview of a part that is not made yet. It has no seed, so its salt means nothing. */
   cutPreview(datasetId: Hex, choice: CutChoice, level: PreviewLevel): Promise<string> {
-    return withTable(this.ownFolder(datasetId), async (table) =>
+    return withTable(this.ownFiles(datasetId), async (table) =>
       previewOf(await cutView(table, await planCut(table, choice)), new Uint8Array(32), level),
     );
   }

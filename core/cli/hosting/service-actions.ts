@@ -1,6 +1,7 @@
 /** Implements `vouchsafe validator|pkg|proxy`. */
 
 import { join } from 'node:path';
+import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { type Running, readServiceDescription, startService } from '../../services/hosting/service-home.ts';
 import { asOperator } from '../../services/operator/as-operator.ts';
 import { createValidator, genesisAt } from '../../services/validator/creation.ts';
@@ -158,7 +159,10 @@ export async function judge(offer: string, options: OperatorOptions & { readonly
     const { step, reason } = judgement.ok ? { step: null, reason: null } : judgement;
     addResult({ offerId, asRecorded: judgement.ok, step, reason, decided: options.decide === true });
     if (judgement.ok) print('The data matches what the owner recorded.');
-    else print(`Step ${judgement.step} fails, ${judgedSteps[judgement.step]}: ${judgement.reason}.`);
+    else
+      print(
+        `Step ${judgement.step} fails, ${judgement.reason === FALSE_PREVIEW ? 'the preview' : judgedSteps[judgement.step]}: ${judgement.reason}.`,
+      );
     if (options.decide) print(judgement.ok ? 'The owner is paid.' : "The buyer received the price and the owner's deposit.");
   });
 }

@@ -30,6 +30,8 @@ describe('the demo', () => {
     expect(output).toContain('every reading is proved, and three proxies signed storage receipts');
     expect(output).toContain('checked: the contract refuses the offer: ExclusivelyTaken');
     expect(output).toContain('checked: the received file equals the sent one');
+    expect(output).toContain('a part is cut: the 2 requested columns, without the original file');
+    expect(output).toContain('a chart of 30 points and 20 sample rows');
     expect(output).toContain('All 14 checks passed.');
     expect(code).toBe(0);
     expect(readdirSync(temporary)).toEqual([]);

@@ -55,7 +55,7 @@ async function offerPreview(member: Member, asked: RequestOf<'offer.preview'>): 
     async () => judgesKnowing(await participant.pkg.current(), [PREVIEW_RULE], offer.market),
   );
   return {
-    preview: viewOf(preview),
+    preview,
     described: isOwn(member, offer.buyer) ? described : null,
     isChecked: isMajority,
     judges: { outdated, silent },

@@ -12,7 +12,7 @@ import { sealBox } from '../../../crypto/message-box.ts';
 import type { CutChoice } from '../../../dataset/table/cut-choice.ts';
 import { previewHash } from '../../../dataset/table/preview.ts';
 import { PREVIEW_VERSION, type Preview, type PreviewLevel, previewLevel } from '../../../dataset/table/preview-shape.ts';
-import { answersOf, failureToTell } from '../../../sharing/service-ports.ts';
+import { answersOf, failureToTell, passingErrors } from '../../../sharing/service-ports.ts';
 import type { TradeOffer, TradeRequest } from '../../../sharing/trade/market.ts';
 import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
 import { bindingClaimIn, openPreview, type PreviewClaim, previewLabel } from '../../../sharing/trade/preview-claim.ts';
@@ -127,14 +127,17 @@ export function fetchPreview(participant: Participant, offer: TradeOffer, pseudo
 async function askNodes(participant: Participant, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
   const keys = participant.keysOf(pseudonymIndex);
   const nodes = tradeTools(participant, {}, offer.market).proxies(keys);
-  let isFalse = false;
+  const failures: AppError[] = [];
   for await (const answer of answersOf(nodes, (node, _, signal) => node.preview(offer.offerId, signal))) {
-    if ('failure' in answer) continue;
+    if ('failure' in answer) {
+      failures.push(answer.failure);
+      continue;
+    }
     const preview = await openPreview(keys.messageKey, offer.offerId, claim, answer.value);
     if (preview !== null) return preview;
-    isFalse = true;
   }
-  if (isFalse)
+  if (failures.every(({ code }) => passingErrors.includes(code)) && failures.length === nodes.length) throw failures[0];
+  if (failures.length < nodes.length)
     throw new AppError('PREVIEW_FALSE', {
       what: 'The stored preview is not the one that the offer names.',
       consequence: 'It is not shown, because nobody would check it after delivery.',
