@@ -29,15 +29,15 @@ export async function misreadUnitsIn(folder: KeyedFolder): Promise<readonly Misr
     if (!isAppError(error)) throw error;
   }
   const found = misreadUnits(columns, (title) => stated.get(title) ?? []);
-  await ifWritable(() => keep(folder, found));
+  await ifWritable(() => keepMisreadUnits(folder, found));
   return found;
 }
 
 /** Records that the units of a dataset are right. */
 export function confirmUnitsIn(folder: KeyedFolder): Promise<void> {
-  return keep(folder, []);
+  return keepMisreadUnits(folder, []);
 }
 
-function keep(folder: KeyedFolder, found: readonly MisreadUnit[]): Promise<void> {
+export function keepMisreadUnits(folder: KeyedFolder, found: readonly MisreadUnit[]): Promise<void> {
   return writeNote(folder, resultName, JSON.stringify(found));
 }
