@@ -18,6 +18,7 @@ import { fillTable, tableOf } from '../../dataset/import/rows/filled-table.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
+import { cutView } from '../../dataset/table/cut.ts';
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { type CutPlan, planCut } from '../../dataset/table/cut-plan.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';

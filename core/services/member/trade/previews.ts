@@ -70,8 +70,7 @@ export async function claimOf(participant: Participant, datasetId: Hex, level: P
  * @throws AppError `OFFER_HAS_OTHER_PREVIEW`
  */
 export async function keepsDraft({ trade, outbox }: Participant, known: SaleWork, level: PreviewLevel | undefined): Promise<boolean> {
-  if (known.state === 'ended') return known.outcome !== 'unsold';
-  if (known.preview === level) return true;
+  if (known.state === 'ended' || known.preview === level) return true;
   if (known.state === 'drafted' || known.state === 'proved') return false;
   const isSent = async () =>
     (await outbox.pending()).includes(`offer-${known.offerId}`) ||
