@@ -133,7 +133,13 @@ async function sell({ plan, listener, owner, buyer, datasetId }: Trading, { conf
   await publishRequest(buyer, requestId);
   await whenVisible(() => owner.trade.request(requestId));
   const trial = await tryRequest(owner, requestId, datasetId);
-  if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId);
+  if (!trial.holds)
+    throw new DataNotFitting(
+      trial,
+      requestId,
+      datasetId,
+      trial.slots.map(({ position }) => position ?? 0),
+    );
   const { offerId } = await draftSale(owner, requestId, datasetId);
   await advanceSale(owner, offerId);
   listener.done('the buyer published a request, and the owner offered the data with a proof');

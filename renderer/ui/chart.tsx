@@ -27,6 +27,8 @@ export interface ChartProps {
   /** Omit `minimum` to draw `maximum` as a single line. */
   readonly minimum?: readonly (number | null)[];
   readonly maximum: readonly (number | null)[];
+  /** A line within the band. */
+  readonly mean?: readonly (number | null)[];
   readonly unit?: string;
   /** Called with the range that the user zoomed to, or with nulls when the zoom is reset. */
   readonly onRange?: (from: number | null, to: number | null) => void;
@@ -101,7 +103,7 @@ function ZoomableChart(props: ChartProps & { readonly unit: string }) {
 }
 
 /** Draws the chart and its legend into the elements that have the returned refs. Redraws when the size or the theme changes. */
-function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange }: ChartProps, onSelect: (range: Range) => void) {
+function usePlot({ label, axis, at, minimum, maximum, mean, unit = '', asked, onRange }: ChartProps, onSelect: (range: Range) => void) {
   const t = useTexts('ui');
   const language = useLanguage();
   const place = useRef<HTMLDivElement>(null);
@@ -119,6 +121,7 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
     const names = [
       t(axis === 'time' ? 'chart.time' : 'table.row'),
       ...(minimum === undefined ? [label] : [t('chart.maximum'), t('chart.minimum')]),
+      ...(mean === undefined ? [] : [t('chart.mean')]),
     ];
     // A line cannot show a single value between two gaps. If most values are missing, the chart therefore also draws each value as a point.
     const isSparse = maximum.filter((value) => value !== null).length < maximum.length / 2;
@@ -142,7 +145,7 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
       };
       plot = new uPlot(
         options,
-        [at.map((value) => value / scale), [...maximum], ...(minimum === undefined ? [] : [[...minimum]])],
+        [at.map((value) => value / scale), ...[maximum, minimum, mean].flatMap((values) => (values === undefined ? [] : [[...values]]))],
         element,
       );
     };
@@ -156,7 +159,7 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
       theme.disconnect();
       plot?.destroy();
     };
-  }, [label, axis, at, minimum, maximum, unit, low, high, zooms, language, t]);
+  }, [label, axis, at, minimum, maximum, mean, unit, low, high, zooms, language, t]);
   return { place, legend };
 }
 
@@ -181,10 +184,11 @@ function appearance({
   const locale = localeOf[language];
   const grid = { stroke: token('--chart-grid'), width: 1 };
   const axis = { stroke: token('--text-quiet'), grid, ticks: { ...grid, size: 4 }, font: `${token('--size-1')} ${token('--font-text')}` };
-  const line = (label: string): uPlot.Series => ({
+  const line = (label: string, index: number): uPlot.Series => ({
     label,
     stroke: token('--chart-line'),
-    width: 1.25,
+    // The edges of a band are faint if it has a line within.
+    width: lines.length === 3 && index < 2 ? 0.25 : 1.25,
     points: { show: isSparse, size: 5 },
     value: (_, shown) => (shown === null ? '–' : `${formatNumber(shown, language)} ${unit}`),
   });

@@ -19,7 +19,7 @@ import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 import { hintAtPart, tellContents } from './offer-contents.ts';
-import { tellPreview } from './preview-actions.ts';
+import { showPlanned, tellPreview } from './preview-actions.ts';
 import { showRecords } from './trade-records.ts';
 import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { tellBeforeFirstTrade } from './trust-words.ts';
@@ -75,6 +75,7 @@ export function check(requestId: string, datasetId: string, options: OfferOption
     if (holds) print('The data meets the requirement.');
     else if (slots.some(({ doubt }) => doubt !== null)) print('The data is not offered while a unit is in doubt.');
     else print('The data does not meet the requirement, so no proof can be made.');
+    if (holds && options.preview !== undefined) await showPlanned(call, asked, options.preview);
     await (holds ? tellBeforeFirstTrade(call) : hintAtPart(call, asked, slots));
   });
 }

@@ -5,6 +5,7 @@ import { datasetCommand } from '../datasets/dataset-commands.ts';
 import { homeCommand } from '../home-command.ts';
 
 const offerActions = () => import('./offer-actions.ts');
+const previewOption = (description: string) => new Option('--preview <level>', description).choices(['chart', 'rows']);
 
 export function ownerCommands(): Command[] {
   return [datasetCommand(), offerCommand()];
@@ -17,6 +18,7 @@ function offerCommand(): Command {
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
     .option('--only-asked', 'check only the requested columns and period')
+    .addOption(previewOption('also show the preview that the buyer would see'))
     .action(async (requestId, datasetId, options) => (await offerActions()).check(requestId, datasetId, options));
   homeCommand(offer, 'make', 'prove that a dataset meets a request, and offer it with a deposit')
     .argument('<requirement>', 'id of the request')
@@ -25,9 +27,7 @@ function offerCommand(): Command {
     .option('--only-asked', 'cut out the requested columns and period, record that part, and offer it without the original file')
     .option('--accept-overlap', 'offer although it is unknown whether an exclusive trade has the same readings')
     .option('--accept-units', 'offer although the check doubts that a unit means what the buyer asked for')
-    .addOption(
-      new Option('--preview <level>', 'let the buyer see a chart, or also up to 20 rows, before paying').choices(['chart', 'rows']),
-    )
+    .addOption(previewOption('let the buyer see a chart, or also up to 20 rows, before paying'))
     .option('--short-windows', 'has no effect')
     .action(async (requestId, datasetId, options) => (await offerActions()).make(requestId, datasetId, options));
   homeCommand(offer, 'preview', 'show the preview of an offer that you got or made')
