@@ -1,10 +1,10 @@
-/** Frames of integers are decoded in halves of 32 bits. The result must be that of exact arithmetic. */
+/** Frames of integers are encoded and decoded in halves of 32 bits. The result must be that of exact arithmetic. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { decodeIntegers } from '../../core/dataset/table/frames.ts';
+import { decodeIntegers, encodeIntegers } from '../../core/dataset/table/frames.ts';
 import { EMPTY, MalformedTable } from '../../core/dataset/table/table.ts';
 
-const nearPowerOfTwo = fc.tuple(fc.constantFrom(0n, 31n, 32n, 33n, 63n, 64n), fc.bigInt(-3n, 3n));
+const nearPowerOfTwo = fc.tuple(fc.constantFrom(0n, 31n, 32n, 33n, 51n, 52n, 63n, 64n), fc.bigInt(-3n, 3n));
 const code = fc.oneof(
   nearPowerOfTwo.map(([bits, offset]) => BigInt.asUintN(64, (1n << bits) + offset)),
   fc.bigInt(0n, 2n ** 64n - 1n),
@@ -23,7 +23,10 @@ test('any frame gives the exact integers, or is refused if one is out of range',
       });
       const decode = () => [...decodeIntegers(planes, codes.length)];
       if (cells.some((cell) => cell !== null && (cell <= EMPTY || cell >= -EMPTY))) expect(decode).toThrow(MalformedTable);
-      else expect(decode()).toEqual(cells.map((cell) => cell ?? EMPTY));
+      else {
+        expect(decode()).toEqual(cells.map((cell) => cell ?? EMPTY));
+        expect(encodeIntegers(BigInt64Array.from(decode()))).toEqual(planes);
+      }
     }),
     { numRuns: 2000 },
   );

@@ -38,10 +38,8 @@ function encodePlainIntegers(cells: BigInt64Array): Uint8Array | null {
     const step = value - last;
     const code = 1 + (step >= 0 ? 2 * step : -2 * step - 1);
     last = value;
-    let plane = row;
-    for (let rest = code % HALF; rest > 0; rest = Math.floor(rest / 256), plane += length) planes[plane] = rest;
-    plane = row + 4 * length;
-    for (let rest = Math.floor(code / HALF); rest > 0; rest = Math.floor(rest / 256), plane += length) planes[plane] = rest;
+    for (let rest = code | 0, plane = row; rest !== 0; rest >>>= 8, plane += length) planes[plane] = rest;
+    for (let rest = (code / HALF) | 0, plane = row + 4 * length; rest !== 0; rest >>>= 8, plane += length) planes[plane] = rest;
   }
   return planes;
 }
