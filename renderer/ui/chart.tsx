@@ -4,7 +4,7 @@
  */
 
 import { ZoomIn, ZoomOut } from 'lucide-react';
-import { useEffect, useRef, useState } from 'react';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
 import uPlot from 'uplot';
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 import type { Language } from '../../core/operations/shapes.ts';
@@ -15,6 +15,7 @@ import 'uplot/dist/uPlot.min.css';
 import { useLanguage, useTexts } from '../app/texts.ts';
 import { Button, IconButton } from './button.tsx';
 import styles from './chart.module.css';
+import { classNames } from './class-names.ts';
 import { formatComputed, formatCount, formatNumber } from './format.ts';
 
 export interface ChartProps {
@@ -43,6 +44,30 @@ const TICK_AND_GAP = 10;
 /** The chart is as wide as its parent. Changing `label` resets the zoom history. */
 export function Chart(props: ChartProps) {
   return <ZoomableChart key={props.label} {...props} unit={unitForPeople(props.unit ?? '')} />;
+}
+
+export interface PeriodChartProps extends Omit<ChartProps, 'onRange' | 'asked'> {
+  /** The time zone of the x axis. */
+  readonly zone: string;
+  /** The chart shades this period. Null means that it is open on that side. */
+  readonly period: readonly [number | null, number | null];
+  readonly onPeriod: (from: number, to: number) => void;
+  readonly action: ReactNode;
+}
+
+/** A low chart on which the user drags a period. */
+export function PeriodChart({ onPeriod, action, ...props }: PeriodChartProps) {
+  const unit = unitForPeople(props.unit ?? '');
+  const { place } = usePlot({ ...props, unit }, (range) => onPeriod(...range));
+  return (
+    <figure className={styles.chart}>
+      <figcaption className={styles.caption}>
+        <span>{columnName({ title: props.label, unit })}</span>
+        <span className={styles.zoom}>{action}</span>
+      </figcaption>
+      <div ref={place} className={classNames(styles.place, styles.low)} role="img" aria-label={props.description} />
+    </figure>
+  );
 }
 
 function ZoomableChart(props: ChartProps & { readonly unit: string }) {
@@ -101,7 +126,8 @@ function ZoomableChart(props: ChartProps & { readonly unit: string }) {
 }
 
 /** Draws the chart and its legend into the elements that have the returned refs. Redraws when the size or the theme changes. */
-function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange }: ChartProps, onSelect: (range: Range) => void) {
+function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'period'>>, onSelect: (range: Range) => void) {
+  const { label, axis, at, minimum, maximum, unit = '', asked, onRange, zone, period } = props;
   const t = useTexts('ui');
   const language = useLanguage();
   const place = useRef<HTMLDivElement>(null);
@@ -111,7 +137,8 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
     select.current = onSelect;
   });
   const [low = null, high = null] = asked ?? [];
-  const zooms = onRange !== undefined;
+  const [start = null, end = null] = period ?? [];
+  const drags = (onRange ?? period) !== undefined;
   useEffect(() => {
     const element = place.current;
     if (element === null) return;
@@ -134,11 +161,12 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
       plot?.destroy();
       const options: uPlot.Options = {
         ...size(),
-        ...appearance({ isTime: axis === 'time', names, unit, language, isSparse, token }),
+        ...appearance({ isTime: axis === 'time', names, unit, language, isSparse, zone, token }),
+        ...(zone !== undefined && { tzDate: (seconds: number) => uPlot.tzDate(new Date(seconds * 1000), zone) }),
         legend: { mount: (_, table) => legend.current?.append(table) },
-        cursor: { drag: { x: zooms, y: false, setScale: false }, points: { size: 6 } },
+        cursor: { drag: { x: drags, y: false, setScale: false }, points: { size: 6 } },
         scales: { x: { time: axis === 'time' }, y: { range: (_, least, greatest) => valuesShown(least, greatest, [low, high]) } },
-        hooks: { setSelect: [selected], drawClear: [(self) => shade(self, low, high, token('--success-soft'))] },
+        hooks: { setSelect: [selected], drawClear: [(self) => shade(self, 'y', [low, high], token('--success-soft')), (self) => shade(self, 'x', [start && start / scale, end && end / scale], token('--accent-soft'))] },
       };
       plot = new uPlot(
         options,
@@ -156,7 +184,7 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
       theme.disconnect();
       plot?.destroy();
     };
-  }, [label, axis, at, minimum, maximum, unit, low, high, zooms, language, t]);
+  }, [label, axis, at, minimum, maximum, unit, low, high, start, end, zone, drags, language, t]);
   return { place, legend };
 }
 
@@ -167,6 +195,8 @@ interface Appearance {
   readonly unit: string;
   readonly language: Language;
   readonly isSparse: boolean;
+  /** The default is the zone of this computer. */
+  readonly zone: string | undefined;
   readonly token: (name: string) => string;
 }
 
@@ -176,6 +206,7 @@ function appearance({
   unit,
   language,
   isSparse,
+  zone,
   token,
 }: Appearance): Omit<uPlot.Options, 'width' | 'height'> {
   const locale = localeOf[language];
@@ -196,7 +227,7 @@ function appearance({
         ...axis,
         space: ALONG_LABEL_WIDTH,
         values: (_, ticks, _axis, _space, step) =>
-          isTime ? timeLabels(ticks, step, locale) : ticks.map((tick) => (Number.isInteger(tick) ? formatCount(tick, language) : null)),
+          isTime ? timeLabels(ticks, step, locale, zone) : ticks.map((tick) => (Number.isInteger(tick) ? formatCount(tick, language) : null)),
       },
       {
         ...axis,
@@ -205,7 +236,7 @@ function appearance({
       },
     ],
     series: [
-      { label: along, value: (_, shown) => (shown === null ? '–' : isTime ? momentLabel(shown, locale) : formatCount(shown, language)) },
+      { label: along, value: (_, shown) => (shown === null ? '–' : isTime ? momentLabel(shown, locale, zone) : formatCount(shown, language)) },
       ...lines.map(line),
     ],
     bands: lines.length === 1 ? [] : [{ series: [1, 2], fill: token('--chart-band') }],
@@ -233,14 +264,19 @@ function valuesShown(least: number | null, greatest: number | null, asked: reado
   return uPlot.rangeNum(Math.min(least, ...near), Math.max(greatest, ...near), 0.1, true);
 }
 
-function shade(plot: uPlot, low: number | null, high: number | null, colour: string): void {
-  if (low === null && high === null) return;
+/** Shades the plot between two values of one axis. Null reaches to the edge. */
+function shade(plot: uPlot, axis: 'x' | 'y', ends: readonly [number | null, number | null], colour: string): void {
+  if (ends.every((end) => end === null)) return;
   const { ctx, bbox } = plot;
-  const floor = bbox.top + bbox.height;
-  const top = high === null ? bbox.top : Math.max(bbox.top, plot.valToPos(high, 'y', true));
-  const bottom = low === null ? floor : Math.min(floor, plot.valToPos(low, 'y', true));
+  const [first, length] = axis === 'x' ? [bbox.left, bbox.width] : [bbox.top, bbox.height];
+  // The y axis points upwards, but pixels count downwards.
+  const [near, far] = axis === 'x' ? ends : [ends[1], ends[0]];
+  const from = near === null ? first : Math.max(first, plot.valToPos(near, axis, true));
+  const to = far === null ? first + length : Math.min(first + length, plot.valToPos(far, axis, true));
+  const size = Math.max(0, to - from);
   ctx.save();
   ctx.fillStyle = colour;
-  ctx.fillRect(bbox.left, top, bbox.width, Math.max(0, bottom - top));
+  if (axis === 'x') ctx.fillRect(from, bbox.top, size, bbox.height);
+  else ctx.fillRect(bbox.left, from, bbox.width, size);
   ctx.restore();
 }

@@ -10,7 +10,7 @@ import { localDecimal } from '../../model/figures.ts';
 import { Button, Checkbox, formatCount, Select, Sparkline, TextField } from '../../ui/index.ts';
 import { KindLabel } from './cell-kinds.tsx';
 import styles from './column-table.module.css';
-import { WideTable } from './parts.tsx';
+import { WideTable } from './wide-table.tsx';
 
 export interface ColumnChoice {
   readonly isRecorded: boolean;

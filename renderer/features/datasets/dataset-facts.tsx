@@ -6,7 +6,7 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Bytes, Copyable, Count, formatCount, KeyValueList, PersonName, Section, Stack, Text, Time } from '../../ui/index.ts';
 import styles from './dataset-facts.module.css';
 import { DatasetTimeline } from './dataset-timeline.tsx';
-import { WideTable } from './parts.tsx';
+import { WideTable } from './wide-table.tsx';
 
 export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');

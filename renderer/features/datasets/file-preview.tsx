@@ -5,7 +5,7 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { formatCount, Row, Section, Stack } from '../../ui/index.ts';
 import { type CellKind, KindLabel, kindIcons } from './cell-kinds.tsx';
 import styles from './file-preview.module.css';
-import { WideTable } from './parts.tsx';
+import { WideTable } from './wide-table.tsx';
 
 const kinds: readonly CellKind[] = ['time', 'number', 'text', 'missing', 'odd'];
 type PreviewRow = InspectionView['preview']['first'][number];

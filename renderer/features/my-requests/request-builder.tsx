@@ -1,5 +1,5 @@
 /** The form for writing and publishing a request. It previews the conditions as a sentence and shows the cost. */
-import { useEffect, useState } from 'react';
+import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
@@ -23,6 +23,7 @@ import {
   Text,
   TextField,
   toast,
+  useSettled,
 } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
 import { RequestWords } from '../open-requests/request-words.tsx';
@@ -123,13 +124,7 @@ function useVerdict(words: RequirementWordsView | null): {
   error: Error | null;
   checked: RequirementWordsView | null;
 } {
-  const text = words === null ? null : JSON.stringify(words);
-  const [settled, setSettled] = useState(text);
-  useEffect(() => {
-    const timer = setTimeout(() => setSettled(text), 300);
-    return () => clearTimeout(timer);
-  }, [text]);
-  const isSettled = text !== null && settled === text;
+  const isSettled = JSON.stringify(useSettled(words)) === JSON.stringify(words) && words !== null;
   const check = useCall('requirement.check', { words: words ?? emptyWords }, { enabled: isSettled });
   if (!isSettled) return { problem: null, error: null, checked: null };
   return { problem: check.data?.problem ?? null, error: check.error, checked: check.data?.problem === null ? words : null };

@@ -3,13 +3,15 @@
  * The owner selects one dataset, and then sees what this dataset still lacks and what to do next.
  */
 
-import { FileUp, Lock } from 'lucide-react';
+import { FileUp, Lock, Scissors } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { Redirect } from 'wouter';
+import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DryRunView, MatchView, RequirementView, RequirementWordsView } from '../../../core/operations/requests.ts';
 import { columnsAsked } from '../../../core/proofs/conditions/columns-asked.ts';
-import { useCall, useTask } from '../../api/client.ts';
+import { errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useSaid, useTexts } from '../../app/texts.ts';
 import {
   Button,
@@ -28,6 +30,8 @@ import {
   usePage,
 } from '../../ui/index.ts';
 import { MisreadUnits } from '../datasets/misread-units.tsx';
+import { fixedColumns, PartDialog } from '../parts/part-dialog.tsx';
+import { emptyPartDraft, readPart, zoneOfDataset } from '../parts/part-draft.ts';
 import { Conditions } from './dry-run.tsx';
 import { MakeOffer } from './make-offer.tsx';
 
@@ -81,10 +85,10 @@ export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: st
           hideLabel
           value={match.datasetId}
           onChange={setPicked}
-          options={shown.map(({ datasetId, datasetName, verdict, ready }) => ({
+          options={shown.map(({ datasetId, datasetName, verdict, onlyAsPart }) => ({
             id: datasetId,
             title: datasetName,
-            detail: t(verdict === 'meets' && !ready ? 'match.not-ready' : `match.${verdict}`),
+            detail: t(verdict === 'meets' && onlyAsPart ? 'match.as-part' : `match.${verdict}`),
           }))}
         />
         {showsAll && <Pager {...pager} />}
@@ -111,48 +115,107 @@ function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
   const t = useTexts('open-requests');
   const { requestId } = asked.requirement;
   const { datasetId } = match;
-  // The dataset columns to offer. Null until the owner has chosen columns or has confirmed the suggested columns.
-  const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
-  const trial = useCall('offer.dryRun', { requestId, datasetId, columns: chosen ?? match.columns }, { keepPrevious: true });
-  const dataset = useCall('dataset.get', { datasetId }).data;
+  const dataset = useCall('dataset.get', { datasetId });
   const offer = useCall('offer.list', { requestId, datasetId }).data?.items.find((each) => !['none', 'unsold'].includes(each.chainState));
-  if (offer !== undefined) {
-    return (
-      <Step kind="info" title={t('offered.title')} text={t(`my-offers:turn.${offer.chainState}`)}>
-        <LinkButton to={`/grants/${offer.offerId}`} kind="primary">
-          {t('offered.open')}
-        </LinkButton>
-      </Step>
-    );
-  }
+  if (offer === undefined) return <Query result={dataset}>{(loaded) => <PartTrial {...asked} match={match} dataset={loaded} />}</Query>;
   return (
-    <Query result={trial}>
-      {(result) => (
-        <>
-          {dataset !== undefined && <MisreadUnits dataset={dataset} />}
-          {!trial.isPlaceholderData && (
-            <NextStep {...asked} match={match} result={result} onConfirm={chosen === null ? () => setChosen(match.columns) : null} />
-          )}
-          <Conditions result={result} words={asked.words} onChoose={setChosen} />
-        </>
-      )}
-    </Query>
+    <Step kind="info" title={t('offered.title')} text={t(`my-offers:turn.${offer.chainState}`)}>
+      <LinkButton to={`/grants/${offer.offerId}`} kind="primary">
+        {t('offered.open')}
+      </LinkButton>
+    </Step>
   );
 }
 
-function NextStep({
-  match,
-  result,
-  onConfirm,
-  ...asked
-}: Asked & { readonly match: MatchView; readonly result: DryRunView; readonly onConfirm: (() => void) | null }) {
+/** Tries the part of the dataset that the request asks for, with the owner's changes. */
+function PartTrial({ match, dataset, ...asked }: Asked & { readonly match: MatchView; readonly dataset: DatasetView }) {
+  const t = useTexts('open-requests');
+  const inWords = useSaid();
+  const { requestId } = asked.requirement;
+  // The dataset columns to offer. Null until the owner has chosen columns or has confirmed the suggested columns.
+  const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
+  const [draft, setDraft] = useState(emptyPartDraft);
+  const [isChanging, setChanging] = useState(false);
+  const tried = { requestId, datasetId: dataset.datasetId, columns: chosen ?? match.columns };
+  const columns = tried.columns.filter((column) => column !== null);
+  const cut = readPart(draft, zoneOfDataset(dataset), fixedColumns(dataset, columns)).cut ?? {};
+  const trial = useCall('offer.dryRun', { ...tried, part: cut }, { keepPrevious: true });
+  // If the part has no rows or values, the conditions are shown for the whole dataset, and the owner can still choose other columns.
+  const refusal = trial.error && errorViewOf(trial.error);
+  const noPart = refusal?.code.startsWith('PART_') ? refusal : null;
+  const whole = useCall('offer.dryRun', tried, { enabled: noPart !== null });
+  const change = columns.length === asked.words.slots.length && (
+    <Button icon={<Scissors />} onPress={() => setChanging(true)}>
+      {t('part.change')}
+    </Button>
+  );
+  return (
+    <>
+      <MisreadUnits dataset={dataset} />
+      {noPart !== null && <Fails {...asked} reason={inWords(noPart.what)} change={change} />}
+      <Query result={noPart === null ? trial : whole}>
+        {(result) => (
+          <>
+            {noPart === null && !trial.isPlaceholderData && (
+              <NextStep
+                {...{ ...asked, match, dataset, result, cut, change }}
+                isChanged={draft !== emptyPartDraft}
+                onConfirm={chosen === null ? () => setChosen(match.columns) : null}
+              />
+            )}
+            <Conditions result={result} words={asked.words} onChoose={setChosen} />
+          </>
+        )}
+      </Query>
+      {isChanging && (
+        <PartDialog
+          title={t('part.title')}
+          lead={t('part.lead')}
+          dataset={dataset}
+          first={draft}
+          asked={{ requestId, columns }}
+          confirmLabel={t('part.confirm')}
+          onConfirm={(changed) => {
+            setDraft(changed);
+            setChanging(false);
+          }}
+          onClose={() => setChanging(false)}
+        />
+      )}
+    </>
+  );
+}
+
+function Fails({ reason, change, ...asked }: Asked & { readonly reason: string; readonly change: ReactNode }) {
+  const t = useTexts('open-requests');
+  return (
+    <Step kind="info" title={t('dry-run.fails')} text={`${reason} ${t('dry-run.fails-text')}`.trim()}>
+      <ImportFor {...asked} />
+      {change}
+    </Step>
+  );
+}
+
+interface NextStepProps extends Asked {
+  readonly match: MatchView;
+  readonly dataset: DatasetView;
+  readonly result: DryRunView;
+  readonly cut: CutChoice;
+  /** Whether the owner has changed the part. The verdict of `match` is about the part that was asked. */
+  readonly isChanged: boolean;
+  /** The button that changes the part. */
+  readonly change: ReactNode;
+  readonly onConfirm: (() => void) | null;
+}
+
+function NextStep({ match, dataset, result, cut, isChanged, change, onConfirm, ...asked }: NextStepProps) {
   const t = useTexts('open-requests');
   const inWords = useSaid();
   const { verdict } = match;
   const doubts = result.slots.flatMap(({ doubt }) => (doubt === null ? [] : inWords(doubt))).join(' ');
   // The owner's consent is tied to the words that were shown, so another choice of columns asks again.
   const [accepted, setAccepted] = useState('');
-  if (verdict === 'answered' || verdict === 'reserved' || verdict === 'sold' || verdict === 'offered') {
+  if (verdict === 'answered' || (!isChanged && (verdict === 'reserved' || verdict === 'sold' || verdict === 'offered'))) {
     return (
       <Step kind="info" title={t('conflict.title')} text={t(`conflict.${verdict}`)}>
         {verdict === 'sold' ? (
@@ -162,18 +225,13 @@ function NextStep({
             {t('conflict.open')}
           </LinkButton>
         )}
+        {verdict !== 'answered' && change}
       </Step>
     );
   }
   if (verdict === 'no-unit' && result.slots.every(({ column }, slot) => column === match.columns[slot]))
     return <AddUnits {...asked} match={match} result={result} />;
-  if (!result.holds) {
-    return (
-      <Step kind="info" title={t('dry-run.fails')} text={`${doubts} ${t('dry-run.fails-text')}`.trim()}>
-        <ImportFor {...asked} />
-      </Step>
-    );
-  }
+  if (!result.holds) return <Fails {...asked} reason={doubts} change={change} />;
   if (doubts !== '' && doubts !== accepted) {
     return (
       <Step kind="warning" title={t('doubt.title')} text={`${doubts} ${t('doubt.text')}`}>
@@ -198,11 +256,8 @@ function NextStep({
       </Step>
     );
   }
-  return match.ready ? (
-    <MakeOffer requirement={asked.requirement} datasetId={match.datasetId} answers={answers} acceptUnits={doubts !== ''} />
-  ) : (
-    <RecordFirst match={match} />
-  );
+  const columns = answers.map(({ source }) => source);
+  return <MakeOffer requirement={asked.requirement} {...{ dataset, columns, cut, change }} acceptUnits={doubts !== ''} />;
 }
 
 function AddUnits({
@@ -233,6 +288,7 @@ function AddUnits({
   );
 }
 
+/** A dataset of version 1 can be checked only after it is recorded again. */
 function RecordFirst({ match: { datasetId } }: { readonly match: MatchView }) {
   const t = useTexts('open-requests');
   const d = useTexts('datasets');
@@ -259,7 +315,7 @@ function Step({
     <Notice {...notice}>
       <Stack gap={3}>
         <p>{text}</p>
-        <Row>{children}</Row>
+        <Row wrap>{children}</Row>
       </Stack>
     </Notice>
   );

@@ -1,40 +1,65 @@
-/** The card for making an offer. It states the price, the deposit, the terms and which information becomes public. */
+/** The card before an offer: what the buyer gets, what the owner gets, and who else could read the data. */
 
 import { ShieldCheck } from 'lucide-react';
+import { type ReactNode, useState } from 'react';
 import { useLocation } from 'wouter';
-import type { ColumnView } from '../../../core/operations/datasets.ts';
+import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+import type { OfferContentsView } from '../../../core/operations/parts.ts';
 import type { RequirementView } from '../../../core/operations/requests.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { columnName } from '../../model/column-name.ts';
-import { Button, Card, formatCoins, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
+import { roughDuration } from '../../model/rough-duration.ts';
+import {
+  Amount,
+  Button,
+  Card,
+  Checkbox,
+  ErrorPanel,
+  formatBytes,
+  formatCoins,
+  type KeyValue,
+  KeyValueList,
+  Notice,
+  Query,
+  Row,
+  Stack,
+  TaskProgress,
+  Text,
+  Time,
+  toast,
+} from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { useTermsName } from '../catalogue/terms-of-use.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
+import { SaidLines } from '../my-requests/offer-notes.tsx';
+import { Contents } from '../parts/contents.tsx';
 
-/**
- * The card appears once the data has passed the dry run, which checks the request's conditions on this computer.
- * `answers` has one dataset column for each column that the request asks for.
- */
-export function MakeOffer({
-  requirement: { requestId, terms },
-  datasetId,
-  answers,
-  acceptUnits,
-}: {
+interface OfferProps {
   readonly requirement: RequirementView;
-  readonly datasetId: string;
-  readonly answers: readonly ColumnView[];
+  readonly dataset: DatasetView;
+  /** The position of the dataset's column for each column that the request asks for. */
+  readonly columns: number[];
+  /** How the offered part differs from what was asked. */
+  readonly cut: CutChoice;
   readonly acceptUnits: boolean;
-}) {
+  /** The button that changes the part. */
+  readonly change: ReactNode;
+}
+
+/** The card appears once the part has passed the dry run, which checks the request's conditions on this computer. */
+export function MakeOffer({ requirement: { requestId, terms }, dataset, columns, cut, acceptUnits, change }: OfferProps) {
   const t = useTexts('open-requests');
-  const language = useLanguage();
+  const ofParts = useTexts('parts');
   const [path, navigate] = useLocation();
   const make = useTask('offer.make');
-  const network = useCall('network.status', {});
-  const termsOfUse = useCall('terms.attached', { datasetId }).data;
-  const termsName = useTermsName();
+  const [original, setOriginal] = useState(false);
+  const [acceptOverlap, setAcceptOverlap] = useState(false);
+  const offered = { requestId, datasetId: dataset.datasetId, columns, part: { ...cut, original } };
+  const result = useCall('offer.contents', offered, { keepPrevious: true });
+  const isOffline = useCall('network.status', {}).data?.online === false;
   const start = () =>
-    make.run({ requestId, datasetId, columns: answers.map(({ source }) => source), acceptUnits }).then(
+    make.run({ ...offered, acceptUnits, acceptOverlap }).then(
       (offer) => {
         // Proving takes a while. If the user has left this screen in the meantime, do not navigate to the offer.
         if (location.hash !== `#${path}`) return;
@@ -43,37 +68,98 @@ export function MakeOffer({
       },
       () => undefined, // TaskProgress shows the error
     );
-  const columns = new Intl.ListFormat(language, { type: 'conjunction' }).format(
-    answers.map(({ name, unit }) => t('sentence.quoted', { text: columnName({ title: name, unit }) })),
-  );
+  const isBlocked = ({ conflict, isRecorded }: OfferContentsView) =>
+    result.isPlaceholderData || (isOffline && !isRecorded) || (conflict === 'unknown' ? !acceptOverlap : conflict !== null);
   return (
-    <Card title={t('make.title')}>
-      <Stack gap={2}>
-        <Text>{t('make.price', { price: formatCoins(terms.price, language) })}</Text>
-        <Text>{t('make.deposit', { deposit: formatCoins(terms.deposit, language) })}</Text>
-        {terms.exclusiveUntil === 0 ? null : (
-          <Notice kind="warning" title={t('make.exclusive')}>
-            {t('make.exclusive-text', { time: formatTime(terms.exclusiveUntil * 1000, language) })}
-          </Notice>
+    <Card title={ofParts('gets')} actions={!make.running && change}>
+      <Query result={result}>
+        {(contents) => (
+          <Stack gap={3}>
+            <Contents contents={contents} source={dataset} />
+            <Original file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
+            <Deal terms={terms} datasetId={contents.offeredId ?? dataset.datasetId} provingSeconds={contents.provingSeconds} />
+            <Disclosure title={t('make.public')}>
+              <SaidLines lines={contents.becomesPublic} />
+            </Disclosure>
+            <BeforeTrade />
+            {contents.conflict === 'unknown' ? (
+              <Checkbox isSelected={acceptOverlap} onChange={setAcceptOverlap} help={t('make.overlap-help')}>
+                {t('make.overlap')}
+              </Checkbox>
+            ) : (
+              contents.conflict !== null && <Notice kind="warning">{t(`conflict.${contents.conflict}`)}</Notice>
+            )}
+            {isOffline && <Notice kind="info">{t(contents.isRecorded ? 'make.offline' : 'make.offline-unrecorded')}</Notice>}
+            {contents.offeredId !== null && !make.running && <Obstacle datasetId={contents.offeredId} />}
+            <TaskProgress task={make} title={t('make.running')} />
+            <Row align="center" gap={4} wrap>
+              <Button kind="primary" icon={<ShieldCheck />} busy={make.running} isDisabled={!make.running && isBlocked(contents)} onPress={start}>
+                {t('make.start')}
+              </Button>
+              {(make.running || !contents.isRecorded) && (
+                <Text tone="quiet" size="small">
+                  {t(make.running ? 'make.cancel-note' : 'make.records')}
+                </Text>
+              )}
+            </Row>
+          </Stack>
         )}
-        {termsOfUse !== undefined && (
-          <Text>{termsOfUse === null ? t('make.no-terms') : t('make.terms', { name: termsName(termsOfUse) })}</Text>
-        )}
-        <Text tone="quiet">{t('make.public', { columns })}</Text>
-        <BeforeTrade />
-        {network.data?.online === false ? <Notice kind="info">{t('make.offline')}</Notice> : null}
-        {make.running || make.error !== null ? <TaskProgress task={make} title={t('make.running')} /> : null}
-        <Row align="center" gap={4} wrap>
-          <Button kind="primary" icon={<ShieldCheck />} busy={make.running} onPress={start}>
-            {t('make.start')}
-          </Button>
-          {make.running && (
-            <Text tone="quiet" size="small">
-              {t('make.cancel-note')}
-            </Text>
-          )}
-        </Row>
-      </Stack>
+      </Query>
     </Card>
   );
+}
+
+/** `onTick` is null while the choice cannot change. */
+function Original({
+  file,
+  isTicked,
+  onTick,
+}: {
+  readonly file: OfferContentsView['original'];
+  readonly isTicked: boolean;
+  readonly onTick: ((isTicked: boolean) => void) | null;
+}) {
+  const t = useTexts('open-requests');
+  const language = useLanguage();
+  if (file === null) return null;
+  return (
+    <>
+      <Checkbox isSelected={isTicked} isDisabled={onTick === null} onChange={(next) => onTick?.(next)}>
+        {t('make.original', { name: file.name, size: formatBytes(file.bytes, language) })}
+      </Checkbox>
+      {isTicked && file.beyond.length > 0 && (
+        <Notice kind="warning" title={t('make.beyond')}>
+          <SaidLines lines={file.beyond} />
+        </Notice>
+      )}
+    </>
+  );
+}
+
+function Deal({
+  terms: { price, deposit, exclusiveUntil },
+  datasetId,
+  provingSeconds,
+}: Pick<RequirementView, 'terms'> & Pick<OfferContentsView, 'provingSeconds'> & { readonly datasetId: string }) {
+  const t = useTexts('open-requests');
+  const language = useLanguage();
+  const termsName = useTermsName();
+  const termsOfUse = useCall('terms.attached', { datasetId }).data;
+  const trust = useCall('network.status', {}).data?.trust;
+  const facts: (KeyValue | false)[] = [
+    { label: t('make.price'), value: <Amount wei={price} />, help: t('make.deposit', { deposit: formatCoins(deposit, language) }) },
+    trust !== undefined && {
+      label: t('make.readers'),
+      value: t('make.readers-are', { needed: trust.needed, names: trust.authorities.join(', ') }),
+    },
+    termsOfUse !== undefined && { label: t('make.terms'), value: termsOfUse === null ? t('make.no-terms') : termsName(termsOfUse) },
+    exclusiveUntil > 0 && { label: t('exclusive'), value: <Time seconds={exclusiveUntil} />, help: t('exclusive-help') },
+    provingSeconds > 0 && { label: t('make.proving'), value: t('make.proving-time', { time: roughDuration(provingSeconds, language) }) },
+  ];
+  return <KeyValueList items={facts.filter((fact) => fact !== false)} />;
+}
+
+/** Says why the recording of the offered dataset has stopped. */
+function Obstacle({ datasetId }: { readonly datasetId: string }) {
+  return <ErrorPanel error={useCall('dataset.get', { datasetId }).data?.obstacle} compact />;
 }

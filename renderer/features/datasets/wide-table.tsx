@@ -1,7 +1,7 @@
 /** A table wrapper shared by the import form and the dataset details. */
 import type { ReactNode } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import styles from './parts.module.css';
+import styles from './wide-table.module.css';
 
 /** Lets a table scroll sideways if it is wider than the window. */
 export function WideTable({ children, label }: { readonly children: ReactNode; readonly label?: string }) {

@@ -1,0 +1,77 @@
+/** Shows what a part or an offer holds: its columns, period and rows, and the first rows. */
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+import type { ContentsView } from '../../../core/operations/parts.ts';
+import { localeOf } from '../../../electron/language.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
+import { localDecimal } from '../../model/figures.ts';
+import { formatCount, type KeyValue, KeyValueList, Notice, Stack } from '../../ui/index.ts';
+import { WideTable } from '../datasets/wide-table.tsx';
+import { SaidLines } from '../my-requests/offer-notes.tsx';
+import { zoneName, zoneOfDataset } from './part-draft.ts';
+import styles from './parts.module.css';
+
+/** More names would hide the other facts. The table of the first rows has all columns. */
+const NAMES_MAX = 8;
+const ROWS_SHOWN = 3;
+
+/** `source` is the dataset that is cut. `more` has further facts, which follow the number of rows. */
+export function Contents({
+  contents: { columns, rows, period, firstRows, notes },
+  source,
+  more = [],
+}: {
+  readonly contents: ContentsView;
+  readonly source: DatasetView;
+  readonly more?: readonly KeyValue[];
+}) {
+  const t = useTexts('parts');
+  const language = useLanguage();
+  const zone = zoneOfDataset(source);
+  const times = new Intl.DateTimeFormat(localeOf[language], { dateStyle: 'medium', timeStyle: 'short', timeZone: zoneName(zone) });
+  const names = columns.map(({ name, unit }) => columnName({ title: name, unit }));
+  const share = (some: number, all: number) => t('share', { some: formatCount(some, language), all: formatCount(all, language) });
+  const listed = [...names.slice(0, NAMES_MAX), ...(names.length > NAMES_MAX ? ['…'] : [])].join(', ');
+  return (
+    <Stack gap={3}>
+      <KeyValueList
+        items={[
+          { label: t('columns'), value: `${share(columns.length, source.columns.length)}: ${listed}` },
+          ...(period === null ? [] : [{ label: t('period'), value: `${times.formatRange(period.firstMs, period.lastMs)} (${zone.place})` }]),
+          { label: t('rows'), value: share(rows, source.rows) },
+          ...more,
+        ]}
+      />
+      <WideTable label={t('first-rows')}>
+        <table className={styles.rows}>
+          <thead>
+            <tr>
+              {columns.map(({ source: position, type }, place) => (
+                <th key={position} scope="col" data-kind={type}>
+                  {names[place]}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {firstRows.slice(0, ROWS_SHOWN).map((cells, row) => (
+              // biome-ignore lint/suspicious/noArrayIndexKey: rows may repeat, and hold no state
+              <tr key={row}>
+                {columns.map(({ source: position, type }, place) => (
+                  <td key={position} data-kind={type}>
+                    {type === 'number' ? localDecimal(cells[place] ?? '', language) : cells[place]}
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </WideTable>
+      {notes.length > 0 && (
+        <Notice kind="info">
+          <SaidLines lines={notes} />
+        </Notice>
+      )}
+    </Stack>
+  );
+}

@@ -1,0 +1,57 @@
+/** The button with which an owner makes a part of a dataset, and keeps it as a dataset of its own. */
+import { Scissors } from 'lucide-react';
+import { useState } from 'react';
+import { useLocation } from 'wouter';
+import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+import { DATASET_NAME_LENGTH_MAX } from '../../../core/sharing/dataset-record.ts';
+import { useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, TaskProgress, TextField, toast } from '../../ui/index.ts';
+import { fixedColumns, PartDialog } from './part-dialog.tsx';
+import { emptyPartDraft } from './part-draft.ts';
+
+export function MakePart({ dataset }: { readonly dataset: DatasetView }) {
+  const t = useTexts('parts');
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <Button icon={<Scissors />} onPress={() => setOpen(true)}>
+        {t('make')}
+      </Button>
+      {isOpen && <NewPart dataset={dataset} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+function NewPart({ dataset, onClose }: { readonly dataset: DatasetView; readonly onClose: () => void }) {
+  const t = useTexts('parts');
+  const [path, navigate] = useLocation();
+  const [name, setName] = useState('');
+  const cutting = useTask('dataset.cut');
+  const fixed = fixedColumns(dataset);
+  const make = (cut: CutChoice) =>
+    cutting.run({ datasetId: dataset.datasetId, cut, ...(name.trim() !== '' && { name: name.trim() }) }).then(
+      (part) => {
+        toast({ kind: 'success', text: t(part.isNew ? 'make.done' : 'make.exists', { name: part.name }) });
+        onClose();
+        if (location.hash === `#${path}`) navigate(`/datasets/${part.datasetId}`);
+      },
+      () => undefined, // TaskProgress shows the error
+    );
+  return (
+    <PartDialog
+      title={t('make.title', { name: dataset.name })}
+      lead={t('make.lead')}
+      dataset={dataset}
+      first={{ ...emptyPartDraft, columns: dataset.columns.flatMap(({ source }) => (fixed.includes(source) ? [] : source)) }}
+      confirmLabel={t('make.confirm')}
+      busy={cutting.running}
+      onConfirm={(_, cut) => void make(cut)}
+      onClose={onClose}
+      status={cutting.running || cutting.error !== null ? <TaskProgress task={cutting} /> : null}
+    >
+      <TextField label={t('make.name')} value={name} onChange={setName} maxLength={DATASET_NAME_LENGTH_MAX} help={t('make.name-help')} />
+    </PartDialog>
+  );
+}

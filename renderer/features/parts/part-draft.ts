@@ -1,0 +1,91 @@
+/** Defines the draft of a part: what the owner has ticked and typed. Validates a draft and converts it to a cut. */
+import { offsetText, Zone } from '../../../core/dataset/import/time/zones.ts';
+import type { CutChoice, Take } from '../../../core/dataset/table/cut-choice.ts';
+import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
+import { readTime } from '../../../core/dataset/typed/times.ts';
+import type { Refusal } from '../../../core/dataset/typed/typed.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+
+/** How a column differs from its source. An empty title keeps the name, and null keeps the decimal places. */
+export interface ColumnChange {
+  readonly title: string;
+  readonly places: number | null;
+}
+export const unchanged: ColumnChange = { title: '', places: null };
+
+export interface PartDraft {
+  /** The positions of the ticked columns. */
+  readonly columns: readonly number[];
+  /** The changes by position. Those of a column that is not in the part have no effect. */
+  readonly changes: Readonly<Record<number, ColumnChange>>;
+  /** Dates or times in the dataset's zone. Either may be empty, and `before` is not included. */
+  readonly from: string;
+  readonly before: string;
+  readonly everyMs: number | null;
+  readonly take: Take;
+}
+export const emptyPartDraft: PartDraft = { columns: [], changes: {}, from: '', before: '', everyMs: null, take: 'mean' };
+
+export type PeriodProblem = Pick<Refusal, 'suggestions'> & { readonly problem: 'date' | 'nonexistent' | 'ambiguous' | 'order' };
+
+export interface PartReading {
+  /** Null while the period is invalid. */
+  readonly cut: CutChoice | null;
+  readonly problems: Partial<Record<'from' | 'before', PeriodProblem>>;
+}
+
+export function zoneOfDataset({ zone }: Pick<DatasetView, 'zone'>): Zone {
+  return Zone.named(zone ?? 'UTC') ?? (Zone.named('UTC') as Zone);
+}
+
+/** Returns the name of a zone in the form that `Intl` accepts. */
+export function zoneName(zone: Zone): string {
+  return !zone.isFixed ? zone.name : zone.offsetAt(0) === 0 ? 'UTC' : offsetText(zone.offsetAt(0));
+}
+
+/** `fixed` has the positions of the columns that are in the part without a tick. */
+export function readPart(draft: PartDraft, zone: Zone, fixed: readonly number[]): PartReading {
+  const problems: PartReading['problems'] = {};
+  const timeOf = (field: 'from' | 'before') => {
+    const read = readTime(draft[field], 'start', zone);
+    if (read.ok) return read.value.atMs;
+    const { problem, suggestions } = read;
+    if (problem !== 'empty')
+      problems[field] = { problem: problem === 'ambiguous' || problem === 'nonexistent' ? problem : 'date', suggestions };
+    return undefined;
+  };
+  const [fromMs, toMs] = [timeOf('from'), timeOf('before')];
+  if (fromMs !== undefined && toMs !== undefined && toMs <= fromMs) problems.before = { problem: 'order', suggestions: [] };
+  const changes = [...new Set([...fixed, ...draft.columns])].map((column) => ({ column, ...(draft.changes[column] ?? unchanged) }));
+  const cut: CutChoice = {
+    columns: draft.columns,
+    ...(fromMs !== undefined && { fromMs }),
+    ...(toMs !== undefined && { toMs }),
+    ...(draft.everyMs !== null && { every: { ms: draft.everyMs, take: draft.take } }),
+    round: changes.flatMap(({ column, places }) => (places === null ? [] : { column, places })),
+    rename: changes.flatMap(({ column, title }) => (title.trim() === '' ? [] : { column, title })),
+  };
+  return { cut: Object.keys(problems).length === 0 ? cut : null, problems };
+}
+
+/** The steps to which a dragged time is rounded, each with the length of its text. */
+const steps = [
+  [DAY_MS, 10],
+  [3_600_000, 16],
+  [60_000, 16],
+  [1000, 19],
+  [1, 23],
+] as const;
+
+/** Writes a period that was dragged on a chart. It is rounded to a step of at most a tenth of its length. */
+export function draggedPeriod(fromMs: number, toMs: number, zone: Zone): Pick<PartDraft, 'from' | 'before'> {
+  const [step, length] = steps.find(([each]) => each * 10 <= toMs - fromMs) ?? steps[4];
+  const textOf = (ms: number) => {
+    const offset = zone.offsetAt(Math.floor(ms / 1000));
+    const clock = new Date(Math.round((ms + offset * 1000) / step) * step).toISOString();
+    const text = clock.slice(0, length).replace('T', ' ');
+    // A time in the hour in which the clocks change needs its offset.
+    return readTime(text, 'start', zone).ok ? text : `${text}${offsetText(offset)}`;
+  };
+  return { from: textOf(fromMs), before: textOf(toMs) };
+}

@@ -1,0 +1,103 @@
+/** The chart and the fields in which the owner chooses the period of a part, and thins out its rows. */
+import { takes } from '../../../core/dataset/table/cut-choice.ts';
+import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
+import type { ColumnView, DatasetView } from '../../../core/operations/datasets.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { localDuration } from '../../model/figures.ts';
+import { Button, PeriodChart, Query, Select, Text, TextField, useSettled } from '../../ui/index.ts';
+import { draggedPeriod, type PartDraft, type PartReading, zoneName, zoneOfDataset } from './part-draft.ts';
+import styles from './parts.module.css';
+
+const intervalsMs = [1, 10, 60, 300, 600, 900, 1800, 3600, 6 * 3600].map((seconds) => seconds * 1000).concat(DAY_MS);
+const BUCKETS = 400;
+
+interface PickerProps {
+  readonly dataset: DatasetView;
+  /** The column that the chart shows. A dataset without numbers has no chart. */
+  readonly drawn: ColumnView | undefined;
+  readonly draft: PartDraft;
+  readonly reading: PartReading;
+  readonly onChange: (change: Partial<PartDraft>) => void;
+}
+
+export function PeriodPicker({ dataset, drawn, draft, reading, onChange }: PickerProps) {
+  const t = useTexts('parts');
+  const language = useLanguage();
+  const field = (name: 'from' | 'before') => {
+    const found = reading.problems[name];
+    const spellings = new Intl.ListFormat(language, { type: 'disjunction' }).format(found?.suggestions ?? []);
+    return (
+      <TextField
+        label={t(`period.${name}`)}
+        value={draft[name]}
+        placeholder={t(`period.${name}-empty`)}
+        onChange={(typed) => onChange({ [name]: typed })}
+        problem={found ? `${t(`period.${found.problem}`)} ${spellings && t('period.suggestion', { spellings })}` : null}
+      />
+    );
+  };
+  return (
+    <fieldset className={styles.picker}>
+      <legend className={styles.legend}>{t('period')}</legend>
+      {drawn !== undefined && <Readings dataset={dataset} drawn={drawn} draft={draft} reading={reading} onChange={onChange} />}
+      <Text size="small" tone="quiet">
+        {t('period.help', { zone: zoneOfDataset(dataset).place })}
+      </Text>
+      <div className={styles.fields}>
+        {field('from')}
+        {field('before')}
+        <Select
+          label={t('every')}
+          value={String(draft.everyMs)}
+          onChange={(id) => onChange({ everyMs: id === 'null' ? null : Number(id) })}
+          options={[null, ...intervalsMs].map((ms) => ({
+            id: String(ms),
+            label: ms === null ? t('every.row') : t('every.interval', { interval: localDuration(ms, language) }),
+          }))}
+        />
+        {draft.everyMs !== null && (
+          <Select
+            label={t('take')}
+            value={draft.take}
+            onChange={(id) => onChange({ take: takes.find((take) => take === id) ?? draft.take })}
+            options={takes.map((id) => ({ id, label: t(`take.${id}`) }))}
+          />
+        )}
+      </div>
+    </fieldset>
+  );
+}
+
+/** Shows the period with half its length on each side, so the next drag can both narrow and widen it. */
+function Readings({ dataset, drawn, draft, reading: { cut }, onChange }: PickerProps & { readonly drawn: ColumnView }) {
+  const t = useTexts('parts');
+  const zone = zoneOfDataset(dataset);
+  const [fromMs, toMs] = useSettled([cut?.fromMs ?? null, cut?.toMs ?? null] as const);
+  const margin = fromMs === null || toMs === null ? null : (toMs - fromMs) / 2;
+  const range = margin === null ? { from: null, to: null } : { from: (fromMs ?? 0) - margin, to: (toMs ?? 0) + margin };
+  const place = { kind: 'own', datasetId: dataset.datasetId } as const;
+  const series = useCall('table.series', { place, source: drawn.source, ...range, buckets: BUCKETS }, { keepPrevious: true });
+  return (
+    <Query result={series}>
+      {({ column, ...values }) => (
+        <PeriodChart
+          label={column.name}
+          description={t('period.chart', { column: column.name })}
+          unit={column.unit}
+          {...values}
+          zone={zoneName(zone)}
+          period={[fromMs, toMs]}
+          onPeriod={(from, to) => onChange(draggedPeriod(from, to, zone))}
+          action={
+            `${draft.from}${draft.before}` !== '' && (
+              <Button size="small" onPress={() => onChange({ from: '', before: '' })}>
+                {t('period.whole')}
+              </Button>
+            )
+          }
+        />
+      )}
+    </Query>
+  );
+}
