@@ -166,7 +166,13 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'pe
         legend: { mount: (_, table) => legend.current?.append(table) },
         cursor: { drag: { x: drags, y: false, setScale: false }, points: { size: 6 } },
         scales: { x: { time: axis === 'time' }, y: { range: (_, least, greatest) => valuesShown(least, greatest, [low, high]) } },
-        hooks: { setSelect: [selected], drawClear: [(self) => shade(self, 'y', [low, high], token('--success-soft')), (self) => shade(self, 'x', [start && start / scale, end && end / scale], token('--accent-soft'))] },
+        hooks: {
+          setSelect: [selected],
+          drawClear: [
+            (self) => shade(self, 'y', [low, high], token('--success-soft')),
+            (self) => shade(self, 'x', [start && start / scale, end && end / scale], token('--accent-soft')),
+          ],
+        },
       };
       plot = new uPlot(
         options,
@@ -227,7 +233,9 @@ function appearance({
         ...axis,
         space: ALONG_LABEL_WIDTH,
         values: (_, ticks, _axis, _space, step) =>
-          isTime ? timeLabels(ticks, step, locale, zone) : ticks.map((tick) => (Number.isInteger(tick) ? formatCount(tick, language) : null)),
+          isTime
+            ? timeLabels(ticks, step, locale, zone)
+            : ticks.map((tick) => (Number.isInteger(tick) ? formatCount(tick, language) : null)),
       },
       {
         ...axis,
@@ -236,7 +244,10 @@ function appearance({
       },
     ],
     series: [
-      { label: along, value: (_, shown) => (shown === null ? '–' : isTime ? momentLabel(shown, locale, zone) : formatCount(shown, language)) },
+      {
+        label: along,
+        value: (_, shown) => (shown === null ? '–' : isTime ? momentLabel(shown, locale, zone) : formatCount(shown, language)),
+      },
       ...lines.map(line),
     ],
     bands: lines.length === 1 ? [] : [{ series: [1, 2], fill: token('--chart-band') }],

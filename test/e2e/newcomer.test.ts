@@ -22,7 +22,7 @@ afterAll(() => running.close());
  * step's instructions, such as button labels and values to type.
  */
 async function reach(guide: Locator, step: number): Promise<string[]> {
-  const onHome = guide.getByText(`${step - 1} of 5 done`);
+  const onHome = guide.getByText(`${step - 1} of 4 done`);
   const button = guide.getByRole('button').first();
   const other = /^Continue as (.*)/.exec(await button.innerText())?.[1];
   if (other !== undefined) {
@@ -34,7 +34,7 @@ async function reach(guide: Locator, step: number): Promise<string[]> {
     await onHome.waitFor();
   }
   await button.click();
-  await guide.getByText(`Step ${step} of 5`).waitFor();
+  await guide.getByText(`Step ${step} of 4`).waitFor();
   return (await guide.getByText('“').innerText()).match(/(?<=“)[^”]+/g) ?? [];
 }
 
@@ -70,18 +70,14 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await type({ 'At least': least, 'At most': most, Price: price });
     await press(publish);
     await agree(publish);
-    await told('Step 2 of 5');
-  });
-  await step('Ada encrypts and records', async () => {
-    for (const words of await reach(guide, 2)) await press(words);
-    await told('Step 3 of 5');
+    await told('Step 2 of 4');
   });
   await step('Ada offers', async () => {
-    for (const words of await reach(guide, 3)) await press(words);
-    await told('Step 4 of 5');
+    for (const words of await reach(guide, 2)) await press(words);
+    await told('Step 3 of 4');
   });
   await step('Carl buys', async () => {
-    const [buy = ''] = await reach(guide, 4);
+    const [buy = ''] = await reach(guide, 3);
     await press(buy);
     await agree(buy);
     await told('Your first trade is complete.');
@@ -93,5 +89,5 @@ test("a newcomer sells Ada's data to Carl", async () => {
   });
   const total = (performance.now() - begun) / 1000;
   process.stdout.write(`${times.join('\n')}\n${total.toFixed(1).padStart(7)} s  in all\n`);
-  expect(times).toHaveLength(6);
+  expect(times).toHaveLength(5);
 });

@@ -170,5 +170,5 @@ test('lists datasets page by page, and reads the files of only that page', async
   expect(await names({ search: 'pumps', limit: 2 })).toEqual([['Three', 'Two'], 3]);
   const { total } = await call('dataset.list', { limit: 0 });
   expect(read).toHaveBeenCalledTimes(2);
-  expect(await call('dataset.summary', {})).toMatchObject({ total, hasReady: false, stopped: [] });
+  expect(await call('dataset.summary', {})).toMatchObject({ total, stopped: [] });
 });

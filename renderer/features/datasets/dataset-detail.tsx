@@ -22,6 +22,8 @@ import {
   toast,
 } from '../../ui/index.ts';
 import { DatasetSale } from '../catalogue/dataset-sale.tsx';
+import { MakePart } from '../parts/make-part.tsx';
+import { SourceLink } from '../parts/part-names.tsx';
 import { DatasetData } from './dataset-data.tsx';
 import { DatasetFacts } from './dataset-facts.tsx';
 import { datasetSteps, nextAction } from './dataset-progress.ts';
@@ -58,17 +60,19 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
     <DetailPane
       title={name}
       badge={<StateBadge state={state} />}
+      lead={dataset.part === null ? undefined : <SourceLink part={dataset.part} />}
       onClose={onClose}
       actions={
         <>
-          {next === 'offer' ? (
+          {next === 'offer' || next === 'publish' ? (
             <Button kind="primary" icon={<Search />} onPress={() => navigate(`/open-requirements/for/${datasetId}`)}>
               {t('action.offer')}
             </Button>
           ) : null}
+          {dataset.columns.length > 0 && <MakePart dataset={dataset} />}
           {next === 'publish' || next === 'continue' ? (
             <Button
-              kind="primary"
+              kind={next === 'publish' ? 'secondary' : 'primary'}
               icon={next === 'publish' ? <Lock /> : <Play />}
               busy={publish.running}
               onPress={() => publish.start({ datasetId })}
@@ -168,7 +172,7 @@ function Progress({
   return (
     <Stack gap={3}>
       {nextAction(dataset) === 'publish' ? (
-        <Text tone="quiet">{t('action.publish-help')}</Text>
+        <Text tone="quiet">{t(dataset.hasOriginal ? 'action.publish-file' : 'action.publish-table')}</Text>
       ) : (
         <ProgressList
           label={t('progress')}

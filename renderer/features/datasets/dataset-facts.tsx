@@ -16,8 +16,12 @@ export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
     <Stack gap={6}>
       <KeyValueList
         items={[
-          { label: t('fact.file'), value: fileName },
-          { label: t('size'), value: <Bytes value={fileBytes} /> },
+          ...(fileName === ''
+            ? []
+            : [
+                { label: t('fact.file'), value: fileName },
+                { label: t('size'), value: <Bytes value={fileBytes} /> },
+              ]),
           { label: t('rows'), value: <Count value={rows} /> },
           { label: t('fact.imported'), value: <Time ms={createdAtMs} /> },
           { label: t('fact.owner'), value: <PersonName address={owner} />, help: t('fact.owner-help') },
@@ -59,7 +63,7 @@ export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
 
 function Hashes({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
-  const { datasetId, fileSha256, datasetRoot, headerHash, ciphertextHash } = dataset;
+  const { datasetId, fileName, fileSha256, datasetRoot, headerHash, ciphertextHash } = dataset;
   const shown = (value: string | null) => (value === null ? t('fact.not-yet') : <Copyable text={value} short />);
   return (
     <Stack gap={3}>
@@ -69,7 +73,7 @@ function Hashes({ dataset }: { readonly dataset: DatasetView }) {
       <KeyValueList
         items={[
           { label: t('hash.id'), value: shown(datasetId), help: t('hash.id-help') },
-          { label: t('hash.file'), value: shown(fileSha256), help: t('hash.file-help') },
+          ...(fileName === '' ? [] : [{ label: t('hash.file'), value: shown(fileSha256), help: t('hash.file-help') }]),
           { label: t('hash.root'), value: shown(datasetRoot), help: t('hash.root-help') },
           { label: t('hash.header'), value: shown(headerHash), help: t('hash.header-help') },
           { label: t('hash.ciphertext'), value: shown(ciphertextHash), help: t('hash.ciphertext-help') },

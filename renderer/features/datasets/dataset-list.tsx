@@ -27,6 +27,7 @@ import {
   TitleCell,
   usePage,
 } from '../../ui/index.ts';
+import { PartCell } from '../parts/part-names.tsx';
 import { DatasetDetail } from './dataset-detail.tsx';
 import styles from './dataset-list.module.css';
 
@@ -120,11 +121,17 @@ function DatasetTable({
     {
       id: 'name',
       header: t('name'),
-      cell: ({ name, rows, misreadUnits }) => (
-        <TitleCell title={name}>
-          {misreadUnits.length > 0 ? t('misread.title', { name }) : t('rows.count', { count: rows, rows: formatCount(rows, language) })}
-        </TitleCell>
-      ),
+      cell: ({ name, rows, misreadUnits, part }) => {
+        const note =
+          misreadUnits.length > 0 ? t('misread.title', { name }) : t('rows.count', { count: rows, rows: formatCount(rows, language) });
+        return part === null ? (
+          <TitleCell title={name}>{note}</TitleCell>
+        ) : (
+          <PartCell name={name} part={part} page={datasets}>
+            {note}
+          </PartCell>
+        );
+      },
     },
     { id: 'state', header: t('state'), width: '7rem', cell: ({ state }) => <StateBadge state={state} /> },
     {

@@ -19,7 +19,7 @@ export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
             <EmptyState
               icon={<Handshake />}
               title={t('sharing.none')}
-              text={t(dataset.state === 'ready' ? 'sharing.none-ready' : 'sharing.none-yet')}
+              text={t('sharing.none-text')}
               action={
                 <LinkButton to={`/open-requirements/for/${dataset.datasetId}`} kind="secondary">
                   {t('action.offer')}

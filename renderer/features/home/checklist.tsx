@@ -31,7 +31,7 @@ export function Checklist({ trade }: { readonly trade: FirstTrade }) {
       padded={false}
       actions={
         <Text size="small" tone="quiet">
-          {t('first.progress', { done: steps.filter(({ isDone }) => isDone).length })}
+          {t('first.progress', { done: steps.filter(({ isDone }) => isDone).length, all: steps.length })}
         </Text>
       }
     >
@@ -106,7 +106,7 @@ function GuideLine({ onClose }: { readonly onClose: () => void }) {
         <Text strong>
           {next === undefined
             ? t('first.complete')
-            : t('first.step', { number: steps.indexOf(next) + 1, step: t(textOf(trade, next), { name: next.by.name }) })}
+            : t('first.step', { number: steps.indexOf(next) + 1, all: steps.length, step: t(textOf(trade, next), { name: next.by.name }) })}
         </Text>
         {next !== undefined && isThere && <Text tone="quiet">{t(`${textOf(trade, next)}.text`)}</Text>}
       </div>

@@ -1,5 +1,5 @@
 /**
- * Computes a profile's progress through the five steps of a first trade.
+ * Computes a profile's progress through the steps of a first trade.
  * The progress is derived from the profile's trades and is not stored.
  */
 
@@ -11,8 +11,8 @@ import type { UnderWay } from './waiting.ts';
 
 /** The checklist's steps for each role. In the sample network, the user acts as both buyer and owner. */
 const paths = {
-  sample: ['ask', 'record', 'offer', 'buy', 'paid'],
-  owner: ['join', 'import', 'record', 'offer', 'paid'],
+  sample: ['ask', 'offer', 'buy', 'paid'],
+  owner: ['join', 'import', 'offer', 'paid'],
   consumer: ['join', 'ask', 'wait', 'buy', 'receive'],
 } as const;
 
@@ -57,7 +57,6 @@ function stepStates({ offers, datasets, open, mine, identity }: UnderWay): Recor
     join: [identity === null || identity.state === 'enrolled', '/settings/identity'],
     import: [datasets.total > 0, '/datasets/import'],
     ask: [isOffered || open.open > 0 || mine.open > 0, '/requirements/new'],
-    record: [isOffered || datasets.hasReady, at('/datasets', datasets.newestId ?? undefined)],
     offer: [isOffered, at('/open-requirements', open.items[0]?.requirement.requestId)],
     wait: [isOffered, request],
     buy: [reached(1) !== undefined, request],

@@ -39,7 +39,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
       offers: offers.data?.items ?? [],
       moreOffers: Math.max(0, (offers.data?.total ?? 0) - TRADES_MAX),
       isPaid: (paid.data?.total ?? 0) > 0,
-      datasets: datasets.data ?? { total: 0, hasReady: false, newestId: null, stopped: [] },
+      datasets: datasets.data ?? { total: 0, stopped: [] },
       watched: watched.data?.files ?? [],
       open: open.data ?? { items: [], total: 0, open: 0 },
       mine: mine.data ?? { items: [], total: 0, all: 0, open: 0 },

@@ -93,7 +93,13 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
             {contents.offeredId !== null && !make.running && <Obstacle datasetId={contents.offeredId} />}
             <TaskProgress task={make} title={t('make.running')} />
             <Row align="center" gap={4} wrap>
-              <Button kind="primary" icon={<ShieldCheck />} busy={make.running} isDisabled={!make.running && isBlocked(contents)} onPress={start}>
+              <Button
+                kind="primary"
+                icon={<ShieldCheck />}
+                busy={make.running}
+                isDisabled={!make.running && isBlocked(contents)}
+                onPress={start}
+              >
                 {t('make.start')}
               </Button>
               {(make.running || !contents.isRecorded) && (

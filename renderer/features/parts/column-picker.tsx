@@ -4,7 +4,19 @@ import { useState } from 'react';
 import type { ColumnView } from '../../../core/operations/datasets.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Button, Checkbox, formatCount, formatNumber, IconButton, matches, Row, SearchField, Select, Text, TextField } from '../../ui/index.ts';
+import {
+  Button,
+  Checkbox,
+  formatCount,
+  formatNumber,
+  IconButton,
+  matches,
+  Row,
+  SearchField,
+  Select,
+  Text,
+  TextField,
+} from '../../ui/index.ts';
 import { type ColumnChange, type PartDraft, unchanged } from './part-draft.ts';
 import styles from './parts.module.css';
 
@@ -115,11 +127,19 @@ function ColumnRow({ column: { name, type, scale }, label, isChosen, onTick, cha
         >
           {label}
         </Checkbox>
-        {isChosen && <IconButton size="small" label={t('column.change', { name: label })} icon={<Pencil />} onPress={() => setOpen(!isOpen)} />}
+        {isChosen && (
+          <IconButton size="small" label={t('column.change', { name: label })} icon={<Pencil />} onPress={() => setOpen(!isOpen)} />
+        )}
       </Row>
       {isChosen && isOpen && (
         <div className={styles.change}>
-          <TextField label={t('column.title')} value={title} placeholder={name} autoFocus onChange={(typed) => onChange({ title: typed, places })} />
+          <TextField
+            label={t('column.title')}
+            value={title}
+            placeholder={name}
+            autoFocus
+            onChange={(typed) => onChange({ title: typed, places })}
+          />
           {type === 'number' && (
             <Select
               label={t('column.round')}

@@ -37,7 +37,9 @@ export function Contents({
       <KeyValueList
         items={[
           { label: t('columns'), value: `${share(columns.length, source.columns.length)}: ${listed}` },
-          ...(period === null ? [] : [{ label: t('period'), value: `${times.formatRange(period.firstMs, period.lastMs)} (${zone.place})` }]),
+          ...(period === null
+            ? []
+            : [{ label: t('period'), value: `${times.formatRange(period.firstMs, period.lastMs)} (${zone.place})` }]),
           { label: t('rows'), value: share(rows, source.rows) },
           ...more,
         ]}

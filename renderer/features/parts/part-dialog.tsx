@@ -43,14 +43,13 @@ export function PartDialog(props: PartDialogProps) {
   const change = (part: Partial<PartDraft>) => setDraft({ ...draft, ...part });
   const fixed = fixedColumns(dataset, asked?.columns);
   const reading = readPart(draft, zoneOfDataset(dataset), fixed);
-  const { cut, contents, error, isCurrent } = useContents(dataset, reading.cut, asked);
+  const { cut, limited, contents, error, isCurrent } = useContents(dataset, reading.cut, asked);
   const numbers = dataset.columns.filter(({ type }) => type === 'number');
   const latest = [...fixed, ...draft.columns].findLast((position) => dataset.columns[position]?.type === 'number');
   const lacksColumns = asked === undefined && draft.columns.length === 0 && fixed.length < dataset.columns.length;
   const refusal = error && errorViewOf(error);
   const problem = lacksColumns ? t('columns.needed') : refusal && `${inWords(refusal.what)} ${inWords(refusal.remedy)}`;
-  const summary =
-    contents && t('summary', { rows: formatCount(contents.rows, language), columns: contents.columns.length });
+  const summary = contents && t('summary', { rows: formatCount(contents.rows, language), columns: contents.columns.length });
   return (
     <Dialog
       isOpen
@@ -74,7 +73,14 @@ export function PartDialog(props: PartDialogProps) {
       <div className={styles.pickers}>
         <ColumnPicker columns={dataset.columns} fixed={fixed} draft={draft} onChange={change} />
         {dataset.columns.some(({ type }) => type === 'time') ? (
-          <PeriodPicker dataset={dataset} drawn={dataset.columns[latest ?? -1] ?? numbers[0]} draft={draft} reading={reading} onChange={change} />
+          <PeriodPicker
+            dataset={dataset}
+            drawn={dataset.columns[latest ?? -1] ?? numbers[0]}
+            draft={draft}
+            reading={reading}
+            limited={limited}
+            onChange={change}
+          />
         ) : (
           <Text tone="quiet">{t('period.none')}</Text>
         )}
@@ -97,9 +103,13 @@ function useContents({ datasetId, columns }: DatasetView, chosen: CutChoice | nu
   const settled = useSettled(cut);
   const when = (isWanted: boolean) => ({ enabled: isWanted && settled !== null, keepPrevious: true });
   const ofPart = useCall('dataset.contents', { datasetId, cut: settled ?? {} }, when(asked === undefined));
-  const ofOffer = useCall('offer.contents', { requestId: '', columns: null, ...asked, datasetId, part: settled ?? {} }, when(asked !== undefined));
+  const ofOffer = useCall(
+    'offer.contents',
+    { requestId: '', columns: null, ...asked, datasetId, part: settled ?? {} },
+    when(asked !== undefined),
+  );
   const { data, error, isPlaceholderData } = asked === undefined ? ofPart : ofOffer;
   const isAnswered = (data !== undefined && !isPlaceholderData) || error !== null;
   const isCurrent = cut !== null && isAnswered && JSON.stringify(settled) === JSON.stringify(cut);
-  return { cut, contents: cut === null ? undefined : data, error, isCurrent };
+  return { cut, limited: ofOffer.data?.cut, contents: cut === null ? undefined : data, error, isCurrent };
 }

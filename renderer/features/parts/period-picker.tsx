@@ -1,5 +1,5 @@
 /** The chart and the fields in which the owner chooses the period of a part, and thins out its rows. */
-import { takes } from '../../../core/dataset/table/cut-choice.ts';
+import { type CutChoice, takes } from '../../../core/dataset/table/cut-choice.ts';
 import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
 import type { ColumnView, DatasetView } from '../../../core/operations/datasets.ts';
 import { useCall } from '../../api/client.ts';
@@ -18,10 +18,13 @@ interface PickerProps {
   readonly drawn: ColumnView | undefined;
   readonly draft: PartDraft;
   readonly reading: PartReading;
+  /** The cut with the limits of a request, if the part is for an offer. */
+  readonly limited: CutChoice | undefined;
   readonly onChange: (change: Partial<PartDraft>) => void;
 }
 
-export function PeriodPicker({ dataset, drawn, draft, reading, onChange }: PickerProps) {
+export function PeriodPicker(props: PickerProps) {
+  const { dataset, drawn, draft, reading, onChange } = props;
   const t = useTexts('parts');
   const language = useLanguage();
   const field = (name: 'from' | 'before') => {
@@ -40,7 +43,7 @@ export function PeriodPicker({ dataset, drawn, draft, reading, onChange }: Picke
   return (
     <fieldset className={styles.picker}>
       <legend className={styles.legend}>{t('period')}</legend>
-      {drawn !== undefined && <Readings dataset={dataset} drawn={drawn} draft={draft} reading={reading} onChange={onChange} />}
+      {drawn !== undefined && <Readings {...props} drawn={drawn} />}
       <Text size="small" tone="quiet">
         {t('period.help', { zone: zoneOfDataset(dataset).place })}
       </Text>
@@ -70,10 +73,12 @@ export function PeriodPicker({ dataset, drawn, draft, reading, onChange }: Picke
 }
 
 /** Shows the period with half its length on each side, so the next drag can both narrow and widen it. */
-function Readings({ dataset, drawn, draft, reading: { cut }, onChange }: PickerProps & { readonly drawn: ColumnView }) {
+function Readings({ dataset, drawn, draft, reading, limited, onChange }: PickerProps & { readonly drawn: ColumnView }) {
   const t = useTexts('parts');
   const zone = zoneOfDataset(dataset);
-  const [fromMs, toMs] = useSettled([cut?.fromMs ?? null, cut?.toMs ?? null] as const);
+  const cut = limited ?? reading.cut;
+  const ends = [cut?.toMs, cut?.latestMs].filter((end) => end !== undefined);
+  const [fromMs, toMs] = useSettled([cut?.fromMs ?? null, ends.length === 0 ? null : Math.min(...ends)] as const);
   const margin = fromMs === null || toMs === null ? null : (toMs - fromMs) / 2;
   const range = margin === null ? { from: null, to: null } : { from: (fromMs ?? 0) - margin, to: (toMs ?? 0) + margin };
   const place = { kind: 'own', datasetId: dataset.datasetId } as const;

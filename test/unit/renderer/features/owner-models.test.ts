@@ -165,7 +165,7 @@ describe('money', () => {
 });
 
 describe('outside the sample network, the first-trade guide', () => {
-  const none = { total: 0, hasReady: false, newestId: null, stopped: [] };
+  const none = { total: 0, stopped: [] };
   const next = (role: 'owner' | 'consumer', over: Partial<UnderWay>) => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;
@@ -189,14 +189,14 @@ describe('outside the sample network, the first-trade guide', () => {
   };
 
   test('leads an owner from joining to the payment, and returns to the offer step if an offer is not sold', () => {
-    const datasets = { ...none, total: 1, hasReady: true };
+    const datasets = { ...none, total: 1 };
     expect(
       next('owner', {
         identity: { state: 'pending', reason: '', roles: [], pseudonyms: [], isRestorable: false, isRenewalDue: false, problem: null },
       }),
     ).toBe('join');
     expect(next('owner', {})).toBe('import');
-    expect(next('owner', { datasets: { ...none, total: 1 } })).toBe('record');
+    expect(next('owner', { datasets })).toBe('offer');
     expect(next('owner', { datasets, offers: [offer({ chainState: 'unsold' })] })).toBe('offer');
     expect(next('owner', { datasets, offers: [offer({ chainState: 'open' })] })).toBe('paid');
     expect(next('owner', { datasets, isPaid: true })).toBeUndefined();
