@@ -9,7 +9,7 @@ import { launch, picture, type RunningApp } from './app.ts';
 import { killService, pidsOf } from './app-processes.ts';
 import { ask, until } from './bridge.ts';
 import { answered, choosePassphrase, secretPage, typePassphrase } from './secret-page.ts';
-import { buy, importFewRows, offered, record, recorded, requireFewRows } from './small-trade.ts';
+import { buy, importFewRows, offered, record, requireFewRows } from './small-trade.ts';
 
 const passphrase = 'correct horse battery';
 const id = `0x${'11'.repeat(32)}`;
@@ -199,10 +199,12 @@ describe('the lock', () => {
 
   test('the app keeps proving readings while it is locked, and the processes with user data exit after the last proof', async () => {
     const { app, window, userData } = running;
+    await ask(window, 'profile.switch', { profileId: consumer });
+    const requestId = await requireFewRows(window);
     await ask(window, 'profile.switch', { profileId: owner });
     const datasetId = await importFewRows(running, 'Many rows', 20_000);
-    const publishing = ask(window, 'dataset.publish', { datasetId }).then(
-      () => 'published',
+    const offering = ask(window, 'offer.make', { requestId, datasetId, columns: null }).then(
+      () => 'made',
       () => 'interrupted',
     );
     const folder = join(userData, 'profiles', owner, 'datasets', datasetId.slice(2), 'readings');
@@ -213,18 +215,17 @@ describe('the lock', () => {
       (count) => count > 0,
     );
     await window.getByRole('button', { name: 'Lock now' }).click();
-    expect(await publishing).toBe('interrupted');
+    expect(await offering).toBe('interrupted');
     await until(
       'the end of the vaults',
       () => pidsOf(app, 'vault'),
       (pids) => pids.length === 0,
     );
     await locked();
-    // The app splits each column into segments, and makes one proof per segment. The value column and the time column each have seven
-    // segments.
-    expect(proofs()).toBe(14);
+    // The requested column has seven segments, with one proof each. The request has no condition on the time column.
+    expect(proofs()).toBe(7);
     await unlock();
-    await recorded(window, datasetId);
+    await offered(window, (await ask(window, 'offer.list', { datasetId })).items[0]?.offerId ?? '');
   });
 
   /** Calls the handler of a tray menu item directly, because a test cannot click the system's tray. */

@@ -98,8 +98,7 @@ test('the request screen shows why a dataset does not match, and one click accep
   await see('Does your column “outlet (bar)” hold “pressure”?');
   await look('nearly');
   await hands.press('Yes, use this column');
-  await hands.press('Encrypt & record');
-  await hands.button('Offer').waitFor({ timeout: PATIENCE_MS });
+  await see(/^About \d+ seconds? on this computer/);
 });
 
 test('the app keeps the chosen dataset as a filter while the owner goes from the list of requests to an offer', async () => {
@@ -157,7 +156,7 @@ test('the search finds requests, settings and people, and the earnings statement
   await window.getByRole('row', { name: /Waterworks/ }).waitFor();
   await look('earnings');
   for (const [format, line] of [
-    ['CSV for a spreadsheet', new RegExp(`North pump.*,${wanted},Waterworks,#\\d+,12.5\r\n$`)],
+    ['CSV for a spreadsheet', new RegExp(`outlet.*,${wanted},Waterworks,#\\d+,12.5\r\n$`)],
     ['Page to print', />Total<.*>12.5</],
   ] as const) {
     const path = join(newFolder(), 'statement');
@@ -172,7 +171,7 @@ test('the search finds requests, settings and people, and the earnings statement
 test('the paid offer links to its buyer, and the price can be paid out', async () => {
   for (const notice of (await hands.button('Dismiss').all()).reverse()) await notice.waitFor({ state: 'detached' });
   await hands.open('My offers');
-  await hands.choose(/North pump.*Paid/);
+  await hands.choose(/outlet.*Paid/);
   await hands.button('See earnings').waitFor();
   await look('offer');
   await hands.press('Name the buyer');
@@ -199,8 +198,8 @@ test('one click copies a dataset and adds the missing unit, and a buyer receives
   await see('Is your column “value” measured in °F?');
   await look('no-unit');
   await hands.press('Yes, make a copy');
-  await hands.press('Encrypt & record');
-  await hands.button('Offer').click({ timeout: PATIENCE_MS });
+  await window.getByText(/^Add the original file/).click();
+  await hands.press('Offer');
   await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
   const [copy, ...others] = (await ask(window, 'dataset.list', {})).items;
   expect(others).toContainEqual(source);
@@ -221,7 +220,7 @@ test('after an exclusive sale, datasets with the sold data cannot match another 
   await hands.open('Requests');
   await hands.choose(/Machine readings.*Does not fit/);
   await see('This data is reserved for one buyer.');
-  expect(await hands.button('Encrypt & record').count()).toBe(0);
+  expect(await hands.button('Offer').count()).toBe(0);
   await look('reserved');
 });
 
@@ -233,7 +232,7 @@ test('a request without a unit does not fit a column in ppm unless the owner acc
   await willChoose(running.app, path);
   await hands.press('Choose files');
   await hands.press('Import 2 rows');
-  await hands.press('Encrypt & record');
+  await hands.button('Make a part').waitFor();
   await hands.become('Carl');
   await publish('Fresh air', 'CO2', '', '1000');
   await publish('As typed', 'Energy', 'kWh', '1000');
@@ -275,8 +274,98 @@ test('the request form asks what an ambiguous unit means, and repeats the reques
   await look('ambiguous-unit');
   await window.getByRole('button', { name: /Which unit do you mean/ }).click();
   await window.getByRole('option', { name: 'mm³' }).click();
-  await window.getByRole('textbox', { name: 'Price' }).fill('1');
+  await hands.type({ Price: '1', 'Rows, at least': '1500000' });
+  await window.getByText(/^For this much data, choose “Check on delivery”.*about \d+ minutes/).scrollIntoViewIfNeeded();
+  await look('check');
+  await window.getByText('Check on delivery', { exact: true }).click();
   await hands.press('Publish');
   await window.getByRole('alertdialog').or(window.getByRole('dialog')).getByText('Gas (mm³)').waitFor();
+  await window.getByRole('dialog').getByText('the readings are checked on delivery').waitFor();
   await look('publish');
+});
+
+/** Writes ten days of a plant's export, with a title line and 60 sensors. */
+function writePlantFile(): string {
+  const sensors = ['Flow (m3/h)', 'Level (m)', ...Array.from({ length: 58 }, (_, index) => `Tank ${index + 1} (°C)`)];
+  const rows = Array.from({ length: 960 }, (_, row) => [
+    new Date(Date.UTC(2026, 2, 1) + row * 900_000).toISOString(),
+    ...sensors.map((_, sensor) => (50 + 20 * Math.sin(row / 15 + sensor)).toFixed(3)),
+  ]);
+  const path = join(newFolder(), 'Plant.csv');
+  writeFileSync(path, ['Export of line 4', ...[['time', ...sensors], ...rows].map(String)].join('\n'));
+  return path;
+}
+
+test('the owner makes a part of a wide file with the mouse, and its buyer gets only what was chosen', async () => {
+  await window.keyboard.press('Escape');
+  await hands.become('Carl');
+  await publish('Flow of a plant', 'Flow', 'm3/h', '100', { checkOnDelivery: true });
+  await hands.become('Ada');
+  await hands.open('My data');
+  await hands.press('Import');
+  await willChoose(running.app, writePlantFile());
+  await hands.press('Choose files');
+  await hands.press('Import 960 rows');
+
+  await hands.press('Make a part');
+  const dialog = window.getByRole('dialog');
+  const tick = (name: string) => dialog.getByRole('listitem').getByText(name, { exact: true }).click();
+  await hands.agree('None');
+  await see('Choose at least one column.');
+  await tick('Flow (m³/h)');
+  await dialog.getByRole('searchbox').fill('tank 58');
+  await hands.agree('All');
+  await hands.agree('Rename or round Tank 58 (°C)');
+  await hands.type({ 'New name': 'Temperature' });
+  await dialog.getByRole('button', { name: /Round to/ }).click();
+  await window.getByRole('option', { name: '0.1', exact: true }).click();
+  await dialog.getByRole('img', { name: /^Tank 58/ }).waitFor();
+  const plot = dialog.locator('.u-over');
+  const width = (await plot.boundingBox())?.width ?? 0;
+  await plot.dragTo(plot, { sourcePosition: { x: width * 0.2, y: 30 }, targetPosition: { x: width * 0.7, y: 30 }, steps: 5 });
+  await expect.poll(() => dialog.getByRole('textbox', { name: 'From' }).inputValue()).toMatch(/^2026-03-0[23] \d\d:00$/);
+  await hands.type({ From: '2026-03-03', 'Until (not included)': '2026-03-02' });
+  await see('The end must be after the start.');
+  await hands.type({ 'Until (not included)': '2026-03-08', 'Name of the part': 'Five days' });
+  await dialog.getByRole('button', { name: /Thin out/ }).click();
+  await window.getByRole('option', { name: 'To steps of 1 hour' }).click();
+  await see('Columns: 3 · Rows: 120');
+  await dialog.getByRole('searchbox').scrollIntoViewIfNeeded();
+  await look('part-dialog');
+  await hands.agree('Make the part');
+  await see('Part of “Plant”');
+  await window.getByRole('row', { name: /Five days Part · 120 rows/ }).waitFor();
+  await look('part');
+
+  await hands.choose(/^Plant/);
+  await hands.press('See open requests');
+  await hands.choose(/Flow of a plant/);
+  await see('2 of 61: time, Flow (m³/h)');
+  await window.getByText(/^Add the original file/).click();
+  await see(/Level/);
+  await look('original');
+
+  await search('five', /Five days/);
+  await hands.press('See open requests');
+  await hands.choose(/Flow of a plant/);
+  await hands.press('Change the part');
+  await tick('Temperature (°C)');
+  await hands.type({ 'Until (not included)': '2026-03-05' });
+  await see('Columns: 3 · Rows: 48');
+  await hands.agree('Use this part');
+  await window.getByRole('region', { name: 'The buyer gets' }).getByText('48 of 120').waitFor();
+  await look('buyer-gets');
+  await hands.press('Offer');
+  await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
+  const offerId = window.url().split('/').at(-1) ?? '';
+  await buy(window, sample.consumer, offerId);
+  const received = (await ask(window, 'received.list', {})).items.find((each) => each.offerId === offerId);
+  expect(received).toMatchObject({ rows: 48, columns: [{ name: 'time' }, { name: 'Flow' }, { name: 'Temperature', scale: 1 }] });
+  await hands.open('My requests');
+  await hands.choose(/Flow of a plant/);
+  await see(/^The readings are checked on delivery/);
+  await look('on-delivery');
+  await hands.open('Received data');
+  await hands.choose(/Flow/);
+  await look('received-part');
 });
