@@ -23,6 +23,7 @@ import { useTradeSearch } from '../my-offers/trade-search.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { PaymentBadge } from './payment-badge.tsx';
 import { ReceivedDetail } from './received-detail.tsx';
+import { receivedName } from './received-name.ts';
 
 /** Routes: `/received` and `/received/:offerId`. */
 export default function Received() {
@@ -37,7 +38,7 @@ export default function Received() {
     <SplitView
       list={<ReceivedList selected={offerId} />}
       detail={selected === null ? null : <ReceivedDetail key={selected.offerId} received={selected} onClose={close} />}
-      detailLabel={selected?.fileName ?? t('title')}
+      detailLabel={selected === null ? t('title') : receivedName(selected)}
       onClose={close}
     />
   );
@@ -78,7 +79,7 @@ function ReceivedList({ selected }: { readonly selected: string | null }) {
                   id: 'file',
                   header: t('file'),
                   width: '2fr',
-                  cell: (one) => <TitleCell title={one.fileName}>{titleOf(one.words)}</TitleCell>,
+                  cell: (one) => <TitleCell title={receivedName(one)}>{titleOf(one.words)}</TitleCell>,
                 },
                 {
                   id: 'owner',

@@ -25,19 +25,20 @@ import { PaymentBadge } from './payment-badge.tsx';
 import styles from './received.module.css';
 import { ReceivedChart } from './received-chart.tsx';
 import { ReceivedChecks } from './received-checks.tsx';
+import { receivedName } from './received-name.ts';
 import { OriginWarnings, ReceivedOrigin } from './received-origin.tsx';
 import { useSaving } from './saving.tsx';
 
 export function ReceivedDetail({ received, onClose }: { readonly received: ReceivedView; readonly onClose: () => void }) {
   const t = useTexts('received');
   const language = useLanguage();
-  const { offerId, fileName, rows, state } = received;
+  const { offerId, rows, state } = received;
   const [tab, setTab] = useState('table');
   const place = useMemo<TablePlace>(() => ({ kind: 'received', offerId }), [offerId]);
   const saving = useSaving(received);
   return (
     <DetailPane
-      title={fileName}
+      title={receivedName(received)}
       badge={<PaymentBadge state={state} />}
       lead={t('rowsCount', { count: rows, rows: localInteger(rows, language) })}
       onClose={onClose}
@@ -49,7 +50,7 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
         <OriginWarnings offerId={offerId} />
         <Payment offerId={offerId} />
         <Tabs
-          label={fileName}
+          label={receivedName(received)}
           selected={tab}
           onSelect={setTab}
           tabs={[
@@ -117,7 +118,7 @@ function Rows({ received, place }: { readonly received: ReceivedView; readonly p
   const loadPage = useCallback(async (offset: number, count: number) => (await call('table.rows', { place, offset, count })).rows, [place]);
   return (
     <PagedTable
-      label={received.fileName}
+      label={receivedName(received)}
       tableKey={received.offerId}
       totalRows={received.rows}
       rowNumbers

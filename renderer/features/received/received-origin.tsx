@@ -57,8 +57,12 @@ export function ReceivedOrigin({ received }: { readonly received: ReceivedView }
       <Disclosure title={t('details')}>
         <KeyValueList
           items={[
-            { label: t('size'), value: <Bytes value={received.fileBytes} /> },
-            { label: t('sha256'), value: <Copyable text={received.fileSha256} label={t('sha256')} />, help: t('sha256Help') },
+            ...(received.fileName === ''
+              ? []
+              : [
+                  { label: t('size'), value: <Bytes value={received.fileBytes} /> },
+                  { label: t('sha256'), value: <Copyable text={received.fileSha256} label={t('sha256')} />, help: t('sha256Help') },
+                ]),
             { label: t('datasetId'), value: <Copyable text={received.datasetId} label={t('datasetId')} /> },
             { label: t('requestId'), value: <Copyable text={received.requestId} label={t('requestId')} /> },
             { label: t('offerId'), value: <Copyable text={received.offerId} label={t('offerId')} /> },

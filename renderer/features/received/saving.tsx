@@ -58,7 +58,9 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
           detail: t(`formatDetail.${format}`),
           onAction: save(() => exporting.run({ offerId, format, asRequested, note })),
         })),
-        { id: 'original', label: t('saveOriginal'), detail: fileName, onAction: save(() => saving.run({ offerId, note })) },
+        ...(fileName === ''
+          ? []
+          : [{ id: 'original', label: t('saveOriginal'), detail: fileName, onAction: save(() => saving.run({ offerId, note })) }]),
       ]}
     />
   );
