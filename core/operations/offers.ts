@@ -11,6 +11,7 @@ import { titleLengthMax, unitLengthMax } from './datasets.ts';
 import { contributorView } from './network.ts';
 import { query, task } from './operation.ts';
 import { pageRequest, pageView, searchRequest } from './page.ts';
+import { offeredData } from './parts.ts';
 import { previewOperations } from './previews.ts';
 import { dryRunView, requirementWordsView } from './requests.ts';
 import {
@@ -135,14 +136,13 @@ export const offerOperations = {
    * If `columns` is null, the program matches the columns by their titles.
    */
   'offer.dryRun': query(
-    z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place.nullable()).nullable() }),
+    offeredData.extend({ columns: z.array(place.nullable()).nullable() }),
     dryRunView.extend({ words: requirementWordsView }),
   ),
+  /** With `part`, makes and records the part if needed. `acceptOverlap` confirms that no exclusive trade has the same readings. */
   'offer.make': task(
-    z.strictObject({
-      requestId: id32,
-      datasetId: id32,
-      columns: z.array(place).nullable(),
+    offeredData.extend({
+      acceptOverlap: z.boolean().exactOptional(),
       acceptUnits: z.boolean().exactOptional(),
       preview: previewLevel.exactOptional(),
     }),
