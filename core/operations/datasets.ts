@@ -151,8 +151,6 @@ export const datasetOperations = {
     nothing,
     z.strictObject({
       total: z.int(),
-      hasReady: z.boolean(),
-      newestId: id32.nullable(),
       stopped: z.array(datasetView.pick({ datasetId: true, name: true })),
     }),
   ),

@@ -155,6 +155,7 @@ export const offerOperations = {
       side: roleName.optional(),
       state: z.enum(['running', 'standing', 'under-way', 'my-turn', 'locked', 'ended', 'paid']).optional(),
       offerId: offerIdText.optional(),
+      /** Lists the trades of this dataset and of its parts. */
       datasetId: id32.optional(),
       requestId: id32.optional(),
       person: address.optional(),

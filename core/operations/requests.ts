@@ -88,7 +88,7 @@ export type MatchView = z.infer<typeof matchView>;
 export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'other-names', 'no-unit'];
 /**
  * How well the user's datasets fit a request, from best to worst.
- * `nearly` means that the values meet the conditions, but the owner must first record the dataset or confirm its columns.
+ * `nearly` means that the values meet the conditions, but the owner must first confirm its columns or their units.
  * `offered` means that the user has made an offer, and has no other dataset for the request.
  */
 export const fits = ['fits', 'nearly', 'offered', 'no'] as const;

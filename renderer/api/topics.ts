@@ -2,12 +2,12 @@
 import type { Topic } from '../../core/operations/shapes.ts';
 
 export const channelsOf: Record<Topic, readonly string[]> = {
-  datasets: ['dataset.', 'preset.', 'watch.', 'table.', 'requirement.open', 'requirement.matches', 'requirement.wanted'],
+  datasets: ['dataset.', 'preset.', 'watch.', 'table.', 'offer.contents', 'requirement.open', 'requirement.matches', 'requirement.wanted'],
   requirements: ['requirement.', 'person.'],
   offers: ['offer.', 'purchase.', 'market.stated', 'requirement.'],
   received: ['received.', 'table.'],
   activity: ['activity.'],
-  catalogue: ['catalogue.', 'terms.attached'],
+  catalogue: ['catalogue.', 'terms.attached', 'offer.contents'],
   people: ['person.'],
   identity: ['identity.'],
   network: ['network.'],

@@ -107,7 +107,7 @@ test('ranks open requests by fit and deadline, and searches and filters all page
   expect(await fitsOf(owner)).toEqual(all);
   expect(await fitsOf(owner, { offset: 1, limit: 1 })).toEqual([all[1]]);
   expect(await fitsOf(owner, { search: 'FROZ temp', limit: 1 })).toEqual([all[2]]);
-  expect(await fitsOf(owner, { datasetId: ids.hot, filter: 'can-meet' })).toEqual([['Warm', 'nearly', 'hot']]);
+  expect(await fitsOf(owner, { datasetId: ids.hot, filter: 'can-meet' })).toEqual([['Warm', 'fits', 'hot']]);
   expect(await owner.call('requirement.open', { filter: 'can-meet', limit: 0 })).toEqual({ items: [], total: 2, open: 3 });
   expect(await owner.call('requirement.wanted', { datasetIds: [ids.hot, ids.cool] })).toEqual([1, 2]);
   expect(await owner.call('requirement.matches', { requestId: ids.mild, offset: 1 })).toMatchObject({
@@ -129,7 +129,7 @@ test('suggests the next dataset after a sale, tells both sides, and knows its pr
   const { offerId } = await draftSale(net.owner, ids.warm, ids.cool);
   await advanceSale(net.owner, offerId);
   expect(await buyerLook()).toEqual(['An offer arrived']);
-  expect(await fitsOf(owner, { filter: 'offered' })).toEqual([['Warm', 'nearly', 'hot']]);
+  expect(await fitsOf(owner, { filter: 'offered' })).toEqual([['Warm', 'fits', 'hot']]);
   expect(await fitsOf(owner, { filter: 'offered', datasetId: ids.cool })).toEqual([['Warm', 'offered', 'cool']]);
   expect(await buyer.call('market.prices', { words: atMost('', '5') })).toBeNull();
   await advanceBuying(net.buyer, BigInt(offerId), { buy: true, confirm: true });

@@ -56,6 +56,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   const [removing, setRemoving] = useState(false);
   const [tab, setTab] = useState('overview');
   const next = nextAction(dataset);
+  const offers = useCall('offer.list', { side: 'owner', datasetId, limit: 0 }).data?.total ?? dataset.offers;
   return (
     <DetailPane
       title={name}
@@ -105,7 +106,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
           tabs={[
             { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} /> },
             { id: 'data', label: t('tab.data'), content: <DatasetData dataset={dataset} /> },
-            { id: 'sharing', label: t('tab.sharing'), count: dataset.offers, content: <DatasetSharing dataset={dataset} /> },
+            { id: 'sharing', label: t('tab.sharing'), count: offers, content: <DatasetSharing dataset={dataset} /> },
             { id: 'terms', label: t('tab.terms'), content: <DatasetSale dataset={dataset} /> },
             { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },
           ]}

@@ -100,15 +100,13 @@ async function datasetList(member: Member, { search, partsOf, ...page }: Request
 
 async function datasetSummary(member: Member): Promise<ResponseOf<'dataset.summary'>> {
   const { participant, agenda } = member;
-  const { newestFirst, hasReady, halfDone } = await datasetOverview(participant);
+  const { newestFirst, halfDone } = await datasetOverview(participant);
   // Only a dataset whose publishing has begun can have stopped. If its first step failed, only the agenda knows that.
   const failed = new Set(agenda.views().flatMap(({ entry, error }) => (entry.kind === 'dataset' && error !== null ? [entry.id] : [])));
   const atStart = failed.size === 0 ? [] : newestFirst.filter(({ datasetId, state }) => state === 'imported' && failed.has(datasetId));
   const views = await mapInTurns([...atStart, ...halfDone], READS_AT_ONCE, (work) => viewOf(member, work, 0));
   return {
     total: newestFirst.length,
-    hasReady,
-    newestId: newestFirst[0]?.datasetId ?? null,
     stopped: views.filter((view) => view.obstacle !== null && !goesOnByItself(view)).map(({ datasetId, name }) => ({ datasetId, name })),
   };
 }

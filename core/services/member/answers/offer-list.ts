@@ -5,6 +5,7 @@ import { isMyTurn, isOver, offerFilters } from '../../../operations/offer-states
 import type { OfferView } from '../../../operations/offers.ts';
 import { matches, pageOf } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import { partsOf } from '../datasets/lineage.ts';
 import { type Member, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import { type OwnTrade, ownTrades } from '../trade/own-trades.ts';
@@ -95,11 +96,12 @@ export async function listedTrades(
 ): Promise<Listed[]> {
   const { running, ended } = sortedTrades(member, await tradesFor(member, caller));
   const now = await timeFor(member, running);
+  const datasetIds = datasetId === undefined ? null : [datasetId, ...(await partsOf(member.participant, datasetId as Hex))];
   const passes = ({ view }: Listed) =>
     (side === undefined || view.side === side) &&
     (state === undefined || offerFilters[state](view)) &&
     (offerId === undefined || view.offerId === offerId) &&
-    (datasetId === undefined || view.datasetId === datasetId) &&
+    (datasetIds === null || datasetIds.includes(view.datasetId)) &&
     (requestId === undefined || view.requestId === requestId) &&
     (person === undefined || view.owner === person || view.consumer === person);
   const earlier = older.map(olderListed).filter(passes);

@@ -143,7 +143,7 @@ async function rowOf(member: Member, known: KnownRequest, { candidates, uses, no
     if (isOfferable(request, candidate.datasetId, last.verdict, uses)) best = last;
     if (best?.verdict === 'meets') break;
   }
-  if (best !== undefined) return { fit: best.verdict === 'meets' && best.ready ? 'fits' : 'nearly', best, isOffered } as const;
+  if (best !== undefined) return { fit: best.verdict === 'meets' ? 'fits' : 'nearly', best, isOffered } as const;
   const own = only === undefined ? null : (last ?? null);
   return { fit: isOffered || own?.verdict === 'answered' ? 'offered' : 'no', best: own, isOffered } as const;
 }

@@ -15,7 +15,6 @@ export function datasets(participant: Participant): Promise<DatasetWork[]> {
 
 interface Overview {
   readonly newestFirst: readonly DatasetWork[];
-  readonly hasReady: boolean;
   /** The datasets that have left the state `imported`, but are not ready. */
   readonly halfDone: readonly DatasetWork[];
 }
@@ -26,7 +25,6 @@ export async function datasetOverview(participant: Participant): Promise<Overvie
   const all = await datasets(participant);
   const overview = overviews.get(all) ?? {
     newestFirst: all.toSorted((left, right) => right.createdAtMs - left.createdAtMs),
-    hasReady: all.some(({ state }) => state === 'ready'),
     halfDone: all.filter(({ state }) => state !== 'imported' && state !== 'ready'),
   };
   overviews.set(all, overview);
