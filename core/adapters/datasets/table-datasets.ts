@@ -18,6 +18,7 @@ import { fillTable, tableOf } from '../../dataset/import/rows/filled-table.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
+import { cutView } from '../../dataset/table/cut.ts';
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { type CutPlan, planCut } from '../../dataset/table/cut-plan.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';
@@ -214,6 +215,13 @@ export class TableDatasets extends HomeFolders {
 
   preview({ datasetId, seed }: TableFacts, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
     return withTable(this.ownFiles(datasetId), (table) => previewOf(table, fromHex(seed), level, signal));
+  }
+
+  /** Returns the preview of a part that is not made yet. It has no seed, so its salt means nothing. */
+  cutPreview(datasetId: Hex, choice: CutChoice, level: PreviewLevel): Promise<string> {
+    return withTable(this.ownFiles(datasetId), async (table) =>
+      previewOf(await cutView(table, await planCut(table, choice)), new Uint8Array(32), level),
+    );
   }
 
   receivedPreview(offerId: string, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {

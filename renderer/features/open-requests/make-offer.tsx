@@ -4,6 +4,7 @@ import { ShieldCheck } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
+import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OfferContentsView } from '../../../core/operations/parts.ts';
 import type { RequirementView } from '../../../core/operations/requests.ts';
@@ -34,6 +35,7 @@ import { useTermsName } from '../catalogue/terms-of-use.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { SaidLines } from '../my-requests/offer-notes.tsx';
 import { Contents } from '../parts/contents.tsx';
+import { PreviewChoice } from '../previews/preview-choice.tsx';
 
 interface OfferProps {
   readonly requirement: RequirementView;
@@ -51,15 +53,17 @@ interface OfferProps {
 export function MakeOffer({ requirement: { requestId, terms }, dataset, columns, cut, acceptUnits, change }: OfferProps) {
   const t = useTexts('open-requests');
   const ofParts = useTexts('parts');
+  const ofPreviews = useTexts('previews');
   const [path, navigate] = useLocation();
   const make = useTask('offer.make');
   const [original, setOriginal] = useState(false);
   const [acceptOverlap, setAcceptOverlap] = useState(false);
+  const [preview, setPreview] = useState<PreviewLevel | null>(null);
   const offered = { requestId, datasetId: dataset.datasetId, columns, part: { ...cut, original } };
   const result = useCall('offer.contents', offered, { keepPrevious: true });
   const isOffline = useCall('network.status', {}).data?.online === false;
   const start = () =>
-    make.run({ ...offered, acceptUnits, acceptOverlap }).then(
+    make.run({ ...offered, acceptUnits, acceptOverlap, ...(preview && { preview }) }).then(
       (offer) => {
         // Proving takes a while. If the user has left this screen in the meantime, do not navigate to the offer.
         if (location.hash !== `#${path}`) return;
@@ -78,6 +82,9 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
             <Contents contents={contents} source={dataset} />
             <Original file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
             <Deal terms={terms} datasetId={contents.offeredId ?? dataset.datasetId} provingSeconds={contents.provingSeconds} />
+            <Disclosure title={t('make.preview', { level: ofPreviews(`level.${preview ?? 'none'}`) })}>
+              <PreviewChoice datasetId={dataset.datasetId} cut={contents.cut} level={preview} onChange={setPreview} />
+            </Disclosure>
             <Disclosure title={t('make.public')}>
               <SaidLines lines={contents.becomesPublic} />
             </Disclosure>
