@@ -1,31 +1,28 @@
 /**
  * Compares `dataset inspect` and `dataset import` with DuckDB on a CSV file with five columns. Each program is timed from start to exit.
- * Set VOUCHSAFE_BENCH_DUCKDB to a folder in which `@duckdb/node-api` is installed.
  * VOUCHSAFE_BENCH_ROWS sets the sizes of the test files, as a comma-separated list of row counts.
  */
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { vouchsafe } from '../kit/command-line.ts';
 import { createStoryNetwork } from '../kit/story-network.ts';
+import { duckdb } from './duckdb.ts';
 import { figure } from './figures.ts';
 
 const PIECE_ROWS = 100_000;
-const { VOUCHSAFE_BENCH_DUCKDB: duckdb, VOUCHSAFE_BENCH_ROWS: sizes = '2000000' } = process.env;
+const { VOUCHSAFE_BENCH_ROWS: sizes = '2000000' } = process.env;
 const program = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 const passphrase = 'the passphrase of a benchmark';
 const folder = mkdtempSync(join(tmpdir(), 'bench-import-'));
 const [file, home] = [join(folder, 'readings.csv'), join(folder, 'person')];
 
 const reportUsage = `data:text/javascript,process.on('exit', () => console.error('usage', JSON.stringify(process.resourceUsage())))`;
-/** A script that makes DuckDB compute the same statistics as `dataset inspect`. */
-const readWithDuckdb = `
-  const { DuckDBInstance } = await import('@duckdb/node-api');
-  const connection = await (await DuckDBInstance.create()).connect();
-  const query = 'SELECT count(*), count(COLUMNS(*)), min(COLUMNS(*)), max(COLUMNS(*)), sum(COLUMNS(* EXCLUDE (time, state))) FROM read_csv($1)';
-  console.log((await connection.runAndReadAll(query, [${JSON.stringify(file)}])).getRows()[0][0] + ' rows');`;
+/** Makes DuckDB compute the same statistics as `dataset inspect`. */
+const query = `SELECT count(*), count(COLUMNS(*)), min(COLUMNS(*)), max(COLUMNS(*)), sum(COLUMNS(* EXCLUDE (time, state))) FROM read_csv('${file}')`;
+const database = await duckdb();
 
 function writeRows(rows: number): void {
   writeFileSync(file, 'time,temperature (°C),pressure (kPa),flow,state\n');
@@ -39,10 +36,10 @@ function writeRows(rows: number): void {
   }
 }
 
-function measure(name: string, rows: number, args: readonly string[], cwd = folder) {
+function measure(name: string, rows: number, args: readonly string[]) {
   const begin = performance.now();
   const { status, stdout, stderr } = spawnSync(process.execPath, ['--import', reportUsage, ...args], {
-    cwd,
+    cwd: folder,
     input: `${passphrase}\n`,
     encoding: 'utf8',
   });
@@ -53,7 +50,7 @@ function measure(name: string, rows: number, args: readonly string[], cwd = fold
   const processor = (usage.userCPUTime + usage.systemCPUTime) / 1e6;
   const memory = `${Math.round((usage.maxRSS * 1024) / 1e6)} MB`;
   print(name, `${wall.toFixed(1)} s`, `${processor.toFixed(1)} s`, memory);
-  return { wall, processor, memory };
+  return { wall, memory };
 }
 
 function print(name: string, ...cells: readonly string[]): void {
@@ -79,11 +76,14 @@ try {
       '0',
     ]);
     const results = [`inspect ${ours.wall.toFixed(1)} s`, `import ${imported.wall.toFixed(1)} s and ${imported.memory}`];
-    if (duckdb === undefined) print('DuckDB is not measured: VOUCHSAFE_BENCH_DUCKDB is not set.');
+    if ('missing' in database) print(database.missing);
     else {
-      const theirs = measure('DuckDB', rows, ['--input-type=module', '--eval', readWithDuckdb], duckdb);
-      print('inspect / DuckDB', (ours.wall / theirs.wall).toFixed(1), (ours.processor / theirs.processor).toFixed(1));
-      results.push(`DuckDB ${theirs.wall.toFixed(1)} s`);
+      const begin = performance.now();
+      execFileSync(...database.command(query));
+      const wall = (performance.now() - begin) / 1000;
+      print('DuckDB', `${wall.toFixed(1)} s`);
+      print('inspect / DuckDB', (ours.wall / wall).toFixed(1));
+      results.push(`DuckDB ${wall.toFixed(1)} s`);
     }
     figure(`CSV file, ${rows} rows, ${Math.round(statSync(file).size / 1e6)} MB`, results.join(', '));
   }
