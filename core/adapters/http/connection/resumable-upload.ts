@@ -150,6 +150,8 @@ function signedRequest(
           path,
           headers,
           ...(part === null ? {} : { body: part.bytes }),
+          // The last chunk may be small, but the service hashes the whole file before it answers.
+          isSlow: part !== null,
           signer: upload.signer,
           signal: aborter.signal,
         });

@@ -90,6 +90,17 @@ describe('ciphertext transfers', () => {
     expect(readdirSync(join(world.folder, 'proxy', 'uploads'))).toEqual([]);
   });
 
+  it("a download waits if it is faster than the proxy's rate limit", async () => {
+    const file = sourceFile(9_500_000);
+    const unlimited = await world.startProxy();
+    await (await world.proxyClient(unlimited.url, owner)).uploadCiphertext(file);
+    await unlimited.stop();
+    const { url } = await world.startProxy({ limits: { signerRate: { burst: 1, perSecond: 2 } } });
+    const destination = join(world.folder, 'received');
+    await (await world.proxyClient(url, owner)).downloadCiphertext({ sha256: file.sha256, bytes: file.bytes, destination });
+    expect(Buffer.compare(readFileSync(destination), file.content)).toBe(0);
+  });
+
   it('an upload resumes at any offset after the proxy restarts', async () => {
     const file = sourceFile(200_000);
     let service = await world.startProxy();
