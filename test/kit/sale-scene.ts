@@ -41,6 +41,8 @@ export class MemoryTrade {
     this.afterOffer();
     return found;
   };
+  offerIds = async ({ datasetId }: { datasetId?: Hex }) =>
+    [...this.offers.values()].filter((offer) => offer.datasetId === datasetId).map(({ offerId }) => offerId);
   soldOffers = async () => [];
   blockSeconds = async () => this.now;
   timeSeconds = this.blockSeconds;

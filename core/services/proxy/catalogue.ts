@@ -44,6 +44,8 @@ interface CatalogueOptions {
   readonly chain: ChainReader;
   readonly network: CataloguePlace;
   readonly limits: CatalogueLimits;
+  /** Throws if the owner has deleted the dataset. */
+  readonly requireKept: (datasetId: Hex) => void;
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
 }
@@ -109,6 +111,7 @@ async function entryIn(
 
 function keepEntry(options: CatalogueOptions, { datasetId, owner, serial, words, signature }: Entry): void {
   const { database } = options;
+  if (words !== '') options.requireKept(datasetId);
   const known = database.prepare('SELECT serial, words FROM catalogue WHERE dataset_id = ?').get(datasetId);
   if (known === undefined) requireRoom(options, 'catalogue', owner);
   else if (known.serial === serial && known.words === words) return;

@@ -126,6 +126,16 @@ export class ProxyGrants {
     for (const row of rows) if ((await this.#standing(row)).ended) this.#deleteShare(row);
   }
 
+  /** Deletes the owner's ended shares for one header. Returns the expiry times of the grants that are still valid. */
+  async release(owner: Hex, headerHash: Hex): Promise<bigint[]> {
+    const rows = this.#options.database.prepare('SELECT * FROM share_grant WHERE owner = ? AND share_box IS NOT NULL').all(owner);
+    const times: bigint[] = [];
+    for (const row of (rows as unknown as GrantRow[]).filter(({ context }) => decodeGrantContext(context).headerHash === headerHash))
+      if ((await this.#standing(row)).ended) this.#deleteShare(row);
+      else times.push(BigInt(row.live_until));
+    return times;
+  }
+
   /** Deletes expired shares, so they do not pile up in a long-running proxy. Uses the local clock and does not ask the chain. */
   #deleteExpired(): void {
     const nowSeconds = Math.floor(this.#options.clock.nowMs() / 1000);

@@ -7,7 +7,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { inTransaction } from '../../adapters/home/service-database.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
-import { fromHex, toHex } from '../../base/bytes.ts';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeSourceContext } from '../../crypto/context.ts';
@@ -28,6 +28,8 @@ interface HeadersOptions {
   readonly engine: PairingEngine;
   readonly network: RecordAddresses & { readonly chainId: bigint };
   readonly limits: HeaderLimits;
+  /** Throws if the owner has deleted the dataset. */
+  readonly requireKept: (datasetId: Hex) => void;
   /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Accepts any pseudonym, even with an expired enrolment. */
@@ -77,6 +79,7 @@ export class ProxyHeaders {
         remedy: "Send it with the owner's pseudonym, to a storage node of the dataset's network.",
       });
     inTransaction(database, () => {
+      this.#options.requireKept(context.datasetId);
       const count = database
         .prepare('SELECT COUNT(*) AS value FROM header WHERE owner = ? AND header_hash <> ?')
         .get(owner.pseudonym, name);
@@ -84,7 +87,7 @@ export class ProxyHeaders {
         throw new AppError('PROXY_QUOTA_EXCEEDED', {
           what: say`You have reached the limit of ${limits.ownerHeadersMax} headers at this storage node.`,
           consequence: 'The header was not stored. Earlier headers are kept.',
-          remedy: 'Use another storage node.',
+          remedy: 'Delete datasets that you no longer need.',
         });
       database
         .prepare('INSERT INTO header (header_hash, owner, header, context) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING')

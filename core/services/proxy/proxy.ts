@@ -36,6 +36,8 @@ import { ENTRIES_MAX } from '../../sharing/trade/catalogue.ts';
 import { tradeMessagesVersion } from '../../sharing/trade/messages.ts';
 import { type EntityTerms, RequestAuthentication } from '../hosting/request-authentication.ts';
 import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './catalogue.ts';
+import { DeletionOrders, deletionSchema } from './deletion-orders.ts';
+import { ProxyDeletions } from './deletions.ts';
 import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { type HeaderLimits, ProxyHeaders } from './headers.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './sales.ts';
@@ -91,7 +93,7 @@ export interface ProxyConfig {
   readonly httpLimits?: Partial<HttpLimits>;
 }
 
-/** How often the proxy deletes the shares of offers that have ended. */
+/** How often the proxy deletes the shares of offers that have ended, and the datasets whose deletion had to wait. */
 const deletionMs = 24 * 3600 * 1000;
 
 const statuses = {
@@ -121,6 +123,7 @@ const statuses = {
   PROXY_NOT_THE_OWNER: 403,
   PROXY_FILE_MISSING: 409,
   PROXY_FILE_PROMISED: 409,
+  PROXY_DATASET_DELETED: 410,
   PROXY_OFFER_NOT_SOLD: 403,
   PROXY_MARKET_UNKNOWN: 503,
   OFFER_EXCLUSIVE: 409,
@@ -138,7 +141,7 @@ interface RunningProxy extends RunningService {
 
 /** Starts a proxy. @throws AppError if the port or the home is unusable */
 export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
-  const database = openServiceDatabase(config.home, 'proxy.sqlite', [`${replayStoreSchema}; ${proxySchema}`, saleSchema, catalogueSchema]);
+  const database = openServiceDatabase(config.home, 'proxy.sqlite', [`${replayStoreSchema}; ${proxySchema}`, saleSchema, catalogueSchema, deletionSchema]);
   try {
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
     database.exec('PRAGMA secure_delete = ON');
@@ -162,7 +165,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
 }
 
 /** The start does not wait for the first deletion, because its duration grows with the number of trades. */
-function deleteEndedDaily(app: FastifyInstance, holders: readonly (ProxyGrants | ProxySales)[], log: ServiceLog): void {
+function deleteEndedDaily(app: FastifyInstance, holders: readonly { deleteEnded(): Promise<void> }[], log: ServiceLog): void {
   let isStopped = false;
   const deleteEnded = () =>
     mapInTurns(holders, 1, (holder) => holder.deleteEnded()).catch((error: unknown) => {
@@ -195,7 +198,9 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const authenticateOwner = authenticated(liveOwner);
   // A version 2 network accepts revoked pseudonyms here, because a revoked buyer must still receive the data that they have bought.
   const authenticateParty = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined });
-  const common = { database, clock, limits, log, authenticateOwner };
+  const orders = new DeletionOrders(database);
+  const { requireKept, requireFileKept } = orders;
+  const common = { database, clock, limits, log, authenticateOwner, requireKept, requireFileKept };
   let sales: ProxySales | undefined;
   const uploads = await ProxyUploads.open({
     ...common,
@@ -207,7 +212,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   });
   const headers = new ProxyHeaders({ ...common, engine, network, authenticateParty });
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
-  const kept = { database, log, engine, headers, shares, chain, network, keys };
+  const kept = { database, log, engine, headers, shares, chain, network, keys, requireKept };
   const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
   if (config.sales !== undefined) {
     sales = new ProxySales({
@@ -220,7 +225,10 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
     });
     sales.addRoutes(app);
   }
-  deleteEndedDaily(app, sales === undefined ? [grants] : [grants, sales], log);
+  const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
+  const deletions = new ProxyDeletions({ database, orders, chain, trade: config.sales?.trade, uploads, grants, log, authenticate });
+  deletions.addRoutes(app);
+  deleteEndedDaily(app, [grants, ...(sales === undefined ? [] : [sales]), deletions], log);
 
   const info: ProxyInfo = {
     version: proxyMessagesVersion,

@@ -1,7 +1,7 @@
 /**
  * Handles version 2 offers at a proxy (docs/trade.md). Before an offer, the owner sends the header, the encrypted file and a key share.
  * Invariants: the proxy signs a receipt only when it has stored all three, and they match the records in the chain's final blocks.
- * The proxy keeps all three until the receipt expires, measured by the chain's time.
+ * The proxy keeps all three until the receipt expires, measured by the chain's time. Only the owner can release it (deletions.ts).
  * The proxy makes fragments only for the buyer, and only after the sale is final.
  */
 import type { DatabaseSync } from 'node:sqlite';
@@ -42,6 +42,8 @@ interface SalesOptions extends SaleMarket {
   readonly shares: ProxyShares;
   /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
   readonly hasFile: (record: ChainDataRecord) => Promise<boolean>;
+  /** Throws if the owner has deleted the dataset. */
+  readonly requireKept: (datasetId: Hex) => void;
   readonly chain: ChainReader;
   readonly network: { readonly chainId: bigint; readonly dataRecords: Hex };
   readonly keys: ProxyKeys;
@@ -167,6 +169,7 @@ export class ProxySales {
     const market = this.#marketOf(context);
     const asked = await this.#openRequest(body.requestId);
     const record = await this.#recordOf(context, asked, owner);
+    this.#options.requireKept(record.datasetId);
     await requireFreeElsewhere(trade, asked, record.datasetId);
     // Decode the grant only after checking that the signer owns the dataset.
     // Decoding takes about 100 ms. Without that check, other members could overload the proxy by sending grants.
@@ -178,6 +181,7 @@ export class ProxySales {
     const grantHash = toHex(hashOfGrant(engine, context, grant));
     await this.#requireReplaceable(offerName, grantHash);
     await shares.requireShare(context, grant, fromHex(body.shareBox));
+    this.#options.requireKept(record.datasetId);
     database
       .prepare(
         `INSERT INTO sale_grant (offer_id, request_id, ciphertext_hash, grant_hash, encoded_grant, context, share_box) VALUES (?, ?, ?, ?, ?, ?, ?)
@@ -187,6 +191,7 @@ export class ProxySales {
       .run(offerName, body.requestId, record.ciphertextHash, grantHash, fromHex(body.grant), fromHex(body.context), fromHex(body.shareBox));
     // Check the files again, because the owner may have deleted the encrypted file before the grant was stored.
     await this.#requireFiles(record);
+    this.#options.requireKept(record.datasetId);
     log({ event: 'share-kept', data: { offerId: offerName } });
     return signReceipt(keys.account, { chainId: network.chainId, market: market.address }, context.offerId, grantHash);
   }

@@ -56,6 +56,8 @@ interface UploadsOptions {
   readonly authenticateUploader: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Throws if a receipt obliges the proxy to keep the file. */
   readonly requireFree: (sha256: Hex) => Promise<void>;
+  /** Throws if the owner has deleted the dataset of this file. */
+  readonly requireFileKept: (owner: Hex, sha256: Hex) => void;
   /** Returns the signer, who may be any enrolled pseudonym. */
   readonly authenticateReader: (request: FastifyRequest) => Promise<ChainEntity>;
 }
@@ -255,7 +257,7 @@ export class ProxyUploads {
   }
 
   async #create(request: FastifyRequest, reply: FastifyReply, owner: ChainEntity): Promise<FastifyReply> {
-    const { database, clock, limits, blobs } = this.#options;
+    const { database, clock, limits, blobs, requireFileKept } = this.#options;
     await this.dropExpired();
     const size = announcedSize(request.headers['upload-length'], limits.ciphertextBytesMax);
     const sha256 = announcedHash(request.headers['upload-metadata']);
@@ -265,6 +267,7 @@ export class ProxyUploads {
     if ((await blobs.size(sha256)) === size) {
       // Another owner may have uploaded the same file. Record this owner too, so the proxy keeps the file until both have deleted it.
       inTransaction(database, () => {
+        requireFileKept(owner.pseudonym, sha256);
         if (this.holds(owner.pseudonym, sha256)) return;
         this.#requireQuota(owner.pseudonym, id, size);
         this.#hold({ owner: owner.pseudonym, sha256, size });
@@ -278,6 +281,7 @@ export class ProxyUploads {
     await this.#requireFreeDisk(size);
     this.#requireRoom(size);
     inTransaction(database, () => {
+      requireFileKept(owner.pseudonym, sha256);
       this.#requireQuota(owner.pseudonym, id, size);
       database
         .prepare('INSERT OR REPLACE INTO upload (id, owner, sha256, size, created_ms, state) VALUES (?, ?, ?, ?, ?, NULL)')
@@ -300,7 +304,7 @@ export class ProxyUploads {
     if (ofOwner + size > limits.ownerBytesMax)
       refuse(
         say`The file has ${size} bytes. Your quota at this storage node is ${limits.ownerBytesMax} bytes, and ${limits.ownerBytesMax - ofOwner} are free.`,
-        say`Each pseudonym has its own quota. Import the data again under another of your pseudonyms.`,
+        say`Delete datasets that you no longer need, or import the data again under another of your pseudonyms.`,
       );
     if (uploads >= limits.ownerUploadsMax)
       refuse(say`You have reached the limit of ${uploads} unfinished uploads at this storage node.`, say`Finish or cancel one of them.`);
@@ -409,10 +413,9 @@ export class ProxyUploads {
 
   /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
   async hasWhole({ owner, ciphertextHash, ciphertextSize }: ChainDataRecord): Promise<boolean> {
-    if (this.#removing.has(ciphertextHash)) return false;
     const size = await this.#options.blobs.size(ciphertextHash);
     // Query the size first, and call `holds` second. The owner may delete the file while the proxy waits for the bucket's answer.
-    return BigInt(size ?? -1) === ciphertextSize && this.holds(owner, ciphertextHash);
+    return BigInt(size ?? -1) === ciphertextSize && !this.#removing.has(ciphertextHash) && this.holds(owner, ciphertextHash);
   }
 
   /** Whether the database lists the file as stored for this owner. */
@@ -432,21 +435,33 @@ export class ProxyUploads {
     this.#options.database.prepare('DELETE FROM upload WHERE id = ?').run(id);
   }
 
+  /** Removes the owner's file and its unfinished upload, if there are any. The caller must check that no buyer needs the file. */
+  async forget(owner: Hex, sha256: Hex): Promise<void> {
+    const id = uploadIdOf(owner, sha256);
+    await this.#settled(id);
+    await this.#drop(id);
+    // The last chunk may have arrived meanwhile.
+    await this.#settled(id);
+    await this.#release(sha256, owner);
+  }
+
   async #removeCiphertext(sha256: Hex, owner: Hex): Promise<void> {
-    const { database, blobs } = this.#options;
     if (!this.holds(owner, sha256)) throw uploadUnknown();
     await this.#options.requireFree(sha256);
-    const held = database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ? RETURNING size').get(sha256, owner);
-    // A crash at this point leaves a file that the database does not list.
-    // If the proxy stores its files on disk, it removes that file at its next start.
-    if (held === undefined || database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ?').get(sha256) !== undefined) return;
-    const removal = blobs.remove(sha256).catch((error: unknown) => {
-      // The removal failed. Put the database row back, so the owner can retry the deletion.
-      this.#hold({ sha256, owner, size: Number(held.size) });
-      throw error;
-    });
-    this.#removing.set(sha256, removal);
-    await removal.finally(() => this.#removing.delete(sha256));
+    await this.#release(sha256, owner);
+  }
+
+  /** Gives the owner's quota back, and removes the file unless another owner holds it too. */
+  async #release(sha256: Hex, owner: Hex): Promise<void> {
+    const { database, blobs } = this.#options;
+    const holders = database.prepare('SELECT owner FROM ciphertext WHERE sha256 = ?').all(sha256);
+    if (holders.length === 1 && holders[0]?.owner === owner) {
+      // The row goes last. After a crash or a failure, a repeated request then still finds the file, also in a bucket.
+      const removal = this.#removing.get(sha256) ?? blobs.remove(sha256);
+      this.#removing.set(sha256, removal);
+      await removal.finally(() => this.#removing.delete(sha256));
+    }
+    database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ?').run(sha256, owner);
   }
 }
 

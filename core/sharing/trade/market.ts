@@ -72,7 +72,7 @@ export interface TradeReader {
   /** Returns the data published with an offer. If the offer was made more than once, returns the latest version. */
   offerWords(offerId: bigint): Promise<OfferWords>;
   /** Returns the ids of the matching offers, oldest first. */
-  offerIds(filter: { readonly requestId?: Hex; readonly owner?: Hex }): Promise<bigint[]>;
+  offerIds(filter: { readonly requestId?: Hex; readonly owner?: Hex; readonly datasetId?: Hex }): Promise<bigint[]>;
   /** Returns the offers that were bought and have not ended, oldest first. */
   soldOffers(): Promise<TradeOffer[]>;
   usageOf(datasetId: Hex): Promise<DatasetUse>;

@@ -43,8 +43,8 @@ function indexedTrade(index: ChainIndex, markets: () => Hex[]): TradeReader {
       if (found === null) throw new TypeError('the market has no such offer');
       return { grantHash: found.grantHash, answer: found.answer, words: found.words };
     },
-    async offerIds({ requestId, owner }) {
-      const { items } = await index.offers({ requestId, owners: owner && [owner], markets: markets() });
+    async offerIds({ requestId, owner, datasetId }) {
+      const { items } = await index.offers({ requestId, datasetId, owners: owner && [owner], markets: markets() });
       return items.map(({ offerId }) => offerId).reverse();
     },
     async soldOffers() {

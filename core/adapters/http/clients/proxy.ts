@@ -21,6 +21,7 @@ import {
   uploadIdOf,
 } from '../../../sharing/proxy-messages.ts';
 import { type CataloguePage, type Entry, pageSchema } from '../../../sharing/trade/catalogue.ts';
+import { type DeletionOrder, deletionAnswerSchema, deletionMarkSchema } from '../../../sharing/trade/deletion.ts';
 import { receiptSchema, tradeMessagesVersion, tradeProxyInfoSchema } from '../../../sharing/trade/messages.ts';
 import { termsSchema } from '../../../sharing/trade/terms-of-use.ts';
 import type { Destination } from '../connection/outgoing.ts';
@@ -247,6 +248,27 @@ export class ProxyClient {
     );
     if (receipt.grantHash !== grantHash || !isReceiptSignedBy(this.#options.signingKey, receipt)) throw this.#unsigned(say`receipt`);
     return receipt;
+  }
+
+  /**
+   * Has the proxy delete a dataset. Returns null if it has, and otherwise the time until which it must keep the data.
+   * @throws AppError `NOT_FOUND` if the proxy's program cannot delete datasets
+   */
+  async deleteDataset(datasetId: Hex, order: DeletionOrder, signal?: AbortSignal): Promise<number | null> {
+    const value = { version: tradeMessagesVersion, ...order };
+    const request = { method: 'PUT', path: `/v2/deletions/${datasetId}`, value, signer: this.#signer(), signal } as const;
+    return (await this.#connection.requestJson(request, deletionAnswerSchema)).keptUntil;
+  }
+
+  /** Returns the mark of the signer's order to delete a dataset, or null if the proxy has no such order. The caller must check it. */
+  async deletionMark(datasetId: Hex, signal?: AbortSignal): Promise<Hex | null> {
+    const request = { method: 'GET', path: `/v2/deletions/${datasetId}`, signer: this.#signer(), signal } as const;
+    return (await this.#connection.requestJson(request, deletionMarkSchema)).mark;
+  }
+
+  /** Deletes a ciphertext only. @throws AppError `PROXY_UPLOAD_UNKNOWN`, `PROXY_FILE_PROMISED` */
+  async deleteCiphertext(sha256: Hex, signal?: AbortSignal): Promise<void> {
+    await this.#connection.request({ method: 'DELETE', path: ciphertextPath(sha256), signer: this.#signer(), signal });
   }
 
   async putEntry(entry: Entry): Promise<void> {

@@ -1,0 +1,58 @@
+/** A member's operations that rename, archive and delete data. */
+import { z } from 'zod';
+import { action, query, task } from './operation.ts';
+import { pageView, searchRequest } from './page.ts';
+import { datasetRef, done, errorView, id32, line, offerRef, seconds } from './shapes.ts';
+
+/** What one storage node has answered. */
+export const nodeDeletionView = z.strictObject({
+  number: z.int(),
+  url: line(2000),
+  /** Whether the node serves only older markets. */
+  retired: z.boolean(),
+  /**
+   * `kept`: a buyer may need the data until `until`. `away`: the node did not answer. `refused`: see `error`.
+   * `outdated`: the node's program cannot delete datasets. `file-deleted`: such a node has deleted the encrypted file, and keeps the rest.
+   */
+  state: z.enum(['deleted', 'kept', 'away', 'refused', 'outdated', 'file-deleted']),
+  until: seconds.nullable(),
+  error: errorView.nullable(),
+});
+export type NodeDeletionView = z.infer<typeof nodeDeletionView>;
+
+export const deletionView = z.strictObject({
+  datasetId: id32,
+  name: line(200),
+  askedAtMs: z.int(),
+  /** `deleting`: the program will ask a storage node again, or has not come that far. */
+  state: z.enum(['deleting', 'deleted']),
+  /** Empty until the nodes have been asked, and if the dataset never left this computer. */
+  nodes: z.array(nodeDeletionView),
+  /** The error that keeps the program from taking the offers back or from asking the nodes. */
+  obstacle: errorView.nullable(),
+});
+export type DeletionView = z.infer<typeof deletionView>;
+
+export const deletionOperations = {
+  'dataset.rename': action(datasetRef.extend({ name: z.string() }), done),
+  /** An archived dataset is left out of the list and of the matches for requests. Its offers and its catalogue entry stay. */
+  'dataset.archive': action(datasetRef.extend({ archived: z.boolean() }), done),
+  /** What deleting would affect. Works offline, with what the home knows. */
+  'deletion.plan': query(
+    datasetRef,
+    z.strictObject({ openOffers: z.int(), keptUntil: seconds.nullable(), parts: z.array(datasetRef.extend({ name: line(200) })) }),
+  ),
+  /** Begins or repeats a deletion. `parts` lists the deletions of its parts, which happen only `withParts`. */
+  'dataset.delete': task(
+    datasetRef.extend({ withParts: z.boolean().exactOptional() }),
+    deletionView.extend({ parts: z.array(deletionView) }),
+    false,
+  ),
+  /** The unfinished deletions, then the finished ones, each newest first. This query needs no network. */
+  'deletion.list': query(
+    searchRequest.extend({ datasetId: id32.optional(), unfinished: z.boolean().exactOptional() }),
+    pageView(deletionView),
+  ),
+  /** Deletes received data from this computer. The purchase and its terms of use stay in the lists. */
+  'received.delete': action(offerRef, done),
+} as const;

@@ -1,0 +1,122 @@
+/**
+ * Deletes an owner's dataset: first on this computer, then its offers and its catalogue entry, then at the storage nodes.
+ * Invariants: the deletion's record is saved first, and from then on nothing can use the dataset. Every step is safe to repeat.
+ * The nodes are asked only when no offer can open any more, because the owner would lose by an offer that nobody can deliver.
+ */
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { isOver } from '../../../operations/offer-states.ts';
+import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import type { Outcome } from '../agenda/schedule.ts';
+import { withdrawEntry } from '../catalogue/catalogue.ts';
+import { attachedDocument } from '../catalogue/terms-of-use.ts';
+import { datasetNamed } from '../datasets/datasets.ts';
+import { fileDatasets } from '../datasets/shared-rows.ts';
+import type { Participant } from '../home/participant.ts';
+import { type Member, whileOnline } from '../member.ts';
+import type { Caller } from '../progress.ts';
+import { tradesByVersion2 } from '../trade/tools.ts';
+import { askNodes } from './nodes.ts';
+import { finishSending, isDraft, unendedSales, withdrawOffers } from './offers.ts';
+import { type Deletion, deletionOf, newDeletion, saveDeletion } from './records.ts';
+
+/** The pause before the nodes are asked again equals the age of the deletion, within these bounds. */
+const PAUSE_SECONDS = { least: 30, most: 6 * 3600 };
+/** A retired node may be switched off for good. It is not asked any more after this time, and the list shows its last answer. */
+const RETIRED_MS = 30 * 24 * 3_600_000;
+
+/**
+ * Saves the owner's decision. The agenda's job `deletion` does the rest.
+ * @throws AppError `DATASET_UNKNOWN`, `DATASET_IN_TRADE`
+ */
+export async function beginDeletion(participant: Participant, datasetId: Hex): Promise<void> {
+  const { documents, clock } = participant;
+  const known = await deletionOf(documents, datasetId);
+  if (known?.state === 'deleting') return;
+  if (known !== undefined) return void (await saveDeletion(documents, { ...known, state: 'deleting', asksAll: true }));
+  const work = await datasetNamed(participant, datasetId);
+  if (work.version === 1) await requireNoFirstTrade(participant, work);
+  const { name, pseudonymIndex } = work;
+  const file = await fileOf(participant, datasetId);
+  await saveDeletion(documents, newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), file, sent: null }));
+}
+
+/** Advances a deletion as far as possible. */
+export async function advanceDeletion(member: Member, datasetId: Hex, { signal }: Caller): Promise<Outcome> {
+  const { participant } = member;
+  const { documents, chain, clock, trade } = participant;
+  const begun = await deletionOf(documents, datasetId);
+  if (begun?.state !== 'deleting') return { kind: 'done' };
+  let deletion = await deleteHere(member, begun);
+  // A home from an old backup may not know that the dataset was recorded.
+  const record = deletion.sent === null ? await whileOnline(() => chain.dataRecord(datasetId), null) : null;
+  const sent = deletion.sent ?? (record && { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash });
+  if (sent !== null) {
+    await finishSending(participant, `record-${datasetId.slice(2)}`, signal);
+    await withdrawOffers(participant, datasetId, deletion.pseudonymIndex, signal);
+    const isUnlisted = deletion.isUnlisted || (await unlist(participant, deletion));
+    deletion = { ...deletion, sent, isUnlisted, asksAll: false, nodes: await askNodes(participant, deletion, sent, signal) };
+  }
+  const ageMs = clock.nowMs() - deletion.askedAtMs;
+  const left = deletion.nodes.filter(({ state, retired }) => state !== 'deleted' && (state === 'kept' || !retired || ageMs < RETIRED_MS));
+  const next: Deletion = { ...deletion, state: left.length === 0 ? 'deleted' : 'deleting' };
+  if (JSON.stringify(next) !== JSON.stringify(begun)) {
+    await saveDeletion(documents, next);
+    member.changed('datasets', 'catalogue');
+  }
+  if (left.length === 0) return { kind: 'done' };
+  const now = Number(await trade.timeSeconds());
+  const pause = Math.min(Math.max(Math.floor(ageMs / 1000), PAUSE_SECONDS.least), PAUSE_SECONDS.most);
+  return { kind: 'waits', dueAt: Math.min(now + pause, ...left.flatMap(({ until }) => (until !== null && until > now ? until : []))) };
+}
+
+/** Stops the work on the dataset, and removes its files and documents. Works offline. */
+async function deleteHere({ participant, agenda, changed }: Member, deletion: Deletion): Promise<Deletion> {
+  const { documents } = participant;
+  const { datasetId } = deletion;
+  const load = () => documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  if ((await load()) === undefined) return deletion;
+  await agenda.remove({ kind: 'dataset', id: datasetId });
+  for (const { offerId } of (await unendedSales(participant, datasetId)).filter(isDraft)) await agenda.remove({ kind: 'offer', id: offerId });
+  // Only now is it certain how far the dataset has come.
+  const work = await load();
+  const sent = work && 'headerHash' in work ? { headerHash: work.headerHash, ciphertextHash: work.ciphertextHash } : deletion.sent;
+  const saved = await saveDeletion(documents, { ...deletion, sent });
+  await (await participant.tables).remove(datasetId);
+  await documents.remove(attachedDocument(datasetId));
+  // This document goes last, so a crash makes the next run repeat the steps above.
+  await documents.remove(datasetDocument(datasetId));
+  changed('datasets', 'offers', 'requirements');
+  return saved;
+}
+
+/** Returns whether the catalogue has no entry any more. */
+async function unlist(participant: Participant, { datasetId, pseudonymIndex }: Deletion): Promise<boolean> {
+  const owner = participant.keysOf(pseudonymIndex).account.address;
+  try {
+    if (tradesByVersion2(participant)) await withdrawEntry(participant, { datasetId, pseudonymIndex, owner });
+    return true;
+  } catch (error) {
+    // The other nodes need not wait. A node drops the entry with the dataset, and one that has not confirmed causes another attempt.
+    if (isAppError(error, 'CATALOGUE_UNREACHABLE') || isAppError(error, 'STORAGE_NODES_TOO_FEW')) return false;
+    throw error;
+  }
+}
+
+async function fileOf(participant: Participant, datasetId: Hex): Promise<Deletion['file']> {
+  const file = (await fileDatasets(participant)).find((dataset) => dataset.datasetId === datasetId)?.file;
+  return file === undefined ? null : { name: file.name, size: file.size, sha256: file.sha256 };
+}
+
+/** In version 1, the owner's program takes part in the delivery. */
+async function requireNoFirstTrade(participant: Participant, { datasetId, name }: DatasetWork): Promise<void> {
+  const trades = (await (await participant.version1)?.views.trades()) ?? [];
+  const running = trades.find((trade) => trade.side === 'owner' && trade.datasetId === datasetId && !isOver(trade));
+  if (running === undefined) return;
+  throw new AppError('DATASET_IN_TRADE', {
+    what: say`The offer ${running.offerId} of version 1 still needs the dataset "${name}".`,
+    consequence: 'Nothing was deleted.',
+    remedy: 'Finish that trade or take the offer back. Then delete the dataset.',
+  });
+}

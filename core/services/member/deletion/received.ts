@@ -1,0 +1,33 @@
+/** Deletes received data from a buyer's computer. */
+import { existsSync } from 'node:fs';
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { OfferView } from '../../../operations/offers.ts';
+import { datasetDocument } from '../../../sharing/dataset-record.ts';
+import { boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
+import type { Participant } from '../home/participant.ts';
+import { boughtNamed, boughtOffers } from '../trade/buying.ts';
+
+/** Safe to repeat. @throws AppError `PURCHASE_NOT_ENDED`, `PURCHASE_NOT_RECEIVED` */
+export async function deleteReceived(participant: Participant, { offerId, side, workState, ...offer }: OfferView): Promise<void> {
+  const { documents } = participant;
+  const datasetId = offer.datasetId as Hex;
+  if (side !== 'consumer' || (workState !== 'ended' && !existsSync(participant.receivedFolder(offerId))))
+    throw new AppError('PURCHASE_NOT_RECEIVED', {
+      what: 'This computer has received no data for this offer.',
+      consequence: 'Nothing was deleted.',
+      remedy: 'Look up the id in the list, and try again.',
+    });
+  if (workState !== 'ended')
+    throw new AppError('PURCHASE_NOT_ENDED', {
+      what: 'This purchase has not ended yet.',
+      consequence: 'Nothing was deleted, because you need the data until then.',
+      remedy: 'Confirm the purchase, or wait until it has been checked. Then delete the data.',
+    });
+  const isNeeded = (await boughtOffers(participant)).some((work) => work.datasetId === datasetId && work.state !== 'ended');
+  const isOwn = (await documents.list(datasetDocument(datasetId))).length > 0;
+  await (await participant.tables).removeReceived(offerId, isNeeded || isOwn ? null : datasetId);
+  // The lists remember an ended purchase until its document is saved.
+  const work = await boughtNamed(participant, offerId);
+  if (work !== undefined) await documents.save(boughtDocument(offerId), boughtWorkSchema, work);
+}

@@ -1,0 +1,75 @@
+/**
+ * The record that takes the place of a deleted dataset in the home. It holds no readings and no key.
+ * Finished deletions have another prefix than unfinished ones, so the background work never reads them.
+ */
+import { z } from 'zod';
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { type DeletionView, nodeDeletionView } from '../../../operations/deletions.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+
+export const deletionSchema = z.strictObject({
+  version: z.literal(1),
+  datasetId: hexOfLength(32),
+  name: z.string(),
+  pseudonymIndex: z.int().min(0),
+  askedAtMs: z.int(),
+  state: z.enum(['deleting', 'deleted']),
+  /** The imported file, by which a watched folder recognises the deleted data. */
+  file: z.strictObject({ name: z.string(), size: z.int(), sha256: hexOfLength(32) }).nullable(),
+  /** What the storage nodes may hold. Null if the dataset was never encrypted. */
+  sent: z.strictObject({ headerHash: hexOfLength(32), ciphertextHash: hexOfLength(32) }).nullable(),
+  /** Whether the catalogue is known to have no entry. */
+  isUnlisted: z.boolean(),
+  /** Whether to ask the nodes that have confirmed too. A node may have been restored from its own backup since. */
+  asksAll: z.boolean(),
+  nodes: z.array(nodeDeletionView.extend({ signingKey: hexOfLength(32) })),
+});
+export type Deletion = z.infer<typeof deletionSchema>;
+
+export const deletionDocument = (state: Deletion['state'], datasetId: Hex): string => `${state}-${datasetId.slice(2)}`;
+
+export function newDeletion(facts: Pick<Deletion, 'datasetId' | 'name' | 'pseudonymIndex' | 'askedAtMs' | 'file' | 'sent'>): Deletion {
+  return { version: 1, ...facts, state: 'deleting', isUnlisted: false, asksAll: false, nodes: [] };
+}
+
+/** Returns the record of a dataset's deletion, or undefined if the owner has not deleted the dataset. */
+export async function deletionOf(documents: Documents, datasetId: Hex): Promise<Deletion | undefined> {
+  const load = (state: Deletion['state']) => documents.load(deletionDocument(state, datasetId), deletionSchema);
+  return (await load('deleting')) ?? load('deleted');
+}
+
+/** A crash can leave both documents. The unfinished one counts then. */
+export async function saveDeletion(documents: Documents, deletion: Deletion): Promise<Deletion> {
+  const { state, datasetId } = deletion;
+  await documents.save(deletionDocument(state, datasetId), deletionSchema, deletion);
+  if (state === 'deleted') await documents.remove(deletionDocument('deleting', datasetId));
+  return deletion;
+}
+
+/** Returns the ids of the datasets whose deletion is not finished. */
+export async function unfinishedDeletions(documents: Documents): Promise<Hex[]> {
+  const prefix = deletionDocument('deleting', '0x');
+  return (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
+}
+
+/** @throws AppError `DATASET_DELETED` */
+export async function requireUndeleted(documents: Documents, datasetId: Hex): Promise<void> {
+  const deletion = await deletionOf(documents, datasetId);
+  if (deletion === undefined) return;
+  throw new AppError(
+    'DATASET_DELETED',
+    {
+      what: say`You have deleted the dataset "${deletion.name}".`,
+      consequence: 'Nothing was changed.',
+      remedy: 'To use the data again, import its file as a new dataset.',
+    },
+    { data: { datasetId } },
+  );
+}
+
+export function viewOfDeletion({ datasetId, name, askedAtMs, state, nodes }: Deletion, obstacle: DeletionView['obstacle']): DeletionView {
+  return { datasetId, name, askedAtMs, state, nodes: nodes.map(({ signingKey: _, ...node }) => node), obstacle };
+}

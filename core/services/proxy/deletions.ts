@@ -1,0 +1,131 @@
+/**
+ * Deletes a dataset at its owner's order: the ciphertext, the header, the shares, the previews and the catalogue entry.
+ * Invariants: the proxy stores the order first, and from then on accepts nothing for the dataset and signs no receipt for it.
+ * It deletes nothing while a buyer may need the data. An order that has to wait, or that a crash interrupts, is finished later.
+ */
+import type { DatabaseSync } from 'node:sqlite';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { inTransaction } from '../../adapters/home/service-database.ts';
+import { bodyBytes, readJsonBody, type ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { takeTurnsByKey } from '../../base/in-turn.ts';
+import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
+import { parseIdentity } from '../../crypto/identity.ts';
+import { secondsView } from '../../operations/shapes.ts';
+import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+import { deletionOrderSchema } from '../../sharing/trade/deletion.ts';
+import { isServed, KEPT_SECONDS, type TradeReader } from '../../sharing/trade/market.ts';
+import type { DatasetOrder, DeletionOrders } from './deletion-orders.ts';
+import type { ProxyGrants } from './grants.ts';
+import type { ProxyUploads } from './uploads.ts';
+
+interface DeletionsOptions {
+  readonly database: DatabaseSync;
+  readonly orders: DeletionOrders;
+  readonly chain: ChainReader;
+  /** Undefined if the network has no market of version 2. */
+  readonly trade: TradeReader | undefined;
+  readonly uploads: ProxyUploads;
+  readonly grants: ProxyGrants;
+  readonly log: ServiceLog;
+  /** Accepts expired and revoked pseudonyms too, because the data stays theirs. */
+  readonly authenticate: (request: FastifyRequest) => Promise<ChainEntity>;
+}
+
+export class ProxyDeletions {
+  readonly #options: DeletionsOptions;
+  readonly #inTurn = takeTurnsByKey<Hex>();
+
+  constructor(options: DeletionsOptions) {
+    this.#options = options;
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    const { authenticate, orders } = this.#options;
+    type Route = { Params: { datasetId: Hex } };
+    const url = '/v2/deletions/:datasetId(^0x[0-9a-f]{64}$)';
+    app.put<Route>(url, async (request) => {
+      const { pseudonym: owner } = await authenticate(request);
+      const { version, ...asked } = readJsonBody(bodyBytes(request), deletionOrderSchema);
+      const until = await this.#carryOut(await this.#accept({ ...asked, owner, datasetId: request.params.datasetId }));
+      return { version, keptUntil: until === null ? null : secondsView(until) };
+    });
+    app.get<Route>(url, async (request) => ({
+      version: 2,
+      mark: orders.markOf(request.params.datasetId, (await authenticate(request)).pseudonym),
+    }));
+  }
+
+  /** Carries out the orders that had to wait or were interrupted. @throws AppError `CHAIN_UNREACHABLE`, `PROXY_BUCKET_FAILED` */
+  async deleteEnded(): Promise<void> {
+    for (const order of this.#options.orders.unfinished()) await this.#carryOut(order);
+  }
+
+  /** An order for a dataset without a record is not stored, because anybody could make up any number of them. */
+  async #accept(asked: DatasetOrder): Promise<DatasetOrder> {
+    const { chain, orders, database } = this.#options;
+    const record = await chain.dataRecord(asked.datasetId);
+    if (record === null) return asked;
+    if (record.owner !== asked.owner)
+      throw new AppError('PROXY_NOT_THE_OWNER', {
+        what: 'Only the owner of a dataset may have it deleted.',
+        consequence: 'Nothing was deleted.',
+        remedy: "Sign with the owner's pseudonym.",
+      });
+    const order = { ...asked, headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
+    inTransaction(database, () => {
+      orders.add(order);
+      // A withdrawal stays, because it overrules the entry at the proxies that have missed it.
+      database.prepare("DELETE FROM catalogue WHERE dataset_id = ? AND words <> ''").run(order.datasetId);
+    });
+    return order;
+  }
+
+  /** Returns the time until which the data must stay, or null if it is deleted. */
+  #carryOut(order: DatasetOrder): Promise<bigint | null> {
+    const { database, uploads, grants, orders, log } = this.#options;
+    const { datasetId, owner, headerHash, ciphertextHash } = order;
+    return this.#inTurn(datasetId, async () => {
+      const { offerIds, times } = await this.#sales(order);
+      const [until] = [...times, ...(await grants.release(owner, headerHash))].sort((left, right) => Number(right - left));
+      if (until !== undefined) return until;
+      await uploads.forget(owner, ciphertextHash);
+      inTransaction(database, () => {
+        database.prepare('DELETE FROM sale_grant WHERE offer_id IN (SELECT value FROM json_each(?))').run(JSON.stringify(offerIds));
+        if (this.#hasHeader(order)) database.prepare('DELETE FROM header WHERE header_hash = ?').run(headerHash);
+        orders.finish(order);
+      });
+      // Truncate the write-ahead log, because it still contains the deleted rows.
+      database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+      log({ event: 'dataset-deleted', data: { datasetId } });
+      return null;
+    });
+  }
+
+  /** Returns the offers whose shares are to go, and for each sale that needs the data the time until which it does. */
+  async #sales({ datasetId, owner, ciphertextHash }: DatasetOrder): Promise<{ offerIds: string[]; times: bigint[] }> {
+    const { database, trade } = this.#options;
+    if (trade === undefined) return { offerIds: [], times: [] };
+    // Any owner can record any hash. Another owner's offers must not hold the deletion up, and this owner's other datasets need the file.
+    const offerIds = database
+      .prepare('SELECT offer_id, context FROM sale_grant WHERE ciphertext_hash = ?')
+      .all(ciphertextHash)
+      .filter(({ context }) => parseIdentity(decodeGrantContext(context as Uint8Array).ownerIdentity).pseudonym === owner)
+      .map(({ offer_id }) => String(offer_id));
+    const now = await trade.timeSeconds();
+    const times: bigint[] = [];
+    for (const offerId of new Set([...offerIds.map(BigInt), ...(await trade.offerIds({ datasetId }))])) {
+      const offer = await trade.offer(offerId);
+      if (offer?.state === 'open') times.push(offer.dueAt);
+      else if (offer !== null && isServed(offer, now)) times.push(offer.dueAt + KEPT_SECONDS);
+    }
+    return { offerIds, times };
+  }
+
+  /** The order may name any hash, so the header must itself name the dataset and the owner. */
+  #hasHeader({ datasetId, owner, headerHash }: DatasetOrder): boolean {
+    const row = this.#options.database.prepare('SELECT context FROM header WHERE header_hash = ? AND owner = ?').get(headerHash, owner);
+    return row !== undefined && decodeSourceContext(row.context as Uint8Array).datasetId === datasetId;
+  }
+}
