@@ -1,0 +1,49 @@
+/** Implements `vouchsafe dataset rename|archive|unarchive|delete`. */
+import { errorOf } from '../../services/hosting/link.ts';
+import { id32 } from '../arguments.ts';
+import { addResult, print } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { deletionResult, nodeLines, repeatLine } from './deletion-words.ts';
+
+export async function rename(text: string, typed: string, options: HomeOptions): Promise<void> {
+  const datasetId = id32(text, 'dataset');
+  const { name } = await withMember(options, async (call) => {
+    await call('dataset.rename', { datasetId, name: typed });
+    return call('dataset.get', { datasetId });
+  });
+  addResult({ datasetId, name });
+  print(`The dataset is named "${name}". If it is in the catalogue, its entry keeps its title.`);
+}
+
+export async function archive(text: string, archived: boolean, options: HomeOptions): Promise<void> {
+  const datasetId = id32(text, 'dataset');
+  await withMember(options, (call) => call('dataset.archive', { datasetId, archived }));
+  addResult({ datasetId, archived });
+  if (!archived) return print('The dataset is in the list again.');
+  print('The dataset is left out of the list and of the matches for requests. Its offers and its catalogue entry stay.');
+  print(`To see it, run: ${command('dataset list --archived', options.home)}`);
+}
+
+/** A storage node that has not confirmed yet is no failure. It is one if the program could not take the offers back or ask the nodes. */
+export async function deleteDataset(text: string, options: HomeOptions & { readonly withParts?: boolean }): Promise<void> {
+  const datasetId = id32(text, 'dataset');
+  const { deletion, kept } = await withMember(options, async (call) => ({
+    deletion: await call('dataset.delete', { datasetId, withParts: options.withParts === true }),
+    kept: (await call('deletion.plan', { datasetId })).parts,
+  }));
+  const all = [deletion, ...deletion.parts];
+  addResult({ ...deletionResult(deletion), parts: deletion.parts.map(deletionResult), keptParts: kept });
+  for (const each of all) {
+    const done = each.nodes.length === 0 ? '' : ' It has no open offer.';
+    if (each.obstacle === null) print(`"${each.name}" is deleted from this home.${done}`, ...nodeLines(each));
+    else print(`The deletion of "${each.name}" has begun, but is not finished. Open offers may still be bought.`);
+  }
+  if (kept.length > 0) {
+    print('These parts of it are kept:', ...kept.map((part) => `  ${part.datasetId}  ${part.name}`));
+    print(`To delete them too, run: ${command(`dataset delete ${datasetId} --with-parts`, options.home)}`);
+  }
+  for (const each of all.filter(({ state }) => state === 'deleting')) print(repeatLine(each, options.home));
+  const obstacle = all.find((each) => each.obstacle !== null)?.obstacle;
+  if (obstacle) throw errorOf(obstacle);
+}

@@ -1,0 +1,34 @@
+/** Describes a deletion, as printed lines and as JSON. */
+import { english } from '../../base/sentence.ts';
+import type { DeletionView, NodeDeletionView } from '../../operations/deletions.ts';
+import { isoTime } from '../json-views.ts';
+import { formatSeconds } from '../output.ts';
+import { command } from '../turns.ts';
+
+export function deletionResult({ datasetId, name, state, askedAtMs, nodes }: DeletionView) {
+  const answers = nodes.map(({ until, error, ...node }) => ({
+    ...node,
+    until: until === null ? null : isoTime(until),
+    reason: error && english(error.what),
+  }));
+  return { datasetId, state, name, deletedAt: isoTime(Math.floor(askedAtMs / 1000)), nodes: answers };
+}
+
+export function nodeLines({ nodes }: DeletionView): string[] {
+  return nodes.map((node) => `  ${node.retired ? `retired storage node ${node.url}` : `storage node ${node.number}`}: ${nodeWords(node)}`);
+}
+
+function nodeWords({ state, until, error }: NodeDeletionView): string {
+  return {
+    deleted: 'deleted',
+    kept: `kept for a buyer until ${formatSeconds(BigInt(until ?? 0))}`,
+    away: 'not confirmed: it does not answer',
+    refused: `not confirmed. ${english(error?.what ?? '')}`,
+    outdated: 'not deleted: its operator must update Vouchsafe',
+    'file-deleted': 'the encrypted file is deleted; for the rest, its operator must update Vouchsafe',
+  }[state];
+}
+
+export function repeatLine({ datasetId }: DeletionView, home: string): string {
+  return `The app and "vouchsafe run" go on by themselves. To ask again now, run: ${command(`dataset delete ${datasetId}`, home)}`;
+}

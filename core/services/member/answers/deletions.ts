@@ -1,0 +1,79 @@
+/** Answers the operations that rename, archive and delete data. */
+import { isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { mapInTurns } from '../../../base/in-turn.ts';
+import type { DeletionView, deletionOperations } from '../../../operations/deletions.ts';
+import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import { isServed, KEPT_SECONDS } from '../../../sharing/trade/market.ts';
+import { viewOfError } from '../../hosting/link.ts';
+import { datasetNamed } from '../datasets/datasets.ts';
+import { archiveDataset, renameDataset } from '../datasets/labels.ts';
+import { partsOf } from '../datasets/lineage.ts';
+import { beginDeletion } from '../deletion/deleting.ts';
+import { deleteReceived } from '../deletion/received.ts';
+import { type Deletion, deletionOf, listDeletions, viewOfDeletion } from '../deletion/records.ts';
+import { type Answers, type Member, obstacleOf, secondsView, whileOnline } from '../member.ts';
+import type { Caller } from '../progress.ts';
+import { offerGet } from './offer-views.ts';
+
+export function deletionAnswers(member: Member): Answers<keyof typeof deletionOperations> {
+  const { participant, changed } = member;
+  return {
+    'dataset.rename': async ({ datasetId, name }) => {
+      await renameDataset(member, datasetId as Hex, name);
+      changed('datasets', 'offers', 'requirements', 'activity');
+      return {};
+    },
+    'dataset.archive': async ({ datasetId, archived }) => {
+      await archiveDataset(member, datasetId as Hex, archived);
+      changed('datasets', 'requirements');
+      return {};
+    },
+    'deletion.plan': ({ datasetId, withParts = false }) => planDeletion(member, datasetId as Hex, withParts),
+    'dataset.delete': (asked, caller) => deleteDataset(member, asked, caller),
+    'deletion.list': (asked) => listDeletions(participant, asked, (id) => obstacleOf(member, { kind: 'deletion', id })),
+    'received.delete': async ({ offerId }) => {
+      // This needs no network, so the chain's state is not required even for a command.
+      await deleteReceived(participant, await offerGet(member, offerId, { side: 'consumer' }, {}));
+      changed('received', 'offers');
+      return {};
+    },
+  };
+}
+
+async function planDeletion({ participant }: Member, datasetId: Hex, withParts: boolean): Promise<ResponseOf<'deletion.plan'>> {
+  const parts = [];
+  for (const id of await partsOf(participant, datasetId)) parts.push({ datasetId: id, name: (await datasetNamed(participant, id)).name });
+  const readOffers = async () => {
+    const offers = [];
+    for (const id of [datasetId, ...(withParts ? parts.map((part) => part.datasetId) : [])])
+      offers.push(...(await participant.index.offers({ datasetId: id, states: ['open', 'sold', 'paid'] })).items);
+    const now = await participant.trade.timeSeconds();
+    const times = offers.filter((offer) => isServed(offer, now)).map(({ dueAt }) => secondsView(dueAt + KEPT_SECONDS));
+    return { open: offers.filter(({ state }) => state === 'open').length, keptUntil: times.length === 0 ? null : Math.max(...times) };
+  };
+  return { parts, offers: await whileOnline(readOffers, null) };
+}
+
+async function deleteDataset(
+  member: Member,
+  { withParts = false, ...asked }: RequestOf<'dataset.delete'>,
+  caller: Caller,
+): Promise<ResponseOf<'dataset.delete'>> {
+  const { participant, agenda } = member;
+  const datasetId = asked.datasetId as Hex;
+  const parts = withParts ? await partsOf(participant, datasetId) : [];
+  // All decisions are saved before any slow step, so an interruption loses none of them.
+  for (const id of [datasetId, ...parts]) await beginDeletion(participant, id);
+  const carryOut = async (id: Hex): Promise<DeletionView> => {
+    const job = { kind: 'deletion', id } as const;
+    // The deletion has begun and goes on, so an obstacle is part of the answer.
+    const obstacle = await agenda.attend(job, caller).then(
+      () => obstacleOf(member, job),
+      (error: unknown) => (isAppError(error) ? viewOfError(error) : Promise.reject(error)),
+    );
+    return viewOfDeletion((await deletionOf(participant.documents, id)) as Deletion, obstacle);
+  };
+  const view = await carryOut(datasetId);
+  return { ...view, parts: await mapInTurns(parts, 1, carryOut) };
+}

@@ -1,0 +1,37 @@
+/** Renames and archives datasets. Both concern only this home: the catalogue entry and the buyers' copies stay as they are. */
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { visibleText } from '../../../base/visible-text.ts';
+import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import type { Member } from '../member.ts';
+import { datasetNamed } from './datasets.ts';
+
+/** @throws AppError `DATASET_NAME_INVALID`, `DATASET_BUSY`, `DATASET_UNKNOWN` */
+export async function renameDataset(member: Member, datasetId: Hex, typed: string): Promise<void> {
+  const name = typed.trim();
+  if (name === '' || name.length > DATASET_NAME_LENGTH_MAX || /[\n\r\t]/.test(name) || visibleText(name) !== name)
+    throw new AppError('DATASET_NAME_INVALID', {
+      what: say`A name needs 1 to ${DATASET_NAME_LENGTH_MAX} visible characters on one line.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Correct it and try again.',
+    });
+  await change(member, datasetId, (work) => ({ ...work, name }));
+}
+
+/** @throws AppError `DATASET_BUSY`, `DATASET_UNKNOWN` */
+export function archiveDataset(member: Member, datasetId: Hex, isArchived: boolean): Promise<void> {
+  return change(member, datasetId, ({ archived: _, ...work }) => (isArchived ? { ...work, archived: true } : work));
+}
+
+async function change({ participant, agenda }: Member, datasetId: Hex, edit: (work: DatasetWork) => DatasetWork): Promise<void> {
+  const work = await datasetNamed(participant, datasetId);
+  // A running step would save its own copy of the record over the change. A ready dataset has no such step left.
+  if (work.state !== 'ready' && agenda.view({ kind: 'dataset', id: datasetId })?.state === 'running')
+    throw new AppError('DATASET_BUSY', {
+      what: say`The dataset "${work.name}" is being recorded right now.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Wait until it is recorded, or pause it. Then try again.',
+    });
+  await participant.documents.save(datasetDocument(datasetId), datasetWorkSchema, edit(work));
+}
