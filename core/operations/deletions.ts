@@ -33,18 +33,23 @@ export const deletionView = z.strictObject({
 });
 export type DeletionView = z.infer<typeof deletionView>;
 
+const deletionRequest = datasetRef.extend({ withParts: z.boolean().exactOptional() });
+
 export const deletionOperations = {
   'dataset.rename': action(datasetRef.extend({ name: z.string() }), done),
   /** An archived dataset is left out of the list and of the matches for requests. Its offers and its catalogue entry stay. */
   'dataset.archive': action(datasetRef.extend({ archived: z.boolean() }), done),
-  /** What deleting would affect. Works offline, with what the home knows. */
+  /** What deleting would affect. `offers` is null while the chain is unreachable. */
   'deletion.plan': query(
-    datasetRef,
-    z.strictObject({ openOffers: z.int(), keptUntil: seconds.nullable(), parts: z.array(datasetRef.extend({ name: line(200) })) }),
+    deletionRequest,
+    z.strictObject({
+      offers: z.strictObject({ open: z.int(), keptUntil: seconds.nullable() }).nullable(),
+      parts: z.array(datasetRef.extend({ name: line(200) })),
+    }),
   ),
   /** Begins or repeats a deletion. `parts` lists the deletions of its parts, which happen only `withParts`. */
   'dataset.delete': task(
-    datasetRef.extend({ withParts: z.boolean().exactOptional() }),
+    deletionRequest,
     deletionView.extend({ parts: z.array(deletionView) }),
     false,
   ),

@@ -21,12 +21,17 @@ export function isMyTurn(offer: OfferView): boolean {
   return offer.waitsFor === 'me' || offer.possibleSteps.some((step) => step === 'claim' || step === 'expire');
 }
 
+/** Whether the buyer has received the data, and has deleted it since. Only a purchase of version 2 has a `record`. */
+export function isDeleted({ side, workState, received, record }: Partial<OfferView>): boolean {
+  return side === 'consumer' && workState === 'ended' && !received && (record?.received ?? true);
+}
+
 /** The filters of `offer.list`. */
 export const offerFilters = {
   running: (offer) => !isOver(offer),
   standing: (offer) => !isOver(offer) && !hasLapsed(offer),
   /** Running, or paid for while the buyer does not have the data yet. */
-  'under-way': (offer) => !isOver(offer) || (offer.side === 'consumer' && offer.chainState === 'paid' && !offer.received),
+  'under-way': (offer) => !isOver(offer) || (offer.side === 'consumer' && offer.chainState === 'paid' && !offer.received && !isDeleted(offer)),
   'my-turn': isMyTurn,
   /** The market holds the buyer's price. */
   locked: ({ chainState }) => locked.has(chainState),

@@ -6,6 +6,7 @@
 import type { z } from 'zod';
 import { catalogueOperations } from './catalogue.ts';
 import { datasetOperations } from './datasets.ts';
+import { deletionOperations } from './deletions.ts';
 import { feeOperations } from './fees.ts';
 import { historyOperations } from './history.ts';
 import { identityOperations } from './identity.ts';
@@ -17,6 +18,7 @@ import { version1Operations } from './version-1.ts';
 
 export const operations = {
   ...datasetOperations,
+  ...deletionOperations,
   ...requestOperations,
   ...offerOperations,
   ...purchaseOperations,

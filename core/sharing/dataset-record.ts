@@ -25,6 +25,8 @@ const facts = z.strictObject({
   seed: hexOfLength(32),
   keywords: z.array(cutText),
   createdAtMs: z.int(),
+  /** Set if the user has put the dataset away. */
+  archived: z.literal(true).exactOptional(),
 });
 const committed = facts.extend({ datasetRoot: decimal, payloadBytes: z.int().positive() });
 export type CommittedDataset = z.infer<typeof committed>;

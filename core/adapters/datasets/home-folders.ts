@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
-import { clearPartialFiles, ifWritable, renameDurably } from '../system/atomic-file.ts';
+import { clearPartialFiles, ifWritable, renameDurably, writing } from '../system/atomic-file.ts';
 
 export const datasetPaths = {
   own: (home: string, datasetId: Hex): string => join(home, 'datasets', datasetId.slice(2)),
@@ -40,6 +40,14 @@ export async function finishImport(home: string, datasetId: Hex): Promise<void> 
 }
 
 export async function removeDatasetFiles(home: string, datasetId: Hex): Promise<void> {
-  await rm(datasetPaths.own(home, datasetId), { recursive: true, force: true });
-  await rm(datasetPaths.ciphertext(home, datasetId), { force: true });
+  await removeFiles(home, datasetPaths.own(home, datasetId), datasetId);
+}
+
+/** Deletes a folder, and the ciphertext of `datasetId` if that is given. After a crash, the folder is either whole or gone. */
+export async function removeFiles(home: string, folder: string, datasetId: Hex | null): Promise<void> {
+  await writing(folder, async () => {
+    if (datasetId !== null) await rm(datasetPaths.ciphertext(home, datasetId), { force: true });
+    if (existsSync(folder)) await renameDurably(folder, `${folder}.deleted`);
+    await rm(`${folder}.deleted`, { recursive: true, force: true });
+  });
 }

@@ -32,7 +32,7 @@ import { renameDurably, writeFileAtomically, writing } from '../system/atomic-fi
 import { encryptToFile } from '../system/encrypted-file.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile } from './copy-to-new-file.ts';
-import { datasetPaths, finishImport, removeDatasetFiles } from './home-folders.ts';
+import { datasetPaths, finishImport, removeFiles } from './home-folders.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
 import {
   committedOriginal,
@@ -160,7 +160,12 @@ export class TableDatasets {
 
   /** Deletes the files of one of the owner's datasets. */
   remove(datasetId: Hex): Promise<void> {
-    return removeDatasetFiles(this.#home, datasetId);
+    return removeFiles(this.#home, this.ownFolder(datasetId), datasetId);
+  }
+
+  /** Deletes received data, and the ciphertext of `datasetId` if that is given. */
+  removeReceived(offerId: string, datasetId: Hex | null): Promise<void> {
+    return removeFiles(this.#home, this.receivedFolder(offerId), datasetId);
   }
 
   /** Returns a file's column names. The caller uses them to look up a preset (saved import settings). */

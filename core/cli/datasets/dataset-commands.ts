@@ -1,9 +1,10 @@
 /** Defines `vouchsafe dataset ...`. To resume an interrupted command, the user runs it again. */
 
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';
 
 const datasetActions = () => import('./dataset-actions.ts');
+const deletionActions = () => import('./deletion-actions.ts');
 const importActions = () => import('./import-actions.ts');
 const watchActions = () => import('./watch-actions.ts');
 
@@ -68,12 +69,27 @@ export function datasetCommand(): Command {
   homeCommand(dataset, 'remove', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
+  homeCommand(dataset, 'delete', 'take its offers back, and delete a dataset for good from this home and from the storage nodes')
+    .argument('<dataset>', 'id of the dataset')
+    .option('--with-parts', 'also delete the parts that were cut from it')
+    .action(async (datasetId, options) => (await deletionActions()).deleteDataset(datasetId, options));
+  homeCommand(dataset, 'rename', 'give a dataset another name in this home')
+    .argument('<dataset>', 'id of the dataset')
+    .argument('<name>', 'the new name')
+    .action(async (datasetId, name, options) => (await deletionActions()).rename(datasetId, name, options));
+  homeCommand(dataset, 'archive', 'leave a dataset out of the list and of the matches for requests')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, true, options));
+  homeCommand(dataset, 'unarchive', 'bring an archived dataset back into the list')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, false, options));
   homeCommand(dataset, 'confirm-units', 'say that the recorded units of a dataset are right, although its file disagrees')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).confirm(datasetId, options));
-  homeCommand(dataset, 'list', 'list your datasets and their states').action(async (options) =>
-    (await import('./dataset-list-action.ts')).listDatasets(options),
-  );
+  homeCommand(dataset, 'list', 'list your datasets and their states')
+    .addOption(new Option('--archived', 'list the archived datasets instead').conflicts('deleted'))
+    .option('--deleted', 'list the deleted datasets instead, with what each storage node has confirmed')
+    .action(async (options) => (await import('./dataset-list-action.ts')).listDatasets(options));
   homeCommand(dataset, 'show', 'show the file, the columns and the state of a dataset')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).show(datasetId, options));

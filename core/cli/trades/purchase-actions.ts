@@ -2,6 +2,7 @@
 
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { isDeleted } from '../../operations/offer-states.ts';
 import type { OfferView, TradeTrustView } from '../../operations/offers.ts';
 import type { Call } from '../../services/member/member.ts';
 import { hexArgument, offerIdArgument } from '../arguments.ts';
@@ -79,6 +80,7 @@ function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): str
   const { offerId, workState, record, sale } = purchase;
   if (record?.outcome != null) {
     const end = endWords(record.outcome, 'buyer');
+    if (isDeleted(purchase)) return `${end} The data is deleted from this computer.`;
     return record.received ? `${end} Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}` : end;
   }
   if (workState === 'received')

@@ -41,6 +41,9 @@ export function purchaseCommand(): Command {
   homeCommand(purchase, 'origin', 'show the request, price, terms of use and rounding of received data')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await receivedActions()).origin(offerId, options));
+  homeCommand(purchase, 'delete', 'delete received data from this home for good; files that you saved stay')
+    .argument('<offer>', 'id of the offer')
+    .action(async (offerId, options) => (await receivedActions()).deleteData(offerId, options));
   homeCommand(purchase, 'spending', 'show what you paid in each month, or list the paid purchases of one period')
     .argument('[period]', 'a month such as 2026-03, or a year')
     .action(async (period, options) => (await import('./payment-actions.ts')).showPayments('consumer', period, options));

@@ -1,4 +1,4 @@
-/** Implements `vouchsafe purchase received|check|origin|save|export`. */
+/** Implements `vouchsafe purchase received|check|origin|save|export|delete`. */
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { exportFormatOf } from '../../adapters/export/export-table.ts';
@@ -105,6 +105,13 @@ export function exportTo(
     if (description !== null) print(`Its columns are described in ${description}`);
     printNotePath(file);
   });
+}
+
+export async function deleteData(offer: string, options: HomeOptions): Promise<void> {
+  const offerId = String(offerIdArgument(offer));
+  await withMember(options, (call) => call('received.delete', { offerId }));
+  addResult({ offerId, deleted: true });
+  print('The received data is deleted from this home. Files that you saved and backups are unchanged.');
 }
 
 /** Asks for a new file, with a note on its origin beside it. */

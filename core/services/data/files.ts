@@ -87,7 +87,7 @@ export class FileWorker {
     const signal = AbortSignal.any([context.signal, this.#stopping.signal]);
     const begin = async (): Promise<unknown> => {
       signal.throwIfAborted();
-      if (name === 'remove') await this.#ports.closeTables(home);
+      if (name === 'remove' || name === 'removeReceived') await this.#ports.closeTables(home);
       return Reflect.apply(Reflect.get(workshop, name), workshop, [...checked, { signal, onProgress: pace.tell }]);
     };
     const place = (writes as ((...args: unknown[]) => string) | undefined)?.(...checked);

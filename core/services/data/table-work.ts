@@ -55,6 +55,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
   finishImport: { takes: [id], writes: (datasetId) => datasetId },
   remove: { takes: [id], writes: (datasetId) => datasetId },
+  removeReceived: { takes: [offerIdText, id.nullable()], writes: (offerId) => offerId },
   misreadUnits: { takes: [id] },
   confirmUnits: { takes: [id] },
   header: { takes: [inputs, readingAnswers] },

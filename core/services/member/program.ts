@@ -4,6 +4,7 @@
  */
 
 import { isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
 import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
 import { isDroppedFromKeys } from '../ceremony/member.ts';
@@ -15,6 +16,7 @@ import { goOn } from './agenda/jobs.ts';
 import { underWay } from './agenda/under-way.ts';
 import { catalogueAnswers } from './answers/catalogue.ts';
 import { datasetAnswers } from './answers/datasets.ts';
+import { deletionAnswers } from './answers/deletions.ts';
 import { feeAnswers } from './answers/fees.ts';
 import { historyAnswers } from './answers/history.ts';
 import { identityAnswers } from './answers/identity.ts';
@@ -26,6 +28,8 @@ import { requestAnswers } from './answers/request-answers.ts';
 import { withVersion1 } from './answers/version-1-overlay.ts';
 import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
 import { ChainWatch, ownTopics, POLL_MS } from './chain-watch.ts';
+import { advanceDeletion } from './deletion/deleting.ts';
+import { unfinishedDeletions } from './deletion/records.ts';
 import type { Participant } from './home/participant.ts';
 import type { Call, Member, MemberHost } from './member.ts';
 import { keepMembership, needsLivePseudonym, renewFirst } from './membership/upkeep.ts';
@@ -57,6 +61,8 @@ export async function openProgram(
     documents: participant.documents,
     clock: participant.clock,
     run: async (job, caller) => {
+      // A deletion needs no live pseudonym, and must not wait for the network before it removes the files.
+      if (job.kind === 'deletion') return advanceDeletion(member, job.id as Hex, caller);
       await renewFirst(member, caller.signal);
       return goOn(participant, job, caller);
     },
@@ -79,6 +85,7 @@ export async function openProgram(
     async begin() {
       // Opening the tables cleans up the dataset folders after a crash. That must finish before any job uses those folders.
       await participant.tables;
+      agenda.takeUp((await unfinishedDeletions(participant.documents)).map((id) => ({ kind: 'deletion', id })));
       agenda.begin();
       chainWatch.begin();
       await scheduleNewProofs(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);
@@ -114,6 +121,7 @@ async function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWa
   const answers = await withVersion1(member, {
     ...datasetAnswers(member, watched),
     ...watched.answers,
+    ...deletionAnswers(member),
     ...requestAnswers(member),
     ...offerAnswers(member),
     ...purchaseAnswers(member),

@@ -32,7 +32,7 @@ export interface AgendaPorts {
   readonly clock: Clock;
   /** Advances a job as far as possible. */
   readonly run: (job: Job, caller: Caller) => Promise<Outcome>;
-  /** Whether money is locked in the job's trade. */
+  /** Whether the job must come to its end, because money is locked in its trade or because it is a deletion. */
   readonly isUnderWay: (name: JobName) => Promise<boolean>;
   /** `view` is null if the job was removed. */
   readonly onChange: (name: JobName, view: JobView | null) => void;
@@ -80,9 +80,10 @@ export class Agenda {
     this.#startWanted();
   }
 
-  /** Whether any job can go on without the user. */
+  /** Whether any job can go on without the user. A deletion that waits for the storage nodes does not count, because that takes weeks. */
   get hasWork(): boolean {
-    return [...this.#items.values()].some(({ job, rest }) => !job.paused && (rest.state !== 'failed' || rest.againMs !== null));
+    const items = [...this.#items.values()].filter(({ job, rest }) => job.kind !== 'deletion' || rest.state !== 'waiting-for-other');
+    return items.some(({ job, rest }) => !job.paused && (rest.state !== 'failed' || rest.againMs !== null));
   }
 
   view(name: JobName): JobView | undefined {
@@ -216,7 +217,7 @@ export class Agenda {
 
   #startWanted(): void {
     if (this.#phase !== 'begun') return;
-    const runs = { dataset: 0, requirement: 0, offer: 0, purchase: 0 };
+    const runs = { dataset: 0, requirement: 0, offer: 0, purchase: 0, deletion: 0 };
     const unattended = [...this.#items.values()].filter(({ callers }) => callers.size === 0);
     for (const { job, run } of unattended) if (run !== undefined) runs[job.kind]++;
     for (const item of unattended)

@@ -13,6 +13,7 @@ const topicsByKind: Readonly<Record<JobName['kind'], readonly Topic[]>> = {
   requirement: ['requirements', 'outbox', 'activity', 'identity'],
   offer: ['offers', 'outbox', 'activity', 'identity'],
   purchase: ['offers', 'received', 'outbox', 'activity', 'identity'],
+  deletion: ['datasets', 'outbox'],
 };
 
 type Work = MemberEvents['work'];
@@ -53,7 +54,7 @@ function workOf(id: string, name: JobName, view: JobView | null, shown: Set<stri
     state,
     progress: view?.progress == null ? null : progressShown(view.progress),
     error: view?.error == null ? null : viewOfError(view.error),
-    cancellable: state === 'running' || state === 'waiting-for-network',
+    cancellable: name.kind !== 'deletion' && (state === 'running' || state === 'waiting-for-network'),
   };
 }
 
@@ -62,6 +63,7 @@ const workKinds = {
   requirement: 'requirement.continue',
   offer: 'offer.continue',
   purchase: 'purchase.receive',
+  deletion: 'dataset.delete',
 } as const;
 
 function workState(view: JobView | null): Work['state'] {
@@ -79,5 +81,6 @@ export function workId({ home }: Participant, { kind, id }: JobName): string {
 
 function aboutOf({ kind, id }: JobName): AboutView {
   if (kind === 'purchase') return { kind: 'offer', id, side: 'consumer' };
+  if (kind === 'deletion') return { kind: 'dataset', id, side: 'owner' };
   return { kind, id, side: kind === 'requirement' ? 'consumer' : 'owner' };
 }

@@ -1,7 +1,10 @@
-/** The steps of each kind of job. */
+/** The steps of the jobs on datasets, requests and trades. */
 import type { Hex } from '../../../base/bytes.ts';
+import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
 import { advanceTable, proveReadings, tableOfDataset } from '../datasets/tables.ts';
+import { withdrawSale } from '../deletion/offers.ts';
+import { deletionOf } from '../deletion/records.ts';
 import type { Participant } from '../home/participant.ts';
 import { type Caller, type CallerWatch, watchFor } from '../progress.ts';
 import { advanceBuying, publishRequest } from '../trade/buying.ts';
@@ -16,10 +19,12 @@ const done: Outcome = { kind: 'done' };
 export async function goOn(participant: Participant, job: Job, caller: Caller): Promise<Outcome> {
   const { kind, id, decided } = job;
   const watch = watchFor(caller, kind);
+  const { documents } = participant;
+  if (kind === 'dataset' && (await deletionOf(documents, id as Hex)) !== undefined) return done;
   if (kind === 'dataset') return publishDataset(participant, id as Hex, watch, caller);
   if (kind === 'requirement') {
     // A draft of version 1 has no such document. It is published only when the user asks.
-    if ((await participant.documents.list(requestDocument(id))).length === 0) return done;
+    if ((await documents.list(requestDocument(id))).length === 0) return done;
     watch.begin('prove');
     await publishRequest(participant, id as Hex, watch);
     return done;
@@ -27,12 +32,15 @@ export async function goOn(participant: Participant, job: Job, caller: Caller): 
   const first = await participant.version1;
   if (first !== undefined && (await first.owns({ offerId: id })))
     return (await first.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
+  const waits = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(participant, id) });
+  const sale = kind === 'offer' ? await documents.load(saleDocument(id), saleWorkSchema) : undefined;
+  if (sale !== undefined && (await deletionOf(documents, sale.datasetId)) !== undefined)
+    return sale.state === 'ended' || (await withdrawSale(participant, sale, caller.signal)) ? done : waits();
   const { state } =
     kind === 'offer'
       ? await advanceSale(participant, id, watch)
       : await advanceBuying(participant, BigInt(id), { buy: decided.accept, confirm: decided.confirm }, watch);
-  if (state === 'ended' || state === 'fetched') return done;
-  return { kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(participant, id) };
+  return state === 'ended' || state === 'fetched' ? done : waits();
 }
 
 async function publishDataset(participant: Participant, id: Hex, watch: CallerWatch, { isCommand }: Caller): Promise<Outcome> {

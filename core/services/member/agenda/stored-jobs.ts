@@ -5,7 +5,7 @@ import type { Documents } from '../../../sharing/documents.ts';
 import { recordsIn } from '../home/person-home.ts';
 
 const jobSchema = z.strictObject({
-  kind: z.enum(['dataset', 'requirement', 'offer', 'purchase']),
+  kind: z.enum(['dataset', 'requirement', 'offer', 'purchase', 'deletion']),
   id: z.string().min(1).max(80),
   paused: z.boolean(),
   /** The user's decisions about a purchase. */

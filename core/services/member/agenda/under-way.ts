@@ -1,8 +1,9 @@
-/** Finds the trades in which money is locked. The agenda brings them to their end, even if no job is stored for them. */
+/** Finds the trades in which money is locked, and the unfinished deletions. The agenda brings them to their end, even if no job is stored for them. */
 import { z } from 'zod';
 import { isAppError } from '../../../base/app-error.ts';
 import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
+import { unfinishedDeletions } from '../deletion/records.ts';
 import type { Participant } from '../home/participant.ts';
 import type { JobName } from './stored-jobs.ts';
 
@@ -27,7 +28,7 @@ const records: readonly Records[] = [
   },
 ];
 
-/** Lists the jobs of all trades that are under way. With `only`, looks at that job alone. */
+/** Lists the jobs that are under way. With `only`, looks at that job alone. */
 export async function underWay(participant: Participant, only?: JobName): Promise<JobName[]> {
   const older = (await (await participant.version1)?.underWay()) ?? [];
   const found: JobName[] = older.filter(({ kind, id }) => only === undefined || (only.kind === kind && only.id === id));
@@ -37,6 +38,8 @@ export async function underWay(participant: Participant, only?: JobName): Promis
       if (locked.includes(state) || (state === unsure?.state && unsure.onChain.includes(await stateOnChain(participant, offerId))))
         found.push({ kind, id: offerId });
     }
+  for (const id of (only?.kind ?? 'deletion') === 'deletion' ? await unfinishedDeletions(participant.documents) : [])
+    if (id === (only?.id ?? id)) found.push({ kind: 'deletion', id });
   return found;
 }
 

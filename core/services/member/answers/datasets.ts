@@ -5,6 +5,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { mapInTurns } from '../../../base/in-turn.ts';
 import { misreadWords } from '../../../dataset/units/misread.ts';
 import { type DatasetView, goesOnByItself } from '../../../operations/datasets.ts';
+import type { deletionOperations } from '../../../operations/deletions.ts';
 import { matches, type Page, pageOf } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
@@ -25,7 +26,7 @@ import type { WatchedFiles } from './watched-folder.ts';
 
 const name = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
-export function datasetAnswers(member: Member, watched: WatchedFiles): Answers<'dataset.' | 'preset.'> {
+export function datasetAnswers(member: Member, watched: WatchedFiles): Omit<Answers<'dataset.' | 'preset.'>, keyof typeof deletionOperations> {
   const { participant } = member;
   const stored = storedAnswers(participant.home, participant.documents, () => datasets(participant));
   return {

@@ -10,6 +10,7 @@ import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-rec
 import { depositOf, marketOutcomes } from '../../../sharing/trade/market.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { type Turn, turnOf } from '../../../sharing/trade/turn.ts';
+import { deletionOf } from '../deletion/records.ts';
 import { type Member, obstacleOf, secondsView, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import { boughtNamed, type OfferSeen, offerSeen } from '../trade/buying.ts';
@@ -78,7 +79,7 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
   const price = known?.request.price ?? BigInt(view.price);
   return {
     ...view,
-    datasetName: dataset?.name ?? null,
+    datasetName: (dataset ?? (await deletionOf(member.participant.documents, datasetId as Hex)))?.name ?? null,
     owner: view.owner === nobody ? (dataset?.owner ?? nobody) : view.owner,
     consumer: known?.request.buyer ?? view.consumer,
     price: String(price),

@@ -11,7 +11,7 @@ export async function outboxList({ participant, agenda }: Member): Promise<Respo
       name: `${entry.kind}-${entry.id}`,
       state: 'waiting' as const,
       method: state,
-      kind: entry.kind,
+      kind: entry.kind === 'deletion' ? 'dataset' : entry.kind,
       since: entry.sinceMs,
     }));
   const sent: ResponseOf<'outbox.list'> = [];

@@ -17,7 +17,7 @@ import { listedTrades } from './offer-list.ts';
 import { isReceived, listedView } from './offer-views.ts';
 import { namesOf } from './people.ts';
 
-export function receivedAnswers(member: Member): Answers<'received.' | 'market.origin'> {
+export function receivedAnswers(member: Member): Omit<Answers<'received.' | 'market.origin'>, 'received.delete'> {
   const { participant } = member;
   return {
     'received.list': (asked) => listReceived(member, asked),

@@ -88,11 +88,21 @@ export async function unlistDataset(participant: Participant, datasetId: Hex): P
   await replaceEntry(participant, await readyTable(participant, datasetId), '');
 }
 
-async function ownEntry(participant: Participant, dataset: DatasetWork): Promise<Entry | undefined> {
+type Owned = Pick<DatasetWork, 'datasetId' | 'owner' | 'pseudonymIndex'>;
+
+/**
+ * Withdraws the entry of a deleted dataset. Sends nothing if there is none, because a withdrawal counts against the owner's quota.
+ * @throws AppError `CATALOGUE_UNREACHABLE`, `STORAGE_NODES_TOO_FEW`
+ */
+export async function withdrawEntry(participant: Participant, dataset: Owned): Promise<void> {
+  if ((await ownEntry(participant, dataset))?.words) await replaceEntry(participant, dataset, '');
+}
+
+async function ownEntry(participant: Participant, dataset: Owned): Promise<Entry | undefined> {
   return (await readEntries(catalogueSources(participant, dataset.pseudonymIndex), dataset.datasetId)).get(entryName(dataset));
 }
 
-async function replaceEntry(participant: Participant, dataset: DatasetWork, words: string): Promise<void> {
+async function replaceEntry(participant: Participant, dataset: Owned, words: string): Promise<void> {
   const { datasetId, pseudonymIndex } = dataset;
   const sources = catalogueSources(participant, pseudonymIndex);
   // The entry with the highest serial number wins.

@@ -4,6 +4,7 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { requireUndeleted } from '../deletion/records.ts';
 import type { Participant } from '../home/participant.ts';
 
 /** How many datasets are read from the disk at a time. */
@@ -33,8 +34,9 @@ export async function datasetOverview(participant: Participant): Promise<Overvie
   return overview;
 }
 
-/** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN` */
+/** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */
 export async function datasetNamed({ documents }: Participant, datasetId: Hex): Promise<DatasetWork> {
+  await requireUndeleted(documents, datasetId);
   return (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? unknown(datasetId);
 }
 
@@ -71,7 +73,7 @@ async function requireUnrecorded(participant: Participant, datasetId: Hex): Prom
     {
       what: say`The dataset "${work.name}" is recorded on the chain, or is being recorded.`,
       consequence: 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.',
-      remedy: 'Keep the dataset. Its record is permanent, but contains no readings.',
+      remedy: 'To take its offers back and delete it at the storage nodes too, use: vouchsafe dataset delete DATASET.',
     },
     { data: { datasetId } },
   );

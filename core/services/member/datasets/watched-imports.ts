@@ -14,6 +14,7 @@ import { repeatsRows } from '../../../dataset/table/repeated-rows.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../../sharing/dataset-record.ts';
 import type { TransferOptions } from '../../../sharing/service-ports.ts';
 import { inheritTerms } from '../catalogue/terms-of-use.ts';
+import { requireNoDeletedRows } from '../deletion/watched.ts';
 import type { Participant } from '../home/participant.ts';
 import { removeDataset } from './datasets.ts';
 import { importPresets } from './import-presets.ts';
@@ -21,7 +22,7 @@ import { type FileDataset, fileDatasets, noteSharedRows, sharedRowsFinder } from
 import { importTable } from './tables.ts';
 
 /** The codes of the errors that make a file wait for the owner. */
-export const waitingCodes: readonly string[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS'];
+export const waitingCodes: readonly string[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS', 'IMPORT_WAS_DELETED'];
 
 export interface FolderFile {
   readonly path: string;
@@ -44,6 +45,7 @@ export async function importWatched(
   const same = contained.find((dataset) => dataset.file.sha256 === sha256 && dataset.file.name === basename(path));
   if (same !== undefined) return same.datasetId;
   if (contained[0] !== undefined) throw repeats(contained[0]);
+  await requireNoDeletedRows(participant, file, await fileDatasets(participant), signal);
   const preset = presetFor(await importPresets(participant.documents), await (await participant.tables).header(path, {}));
   if (preset === undefined) throw noPreset(basename(path));
   const choice = {

@@ -6,12 +6,11 @@
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { isOver } from '../../../operations/offer-states.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import type { Outcome } from '../agenda/schedule.ts';
 import { withdrawEntry } from '../catalogue/catalogue.ts';
-import { attachedDocument } from '../catalogue/terms-of-use.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
+import { keepLineage } from '../datasets/lineage.ts';
 import { fileDatasets } from '../datasets/shared-rows.ts';
 import type { Participant } from '../home/participant.ts';
 import { type Member, whileOnline } from '../member.ts';
@@ -38,6 +37,8 @@ export async function beginDeletion(participant: Participant, datasetId: Hex): P
   const work = await datasetNamed(participant, datasetId);
   if (work.version === 1) await requireNoFirstTrade(participant, work);
   const { name, pseudonymIndex } = work;
+  // A buyer's exclusive right outlasts the dataset, and its parts keep its terms of use.
+  await keepLineage(participant, datasetId);
   const file = await fileOf(participant, datasetId);
   await saveDeletion(documents, newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), file, sent: null }));
 }
@@ -84,7 +85,6 @@ async function deleteHere({ participant, agenda, changed }: Member, deletion: De
   const sent = work && 'headerHash' in work ? { headerHash: work.headerHash, ciphertextHash: work.ciphertextHash } : deletion.sent;
   const saved = await saveDeletion(documents, { ...deletion, sent });
   await (await participant.tables).remove(datasetId);
-  await documents.remove(attachedDocument(datasetId));
   // This document goes last, so a crash makes the next run repeat the steps above.
   await documents.remove(datasetDocument(datasetId));
   changed('datasets', 'offers', 'requirements');
@@ -111,8 +111,9 @@ async function fileOf(participant: Participant, datasetId: Hex): Promise<Deletio
 
 /** In version 1, the owner's program takes part in the delivery. */
 async function requireNoFirstTrade(participant: Participant, { datasetId, name }: DatasetWork): Promise<void> {
-  const trades = (await (await participant.version1)?.views.trades()) ?? [];
-  const running = trades.find((trade) => trade.side === 'owner' && trade.datasetId === datasetId && !isOver(trade));
+  const first = await participant.version1;
+  const locked = ((await first?.underWay()) ?? []).filter(({ kind }) => kind === 'offer').map(({ id }) => id);
+  const running = (await first?.views.trades())?.find((trade) => trade.datasetId === datasetId && locked.includes(trade.offerId));
   if (running === undefined) return;
   throw new AppError('DATASET_IN_TRADE', {
     what: say`The offer ${running.offerId} of version 1 still needs the dataset "${name}".`,

@@ -7,6 +7,8 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { type DeletionView, nodeDeletionView } from '../../../operations/deletions.ts';
+import { matches, pageOf } from '../../../operations/page.ts';
+import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 
@@ -53,6 +55,32 @@ export async function saveDeletion(documents: Documents, deletion: Deletion): Pr
 export async function unfinishedDeletions(documents: Documents): Promise<Hex[]> {
   const prefix = deletionDocument('deleting', '0x');
   return (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
+}
+
+/** The part of an open home that lists need. */
+interface Records {
+  records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]>;
+}
+
+/** Returns the unfinished deletions, then the finished ones, each newest first. */
+export async function allDeletions(home: Records, unfinishedOnly = false): Promise<Deletion[]> {
+  const load = async (state: Deletion['state']) =>
+    (await home.records(deletionDocument(state, '0x'), deletionSchema)).toSorted((left, right) => right.askedAtMs - left.askedAtMs);
+  const unfinished = await load('deleting');
+  const ids = new Set(unfinished.map(({ datasetId }) => datasetId));
+  return unfinishedOnly ? unfinished : [...unfinished, ...(await load('deleted')).filter(({ datasetId }) => !ids.has(datasetId))];
+}
+
+export async function listDeletions(
+  home: Records,
+  asked: RequestOf<'deletion.list'>,
+  obstacleOf: (datasetId: Hex) => DeletionView['obstacle'] = () => null,
+): Promise<ResponseOf<'deletion.list'>> {
+  const found = (await allDeletions(home, asked.unfinished)).filter(
+    ({ datasetId, name }) => datasetId === (asked.datasetId ?? datasetId) && matches(asked.search, name),
+  );
+  const { items, total } = pageOf(found, asked);
+  return { items: items.map((deletion) => viewOfDeletion(deletion, obstacleOf(deletion.datasetId))), total };
 }
 
 /** @throws AppError `DATASET_DELETED` */

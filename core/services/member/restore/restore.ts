@@ -27,6 +27,8 @@ import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../
 import { datasetIdentity } from '../../../sharing/dataset-workflow.ts';
 import { everyProxy } from '../../../sharing/network-proxies.ts';
 import { type Keyed, notRestorable } from '../../../sharing/restored.ts';
+import { deletionFinder } from '../deletion/nodes.ts';
+import { deletionOf, newDeletion, saveDeletion } from '../deletion/records.ts';
 import type { Participant, ParticipantConfig } from '../home/participant.ts';
 import { openParticipant } from '../home/participant-home.ts';
 import { restoreTerms } from './terms.ts';
@@ -137,12 +139,14 @@ class Restoration {
   readonly #history: ChainHistory;
   readonly #report: RestoreReport;
   readonly #options: RestoreOptions;
+  readonly #isDeleted: ReturnType<typeof deletionFinder>;
 
   constructor(participant: Participant, report: RestoreReport, options: RestoreOptions) {
     this.#participant = participant;
     this.#history = createChainHistory(participant.index);
     this.#report = report;
     this.#options = options;
+    this.#isDeleted = deletionFinder(participant);
   }
 
   async run(): Promise<void> {
@@ -241,10 +245,18 @@ class Restoration {
     const { documents, network, engine, parameters, chain, pkg } = this.#participant;
     const { datasetId, recordedAt, blockNumber, transactionHash } = item;
     const owner = keys.account.address;
+    if ((await deletionOf(documents, datasetId)) !== undefined) return { state: 'deleted', known: true };
     const known = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
     const folder = await this.#ownFolder(datasetId);
     if (known !== undefined && folder !== undefined) return { state: known.state, known: true };
     const record = await chain.dataRecord(datasetId);
+    // Some nodes may still have the data, for a buyer or because they were away. The agenda goes on asking them.
+    if (record !== null && (await this.#isDeleted(keys, datasetId))) {
+      const facts = { datasetId, name: known?.name ?? datasetId.slice(0, 10), pseudonymIndex: keys.index, file: null };
+      const sent = { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
+      await saveDeletion(documents, newDeletion({ ...facts, sent, askedAtMs: this.#participant.clock.nowMs() }));
+      return { state: 'deleted', known: false };
+    }
     const salt = await this.#history.saltIn(transactionHash, (words) => datasetIdOf(owner, words) === datasetId);
     if (record === null || salt === null) throw notRestorable(say`The salt of the dataset was not found on the chain.`);
     const { header, context } = await this.#header(keys, record);

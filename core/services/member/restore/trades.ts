@@ -14,6 +14,7 @@ import { marketOutcomes } from '../../../sharing/trade/market.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
 import { requestDocument, requestWorkSchema } from '../../../sharing/trade/request-workflow.ts';
+import { deletionOf } from '../deletion/records.ts';
 import type { Participant } from '../home/participant.ts';
 import { advanceBuying } from '../trade/buying.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
@@ -61,7 +62,8 @@ export async function restoreSale(participant: Participant, { keys, item }: Keye
   const outcome = marketOutcomes.find((ended) => ended === state);
   const work = { ...facts, positions, ...(outcome === undefined ? { state: 'offered' as const } : { state: 'ended' as const, outcome }) };
   await documents.save(saleDocument(offerId), saleWorkSchema, work);
-  if (outcome === undefined && (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) === undefined)
+  const dataset = (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? (await deletionOf(documents, datasetId));
+  if (outcome === undefined && dataset === undefined)
     miss('offer', offerId, `The next steps of offer ${offerId}`, 'Its dataset could not be restored.');
   return { state: work.state, known: false };
 }

@@ -1,0 +1,111 @@
+/** The deleted datasets: their list, and what each storage node has confirmed. */
+import { RefreshCw, Trash2 } from 'lucide-react';
+import { useLocation } from 'wouter';
+import type { DeletionView, NodeDeletionView } from '../../../core/operations/deletions.ts';
+import { useCall, useTask } from '../../api/client.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
+import {
+  Badge,
+  Button,
+  DataTable,
+  DetailPane,
+  EmptyState,
+  ErrorPanel,
+  formatTime,
+  KeyValueList,
+  Notice,
+  Query,
+  Stack,
+  Text,
+  Time,
+  TitleCell,
+  usePage,
+} from '../../ui/index.ts';
+
+export function DeletionTable({ search, selected }: { readonly search: string; readonly selected: string | null }) {
+  const t = useTexts('deleting');
+  const [, navigate] = useLocation();
+  const { result, pager } = usePage('deletion.list', { search });
+  const confirmed = ({ nodes }: DeletionView) =>
+    nodes.length === 0 ? undefined : t('confirmed', { done: nodes.filter(({ state }) => state === 'deleted').length, all: nodes.length });
+  return (
+    <Query result={result}>
+      {({ items }) => (
+        <DataTable
+          label={t('shelf.deleted')}
+          rows={items}
+          pager={pager}
+          rowKey={({ datasetId }) => datasetId}
+          selected={selected}
+          onOpen={({ datasetId }) => navigate(`/datasets/${datasetId}`)}
+          empty={<EmptyState icon={<Trash2 />} title={t('none.deleted')} text={t('none.deleted-text')} />}
+          columns={[
+            { id: 'name', header: t('name'), cell: (row: DeletionView) => <TitleCell title={row.name}>{confirmed(row)}</TitleCell> },
+            { id: 'state', header: t('state'), width: '8rem', cell: (row) => <DeletionBadge deletion={row} /> },
+            { id: 'when', header: t('when'), width: '12rem', secondary: true, cell: ({ askedAtMs }) => <Time ms={askedAtMs} /> },
+          ]}
+        />
+      )}
+    </Query>
+  );
+}
+
+/** Stands above the list of datasets while a deletion is not finished. */
+export function UnfinishedDeletions({ onShow }: { readonly onShow: () => void }) {
+  const t = useTexts('deleting');
+  const count = useCall('deletion.list', { unfinished: true, limit: 0 }).data?.total ?? 0;
+  return count === 0 ? null : <Notice action={<Button onPress={onShow}>{t('show')}</Button>}>{t('unfinished', { count })}</Notice>;
+}
+
+export function DeletionDetail({ datasetId, onClose }: { readonly datasetId: string; readonly onClose: () => void }) {
+  const t = useTexts('deleting');
+  const found = useCall('deletion.list', { datasetId });
+  const again = useTask('dataset.delete');
+  const deletion = found.data?.items[0];
+  if (deletion === undefined)
+    return (
+      <DetailPane title={t('shelf.deleted')} onClose={onClose}>
+        <Query result={found}>{() => null}</Query>
+      </DetailPane>
+    );
+  const { name, state, nodes, obstacle, askedAtMs } = deletion;
+  const labelOf = ({ retired, number, url }: NodeDeletionView) => (retired ? t('node.retired', { url }) : t('node', { number }));
+  const isWaiting = state === 'deleting' && nodes.length === 0;
+  return (
+    <DetailPane
+      title={name}
+      badge={<DeletionBadge deletion={deletion} />}
+      onClose={onClose}
+      actions={
+        (state === 'deleting' || nodes.length > 0) && (
+          <Button icon={<RefreshCw />} busy={again.running} onPress={() => again.start({ datasetId })}>
+            {t('again')}
+          </Button>
+        )
+      }
+    >
+      <Stack gap={5}>
+        {obstacle !== null && isWaiting && <Notice kind="warning">{t('offers-open')}</Notice>}
+        <ErrorPanel error={again.error ?? obstacle} compact />
+        <KeyValueList
+          items={[
+            { label: t('when'), value: <Time ms={askedAtMs} /> },
+            ...(isWaiting ? [{ label: t('nodes'), value: t('node.unasked') }] : []),
+            ...nodes.map((node) => ({ label: labelOf(node), value: <NodeAnswer node={node} /> })),
+          ]}
+        />
+        {state === 'deleting' && <Text tone="quiet">{t('goes-on')}</Text>}
+      </Stack>
+    </DetailPane>
+  );
+}
+
+function DeletionBadge({ deletion: { state } }: { readonly deletion: DeletionView }) {
+  return <Badge tone={state === 'deleted' ? 'neutral' : 'warning'}>{useTexts('deleting')(`state.${state}`)}</Badge>;
+}
+
+function NodeAnswer({ node: { state, until, error } }: { readonly node: NodeDeletionView }) {
+  const t = useTexts('deleting');
+  const values = { until: formatTime((until ?? 0) * 1000, useLanguage()), reason: useSaid()(error?.what ?? '') };
+  return t(`node.${state}`, values);
+}
