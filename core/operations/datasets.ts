@@ -73,6 +73,7 @@ export const datasetView = z.strictObject({
   obstacle: errorView.nullable(),
   /** Whether the dataset can be deleted. A dataset can be deleted only before it is published. */
   removable: z.boolean(),
+  archived: z.boolean(),
   owner: address,
   createdAtMs: z.int(),
   datasetRoot: line(80).nullable(),
@@ -92,7 +93,7 @@ export function goesOnByItself({ publishing, obstacle }: Pick<DatasetView, 'publ
 }
 
 /** A dataset as its home stores it. `misreadUnits` lists the columns whose recorded unit disagrees with the imported file. */
-const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true }).extend({
+const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true, archived: true }).extend({
   misreadUnits: z.array(z.strictObject({ title: z.string(), recorded: z.string(), inFile: z.string() })).readonly(),
 });
 export type StoredDataset = z.infer<typeof storedDataset>;
@@ -131,7 +132,7 @@ const importReport = z.strictObject({
 
 export const datasetOperations = {
   /** Newest first. The search covers a dataset's name, the name of its file and the titles of its columns. */
-  'dataset.list': query(searchRequest, pageView(datasetView)),
+  'dataset.list': query(searchRequest.extend({ archived: z.boolean().exactOptional() }), pageView(datasetView)),
   /** All datasets, in the order of their ids. This query needs neither the network nor the agenda. */
   'dataset.stored': query(nothing, z.array(storedDataset)),
   /** `stopped` lists the datasets that cannot be recorded until the user acts. */

@@ -48,11 +48,7 @@ export const deletionOperations = {
     }),
   ),
   /** Begins or repeats a deletion. `parts` lists the deletions of its parts, which happen only `withParts`. */
-  'dataset.delete': task(
-    deletionRequest,
-    deletionView.extend({ parts: z.array(deletionView) }),
-    false,
-  ),
+  'dataset.delete': task(deletionRequest, deletionView.extend({ parts: z.array(deletionView) }), false),
   /** The unfinished deletions, then the finished ones, each newest first. This query needs no network. */
   'deletion.list': query(
     searchRequest.extend({ datasetId: id32.optional(), unfinished: z.boolean().exactOptional() }),

@@ -31,7 +31,8 @@ export const offerFilters = {
   running: (offer) => !isOver(offer),
   standing: (offer) => !isOver(offer) && !hasLapsed(offer),
   /** Running, or paid for while the buyer does not have the data yet. */
-  'under-way': (offer) => !isOver(offer) || (offer.side === 'consumer' && offer.chainState === 'paid' && !offer.received && !isDeleted(offer)),
+  'under-way': (offer) =>
+    !isOver(offer) || (offer.side === 'consumer' && offer.chainState === 'paid' && !offer.received && !isDeleted(offer)),
   'my-turn': isMyTurn,
   /** The market holds the buyer's price. */
   locked: ({ chainState }) => locked.has(chainState),

@@ -2,7 +2,7 @@
 import type { Topic } from '../../core/operations/shapes.ts';
 
 export const channelsOf: Record<Topic, readonly string[]> = {
-  datasets: ['dataset.', 'preset.', 'watch.', 'table.', 'requirement.open', 'requirement.matches', 'requirement.wanted'],
+  datasets: ['dataset.', 'deletion.', 'preset.', 'watch.', 'table.', 'requirement.open', 'requirement.matches', 'requirement.wanted'],
   requirements: ['requirement.', 'person.'],
   offers: ['offer.', 'purchase.', 'market.stated', 'requirement.'],
   received: ['received.', 'table.'],

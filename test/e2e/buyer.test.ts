@@ -261,6 +261,52 @@ test(
   PATIENCE_MS,
 );
 
+test('the buyer deletes received data', async () => {
+  const count = async () => (await ask(running.window, 'received.list', {})).total;
+  const before = await count();
+  await hands.pick('More actions', 'Delete from this computer');
+  await look('delete-received');
+  await hands.agree('Delete');
+  await sees('is deleted from this computer.');
+  expect(await count()).toBe(before - 1);
+});
+
+test('the owner renames, archives and deletes datasets, and sees what each storage node has confirmed', async () => {
+  const { window } = running;
+  const shelf = async (name: string) => {
+    await window.getByRole('button', { name: /Which datasets/ }).click();
+    await window.getByRole('option', { name }).click();
+  };
+  await hands.become('Ada');
+  await hands.open('My data');
+  await hands.choose(/Press 5/);
+  await hands.pick('More actions', 'Rename');
+  await hands.type({ Name: 'Old press' });
+  await hands.agree('Rename');
+  await hands.pick('More actions', 'Archive');
+  await sees('is archived.');
+  await window.getByRole('row', { name: /press 5|Old press/i }).waitFor({ state: 'detached' });
+  await shelf('Archived');
+  await hands.choose(/Old press/);
+  await look('archived');
+  await hands.pick('More actions', 'Delete');
+  await hands.agree('Delete');
+  await sees('Storage node 1');
+  await shelf('Current');
+  await hands.choose(/Press 4/);
+  await hands.pick('More actions', 'Delete');
+  await sees('They keep sold data for its buyer until');
+  await look('delete');
+  await hands.agree('Delete');
+  await sees('Kept for a buyer until');
+  await sees('1 deletion is not finished yet.');
+  await look('deleting');
+  await hands.press('Show');
+  await hands.choose(/Old press/);
+  await sees(/^(\d) of \1 storage nodes have confirmed/);
+  await look('deleted');
+});
+
 test('all visited screens pass the accessibility checks of axe-core, and have no overflowing content', () => {
   expect(faults).toEqual([]);
 });

@@ -169,8 +169,10 @@ describe('accessibility and layout of overlays', () => {
       await window.getByRole('button', { name: 'More actions' }).click();
       await lookAtMenu('dataset-menu');
       await window.getByRole('button', { name: 'More actions' }).click();
-      await window.getByRole('menuitem', { name: 'Remove from this computer' }).click();
-      await lookAndCancel('ask-remove-dataset');
+      await window.getByRole('menuitem', { name: 'Delete' }).click();
+      await lookAndCancel('ask-delete-dataset');
+      await hands.pick('More actions', 'Rename');
+      await lookAndCancel('rename-dataset');
     }));
 
   test('the screens for adding and restoring a profile', () =>

@@ -183,7 +183,6 @@ describe('two profiles of the app', () => {
     const ready = await owner.ask('dataset.publish', { datasetId }, { onProgress: (progress) => steps.push(progress) });
     expect(ready).toMatchObject({ state: 'ready', publishing: false, obstacle: null });
     expect(steps).toContainEqual({ step: 'encrypted', fraction: null });
-    await expect(owner.ask('dataset.remove', { datasetId })).rejects.toMatchObject({ code: 'DATASET_ON_CHAIN' });
 
     // The title of the owner's column differs from the title in the request, so the owner selects the column by hand.
     const { requestId } = requirement;
@@ -272,7 +271,7 @@ describe('two profiles of the app', () => {
     writeFileSync(at('other.csv'), readFileSync(at('data.csv')));
     const other = { path: at('other.csv'), columns: null, ...choice };
     const spare = await owner.ask('dataset.import', { ...other, name: 'Spare' });
-    await owner.ask('dataset.remove', { datasetId: spare.datasetId });
+    await owner.ask('dataset.delete', { datasetId: spare.datasetId });
     await network?.stop();
     const { datasetId } = await owner.ask('dataset.import', { ...other, name: 'Offline' });
     const waiting = await owner.ask('dataset.publish', { datasetId });

@@ -64,7 +64,8 @@ afterAll(async () => {
 
 test('renames and archives a dataset, and deletes one that never left the computer without asking anybody', async () => {
   const datasetId = await imported();
-  for (const name of [' ', 'two\nlines', 'x'.repeat(201)]) expect(await codeOf(ada('dataset.rename', { datasetId, name }))).toBe('DATASET_NAME_INVALID');
+  for (const name of [' ', 'two\nlines', 'x'.repeat(201)])
+    expect(await codeOf(ada('dataset.rename', { datasetId, name }))).toBe('DATASET_NAME_INVALID');
   await ada('dataset.rename', { datasetId, name: ' Öfen ' });
   const requestId = await asked();
   const shown = async () => [

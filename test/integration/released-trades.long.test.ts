@@ -40,6 +40,11 @@ describe('on a network that the released program made', () => {
   const network = join(folder, 'released-network');
   let rita: Member;
   let nina: Member;
+  let sold: Awaited<ReturnType<typeof draft>>;
+  let unsold: typeof sold;
+  const nodesAfterDeleting = async ({ datasetId }: typeof sold) => [
+    ...new Set((await nina.types('dataset', 'delete', datasetId)).nodes.map(({ state }: { state: string }) => state)),
+  ];
 
   beforeAll(async () => {
     await typist(released)('network', 'create', '--home', network, '--first-port', '0');
@@ -50,13 +55,27 @@ describe('on a network that the released program made', () => {
 
   test('a released owner sells to a new buyer', async () => sell(rita, nina, await draft(rita)));
 
-  test('a new owner sells to a released buyer', async () => sell(nina, rita, await draft(nina)));
+  test('a new owner sells to a released buyer', async () => {
+    sold = await draft(nina);
+    await sell(nina, rita, sold);
+  });
+
+  test('a released storage node deletes what it can, and the entry leaves the catalogue of a released member', async () => {
+    unsold = await draft(nina);
+    await nina.types('dataset', 'publish', unsold.datasetId, '--no-proofs');
+    expect([await nodesAfterDeleting(sold), await nodesAfterDeleting(unsold)]).toEqual([['outdated'], ['file-deleted']]);
+    expect(await rita.types('catalogue', 'list')).not.toContainEqual(expect.objectContaining({ datasetId: sold.datasetId }));
+  });
 
   test('after the operator and an owner update, her old draft is recorded and sold to a released buyer', async () => {
     const ada = await admit(network, released, 'Ada', released);
     const old = await draft(ada);
     await start(network, current);
     await sell(memberAt(ada.home, current), rita, old);
+  });
+
+  test('updated storage nodes finish the deletions', async () => {
+    expect([await nodesAfterDeleting(sold), await nodesAfterDeleting(unsold)]).toEqual([['kept'], ['deleted']]);
   });
 
   test('after an update, an owner is told of a unit that the released program misread', async () => {

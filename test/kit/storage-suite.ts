@@ -27,6 +27,9 @@ export async function storageScene(choice: BucketChoice | null, bytes = 1000, co
     file,
     content,
     upload: async () => (await client()).uploadCiphertext(file),
+    /** The dataset is not recorded, so any id will do. */
+    deleteDataset: async () =>
+      (await client()).deleteDataset(file.sha256, { headerHash: file.sha256, ciphertextHash: file.sha256, mark: toHex(randomBytes(64)) }),
     filesIn: (folder: string) => readdirSync(join(place.home, folder)),
     async isServed(): Promise<boolean> {
       const destination = join(world.folder, randomBytes(8).toString('hex'));
@@ -79,6 +82,12 @@ export function storageSuite(choice: () => BucketChoice | null): void {
     for (const { upload } of [one, other]) await upload();
     expect([(await one.ask('DELETE')).status, (await one.ask('HEAD')).status]).toEqual([204, 404]);
     expect(await other.isServed()).toBe(true);
+  });
+
+  test('deletes the file of a deleted dataset', async () => {
+    const { upload, ask, deleteDataset } = await storageScene(choice());
+    await upload();
+    expect([await deleteDataset(), (await ask('HEAD')).status]).toEqual([null, 404]);
   });
 
   test('moves files from the disk to this storage and back, and a repeated move changes nothing', async () => {

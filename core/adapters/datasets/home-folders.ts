@@ -39,10 +39,6 @@ export async function finishImport(home: string, datasetId: Hex): Promise<void> 
   await renameDurably(datasetPaths.imported(home, datasetId), datasetPaths.own(home, datasetId));
 }
 
-export async function removeDatasetFiles(home: string, datasetId: Hex): Promise<void> {
-  await removeFiles(home, datasetPaths.own(home, datasetId), datasetId);
-}
-
 /** Deletes a folder, and the ciphertext of `datasetId` if that is given. After a crash, the folder is either whole or gone. */
 export async function removeFiles(home: string, folder: string, datasetId: Hex | null): Promise<void> {
   await writing(folder, async () => {

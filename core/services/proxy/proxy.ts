@@ -141,7 +141,12 @@ interface RunningProxy extends RunningService {
 
 /** Starts a proxy. @throws AppError if the port or the home is unusable */
 export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
-  const database = openServiceDatabase(config.home, 'proxy.sqlite', [`${replayStoreSchema}; ${proxySchema}`, saleSchema, catalogueSchema, deletionSchema]);
+  const database = openServiceDatabase(config.home, 'proxy.sqlite', [
+    `${replayStoreSchema}; ${proxySchema}`,
+    saleSchema,
+    catalogueSchema,
+    deletionSchema,
+  ]);
   try {
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
     database.exec('PRAGMA secure_delete = ON');

@@ -1,16 +1,14 @@
 /** The detail pane of a dataset: its status, the next action and the tabs. */
-import { Lock, Pause, Play, Search, Trash2 } from 'lucide-react';
+import { Lock, Pause, Play, Search } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import { type DatasetView, goesOnByItself } from '../../../core/operations/datasets.ts';
-import { useAction, useCall, useTask } from '../../api/client.ts';
+import { errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
 import { useSaid, useTexts } from '../../app/texts.ts';
 import {
   Button,
-  ConfirmDialog,
   DetailPane,
   ErrorPanel,
-  Menu,
   Notice,
   ProgressList,
   Query,
@@ -19,14 +17,15 @@ import {
   Tabs,
   TaskProgress,
   Text,
-  toast,
 } from '../../ui/index.ts';
 import { DatasetSale } from '../catalogue/dataset-sale.tsx';
 import { DatasetData } from './dataset-data.tsx';
 import { DatasetFacts } from './dataset-facts.tsx';
+import { DatasetMenu } from './dataset-menu.tsx';
 import { datasetSteps, nextAction } from './dataset-progress.ts';
 import { DatasetReadings } from './dataset-readings.tsx';
 import { DatasetSharing } from './dataset-sharing.tsx';
+import { DeletionDetail } from './deletions.tsx';
 import { MisreadUnits } from './misread-units.tsx';
 
 export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
@@ -34,6 +33,8 @@ export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
   const [, navigate] = useLocation();
   const dataset = useCall('dataset.get', { datasetId });
   const close = () => navigate('/datasets');
+  if (dataset.error && errorViewOf(dataset.error).code === 'DATASET_DELETED')
+    return <DeletionDetail datasetId={datasetId} onClose={close} />;
   if (dataset.data === undefined) {
     return (
       <DetailPane title={t('detail')} onClose={close}>
@@ -50,8 +51,6 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   const { datasetId, name, state, publishing } = dataset;
   const publish = useTask('dataset.publish');
   const pause = useAction('dataset.pause');
-  const remove = useAction('dataset.remove');
-  const [removing, setRemoving] = useState(false);
   const [tab, setTab] = useState('overview');
   const next = nextAction(dataset);
   return (
@@ -81,12 +80,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
               {t('action.pause')}
             </Button>
           ) : null}
-          {dataset.removable ? (
-            <Menu
-              label={t('action.more')}
-              items={[{ id: 'remove', label: t('action.remove'), icon: <Trash2 />, danger: true, onAction: () => setRemoving(true) }]}
-            />
-          ) : null}
+          <DatasetMenu dataset={dataset} />
         </>
       }
     >
@@ -107,20 +101,6 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
           ]}
         />
       </Stack>
-      <ConfirmDialog
-        isOpen={removing}
-        onClose={() => setRemoving(false)}
-        title={t('remove.title', { name })}
-        confirmLabel={t('remove.confirm')}
-        danger
-        onConfirm={async () => {
-          await remove.run({ datasetId });
-          toast({ text: t('remove.done', { name }) });
-          navigate('/datasets');
-        }}
-      >
-        {t('remove.local')}
-      </ConfirmDialog>
     </DetailPane>
   );
 }

@@ -29,6 +29,9 @@ import {
 } from '../../ui/index.ts';
 import { DatasetDetail } from './dataset-detail.tsx';
 import styles from './dataset-list.module.css';
+import { DeletionTable, UnfinishedDeletions } from './deletions.tsx';
+
+const shelves = ['current', 'archived', 'deleted'] as const;
 
 /** Shows all datasets, with the details of the selected dataset beside the list. */
 export function DatasetList({
@@ -41,7 +44,9 @@ export function DatasetList({
   const t = useTexts('datasets');
   const [, navigate] = useLocation();
   const [search, setSearch] = useState('');
-  const { result: datasets, pager } = usePage('dataset.list', { search });
+  const words = useTexts('deleting');
+  const [shelf, setShelf] = useState<(typeof shelves)[number]>('current');
+  const { result: datasets, pager } = usePage('dataset.list', { search, archived: shelf === 'archived' });
   const hasNone = useCall('dataset.summary', {}).data?.total === 0;
   return (
     <DropAnywhere label={t('drop-anywhere')} onFiles={onFiles}>
@@ -65,34 +70,47 @@ export function DatasetList({
                   </Row>
                 }
                 search={{ label: t('search'), value: search, onChange: setSearch }}
+                filter={{
+                  label: words('shelf'),
+                  value: shelf,
+                  onChange: setShelf,
+                  options: shelves.map((id) => ({ id, label: words(`shelf.${id}`) })),
+                }}
               />
             }
           >
-            <Query result={datasets}>
-              {({ items }) => (
-                <DatasetTable
-                  datasets={items}
-                  pager={pager}
-                  selected={selected}
-                  empty={
-                    hasNone || search === '' ? (
-                      <EmptyState
-                        icon={<Database />}
-                        title={t('empty.title')}
-                        text={t('empty.text')}
-                        action={
-                          <Button kind="primary" icon={<FileUp />} onPress={() => navigate('/datasets/import')}>
-                            {t('import')}
-                          </Button>
-                        }
-                      />
-                    ) : (
-                      <EmptyState icon={<Database />} title={t('none-found.title')} text={t('none-found.text', { search })} />
-                    )
-                  }
-                />
-              )}
-            </Query>
+            {shelf === 'current' && <UnfinishedDeletions onShow={() => setShelf('deleted')} />}
+            {shelf === 'deleted' ? (
+              <DeletionTable search={search} selected={selected} />
+            ) : (
+              <Query result={datasets}>
+                {({ items }) => (
+                  <DatasetTable
+                    datasets={items}
+                    pager={pager}
+                    selected={selected}
+                    empty={
+                      shelf === 'archived' || (!hasNone && search === '') ? (
+                        <EmptyState icon={<Database />} title={words(`none.${shelf}`)} text={words(`none.${shelf}-text`)} />
+                      ) : hasNone ? (
+                        <EmptyState
+                          icon={<Database />}
+                          title={t('empty.title')}
+                          text={t('empty.text')}
+                          action={
+                            <Button kind="primary" icon={<FileUp />} onPress={() => navigate('/datasets/import')}>
+                              {t('import')}
+                            </Button>
+                          }
+                        />
+                      ) : (
+                        <EmptyState icon={<Database />} title={t('none-found.title')} text={t('none-found.text', { search })} />
+                      )
+                    }
+                  />
+                )}
+              </Query>
+            )}
           </ListPane>
         }
       />

@@ -33,7 +33,9 @@ export function DatasetMenu({ dataset }: { readonly dataset: DatasetView }) {
   const [dialog, setDialog] = useState<'rename' | 'delete' | null>(null);
   const onClose = () => setDialog(null);
   const toggle = () =>
-    archive.run({ datasetId, archived: !archived }).then(() => toast({ text: t(archived ? 'unarchived' : 'archived', { name }) }), toastError);
+    archive
+      .run({ datasetId, archived: !archived })
+      .then(() => toast({ text: t(archived ? 'unarchived' : 'archived', { name }) }), toastError);
   return (
     <>
       <Menu
@@ -79,7 +81,14 @@ function RenameDialog({ dataset, onClose }: DialogProps) {
           void save();
         }}
       >
-        <TextField label={t('name')} value={name} onChange={setName} help={t('rename.help')} maxLength={DATASET_NAME_LENGTH_MAX} autoFocus />
+        <TextField
+          label={t('name')}
+          value={name}
+          onChange={setName}
+          help={t('rename.help')}
+          maxLength={DATASET_NAME_LENGTH_MAX}
+          autoFocus
+        />
       </form>
       <ErrorPanel error={rename.error} compact />
     </Dialog>

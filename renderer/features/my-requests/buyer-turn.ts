@@ -1,5 +1,6 @@
 /** Computes an offer's status for its buyer: whether the offer is proved, who acts next, and which actions are available. */
 
+import { isDeleted } from '../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import { isPast } from '../../../core/sharing/terms.ts';
 import { turnOf } from '../../../core/sharing/trade/turn.ts';
@@ -81,7 +82,7 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
     case 'disputed':
       return waiting('disputed');
     case 'paid':
-      return offer.received ? over('paidReceived') : { turn: 'paid', mine: true, next: 'receive', others: [] };
+      return offer.received || isDeleted(offer) ? over('paidReceived') : { turn: 'paid', mine: true, next: 'receive', others: [] };
     case 'refunded':
     case 'expired':
     case 'revoked':

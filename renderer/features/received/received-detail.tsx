@@ -25,6 +25,7 @@ import { PaymentBadge } from './payment-badge.tsx';
 import styles from './received.module.css';
 import { ReceivedChart } from './received-chart.tsx';
 import { ReceivedChecks } from './received-checks.tsx';
+import { ReceivedMenu } from './received-menu.tsx';
 import { OriginWarnings, ReceivedOrigin } from './received-origin.tsx';
 import { useSaving } from './saving.tsx';
 
@@ -42,7 +43,12 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
       lead={t('rowsCount', { count: rows, rows: localInteger(rows, language) })}
       onClose={onClose}
       fills
-      actions={saving.menu}
+      actions={
+        <>
+          {saving.menu}
+          <ReceivedMenu received={received} onDeleted={onClose} />
+        </>
+      }
     >
       <div className={styles.detail}>
         {saving.status}

@@ -26,7 +26,10 @@ import type { WatchedFiles } from './watched-folder.ts';
 
 const name = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
-export function datasetAnswers(member: Member, watched: WatchedFiles): Omit<Answers<'dataset.' | 'preset.'>, keyof typeof deletionOperations> {
+export function datasetAnswers(
+  member: Member,
+  watched: WatchedFiles,
+): Omit<Answers<'dataset.' | 'preset.'>, keyof typeof deletionOperations> {
   const { participant } = member;
   const stored = storedAnswers(participant.home, participant.documents, () => datasets(participant));
   return {

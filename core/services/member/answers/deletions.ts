@@ -6,7 +6,7 @@ import type { DeletionView, deletionOperations } from '../../../operations/delet
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { isServed, KEPT_SECONDS } from '../../../sharing/trade/market.ts';
 import { viewOfError } from '../../hosting/link.ts';
-import { datasetNamed } from '../datasets/datasets.ts';
+import { datasets } from '../datasets/datasets.ts';
 import { archiveDataset, renameDataset } from '../datasets/labels.ts';
 import { partsOf } from '../datasets/lineage.ts';
 import { beginDeletion } from '../deletion/deleting.ts';
@@ -42,11 +42,13 @@ export function deletionAnswers(member: Member): Answers<keyof typeof deletionOp
 }
 
 async function planDeletion({ participant }: Member, datasetId: Hex, withParts: boolean): Promise<ResponseOf<'deletion.plan'>> {
-  const parts = [];
-  for (const id of await partsOf(participant, datasetId)) parts.push({ datasetId: id, name: (await datasetNamed(participant, id)).name });
+  const ids = new Set(await partsOf(participant, datasetId));
+  const parts = (await datasets(participant)).flatMap((work) =>
+    ids.has(work.datasetId) ? { datasetId: work.datasetId, name: work.name } : [],
+  );
   const readOffers = async () => {
     const offers = [];
-    for (const id of [datasetId, ...(withParts ? parts.map((part) => part.datasetId) : [])])
+    for (const id of [datasetId, ...(withParts ? ids : [])])
       offers.push(...(await participant.index.offers({ datasetId: id, states: ['open', 'sold', 'paid'] })).items);
     const now = await participant.trade.timeSeconds();
     const times = offers.filter((offer) => isServed(offer, now)).map(({ dueAt }) => secondsView(dueAt + KEPT_SECONDS));

@@ -2,7 +2,7 @@
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { visibleText } from '../../../base/visible-text.ts';
+import { visibleLine } from '../../../base/visible-text.ts';
 import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import type { Member } from '../member.ts';
 import { datasetNamed } from './datasets.ts';
@@ -10,7 +10,7 @@ import { datasetNamed } from './datasets.ts';
 /** @throws AppError `DATASET_NAME_INVALID`, `DATASET_BUSY`, `DATASET_UNKNOWN` */
 export async function renameDataset(member: Member, datasetId: Hex, typed: string): Promise<void> {
   const name = typed.trim();
-  if (name === '' || name.length > DATASET_NAME_LENGTH_MAX || /[\n\r\t]/.test(name) || visibleText(name) !== name)
+  if (name === '' || name.length > DATASET_NAME_LENGTH_MAX || visibleLine(name) !== name)
     throw new AppError('DATASET_NAME_INVALID', {
       what: say`A name needs 1 to ${DATASET_NAME_LENGTH_MAX} visible characters on one line.`,
       consequence: 'Nothing was changed.',

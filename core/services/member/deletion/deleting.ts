@@ -11,7 +11,6 @@ import type { Outcome } from '../agenda/schedule.ts';
 import { withdrawEntry } from '../catalogue/catalogue.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
 import { keepLineage } from '../datasets/lineage.ts';
-import { fileDatasets } from '../datasets/shared-rows.ts';
 import type { Participant } from '../home/participant.ts';
 import { type Member, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
@@ -37,10 +36,9 @@ export async function beginDeletion(participant: Participant, datasetId: Hex): P
   const work = await datasetNamed(participant, datasetId);
   if (work.version === 1) await requireNoFirstTrade(participant, work);
   const { name, pseudonymIndex } = work;
-  // A buyer's exclusive right outlasts the dataset, and its parts keep its terms of use.
+  // A buyer's exclusive right outlasts the dataset, and a watched folder must recognise its file.
   await keepLineage(participant, datasetId);
-  const file = await fileOf(participant, datasetId);
-  await saveDeletion(documents, newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), file, sent: null }));
+  await saveDeletion(documents, newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null }));
 }
 
 /** Advances a deletion as far as possible. */
@@ -79,7 +77,8 @@ async function deleteHere({ participant, agenda, changed }: Member, deletion: De
   const load = () => documents.load(datasetDocument(datasetId), datasetWorkSchema);
   if ((await load()) === undefined) return deletion;
   await agenda.remove({ kind: 'dataset', id: datasetId });
-  for (const { offerId } of (await unendedSales(participant, datasetId)).filter(isDraft)) await agenda.remove({ kind: 'offer', id: offerId });
+  for (const { offerId } of (await unendedSales(participant, datasetId)).filter(isDraft))
+    await agenda.remove({ kind: 'offer', id: offerId });
   // Only now is it certain how far the dataset has come.
   const work = await load();
   const sent = work && 'headerHash' in work ? { headerHash: work.headerHash, ciphertextHash: work.ciphertextHash } : deletion.sent;
@@ -102,11 +101,6 @@ async function unlist(participant: Participant, { datasetId, pseudonymIndex }: D
     if (isAppError(error, 'CATALOGUE_UNREACHABLE') || isAppError(error, 'STORAGE_NODES_TOO_FEW')) return false;
     throw error;
   }
-}
-
-async function fileOf(participant: Participant, datasetId: Hex): Promise<Deletion['file']> {
-  const file = (await fileDatasets(participant)).find((dataset) => dataset.datasetId === datasetId)?.file;
-  return file === undefined ? null : { name: file.name, size: file.size, sha256: file.sha256 };
 }
 
 /** In version 1, the owner's program takes part in the delivery. */

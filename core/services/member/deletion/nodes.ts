@@ -69,7 +69,8 @@ export function deletionFinder({ network }: Participant): (keys: PseudonymKeys, 
     const mark = deletionMark(keys, network.chain.chainId, datasetId);
     for await (const answer of answersOf(proxyClients(network, proxies, keys), (node, _, signal) => node.deletionMark(datasetId, signal))) {
       if ('value' in answer && answer.value === mark) return true;
-      if ('failure' in answer && answer.failure.code === 'SERVICE_UNREACHABLE') asked.delete(proxies[answer.position] as (typeof proxies)[0]);
+      if ('failure' in answer && answer.failure.code === 'SERVICE_UNREACHABLE')
+        asked.delete(proxies[answer.position] as (typeof proxies)[0]);
     }
     return false;
   };

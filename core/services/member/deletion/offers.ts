@@ -44,7 +44,11 @@ export async function finishSending({ outbox }: Participant, step: string, signa
   if ((await outbox.pending()).includes(step)) await outbox.finish(signal);
 }
 
-async function withdraw(participant: Participant, { offerId, market }: TradeOffer, pseudonymIndex: number): Promise<MarketOutcome | undefined> {
+async function withdraw(
+  participant: Participant,
+  { offerId, market }: TradeOffer,
+  pseudonymIndex: number,
+): Promise<MarketOutcome | undefined> {
   const tools = tradeTools(participant, {}, market);
   const { account } = participant.keysOf(pseudonymIndex);
   const isClosed = async () => (await tools.trade.offer(offerId))?.state !== 'open';

@@ -19,8 +19,6 @@ export const deletionSchema = z.strictObject({
   pseudonymIndex: z.int().min(0),
   askedAtMs: z.int(),
   state: z.enum(['deleting', 'deleted']),
-  /** The imported file, by which a watched folder recognises the deleted data. */
-  file: z.strictObject({ name: z.string(), size: z.int(), sha256: hexOfLength(32) }).nullable(),
   /** What the storage nodes may hold. Null if the dataset was never encrypted. */
   sent: z.strictObject({ headerHash: hexOfLength(32), ciphertextHash: hexOfLength(32) }).nullable(),
   /** Whether the catalogue is known to have no entry. */
@@ -33,7 +31,7 @@ export type Deletion = z.infer<typeof deletionSchema>;
 
 export const deletionDocument = (state: Deletion['state'], datasetId: Hex): string => `${state}-${datasetId.slice(2)}`;
 
-export function newDeletion(facts: Pick<Deletion, 'datasetId' | 'name' | 'pseudonymIndex' | 'askedAtMs' | 'file' | 'sent'>): Deletion {
+export function newDeletion(facts: Pick<Deletion, 'datasetId' | 'name' | 'pseudonymIndex' | 'askedAtMs' | 'sent'>): Deletion {
   return { version: 1, ...facts, state: 'deleting', isUnlisted: false, asksAll: false, nodes: [] };
 }
 

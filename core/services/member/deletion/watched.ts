@@ -3,6 +3,7 @@ import { basename } from 'node:path';
 import { hashesOfFile } from '../../../adapters/import/file-hashes.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
+import { lineages } from '../datasets/lineage.ts';
 import type { FileDataset } from '../datasets/shared-rows.ts';
 import type { Participant } from '../home/participant.ts';
 import { allDeletions } from './records.ts';
@@ -18,7 +19,11 @@ export async function requireNoDeletedRows(
   datasets: readonly FileDataset[],
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const deleted = (await allDeletions(participant)).flatMap(({ file, ...rest }) => (file && names.has(file.name) ? { ...rest, file } : []));
+  const known = await lineages(participant);
+  const deleted = (await allDeletions(participant)).flatMap((deletion) => {
+    const { file, part } = known.get(deletion.datasetId) ?? {};
+    return file && part === null && names.has(file.name) ? { ...deletion, file } : [];
+  });
   if (deleted.length === 0) return;
   const name = basename(path);
   const importedAtMs = datasets.find(({ file }) => file.name === name)?.createdAtMs ?? 0;

@@ -252,7 +252,7 @@ class Restoration {
     const record = await chain.dataRecord(datasetId);
     // Some nodes may still have the data, for a buyer or because they were away. The agenda goes on asking them.
     if (record !== null && (await this.#isDeleted(keys, datasetId))) {
-      const facts = { datasetId, name: known?.name ?? datasetId.slice(0, 10), pseudonymIndex: keys.index, file: null };
+      const facts = { datasetId, name: known?.name ?? datasetId.slice(0, 10), pseudonymIndex: keys.index };
       const sent = { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
       await saveDeletion(documents, newDeletion({ ...facts, sent, askedAtMs: this.#participant.clock.nowMs() }));
       return { state: 'deleted', known: false };

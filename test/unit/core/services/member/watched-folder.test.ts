@@ -19,8 +19,10 @@ import { importDataset } from '../../../../../core/services/member/datasets/impo
 import { sharedRowsFinder } from '../../../../../core/services/member/datasets/shared-rows.ts';
 import { importTable } from '../../../../../core/services/member/datasets/tables.ts';
 import { WatchedFolder, type WatchPorts } from '../../../../../core/services/member/datasets/watched-folder.ts';
+import { beginDeletion } from '../../../../../core/services/member/deletion/deleting.ts';
 import type { Participant } from '../../../../../core/services/member/home/participant.ts';
 import { recordsIn } from '../../../../../core/services/member/home/person-home.ts';
+import { datasetDocument } from '../../../../../core/sharing/dataset-record.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 import { workbookOf } from '../../../../kit/zip.ts';
 
@@ -130,6 +132,22 @@ test('does not import a file that was only touched or rewritten, even if its dat
   await write('new.csv', rows(3, 4));
   expect(await later(watched)).toEqual(['new.csv imported']);
   expect(published).toEqual(['new']);
+});
+
+test('asks before it imports a file that may have rows of a deleted dataset', async () => {
+  const watched = await watching();
+  await write('log.csv');
+  await later(watched);
+  const datasetId = newestOf(watched);
+  await later(watched);
+  await beginDeletion(participant, datasetId);
+  await documents.remove(datasetDocument(datasetId));
+  await Promise.all([write('log.csv', rows(2, 3)), write('copy.csv', rows(1, 2, 3)), write('other.csv', rows(7, 8))]);
+  expect((await later(watched)).toSorted()).toEqual(['copy.csv waiting', 'log.csv waiting', 'other.csv imported']);
+  await byHand('log.csv', watched);
+  await later(watched);
+  await write('log.csv', rows(4, 5));
+  expect(await later(watched)).toContain('log.csv imported');
 });
 
 test.each([
