@@ -92,6 +92,7 @@ test('deletes the parts of a dataset only if the owner says so', async () => {
 
 test('lets a running sale finish, takes everything else back, and is not undone by a backup or the recovery phrase', async () => {
   const datasetId = await recorded();
+  expect(await codeOf(ada('dataset.remove', { datasetId }))).toBe('DATASET_ON_CHAIN');
   await ada('catalogue.add', { datasetId, title: 'Oven', keywords: [] });
   const [first, second, third] = [await asked(), await asked(), await asked()];
   await owner.close();

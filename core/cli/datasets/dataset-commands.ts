@@ -69,20 +69,7 @@ export function datasetCommand(): Command {
   homeCommand(dataset, 'remove', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
-  homeCommand(dataset, 'delete', 'take its offers back, and delete a dataset for good from this home and from the storage nodes')
-    .argument('<dataset>', 'id of the dataset')
-    .option('--with-parts', 'also delete the parts that were cut from it')
-    .action(async (datasetId, options) => (await deletionActions()).deleteDataset(datasetId, options));
-  homeCommand(dataset, 'rename', 'give a dataset another name in this home')
-    .argument('<dataset>', 'id of the dataset')
-    .argument('<name>', 'the new name')
-    .action(async (datasetId, name, options) => (await deletionActions()).rename(datasetId, name, options));
-  homeCommand(dataset, 'archive', 'leave a dataset out of the list and of the matches for requests')
-    .argument('<dataset>', 'id of the dataset')
-    .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, true, options));
-  homeCommand(dataset, 'unarchive', 'bring an archived dataset back into the list')
-    .argument('<dataset>', 'id of the dataset')
-    .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, false, options));
+  addTidyingCommands(dataset);
   homeCommand(dataset, 'confirm-units', 'say that the recorded units of a dataset are right, although its file disagrees')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).confirm(datasetId, options));
@@ -113,4 +100,21 @@ export function datasetCommand(): Command {
     .argument('<name>', 'name of the preset')
     .action(async (name, options) => (await import('./preset-actions.ts')).removeNamed(name, options));
   return dataset;
+}
+
+function addTidyingCommands(dataset: Command): void {
+  homeCommand(dataset, 'delete', 'take its offers back, and delete a dataset for good from this home and from the storage nodes')
+    .argument('<dataset>', 'id of the dataset')
+    .option('--with-parts', 'also delete the parts that were cut from it')
+    .action(async (datasetId, options) => (await deletionActions()).deleteDataset(datasetId, options));
+  homeCommand(dataset, 'rename', 'give a dataset another name in this home')
+    .argument('<dataset>', 'id of the dataset')
+    .argument('<name>', 'the new name')
+    .action(async (datasetId, name, options) => (await deletionActions()).rename(datasetId, name, options));
+  homeCommand(dataset, 'archive', 'leave a dataset out of the list and of the matches for requests')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, true, options));
+  homeCommand(dataset, 'unarchive', 'bring an archived dataset back into the list')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, false, options));
 }
