@@ -226,6 +226,8 @@ export const contract = {
     'dataset.summary',
     'dataset.get',
     'dataset.copyWithUnits',
+    'dataset.cut',
+    'dataset.contents',
     'preset.list',
     'preset.remove',
     'watch.get',
@@ -252,6 +254,7 @@ export const contract = {
     'requirement.reclaim',
     'requirement.offers',
     'offer.dryRun',
+    'offer.contents',
     'offer.make',
     'offer.continue',
     'offer.list',
@@ -302,7 +305,7 @@ export const contract = {
   'dataset.import': {
     ...withoutPath(
       'dataset.import',
-      operations['dataset.import'].request.pick({ columns: true, answers: true, pseudonymIndex: true }).extend({
+      operations['dataset.import'].request.pick({ columns: true, answers: true, original: true, pseudonymIndex: true }).extend({
         file: token,
         more: moreFiles,
         name: datasetName,
@@ -316,10 +319,10 @@ export const contract = {
   'received.save': withoutPath('received.save', operations['received.save'].request.omit({ path: true })),
   'received.export': withoutPath('received.export', operations['received.export'].request.omit({ path: true })),
   'activity.export': withoutPath('activity.export', operations['activity.export'].request.omit({ path: true })),
-  'table.rows': call('data', z.strictObject({ place: tablePlace, offset: z.int().min(0), count: z.int().min(1).max(1000) }), tableView),
-  'table.statistics': call('data', z.strictObject({ place: tablePlace, source: z.int().min(0) }), statisticsView),
+  'table.rows': call('vault', z.strictObject({ place: tablePlace, offset: z.int().min(0), count: z.int().min(1).max(1000) }), tableView),
+  'table.statistics': call('vault', z.strictObject({ place: tablePlace, source: z.int().min(0) }), statisticsView),
   'table.series': call(
-    'data',
+    'vault',
     z.strictObject({
       place: tablePlace,
       source: z.int().min(0),

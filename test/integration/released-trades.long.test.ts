@@ -55,9 +55,12 @@ describe('on a network that the released program made', () => {
 
   test('a released owner sells to a new buyer', async () => sell(rita, nina, await draft(rita)));
 
-  test('a new owner sells to a released buyer', async () => {
+  test('a released owner answers a request that checks on delivery', async () =>
+    sell(rita, nina, await draft(rita), { asking: ['--check-on-delivery'] }));
+
+  test('a new owner records without proofs, and sells to a released buyer who needs them', async () => {
     sold = await draft(nina);
-    await sell(nina, rita, sold);
+    await sell(nina, rita, sold, { recording: ['--no-proofs'] });
   });
 
   test('a released storage node deletes what it can, and the entry leaves the catalogue of a released member', async () => {

@@ -1,14 +1,15 @@
 /** Manages the files of a home's datasets of format version 2: tables, commitments, proofs, encrypted payloads and received data. */
 
-import { createReadStream, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { AppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type ReadingAnswers, withExpectedUnits } from '../../dataset/import/answers.ts';
+import { type BeyondTable, beyondTable, readingKey } from '../../dataset/import/beyond-table.ts';
 import { answersForLater } from '../../dataset/import/columns/units.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
@@ -17,33 +18,42 @@ import { fillTable, tableOf } from '../../dataset/import/rows/filled-table.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
+import type { CutChoice } from '../../dataset/table/cut-choice.ts';
+import { type CutPlan, planCut } from '../../dataset/table/cut-plan.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';
+import { previewOf } from '../../dataset/table/preview.ts';
+import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { MisreadUnit } from '../../dataset/units/misread.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
+import type { Lineage } from '../../sharing/lineage.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { type Exported, type ExportTarget, exportTable } from '../export/export-table.ts';
+import { hashedFiles } from '../import/file-hashes.ts';
 import { type Inputs, inputFiles, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
 import { renameDurably, writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { encryptToFile } from '../system/encrypted-file.ts';
+import { sha256OfKeyed } from '../system/keyed-file.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
-import { copyToNewFile } from './copy-to-new-file.ts';
-import { datasetPaths, finishImport, removeFiles } from './home-folders.ts';
+import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
+import { type FolderKeys, finishImport, HomeFolders, removeFiles } from './home-folders.ts';
+import { jsonOf, type KeyedFolder, readNote, storedFile, writeNote } from './keyed-folder.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
+import { type CutContents, cutContentsOf, cutFactsOf, writeCut } from './table-cut.ts';
 import {
   committedOriginal,
   holdsTable,
   payloadOf,
   readTableDocument,
   type TableDocument,
-  tablePaths,
   withTable,
   writeTableFolder,
 } from './table-folder.ts';
+import { previewOfReceived } from './table-preview.ts';
 import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
 /** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
@@ -74,7 +84,12 @@ export interface ImportChoices {
   readonly answers?: ReadingAnswers;
   /** If set, the import is refused if the file raises a question or a loss whose topic is not listed (doubts.ts). */
   readonly accepted?: readonly string[];
+  /** Whether the dataset keeps the imported file. The default is true. */
+  readonly original?: boolean;
 }
+
+/** What only an import knows about the lineage of its dataset. */
+type ImportSource = Pick<Lineage, 'file' | 'files' | 'reading' | 'period'> & { readonly beyond: BeyondTable };
 
 /** How an import has read its files. It is plain data, because the import may run in another process. */
 export interface ImportReport extends Pick<Reading, 'decisions' | 'questions' | 'losses'> {
@@ -82,38 +97,26 @@ export interface ImportReport extends Pick<Reading, 'decisions' | 'questions' | 
   readonly chosen: readonly string[] | null;
   /** The owner's answers, in the form that a preset keeps for later files. */
   readonly answers: ReadingAnswers;
+  readonly source: ImportSource;
 }
 
 /** The interface of {@link TableDatasets}. The object behind the interface may run in another process. */
 export type TableWorkshop = Pick<TableDatasets, keyof TableDatasets>;
 
 /** Manages the files of all tables in one home. */
-export class TableDatasets {
-  readonly #home: string;
+export class TableDatasets extends HomeFolders {
   readonly #hash: () => Promise<FieldHash>;
 
-  constructor(home: string, hash: () => Promise<FieldHash>) {
-    this.#home = home;
+  constructor(home: string, hash: () => Promise<FieldHash>, keys: FolderKeys) {
+    super(home, keys);
     this.#hash = hash;
-  }
-
-  ownFolder(datasetId: Hex): string {
-    return datasetPaths.own(this.#home, datasetId);
-  }
-
-  receivedFolder(offerId: string): string {
-    return datasetPaths.received(this.#home, offerId);
-  }
-
-  ciphertextPath(datasetId: Hex): string {
-    return datasetPaths.ciphertext(this.#home, datasetId);
   }
 
   /** Imports a table into a temporary folder. `finishImport` completes the import. */
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, fileName, picked, columns: names, answers = {}, accepted }: ImportChoices,
+    { units, fileName, picked, columns: names, answers = {}, accepted, original: keepsFile = true }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument & { readonly report: ImportReport }> {
     // We read the files twice: first to detect their format, then to import their cells.
@@ -130,24 +133,49 @@ export class TableDatasets {
     const chosen = picked ?? indexesOfColumns(found, names);
     if (chosen?.some((index) => found[index] === undefined)) throw fileChanged();
     const kept = chosen === undefined ? {} : { columns: new Set(chosen) };
-    const original = originalOf(await inputFiles(source));
+    const files = await inputFiles(source);
+    const original = originalOf(files);
     const named = { ...original, name: fileName ?? original.name };
-    const folder = datasetPaths.imported(this.#home, datasetId);
-    const document = await writeTableFolder(folder, (room) => fillTable(reading, kept, room), named, signal);
+    const folder = this.importedFiles(datasetId);
+    const document = await writeTableFolder(folder, (room) => fillTable(reading, kept, room), keepsFile ? named : null, signal);
     await confirmUnitsIn(folder);
     const { decisions, questions, losses } = reading;
     const some = found.filter((_, index) => picked?.includes(index) !== false).map(({ name }) => name);
     const report = { decisions, questions, losses, chosen: some.length < found.length ? some : (names ?? null) };
-    return { ...document, report: { ...report, answers: answersForLater(reading, answers) } };
+    const origin = {
+      ...(await hashedFiles(files, document.original ?? named, signal)),
+      reading: readingKey(answers),
+      beyond: beyondTable(reading, answers, kept.columns),
+      period: (await withTable(folder, (table) => planCut(table, {}))).period,
+    };
+    return { ...document, report: { ...report, answers: answersForLater(reading, answers), source: origin } };
+  }
+
+  /** Finds the rows and columns of a part. @throws AppError `PART_INVALID`, `PART_EMPTY` */
+  cutPlan(datasetId: Hex, choice: CutChoice): Promise<CutPlan> {
+    return withTable(this.ownFiles(datasetId), (table) => planCut(table, choice));
+  }
+
+  cutContents(datasetId: Hex, choice: CutChoice): Promise<CutContents> {
+    return cutContentsOf(this.ownFiles(datasetId), choice);
+  }
+
+  cutFacts(datasetId: Hex, choice: CutChoice): ReturnType<typeof cutFactsOf> {
+    return cutFactsOf(this.ownFiles(datasetId), choice);
+  }
+
+  /** Writes a part into a temporary folder. `finishImport` completes the part. */
+  cut(datasetId: Hex, partId: Hex, choice: CutChoice, withOriginal: boolean, options: TransferOptions): Promise<void> {
+    return writeCut(this.ownFiles(datasetId), this.importedFiles(partId), choice, withOriginal, options);
   }
 
   /** Returns the columns whose recorded unit disagrees with the original file. */
   misreadUnits(datasetId: Hex): Promise<readonly MisreadUnit[]> {
-    return misreadUnitsIn(this.ownFolder(datasetId));
+    return misreadUnitsIn(this.ownFiles(datasetId));
   }
 
   confirmUnits(datasetId: Hex): Promise<void> {
-    return confirmUnitsIn(this.ownFolder(datasetId));
+    return confirmUnitsIn(this.ownFiles(datasetId));
   }
 
   /**
@@ -155,17 +183,17 @@ export class TableDatasets {
    * After a crash, the cleanup keeps an import only if that document exists.
    */
   finishImport(datasetId: Hex): Promise<void> {
-    return finishImport(this.#home, datasetId);
+    return finishImport(this.home, datasetId);
   }
 
   /** Deletes the files of one of the owner's datasets. */
   remove(datasetId: Hex): Promise<void> {
-    return removeFiles(this.#home, this.ownFolder(datasetId), datasetId);
+    return removeFiles(this.home, this.ownFolder(datasetId), datasetId);
   }
 
   /** Deletes received data, and the ciphertext of `datasetId` if that is given. */
   removeReceived(offerId: string, datasetId: Hex | null): Promise<void> {
-    return removeFiles(this.#home, this.receivedFolder(offerId), datasetId);
+    return removeFiles(this.home, this.receivedFolder(offerId), datasetId);
   }
 
   /** Returns a file's column names. The caller uses them to look up a preset (saved import settings). */
@@ -174,50 +202,61 @@ export class TableDatasets {
   }
 
   document(datasetId: Hex): Promise<TableDocument> {
-    return readTableDocument(this.ownFolder(datasetId));
+    return readTableDocument(this.ownFiles(datasetId));
   }
 
   received(offerId: string): Promise<TableDocument> {
-    return readTableDocument(this.receivedFolder(offerId));
+    return readTableDocument(this.receivedFiles(offerId));
   }
 
   extent(datasetId: Hex): Promise<Extent> {
-    return withTable(this.ownFolder(datasetId), extentOf);
+    return withTable(this.ownFiles(datasetId), extentOf);
   }
 
   hasTextOfSameNumber(datasetId: Hex, requirement: Requirement, positions: readonly number[]): Promise<boolean> {
-    return withTable(this.ownFolder(datasetId), (table) => hasTextOfSameNumber(table, requirement, positions));
+    return withTable(this.ownFiles(datasetId), (table) => hasTextOfSameNumber(table, requirement, positions));
+  }
+
+  preview({ datasetId, seed }: TableFacts, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
+    return withTable(this.ownFiles(datasetId), (table) => previewOf(table, fromHex(seed), level, signal));
+  }
+
+  receivedPreview(offerId: string, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
+    return previewOfReceived(this.receivedFiles(offerId), level, signal);
   }
 
   receivedExtent(offerId: string): Promise<Extent> {
-    return withTable(this.receivedFolder(offerId), extentOf);
+    return withTable(this.receivedFiles(offerId), extentOf);
   }
 
-  /** Reads received data from disk, and recomputes its dataset root and the SHA-256 of its original file. */
+  /** Reads received data from disk, and recomputes its dataset root and the SHA-256 of its original file. A changed file gives zero. */
   async recompute(
     offerId: string,
     datasetId: Hex,
     { signal, onProgress }: TransferOptions,
   ): Promise<{ readonly root: bigint; readonly fileSha256: Hex | null }> {
-    const folder = this.receivedFolder(offerId);
+    const folder = this.receivedFiles(offerId);
     const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
     const { seed, original } = await readTableDocument(folder);
     const facts = { seed: fromHex(seed ?? '0x'), original: original && fromHex(original.sha256), datasetId: BigInt(datasetId) };
-    const { root } = await withTable(folder, async (table) => commitTable(table, facts, await this.#hash(), watch));
-    return { root, fileSha256: original === null ? null : await sha256OfFile(tablePaths.original(folder)) };
+    const root = await unlessDamaged(
+      withTable(folder, async (table) => (await commitTable(table, facts, await this.#hash(), watch)).root),
+      0n,
+    );
+    if (original === null) return { root, fileSha256: null };
+    return { root, fileSha256: await unlessDamaged(sha256OfKeyed(await storedFile(folder, 'original')), toHex(new Uint8Array(32))) };
   }
 
   /** Computes an imported table's commitment. The commitment is stored, because each proof needs it. */
   async commit(facts: TableFacts, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number }> {
     const { root } = await this.commitment(facts, options);
-    return { datasetRoot: root, payloadBytes: (await payloadOf(this.ownFolder(facts.datasetId), facts.seed)).bytes };
+    return { datasetRoot: root, payloadBytes: (await payloadOf(this.ownFiles(facts.datasetId), facts.seed)).bytes };
   }
 
   async commitment({ datasetId, seed }: TableFacts, { signal, onProgress }: TransferOptions = {}): Promise<Commitment> {
-    const folder = this.ownFolder(datasetId);
-    const path = join(folder, commitmentName);
+    const folder = this.ownFiles(datasetId);
     // Reuse the stored commitment. It was computed from this folder's table and written atomically, so it is current and complete.
-    const cached = await readCache(path);
+    const cached = jsonOf(readNote(folder, commitmentName), revived);
     if (cached !== undefined) return cached as Commitment;
     const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
     const commitment = await withTable(folder, async (table, document) =>
@@ -228,7 +267,7 @@ export class TableDatasets {
         watch,
       ),
     );
-    await writeFileAtomically(path, utf8(JSON.stringify(commitment, withIntegers)));
+    await writeNote(folder, commitmentName, JSON.stringify(commitment, withIntegers));
     return commitment;
   }
 
@@ -237,8 +276,8 @@ export class TableDatasets {
    * This method writes nothing, so it can run while other code works on the dataset.
    */
   async facts(dataset: TableFacts): Promise<(readonly bigint[])[]> {
-    const folder = this.ownFolder(dataset.datasetId);
-    const columns = existsSync(join(folder, commitmentName))
+    const folder = this.ownFiles(dataset.datasetId);
+    const columns = existsSync(join(folder.path, commitmentName))
       ? (await this.commitment(dataset)).columns
       : await withTable(folder, sampleColumns);
     return columns.map(({ facts }) => facts);
@@ -246,7 +285,7 @@ export class TableDatasets {
 
   /** Returns the cells of a number or time column, encoded for proofs. */
   cells(datasetId: Hex, position: number): Promise<Uint32Array> {
-    return withTable(this.ownFolder(datasetId), async (table, { columns, rows }) => {
+    return withTable(this.ownFiles(datasetId), async (table, { columns, rows }) => {
       const read = () => table.integers(position);
       return (await (columns[position]?.kind === 'time' ? timeCells(read, rows) : numberCells(read, rows))).cells;
     });
@@ -258,7 +297,7 @@ export class TableDatasets {
    * @throws AppError `DATASET_NOT_SOUND`
    */
   async encrypt(facts: TableFacts, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }> {
-    const { bytes, source } = await payloadOf(this.ownFolder(facts.datasetId), facts.seed);
+    const { bytes, source } = await payloadOf(this.ownFiles(facts.datasetId), facts.seed);
     const outputPath = this.ciphertextPath(facts.datasetId);
     await rm(outputPath, { force: true });
     const { signal, onProgress } = options;
@@ -272,9 +311,9 @@ export class TableDatasets {
     });
     const { root: datasetRoot } = await this.commitment(facts);
     const expected = { datasetId: facts.datasetId, datasetRoot, asked: null };
-    const folder = `${this.ownFolder(facts.datasetId)}.check`;
+    const folder = checked(this.ownFiles(facts.datasetId));
     const verdict = await openTable(outputPath, folder, { key, label }, expected, await this.#hash(), options);
-    await rm(folder, { recursive: true, force: true });
+    await rm(folder.path, { recursive: true, force: true });
     // Collect the garbage now. The next step is proving, which allocates little memory in this process.
     // V8 would therefore not start a collection by itself for a long time.
     if (bytes > LARGE_PAYLOAD_BYTES) releaseGarbage();
@@ -295,9 +334,9 @@ export class TableDatasets {
     expected: ExpectedTable & { readonly ciphertextHash: Hex },
     options: TransferOptions,
   ): Promise<PayloadVerdict> {
-    const folder = this.receivedFolder(offerId);
+    const folder = this.receivedFiles(offerId);
     const ciphertext = this.ciphertextPath(datasetId);
-    const verdict = await openTable(ciphertext, `${folder}.check`, { key, label }, expected, await this.#hash(), options);
+    const verdict = await openTable(ciphertext, checked(folder), { key, label }, expected, await this.#hash(), options);
     // A failed check is the owner's fault only if the encrypted file matches the hash on the chain.
     if (!verdict.ok && (await sha256OfFile(ciphertext)) !== expected.ciphertextHash) {
       await rm(ciphertext, { force: true });
@@ -308,7 +347,7 @@ export class TableDatasets {
       });
     }
     if (verdict.ok) {
-      await renameDurably(`${folder}.check`, folder);
+      await renameDurably(checked(folder).path, folder.path);
     }
     return verdict;
   }
@@ -321,25 +360,19 @@ export class TableDatasets {
     datasetRoot: bigint,
     options: TransferOptions,
   ): Promise<PayloadVerdict> {
-    const folder = this.ownFolder(datasetId);
+    const folder = this.ownFiles(datasetId);
     const expected = { datasetId, datasetRoot, asked: null };
-    const verdict = await openTable(
-      this.ciphertextPath(datasetId),
-      `${folder}.check`,
-      { key, label },
-      expected,
-      await this.#hash(),
-      options,
-    );
+    const verdict = await openTable(this.ciphertextPath(datasetId), checked(folder), { key, label }, expected, await this.#hash(), options);
     if (verdict.ok) {
-      await renameDurably(`${folder}.check`, folder);
+      await renameDurably(checked(folder).path, folder.path);
     }
     return verdict;
   }
 
   /** Returns the stored proof of a segment (a run of consecutive cells in a column). `key` is the SHA-256 of the proving key. */
   async provedReadings(datasetId: Hex, key: Hex, position: number, segment: number): Promise<ProvedStatement | undefined> {
-    return provedStatementSchema.safeParse(await readCache(this.#proofPath(datasetId, key, position, segment))).data;
+    const path = this.#proofPath(datasetId, key, position, segment);
+    return existsSync(path) ? provedStatementSchema.safeParse(jsonOf(await readFile(path, 'utf8'))).data : undefined;
   }
 
   /** Stores the proof of a segment, because the owner may need the same proof again for another market. */
@@ -355,11 +388,12 @@ export class TableDatasets {
 
   /** Exports received data for other programs. @throws the errors of `exportTable` */
   async export(offerId: string, target: ExportTarget, options: TransferOptions): Promise<Exported> {
-    const folder = this.receivedFolder(offerId);
+    const folder = this.receivedFiles(offerId);
     const source = `Offer ${offerId}, received with Vouchsafe`;
-    if (holdsTable(folder)) return withTable(folder, (table) => exportTable(table, target, source, options));
+    if (holdsTable(folder.path)) return withTable(folder, (table) => exportTable(table, target, source, options));
     // Data of format version 1 has no stored table, so we build the table from the original file.
-    return exportTable(await tableOf(await inspectTable(tablePaths.original(folder), options), {}), target, source, options);
+    const original = { ...(await storedFile(folder, 'original')), name: 'original' };
+    return exportTable(await tableOf(await inspectTable(original, options), {}), target, source, options);
   }
 
   /**
@@ -367,7 +401,7 @@ export class TableDatasets {
    * @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED`
    */
   async save(offerId: string, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }> {
-    const folder = this.receivedFolder(offerId);
+    const folder = this.receivedFiles(offerId);
     const { original } = await readTableDocument(folder);
     if (original === null) {
       return withTable(folder, async (table) => {
@@ -375,15 +409,17 @@ export class TableDatasets {
         return { ...copied, name: `${offerId.slice(0, 8)}.csv` };
       });
     }
-    const copied = await copyToNewFile(createReadStream(tablePaths.original(folder)), path, original.size, options);
-    if (copied.sha256 === original.sha256) return { ...copied, name: original.name };
-    await rm(path, { force: true });
-    throw new AppError('RECEIVED_DATA_DAMAGED', {
-      what: say`The received file in ${folder} has changed since it was checked: its SHA-256 differs.`,
-      consequence: 'The copy was thrown away.',
-      remedy: 'Restore the home from a backup, or check the disk.',
-    });
+    return { ...(await saveOriginal(folder, original, path, options)), name: original.name };
   }
+}
+
+function unlessDamaged<Result>(reading: Promise<Result>, otherwise: Result): Promise<Result> {
+  return reading.catch((error: unknown) => (isAppError(error, 'STORED_DATA_DAMAGED') ? otherwise : Promise.reject(error)));
+}
+
+/** Returns the temporary folder in which a payload is checked before it becomes `folder`. */
+function checked(folder: KeyedFolder): KeyedFolder {
+  return { ...folder, path: `${folder.path}.check` };
 }
 
 /** @throws AppError `DATASET_NO_COLUMN` */
@@ -402,15 +438,4 @@ function withIntegers(_: string, value: unknown): unknown {
 
 function revived(_: string, value: unknown): unknown {
   return typeof value === 'string' && integerText.test(value) ? BigInt(value.slice(0, -1)) : value;
-}
-
-/** Reads a cached result. Returns undefined if the file is missing or is not JSON. The caller then computes the result again. */
-async function readCache(path: string): Promise<unknown> {
-  if (!existsSync(path)) return undefined;
-  try {
-    return JSON.parse(await readFile(path, 'utf8'), revived);
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
 }

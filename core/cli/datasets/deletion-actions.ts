@@ -21,7 +21,7 @@ export async function archive(text: string, archived: boolean, options: HomeOpti
   await withMember(options, (call) => call('dataset.archive', { datasetId, archived }));
   addResult({ datasetId, archived });
   if (!archived) return print('The dataset is in the list again.');
-  print('The dataset is left out of the list and of the matches for requests. Its offers and its catalogue entry stay.');
+  print('The dataset and its parts are left out of the list and of the matches for requests. Offers and catalogue entries stay.');
   print(`To see it, run: ${command('dataset list --archived', options.home)}`);
 }
 

@@ -29,6 +29,6 @@ function nodeWords({ state, until, error }: NodeDeletionView): string {
   }[state];
 }
 
-export function repeatLine({ datasetId }: DeletionView, home: string): string {
+export function repeatLine({ datasetId }: Pick<DeletionView, 'datasetId'>, home: string): string {
   return `The app and "vouchsafe run" go on by themselves. To ask again now, run: ${command(`dataset delete ${datasetId}`, home)}`;
 }

@@ -18,6 +18,7 @@ import { deletionOrderSchema } from '../../sharing/trade/deletion.ts';
 import { isServed, KEPT_SECONDS, type TradeReader } from '../../sharing/trade/market.ts';
 import type { DatasetOrder, DeletionOrders } from './deletion-orders.ts';
 import type { ProxyGrants } from './grants.ts';
+import { deletePreviewsOf } from './previews.ts';
 import type { ProxyUploads } from './uploads.ts';
 
 interface DeletionsOptions {
@@ -94,6 +95,7 @@ export class ProxyDeletions {
       inTransaction(database, () => {
         database.prepare('DELETE FROM sale_grant WHERE offer_id IN (SELECT value FROM json_each(?))').run(JSON.stringify(offerIds));
         if (this.#hasHeader(order)) database.prepare('DELETE FROM header WHERE header_hash = ?').run(headerHash);
+        deletePreviewsOf(database, datasetId, owner);
         orders.finish(order);
       });
       // Truncate the write-ahead log, because it still contains the deleted rows.

@@ -61,7 +61,7 @@ export async function removeDataset(
  * Returns whether a dataset can be deleted.
  * Deletion is refused if the dataset is recorded on the chain, or if a transaction to record it is pending.
  */
-export async function isRemovable({ outbox }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
+async function isRemovable({ outbox }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
   return state !== 'recorded' && state !== 'ready' && !(await outbox.has(`record-${datasetId.slice(2)}`));
 }
 

@@ -1,4 +1,5 @@
 /** Tests which files of a watched folder are imported, and when. The tests use real files, real imports and a simulated clock. */
+
 import { randomBytes } from 'node:crypto';
 import { appendFile, mkdir, mkdtemp, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -16,13 +17,15 @@ import { attachTerms, termsOfDataset } from '../../../../../core/services/member
 import { datasetNamed, datasets, removeDataset } from '../../../../../core/services/member/datasets/datasets.ts';
 import { savePreset } from '../../../../../core/services/member/datasets/import-presets.ts';
 import { importDataset } from '../../../../../core/services/member/datasets/importing.ts';
-import { sharedRowsFinder } from '../../../../../core/services/member/datasets/shared-rows.ts';
+import { lineageOf } from '../../../../../core/services/member/datasets/lineage.ts';
+import { overlapFinder } from '../../../../../core/services/member/datasets/overlaps.ts';
 import { importTable } from '../../../../../core/services/member/datasets/tables.ts';
 import { WatchedFolder, type WatchPorts } from '../../../../../core/services/member/datasets/watched-folder.ts';
 import { beginDeletion } from '../../../../../core/services/member/deletion/deleting.ts';
 import type { Participant } from '../../../../../core/services/member/home/participant.ts';
 import { recordsIn } from '../../../../../core/services/member/home/person-home.ts';
 import { datasetDocument } from '../../../../../core/sharing/dataset-record.ts';
+import { testKeys } from '../../../../kit/folder-keys.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 import { workbookOf } from '../../../../kit/zip.ts';
 
@@ -47,7 +50,7 @@ beforeEach(async () => {
     clock: { nowMs: () => nowMs++ },
     outbox: { has: async () => false },
     random: { bytes: randomBytes },
-    tables: Promise.resolve(new TableDatasets(home, loadPoseidon)),
+    tables: Promise.resolve(new TableDatasets(home, loadPoseidon, testKeys)),
     keysOf: () => ({ account: { address: `0x${'11'.repeat(20)}` } }),
     records: async (prefix: string, shape: z.ZodType) =>
       Promise.all((await documents.list(prefix)).map((name) => documents.load(name, shape))),
@@ -56,6 +59,8 @@ beforeEach(async () => {
   await savePreset(documents, preset);
 });
 afterEach(() => rm(home, { recursive: true }));
+
+const overlapsOf = async (datasetId: Hex) => new Set((await overlapFinder(participant))(await lineageOf(participant, datasetId)).yes);
 
 function open(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
   return WatchedFolder.open({
@@ -185,8 +190,7 @@ test.each([
   const second = await byHand(name, watched);
   expect(await later(watched)).toContain(`${name} imported`);
   expect(watched.files[0]?.repeats).toBe('log');
-  const sharingRows = await sharedRowsFinder(participant);
-  for (const datasetId of [first, second]) expect(sharingRows(datasetId)).toEqual([second, first]);
+  for (const datasetId of [first, second]) expect(await overlapsOf(datasetId)).toEqual(new Set([second, first]));
   expect(published).toEqual(['log']);
 });
 
@@ -200,7 +204,7 @@ test('links a dataset only with the earlier datasets whose rows it has', async (
     expect(await later(watched)).toEqual(['log.csv waiting']);
     ids.unshift(await byHand('log.csv', watched));
   }
-  expect((await sharedRowsFinder(participant))(first)).toEqual(ids.slice(1));
+  expect(await overlapsOf(first)).toEqual(new Set(ids.slice(1)));
 });
 
 test('keeps the files that have arrived if the same folder is chosen again', async () => {
