@@ -13,10 +13,7 @@ type Stored = ReturnType<typeof storedAnswers> & {
   'deletion.list'(asked: RequestOf<'deletion.list'>): Promise<ResponseOf<'deletion.list'>>;
 };
 
-export function withStored<Result>(
-  options: HomeOptions,
-  work: (answers: Stored) => Promise<Result>,
-): Promise<Result> {
+export function withStored<Result>(options: HomeOptions, work: (answers: Stored) => Promise<Result>): Promise<Result> {
   return withDocuments(options, (documents, keys) =>
     work({
       ...storedAnswers(new HomeFolders(options.home, keys), documents, () =>

@@ -32,7 +32,8 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
   for (const each of deletions) print(`${each.datasetId}  ${each.state.padEnd(9)}  ${each.name}`, ...nodeLines(each));
   if (deletions.some(({ state }) => state === 'deleting')) print(repeatLine({ datasetId: 'DATASET' }, home));
   const isEmpty = all.length + deletions.length === 0;
-  if (!archived && stored.some((dataset) => dataset.archived)) print(`To see the archive, run: ${command('dataset list --archived', home)}`);
+  if (!archived && stored.some((dataset) => dataset.archived))
+    print(`To see the archive, run: ${command('dataset list --archived', home)}`);
   else if (isEmpty && (archived || deleted)) print(`No dataset is ${archived ? 'archived' : 'deleted'}.`);
   else if (isEmpty) print(`No dataset yet. Import one with: ${command('dataset import FILE', home)}`);
 }

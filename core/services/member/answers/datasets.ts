@@ -85,14 +85,17 @@ export function datasetAnswers(
   };
 }
 
-async function datasetList(member: Member, { search, partsOf, archived = false, ...page }: RequestOf<'dataset.list'>): Promise<Page<DatasetView>> {
+async function datasetList(
+  member: Member,
+  { search, partsOf, archived = false, ...page }: RequestOf<'dataset.list'>,
+): Promise<Page<DatasetView>> {
   const { participant } = member;
   const known = search ? await lineages(participant) : undefined;
   const parts = await knownParts(participant);
-  const shelf = (await datasetOverview(participant)).newestFirst.filter((work) => partsOf !== undefined || archived === (work.archived === true));
-  const listed = underSources(shelf, (datasetId) => parts.get(datasetId)?.sourceId, partsOf as Hex | undefined).map(
-    ({ item }) => item,
+  const shelf = (await datasetOverview(participant)).newestFirst.filter(
+    (work) => partsOf !== undefined || archived === (work.archived === true),
   );
+  const listed = underSources(shelf, (datasetId) => parts.get(datasetId)?.sourceId, partsOf as Hex | undefined).map(({ item }) => item);
   const found = listed.filter(({ datasetId, name }) => {
     const { file, columns = [] } = known?.get(datasetId) ?? {};
     return matches(search, name, file?.name, ...columns.filter((title) => title !== null));

@@ -22,7 +22,9 @@ export async function renameDataset(member: Member, datasetId: Hex, typed: strin
 
 /** The parts go with their source, because lists show them under it. @throws AppError `DATASET_BUSY`, `DATASET_UNKNOWN` */
 export async function archiveDataset(member: Member, datasetId: Hex, isArchived: boolean): Promise<void> {
-  await change(member, [datasetId, ...(await partsOf(member.participant, datasetId))], ({ archived: _, ...work }) => (isArchived ? { ...work, archived: true } : work));
+  await change(member, [datasetId, ...(await partsOf(member.participant, datasetId))], ({ archived: _, ...work }) =>
+    isArchived ? { ...work, archived: true } : work,
+  );
 }
 
 async function change({ participant, agenda }: Member, ids: readonly Hex[], edit: (work: DatasetWork) => DatasetWork): Promise<void> {
