@@ -4,7 +4,6 @@
  */
 
 import { isAppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
 import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
 import { isDroppedFromKeys } from '../ceremony/member.ts';
@@ -28,7 +27,6 @@ import { requestAnswers } from './answers/request-answers.ts';
 import { withVersion1 } from './answers/version-1-overlay.ts';
 import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
 import { ChainWatch, ownTopics, POLL_MS } from './chain-watch.ts';
-import { advanceDeletion } from './deletion/deleting.ts';
 import { unfinishedDeletions } from './deletion/records.ts';
 import type { Participant } from './home/participant.ts';
 import type { Call, Member, MemberHost } from './member.ts';
@@ -60,12 +58,7 @@ export async function openProgram(
   const agenda: Agenda = await Agenda.open({
     documents: participant.documents,
     clock: participant.clock,
-    run: async (job, caller) => {
-      // A deletion needs no live pseudonym, and must not wait for the network before it removes the files.
-      if (job.kind === 'deletion') return advanceDeletion(member, job.id as Hex, caller);
-      await renewFirst(member, caller.signal);
-      return goOn(participant, job, caller);
-    },
+    run: (job, caller) => goOn(member, job, caller),
     isUnderWay: async (name) => (await underWay(participant, name)).length > 0,
     onChange: jobReporter(participant, host, changed),
     onUnreadable: fault,

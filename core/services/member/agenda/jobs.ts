@@ -1,11 +1,14 @@
-/** The steps of the jobs on datasets, requests and trades. */
+/** The steps of each kind of job. */
 import type { Hex } from '../../../base/bytes.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
 import { advanceTable, proveReadings, tableOfDataset } from '../datasets/tables.ts';
+import { advanceDeletion } from '../deletion/deleting.ts';
 import { withdrawSale } from '../deletion/offers.ts';
 import { deletionOf } from '../deletion/records.ts';
 import type { Participant } from '../home/participant.ts';
+import type { Member } from '../member.ts';
+import { renewFirst } from '../membership/upkeep.ts';
 import { type Caller, type CallerWatch, watchFor } from '../progress.ts';
 import { advanceBuying, publishRequest } from '../trade/buying.ts';
 import { advanceSale } from '../trade/selling.ts';
@@ -16,9 +19,13 @@ import type { Job } from './stored-jobs.ts';
 const done: Outcome = { kind: 'done' };
 
 /** Advances a job as far as possible. */
-export async function goOn(participant: Participant, job: Job, caller: Caller): Promise<Outcome> {
+export async function goOn(member: Member, job: Job, caller: Caller): Promise<Outcome> {
   const { kind, id, decided } = job;
+  // A deletion needs no live pseudonym, and must not wait for the network before it removes the files.
+  if (kind === 'deletion') return advanceDeletion(member, id as Hex, caller);
+  await renewFirst(member, caller.signal);
   const watch = watchFor(caller, kind);
+  const { participant } = member;
   const { documents } = participant;
   if (kind === 'dataset' && (await deletionOf(documents, id as Hex)) !== undefined) return done;
   if (kind === 'dataset') return publishDataset(participant, id as Hex, watch, caller, decided.prove);

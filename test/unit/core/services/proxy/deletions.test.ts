@@ -76,20 +76,22 @@ function list(serial: number): Promise<void> {
   return client.putEntry(signEntry(dataset.owner.account, network, { datasetId: dataset.record.datasetId, serial, words }));
 }
 
-test('leaves no byte of the file, the header, the shares and the entry on the disk, and gives the quota back', async () => {
+test('leaves no byte of the file, the header, the shares, the previews and the entry on the disk, and gives the quota back', async () => {
   const grant = await makeGrant(world, market, dataset, asked);
   await client.keepGrant(offerId(), grant);
   await list(1);
-  const traces = [dataset.encoded.header, fromHex(grant.shareBox), utf8('Secret pump')].map((bytes) => Buffer.from(bytes.subarray(-40)));
+  const preview = systemRandom.bytes(100);
+  await client.putPreview(offerId(), asked.requestId, preview);
+  const traces = [dataset.encoded.header, fromHex(grant.shareBox), preview, utf8('Secret pump')].map((bytes) => Buffer.from(bytes.subarray(-40)));
   const found = () => {
     const disk = Buffer.concat(readdirSync(home()).flatMap((name) => (name.includes('sqlite') ? readFileSync(home(name)) : [])));
     return traces.map((trace) => disk.includes(trace));
   };
   const next = recordDataset(world, world.publicParameters, { owner: dataset.owner });
-  expect([found(), await codeOf(upload(next))]).toEqual([[true, true, true], 'PROXY_QUOTA_EXCEEDED']);
+  expect([found(), await codeOf(upload(next))]).toEqual([[true, true, true, true], 'PROXY_QUOTA_EXCEEDED']);
   expect([await remove(), await remove()]).toEqual([null, null]);
   expect([found(), await held()]).toEqual([
-    [false, false, false],
+    [false, false, false, false],
     [0, 0, 0],
   ]);
   await upload(next);
