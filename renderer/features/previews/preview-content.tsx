@@ -6,7 +6,7 @@ import { columnName } from '../../model/column-name.ts';
 import { localDecimal } from '../../model/figures.ts';
 import { Chart, Count, KeyValueList, Select, Stack, Text, Time } from '../../ui/index.ts';
 import styles from '../datasets/file-preview.module.css';
-import { WideTable } from '../datasets/parts.tsx';
+import { WideTable } from '../datasets/wide-table.tsx';
 
 type Column = PreviewView['columns'][number];
 
