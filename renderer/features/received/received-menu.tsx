@@ -5,10 +5,12 @@ import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ConfirmDialog, Menu, toast } from '../../ui/index.ts';
+import { receivedName } from './received-name.ts';
 
 export function ReceivedMenu({ received, onDeleted }: { readonly received: ReceivedView; readonly onDeleted: () => void }) {
   const t = useTexts('deleting');
-  const { offerId, fileName: name, state } = received;
+  const { offerId, state } = received;
+  const name = receivedName(received);
   const deleting = useAction('received.delete');
   const [isAsking, setAsking] = useState(false);
   const notYet = state === 'ended' ? {} : { isDisabled: true, detail: t('received.not-yet') };

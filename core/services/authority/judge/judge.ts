@@ -1,5 +1,5 @@
 /**
- * The judge (docs/trade.md) checks each sale that the buyer has not confirmed in time, and decides who gets the money.
+ * The judge (docs/spec/trade.md) checks each sale that the buyer has not confirmed in time, and decides who gets the money.
  * Invariant: the judge decides against an owner only if the same step of the check fails in two attempts.
  * Each attempt uses a fresh download that matches the hash recorded on the chain.
  * After any other failure, such as a failed download, the judge retries until the sale's deadline.
@@ -259,9 +259,7 @@ export class Judge {
   async #inThread<Answer>(script: URL, data: object): Promise<Answer> {
     this.#stopped.signal.throwIfAborted();
     const thread = new Worker(script, {
-      // The Poseidon library loads a package that mistakes every thread for one of its own workers.
-      // That package then runs the script at the URL `mod`, so pass an empty script.
-      workerData: { ...data, mod: 'data:,' },
+      workerData: data,
       resourceLimits: JUDGE_LIMITS,
     });
     const stop = () => void thread.terminate();
