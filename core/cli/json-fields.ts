@@ -18,6 +18,7 @@ const offer = 'offerId state requestId datasetId owner buyer dueAt';
 const offerStates = 'The state is `none`, `open`, `sold`, `paid`, `at-fault`, `no-verdict` or `unsold`.';
 const purchase = 'offerId state requestId datasetId outcome reason';
 const purchaseStates = 'The state is `found`, `fetched`, `bought`, `opened`, `received`, `refused` or `ended`.';
+const deletion = 'datasetId state name deletedAt nodes(number url retired state until reason)';
 const trial = 'holds trial(asks column fits doubt conditions)';
 const request = 'requestId buyer price deadline exclusiveUntil requirement';
 const listing = 'datasetId title columns moreColumns rows period keywords terms';
@@ -159,10 +160,17 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'dataset pause': { fields: 'datasetId state' },
   'dataset copy': { fields: 'datasetId name rows columns(title kind unit)' },
   'dataset remove': { fields: 'datasetId removed' },
+  'dataset delete': {
+    fields: `${deletion} parts(${deletion}) keptParts(datasetId name)`,
+    note: "The state is `deleted`, or `deleting` while a storage node must be asked again; both exit with 0. A node's state is `deleted`, `kept`, `away`, `refused`, `outdated` or `file-deleted`.",
+  },
+  'dataset rename': { fields: 'datasetId name' },
+  'dataset archive': { fields: 'datasetId archived' },
+  'dataset unarchive': { fields: 'datasetId archived' },
   'dataset confirm-units': { fields: 'datasetId confirmed' },
   'dataset list': {
-    list: 'datasetId state name misreadUnits(title recorded inFile)',
-    note: '`misreadUnits` appears if [a unit may be wrong](manual/import.md#units-of-older-datasets).',
+    list: 'datasetId state name misreadUnits(title recorded inFile) archived deletedAt nodes(number url retired state until reason)',
+    note: '`misreadUnits` appears if [a unit may be wrong](manual/import.md#units-of-older-datasets). Unfinished deletions follow, as `dataset delete` prints them.',
   },
   'dataset show': {
     fields:
@@ -234,6 +242,7 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
     list: 'offerId requestId datasetId name bytes sha256 rows columns(title unit)',
     note: 'The newest data comes first.',
   },
+  'purchase delete': { fields: 'offerId deleted' },
   'purchase check': {
     fields: 'holds checks(what found recorded holds)',
     note: 'The exit status is 1 if the data differs from its record.',

@@ -2,7 +2,17 @@
 import type { Topic } from '../../core/operations/shapes.ts';
 
 export const channelsOf: Record<Topic, readonly string[]> = {
-  datasets: ['dataset.', 'deletion.', 'preset.', 'watch.', 'table.', 'offer.contents', 'requirement.open', 'requirement.matches', 'requirement.wanted'],
+  datasets: [
+    'dataset.',
+    'deletion.',
+    'preset.',
+    'watch.',
+    'table.',
+    'offer.contents',
+    'requirement.open',
+    'requirement.matches',
+    'requirement.wanted',
+  ],
   requirements: ['requirement.', 'person.'],
   offers: ['offer.', 'purchase.', 'market.stated', 'requirement.'],
   received: ['received.', 'table.'],

@@ -29,7 +29,8 @@ const carl: Call = (name, request) => buyer.call(name, request, { isCommand: tru
 const at = (...names: string[]) => join(net.folder, ...names);
 const statesOf = ({ nodes }: DeletionView) => nodes.map(({ state }) => state);
 const filesAtNodes = () => net.services.proxies.map((home) => readdirSync(join(home, 'ciphertexts')).length);
-const filesOf = (name: string) => ['datasets', 'ciphertexts', 'received'].flatMap((folder) => readdirSync(at(name, folder))).filter((file) => file !== 'download.lock');
+const filesOf = (name: string) =>
+  ['datasets', 'ciphertexts', 'received'].flatMap((folder) => readdirSync(at(name, folder))).filter((file) => file !== 'download.lock');
 
 async function reopen(name = 'owner'): Promise<void> {
   await owner.close();

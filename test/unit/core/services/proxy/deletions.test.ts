@@ -82,7 +82,9 @@ test('leaves no byte of the file, the header, the shares, the previews and the e
   await list(1);
   const preview = systemRandom.bytes(100);
   await client.putPreview(offerId(), asked.requestId, preview);
-  const traces = [dataset.encoded.header, fromHex(grant.shareBox), preview, utf8('Secret pump')].map((bytes) => Buffer.from(bytes.subarray(-40)));
+  const traces = [dataset.encoded.header, fromHex(grant.shareBox), preview, utf8('Secret pump')].map((bytes) =>
+    Buffer.from(bytes.subarray(-40)),
+  );
   const found = () => {
     const disk = Buffer.concat(readdirSync(home()).flatMap((name) => (name.includes('sqlite') ? readFileSync(home(name)) : [])));
     return traces.map((trace) => disk.includes(trace));
