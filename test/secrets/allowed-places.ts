@@ -33,16 +33,6 @@ export const allowedPlaces: readonly AllowedPlace[] = [
   { file: /^data\.csv$/, secret: anyReading, reason: "the owner's own file, before it is imported" },
   { file: /^received\.csv$/, secret: anyReading, reason: 'the file that the buyer paid for and saved' },
   {
-    file: /^owner\/datasets\/[0-9a-f]{64}\//,
-    secret: anyReading,
-    reason: "the owner's copy of its own data, with mode 0400 in a folder with mode 0700",
-  },
-  {
-    file: /^consumer\/received\/\d+\//,
-    secret: /^(a reading|readings) as |^the seed of the dataset$/,
-    reason: 'the received data, with the seed that is needed to recompute the root hash of the data (file mode 0400, folder mode 0700)',
-  },
-  {
     file: /^traffic\/PKG-\d+-request$/,
     secret: realName,
     reason: "the applicant's own application to the PKG (unencrypted only on loopback; other addresses require TLS)",
@@ -78,7 +68,8 @@ export const allowedPlaces: readonly AllowedPlace[] = [
   ...groups,
   {
     file: /^memory\/story$/,
-    secret: /(of the (owner|consumer|operator|dataset|receiver)|readings? as \w+|^the (network|decision|treasury|data-encryption) key|K2)$/,
+    secret:
+      /(of the (owner|consumer|operator|dataset|receiver|received data)|readings? as \w+|^the (network|decision|treasury|data-encryption) key|K2)$/,
     reason: 'this test process acts as owner, buyer and operator, so it holds their secrets',
   },
 ];

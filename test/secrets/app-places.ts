@@ -2,6 +2,7 @@
  * Lists where each secret is allowed in the app, and why.
  * The test searches the app's recorded messages (message-recorder.ts), memory dumps of its processes, and the user's data folder.
  * No entry may allow a recovery phrase, passphrase or key in the main window, in that window's messages or on disk.
+ * No entry may allow a reading in the user's data folder.
  * No entry may allow a secret in a crash dump, except for a sensor reading that is left in the processor's registers.
  */
 import type { AllowedPlace } from './allowed-places.ts';
@@ -127,15 +128,17 @@ export const appPlaces: readonly AllowedPlace[] = [
   {
     file: /^memory\/[^/]+\/vault-owner$/,
     secret: new RegExp(
-      `^(${keysOf('owner')}|the seed of the dataset|the data-encryption key|A[12] of the dataset|K2|share [1234] of K2|a reading as text)$`,
+      `^(${keysOf('owner')}|the (seed|folder key) of the dataset|the data-encryption key|A[12] of the dataset|K2|share [1234] of K2|a reading as text)$`,
     ),
     reason: "the owner's vault holds the owner's keys, the dataset's secrets, and the bounds of a dry run",
     mustHold: true,
   },
   {
     file: /^memory\/[^/]+\/vault-consumer$/,
-    secret: new RegExp(`^(${keysOf('consumer')}|the seed of the dataset|the data-encryption key|A1 of the dataset)$`),
-    reason: "the buyer's vault holds the buyer's keys and the secrets of the bought dataset",
+    secret: new RegExp(
+      `^(${keysOf('consumer')}|the seed of the dataset|the data-encryption key|A1 of the dataset|the folder key of the received data|a reading as text)$`,
+    ),
+    reason: "the buyer's vault holds the buyer's keys and the secrets of the bought dataset, and passes displayed rows on",
     mustHold: true,
   },
   {
@@ -166,24 +169,24 @@ export const appPlaces: readonly AllowedPlace[] = [
 
   // A dataset's readings, key and seed are allowed in the processes and messages that work with the dataset.
   {
-    file: /^recorded\/ports\/(vault-(owner|consumer|[a-z0-9]+)--data|data--vault)\/tables\.work\/(request|answer)$/,
-    secret: /^(the seed of the dataset|the data-encryption key|a reading as text)$/,
-    reason: 'a job for the data process carries the seed or key of one dataset, or the bounds of a dry run',
+    file: /^recorded\/ports\/(vault-(owner|consumer|[a-z0-9]+)--data|data--vault)\/(tables\.work|table\.\w+)\/(request|answer)$/,
+    secret: /^(the seed of the dataset|the data-encryption key|the folder key of .*|a reading as text)$/,
+    reason: 'a job for the data process carries the seed or keys of one dataset; its answer may hold rows or the bounds of a dry run',
     mustHold: true,
   },
   {
     file: /^memory\/[^/]+\/data$/,
-    secret: /^((a reading|readings) as \w+|the seed of the dataset|the data-encryption key)$/,
+    secret: /^((a reading|readings) as \w+|the seed of the dataset|the data-encryption key|the folder key of .*)$/,
     reason: 'the data process holds the readings, seed and key of its jobs',
     mustHold: true,
   },
   {
     file: /^memory\/(nobody looks|the data is shown)\/main$/,
-    secret: /^(the seed of the dataset|the data-encryption key|a reading as text)$/,
+    secret: /^(the seed of the dataset|the data-encryption key|the folder key of .*|a reading as text)$/,
     reason: 'displayed rows pass through the main process, and the test recorder also relays messages between services through it',
   },
   {
-    file: /^(recorded\/bridge\/call\/table\.rows\/answer|recorded\/ports\/main--data\/table\.rows\/answer|memory\/the data is shown\/main window)$/,
+    file: /^(recorded\/bridge\/call\/table\.rows\/answer|recorded\/ports\/main--vault-[a-z0-9]+\/table\.rows\/answer|memory\/the data is shown\/main window)$/,
     secret: /^a reading as text$/,
     reason: 'received rows are sent to the window while the buyer views them',
     mustHold: true,
@@ -193,11 +196,5 @@ export const appPlaces: readonly AllowedPlace[] = [
     file: /^crashes\/data$/,
     secret: /^a reading as text$/,
     reason: "the processor's registers in a core dump: the last bytes that were copied",
-  },
-  {
-    file: /^user-data\/profiles\/[a-z0-9]+\/received\/\d+\//,
-    secret: /^(a reading|readings) as |^the seed of the dataset$/,
-    reason: 'the received data, with the seed that is needed to recompute the root hash of the data',
-    mustHold: true,
   },
 ];

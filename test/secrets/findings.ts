@@ -1,6 +1,8 @@
 /** Searches a test run's folder for secrets. Before that, deliberate leaks prove that the search can find each secret. */
+
 import { open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
+import { assert } from '../../core/base/assert.ts';
 import type { AllowedPlace } from './allowed-places.ts';
 import { placeOf } from './allowed-places.ts';
 import { leaksOf } from './canaries.ts';
@@ -40,9 +42,12 @@ export async function findSecrets({ folder, secrets, places, leakInto }: SearchP
   const searched = new Map<string, { files: number; bytes: number }>();
   const expected = new Map<string, Set<string>>(places.map(({ reason }) => [reason, new Set()]));
   const unseen = new Set(places.filter(({ mustHold }) => mustHold));
+  const planted = await plantReadings(folder, secrets);
+  const overlooked = new Set(planted);
 
   const judge = (hit: Hit, file: string) => {
     const allowed = placeOf(hit, file, places);
+    if (allowed === undefined && planted.includes(file)) return void overlooked.delete(file);
     if (allowed === undefined) {
       violations.push(`${file} holds ${hit.pattern.secret.name} (${hit.pattern.encoding}) at byte ${hit.offset}`);
       return;
@@ -59,9 +64,22 @@ export async function findSecrets({ folder, secrets, places, leakInto }: SearchP
     if (kind === 'traffic' && /^content-encoding:/im.test(await readFile(path, 'latin1')))
       violations.push(`${file} is compressed, so it cannot be searched`);
   }
+  for (const file of overlooked) violations.push(`the reading that was planted in ${file} was not reported`);
   for (const { file, secret, reason } of unseen)
     violations.push(`an expected secret was not found (${reason}): no file like ${file.source} holds ${secret.source}`);
   return { secrets: secrets.length, patterns: patterns.length, searched, expected, violations };
+}
+
+/** Puts a reading into each dataset folder of a home, and returns the new files. The check must report each of them as a leak. */
+async function plantReadings(folder: string, secrets: readonly Secret[]): Promise<string[]> {
+  const reading = secrets.find(({ name }) => name === 'a reading as text');
+  if (reading === undefined) return [];
+  const planted = (await filesBelow(folder))
+    .filter((path) => basename(path) === 'table.json')
+    .map((path) => join(dirname(path), 'planted'));
+  assert(planted.length >= 2, "the owner's and the buyer's homes must hold the data");
+  for (const path of planted) await writeFile(path, reading.bytes);
+  return planted.map((path) => relative(folder, path));
 }
 
 /** For each encoding, writes all secrets into a copy of a file. Reports the secrets that the search fails to find there. */

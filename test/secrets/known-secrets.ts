@@ -3,16 +3,19 @@
  * The product generated all other secrets, so this file reads them from the sealed homes.
  */
 
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { buffer } from 'node:stream/consumers';
 import { mnemonicToEntropy } from '@scure/bip39';
 import { wordlist } from '@scure/bip39/wordlists/english.js';
 import { z } from 'zod';
 import { HomeFolders } from '../../core/adapters/datasets/home-folders.ts';
+import { readNote, storedFile } from '../../core/adapters/datasets/keyed-folder.ts';
 import { withTable } from '../../core/adapters/datasets/table-folder.ts';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
+import { KeyedFile } from '../../core/adapters/system/keyed-file.ts';
 import { assert } from '../../core/base/assert.ts';
 import { fromHex, type Hex, isHex, utf8 } from '../../core/base/bytes.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../core/crypto/context.ts';
@@ -133,6 +136,8 @@ export async function knownSecrets({ passphrase, lock, owner, consumer, network,
   return [
     ...secrets,
     ...(await grantSecrets(engine, network.proxies, lock)),
+    ...(await folderKeys('the dataset', owner.home, 'datasets', lock)),
+    ...(await folderKeys('the received data', consumer.home, 'received', lock)),
     ...(await readings(owner.home, lock, dataset.datasetId, data)),
   ];
 }
@@ -206,14 +211,26 @@ async function homeKey(who: string, home: string, lock: DocumentLock): Promise<S
   return key(`the home key of ${who}`, opened.key);
 }
 
-/** Returns the readings in two forms: as text from the CSV file, and as the integers with which a column is stored in memory. */
+async function folderKeys(what: string, home: string, kind: string, lock: DocumentLock): Promise<Secret[]> {
+  const { folderKey } = await HomeStore.openToRead(home, lock);
+  return (await readdir(join(home, kind))).map((name) => key(`the folder key of ${what}`, folderKey(`${kind}/${name}`)));
+}
+
+/** Returns the readings as text from the CSV file, as the integers in memory, as compressed frames, and as the stored statistics. */
 async function readings(ownerHome: string, lock: DocumentLock, datasetId: Hex, data: string): Promise<Secret[]> {
   const lines = (await readFile(data, 'utf8')).trim().split('\n').slice(1);
   const rows = lines.slice(0, -rowsInARow).map((_, first) => lines.slice(first, first + rowsInARow));
   const secrets = rows.map((row) => text('readings as text', row.join('\n')));
   secrets.push(...lines.map((line) => text('a reading as text', line.slice(line.indexOf(',') + 1))));
   const store = await HomeStore.openToRead(ownerHome, lock);
-  await withTable(new HomeFolders(ownerHome, store.folderKey).ownFiles(datasetId), async (table) => {
+  const folder = new HomeFolders(ownerHome, store.folderKey).ownFiles(datasetId);
+  // The last bytes belong to the last column's values. The first bytes may be regular times, which compress to almost nothing.
+  const frames = await buffer(KeyedFile.pieces(await storedFile(folder, 'table')));
+  secrets.push({ name: 'readings as frames', bytes: frames.subarray(-64, -32), form: 'bytes' });
+  const facts = readNote(folder, 'commitment.json')?.match(/"facts":\[[^\]]+/g);
+  assert(facts != null, 'the commitment must be stored');
+  secrets.push(...facts.map((list) => text('readings as statistics', list.slice('"facts":['.length))));
+  await withTable(folder, async (table) => {
     for (const position of table.columns.keys())
       for await (const block of table.integers(position))
         for (const first of rows.keys()) {

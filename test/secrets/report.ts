@@ -15,6 +15,7 @@ export function printFindings(
   leakedInto: string,
 ): void {
   console.log(`\n${secrets} secrets in ${patterns} forms. The search was first tested with deliberate leaks in a copy of ${leakedInto}.`);
+  console.log('A reading was planted in each dataset folder of a home. It counts as a leak if the search overlooks it.');
   console.log('searched:');
   for (const [kind, { files, bytes }] of [...searched].sort()) console.log(`  ${kind}: ${files} files, ${bytes} bytes`);
   if (coresMissing !== undefined) console.log(`  NOT searched: core dumps, because ${coresMissing}`);

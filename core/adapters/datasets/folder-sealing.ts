@@ -102,7 +102,7 @@ function notSealed(cause: AppError): AppError {
     'STORED_DATA_NOT_ENCRYPTED',
     {
       what: say`Some data in this home is not encrypted yet. ${cause.sentences.what}`,
-      consequence: 'All data is complete and can be used.',
+      consequence: 'Nothing was lost, and you can keep working.',
       remedy: 'Free space on the disk, and check that the home may be written to. Encryption continues when the home is opened again.',
     },
     { cause },
