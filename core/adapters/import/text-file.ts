@@ -1,6 +1,6 @@
 /** Detects the encoding of a text file and streams its text or rows. */
 
-import { isUtf8 } from 'node:buffer';
+import { isAscii, isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
@@ -20,6 +20,7 @@ import type { SourceFile } from './input-file.ts';
 const BEGINNING_BYTES = 1024 * 1024;
 const END_BYTES = 64 * 1024;
 const CHUNK_BYTES = 32 * 1024;
+const READ_BYTES = 16 * CHUNK_BYTES;
 
 /** This delimiter never occurs in text, so each line becomes one cell. */
 const WHOLE_LINES = '\0';
@@ -83,11 +84,17 @@ export async function* textOf({ file, size, encoding, isGuessed }: TextFile): As
     }
   };
   let done = 0;
-  for await (const chunk of KeyedFile.pieces(file, CHUNK_BYTES)) {
-    done += chunk.length;
-    file.onRead(done, size);
-    yield decode(chunk);
-  }
+  // After a chunk of ASCII, the decoder holds no part of a character and has seen the beginning. More ASCII then needs no decoder.
+  let wasAscii = false;
+  for await (const piece of KeyedFile.pieces(file, READ_BYTES))
+    for (let at = 0; at < piece.length; at += CHUNK_BYTES) {
+      const chunk = Buffer.from(piece.buffer, piece.byteOffset + at, Math.min(CHUNK_BYTES, piece.length - at));
+      done += chunk.length;
+      file.onRead(done, size);
+      const isPlain = encoding === 'utf-8' && isAscii(chunk);
+      yield isPlain && wasAscii ? chunk.toString('latin1') : decode(chunk);
+      wasAscii = isPlain;
+    }
   yield decode();
 }
 
@@ -164,7 +171,7 @@ function utf16Of(bytes: Uint8Array, end: Uint8Array): Encoding | null {
   if (head.startsWith('\xff\xfe')) return 'utf-16le';
   if (head.startsWith('\xfe\xff')) return 'utf-16be';
   const zeros = [0, 0];
-  for (const [index, byte] of bytes.entries()) if (byte === 0) zeros[index % 2] = (zeros[index % 2] as number) + 1;
+  for (let at = bytes.indexOf(0); at >= 0; at = bytes.indexOf(0, at + 1)) zeros[at % 2] = (zeros[at % 2] as number) + 1;
   const [even = 0, odd = 0] = zeros;
   if (even + odd > 0) {
     // In UTF-16, every second byte of ASCII text is zero.

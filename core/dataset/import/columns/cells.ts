@@ -11,7 +11,7 @@ import type { TimeSummary } from '../time/summary.ts';
 import type { Moment } from '../time/times.ts';
 import { isMissingMark } from './cell-class.ts';
 import { cutTo } from './cut-text.ts';
-import { NumberReader, parseNumber } from './numbers.ts';
+import { NumberReader, POWERS, parseNumber } from './numbers.ts';
 import { decimalOf, keptDecimals, storedUnit, timeStorage, valueRangeOf } from './precision.ts';
 import { toNumber } from './summary.ts';
 
@@ -47,19 +47,19 @@ export class ColumnCells {
     this.#decimals = decimals ?? 0;
   }
 
-  /** Returns this numeric column's value in `row`, as a fixed-point integer. */
-  integer(row: readonly string[]): bigint {
+  /** Returns this numeric column's value in `row`, as a fixed-point integer. Most are safe integers, which are much quicker than bigints. */
+  integer(row: readonly string[]): number | bigint {
     if (this.#dates !== null) return this.#dates.readOther(row, this.#plan.zone) === 'time' ? this.#store(decimalOf(this.#dates)) : EMPTY;
-    const text = this.#text(row);
+    const reader = this.#reader;
+    if (!reader.read(row[this.recipe.position] ?? '') && !reader.read(this.#text(row))) return this.#uncommon(this.#text(row));
+    const { digits, decimals } = reader;
+    if (this.#hasMissingNumbers && this.#isMissing(digits / (POWERS[decimals] as number))) return EMPTY;
+    const integer = this.#decimals >= decimals ? digits * (POWERS[this.#decimals - decimals] as number) : Number.POSITIVE_INFINITY;
+    return Math.abs(integer) <= Number.MAX_SAFE_INTEGER ? integer : this.#store({ digits: BigInt(digits), exponent: -decimals });
+  }
+
+  #uncommon(text: string): bigint {
     if (text === '') return EMPTY;
-    if (this.#reader.read(text)) {
-      const reader = this.#reader;
-      if (this.#hasMissingNumbers && this.#isMissing(reader.digits / 10 ** reader.decimals)) return EMPTY;
-      const integer = reader.digits * 10 ** (this.#decimals - reader.decimals);
-      return this.#decimals >= reader.decimals && Math.abs(integer) <= Number.MAX_SAFE_INTEGER
-        ? BigInt(integer)
-        : this.#store({ digits: BigInt(reader.digits), exponent: -reader.decimals });
-    }
     const number = isMissingMark(text) || this.recipe.words.has(text) ? null : parseNumber(text, markOf(this.#plan, this.recipe.position));
     return number === null || (this.#hasMissingNumbers && this.#isMissing(toNumber(number.value))) ? EMPTY : this.#store(number.value);
   }
@@ -127,9 +127,13 @@ export class TimeCells {
     return this.#kind === 'text' ? 'text' : 'number';
   }
 
-  integer({ seconds, nanos }: Moment): bigint {
+  integer({ seconds, nanos }: Moment): number | bigint {
     const decimals = this.#decimals;
-    if (nanos === 0 && decimals === 0) return BigInt(seconds);
+    if (decimals >= 0) {
+      const whole = seconds * (POWERS[decimals] as number);
+      const fraction = nanos / (POWERS[9 - decimals] as number);
+      if (Number.isInteger(fraction) && Math.abs(whole) < 2 ** 52) return whole + fraction;
+    }
     if (decimals < 0 && seconds % 10 ** -decimals !== 0) this.#isRounded = true;
     return toFixedPoint(decimalOf({ seconds, nanos }), decimals)?.integer ?? EMPTY;
   }

@@ -9,6 +9,9 @@ const MINUS = 0x2d;
 /** A JavaScript number holds integers of up to 15 digits exactly. */
 const DIGITS_MAX = 15;
 
+/** Looking a power of ten up is many times quicker than `**`. */
+export const POWERS = Float64Array.from({ length: 64 }, (_, power) => 10 ** power);
+
 /** Reads plain numbers such as `-12.50` without allocating memory. */
 export class NumberReader {
   /** The value is digits / 10^decimals. */
@@ -26,6 +29,7 @@ export class NumberReader {
    */
   read(text: string): boolean {
     const length = text.length;
+    if (length === 0) return false;
     const sign = text.charCodeAt(0);
     const begin = sign === MINUS || sign === PLUS ? 1 : 0;
     let digits = 0;
@@ -81,8 +85,6 @@ export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | n
   return { value: isNegative ? { ...value, digits: -value.digits } : value, unit };
 }
 
-const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, power) => 10 ** power);
-
 /** The exponent of a 32-bit float is the binary logarithm plus this bias. Reading it is much quicker than `Math.log2`. */
 const EXPONENT_BIAS = 127;
 const float = new Float32Array(1);
@@ -125,7 +127,8 @@ export class NumberSummary {
   readonly #totals: bigint[] = [];
   #sumLong: Decimal = { digits: 0n, exponent: 0 };
 
-  add(digits: number, decimals: number): void {
+  /** `value` must be digits / 10^decimals. */
+  add(digits: number, decimals: number, value: number): void {
     this.count++;
     while (this.#parts.length <= decimals) {
       this.#parts.push(0);
@@ -136,7 +139,6 @@ export class NumberSummary {
       this.#totals[decimals] = (this.#totals[decimals] as bigint) + BigInt(part);
       this.#parts[decimals] = 0;
     } else this.#parts[decimals] = part;
-    const value = decimals === 0 ? digits : digits / (POWERS[decimals] as number);
     if (value < this.#least) {
       this.#least = value;
       this.#ends[0] = digits;

@@ -2,7 +2,7 @@
 import { compareDecimals, type Decimal, type DecimalMark } from '../../decimal.ts';
 import { ownText } from '../formats/records.ts';
 import { isMissingMark } from './cell-class.ts';
-import { type MeasuredNumber, NumberReader, NumberSummary, parseNumber } from './numbers.ts';
+import { type MeasuredNumber, NumberReader, NumberSummary, POWERS, parseNumber } from './numbers.ts';
 import { Sketch } from './sketch.ts';
 
 /** A non-numeric text, the number of cells that contain the text, and the first line on which the text appears. */
@@ -19,6 +19,10 @@ const sentinels = new Set([
   -888.88, -8888, -7777, -99_999.9, -99_999.99, -9_999_999, 9999.99, 9_999_999, 327.67, -327.68, 3276.7, -3276.8, 6553.5, 2_147_483_647,
   -2_147_483_648, 4_294_967_295,
 ]);
+/** Marks the last bits of each sentinel's whole part. This rules out nearly all readings, much quicker than the set does. */
+const SIEVE_MASK = 0xffff;
+const sieve = new Uint8Array(SIEVE_MASK + 1);
+for (const value of sentinels) sieve[value & SIEVE_MASK] = 1;
 /** Instruments and NetCDF files use numbers of at least this size to mark overflows and gaps. */
 const OVERFLOW = 1e30;
 const WORDS_MAX = 100;
@@ -67,23 +71,22 @@ export class ColumnSummary {
   add(cell: string, line: number): void {
     this.#row++;
     let text = cell;
-    if (text !== '' && (text.charCodeAt(0) <= SPACE || text.charCodeAt(text.length - 1) <= SPACE)) text = text.trim();
-    if (text === '') {
-      this.missing++;
-      return;
-    }
     const reader = this.#reader;
     if (!reader.read(text)) {
-      this.#addUncommon(text, line);
-      return;
+      if (text !== '' && (text.charCodeAt(0) <= SPACE || text.charCodeAt(text.length - 1) <= SPACE)) text = text.trim();
+      if (text === cell || !reader.read(text)) {
+        if (text === '') this.missing++;
+        else this.#addUncommon(text, line);
+        return;
+      }
     }
     const { digits, decimals } = reader;
     if (decimals === 0 && text.length > 1 && text.charCodeAt(0) === ZERO && digits >= 0) this.code ??= { text, line, count: 1 };
-    const value = decimals === 0 ? digits : digits / 10 ** decimals;
+    const value = digits / (POWERS[decimals] as number);
     if (this.#isSentinel(value)) this.#addSentinel(value, { digits: BigInt(digits), exponent: -decimals });
     else if (Math.abs(value) > this.limit) this.missing++;
     else {
-      this.numbers.add(digits, decimals);
+      this.numbers.add(digits, decimals, value);
       this.sketch.add(this.#row, value);
     }
   }
@@ -124,7 +127,9 @@ export class ColumnSummary {
 
   #isSentinel(value: number): boolean {
     if (Math.abs(value) >= OVERFLOW) return this.sentinels.size < WORDS_MAX || this.sentinels.has(value);
-    return ((value <= -99 || value >= 99) && sentinels.has(value)) || (this.#declaredMissing.size > 0 && this.#declaredMissing.has(value));
+    return (
+      (sieve[value & SIEVE_MASK] === 1 && sentinels.has(value)) || (this.#declaredMissing.size > 0 && this.#declaredMissing.has(value))
+    );
   }
 
   #addSentinel(value: number, decimal: Decimal): void {

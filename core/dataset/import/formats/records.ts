@@ -25,6 +25,7 @@ export class RecordSplitter {
   readonly #sink: RowSink;
   #rest = '';
   #line = 1;
+  #width = 0;
 
   constructor(delimiter: string, sink: RowSink) {
     this.#delimiter = delimiter;
@@ -33,7 +34,8 @@ export class RecordSplitter {
 
   /** @throws AppError `DATASET_CSV_MALFORMED` */
   push(piece: string): void {
-    let text = this.#rest + piece;
+    // `+` would give a string of two parts, whose characters are slower to read.
+    let text = [this.#rest, piece].join('');
     // If the text ends with a carriage return, keep that character for the next call. It may be the first half of a CRLF.
     const held = text.endsWith('\r') ? '\r' : '';
     if (text.includes('\r'))
@@ -57,25 +59,32 @@ export class RecordSplitter {
    */
   #split(text: string): number {
     const delimiter = this.#delimiter.charCodeAt(0);
+    const highest = Math.max(delimiter, QUOTE);
     let row = 0;
     let cell = 0;
-    let cells: string[] = [];
+    // Most rows have as many cells as the row before, and an array of the right size is much quicker than one that grows.
+    let cells = new Array<string>(this.#width);
+    let count = 0;
     for (let at = 0; at < text.length; at++) {
       const code = text.charCodeAt(at);
+      if (code > highest) continue;
       if (code === delimiter) {
-        cells.push(text.slice(cell, at));
+        cells[count++] = text.slice(cell, at);
         cell = at + 1;
       } else if (code === NEWLINE) {
-        if (at > row) cells.push(text.slice(cell, at));
+        if (at > row) cells[count++] = text.slice(cell, at);
+        if (count < cells.length) cells.length = count;
+        this.#width = count;
         this.#emit(cells);
         this.#line++;
-        cells = [];
+        cells = new Array<string>(count);
+        count = 0;
         row = at + 1;
         cell = row;
       } else if (code === QUOTE && (at === cell || text.slice(cell, at).trim() === '')) {
         const next = this.#quotedRow(text, row);
         if (next < 0) return row;
-        cells = [];
+        count = 0;
         row = next;
         cell = next;
         at = next - 1;

@@ -12,6 +12,8 @@ import { afterProperties, timeUnitBelow } from './property-rows.ts';
 import { stackedNames } from './stacked-names.ts';
 
 export const SAMPLE_ROWS = 1000;
+/** A sample is split in pieces of this many characters, until it has given enough rows. */
+const PIECE_LENGTH = 1 << 16;
 const PROPERTIES_MAX = 20;
 
 /** Returns the index of a column, given its name or number. @throws AppError `DATASET_NO_COLUMN` */
@@ -27,7 +29,7 @@ export function rowsOf(text: string, delimiter: string, most = SAMPLE_ROWS): rea
   const splitter = new RecordSplitter(delimiter, (cells, line) => {
     if (rows.length < most) rows.push({ line, cells: cells.map((cell) => cell.trim()) });
   });
-  splitter.push(text);
+  for (let at = 0; at < text.length && rows.length < most; at += PIECE_LENGTH) splitter.push(text.slice(at, at + PIECE_LENGTH));
   return rows;
 }
 

@@ -56,9 +56,9 @@ export async function fillTable({ recipe, rows }: Reading, choices: TableChoices
     room.put,
   );
   const places = columns.map((_, place) => (time !== null && place >= timeIndex ? place + 1 : place));
-  const write = (row: number, column: ColumnCells, place: number, cells: readonly string[]): void => {
-    if (column.kind === 'number') blocks.integers(row, place)[row % BLOCK_ROWS] = column.integer(cells);
-    else blocks.texts(row, place)[row % BLOCK_ROWS] = column.text(cells);
+  const write = (column: ColumnCells, place: number, cells: readonly string[]): void => {
+    if (column.kind === 'number') blocks.setInteger(place, column.integer(cells));
+    else blocks.setText(place, column.text(cells));
   };
   const sensors = new Map([...recipe.series].map(([sensor, column]) => [column, sensor]));
   const bySensor = new Map(columns.map((column, index) => [sensors.get(column.recipe), [column, places[index] as number] as const]));
@@ -67,11 +67,11 @@ export async function fillTable({ recipe, rows }: Reading, choices: TableChoices
     const sensor = plan.series !== null ? sensorOf(cells, plan.series) : '';
     const row = isLong ? shared.place(moment, sensor, blocks.rows) : blocks.rows;
     blocks.reach(row, isLong ? shared.first : row);
-    if (time?.kind === 'number' && moment !== null) blocks.integers(row, timeIndex)[row % BLOCK_ROWS] = time.integer(moment);
+    if (time?.kind === 'number' && moment !== null) blocks.setInteger(timeIndex, time.integer(moment));
     if (isLong) {
       const found = bySensor.get(sensor);
-      if (found !== undefined) write(row, ...found, cells);
-    } else for (let index = 0; index < columns.length; index++) write(row, columns[index] as ColumnCells, places[index] as number, cells);
+      if (found !== undefined) write(...found, cells);
+    } else for (let index = 0; index < columns.length; index++) write(columns[index] as ColumnCells, places[index] as number, cells);
   });
   blocks.end();
   return { columns: all.map((column) => column.describe()), rows: blocks.rows };
@@ -113,14 +113,23 @@ class SharedRows {
   }
 }
 
+interface Block {
+  readonly cells: readonly (BigInt64Array | string[])[];
+  /** The memory of each number column, as 32-bit halves with the lower half first. It is empty for a text column. */
+  readonly halves: readonly Int32Array[];
+}
+
 /** The blocks of rows that are being filled. A block's memory is reused after the block has been written. */
 class OpenBlocks {
   rows = 0;
   readonly #kinds: readonly ('number' | 'text')[];
   readonly #put: TableRoom['put'];
-  readonly #open: (readonly (BigInt64Array | string[])[])[] = [];
-  #spare: readonly (BigInt64Array | string[])[] | undefined;
+  readonly #open: Block[] = [];
+  #spare: Block | undefined;
   #rowsWritten = 0;
+  /** The block and the place in it of the row that was last reached. */
+  #block: Block = { cells: [], halves: [] };
+  #at = 0;
 
   constructor(kinds: readonly ('number' | 'text')[], put: TableRoom['put']) {
     this.#kinds = kinds;
@@ -129,20 +138,27 @@ class OpenBlocks {
 
   /**
    * Allocates blocks up to row `row`, and writes out the blocks that end before row `first`.
-   * After this call, rows before `first` must not change.
+   * After this call, the `set` methods write to `row`, and rows before `first` must not change.
    */
   reach(row: number, first: number): void {
     if (row >= this.rows) this.rows = row + 1;
     while (this.#rowsWritten + BLOCK_ROWS <= first && this.#open.length > 0) this.#pass(BLOCK_ROWS);
     while (this.#rowsWritten + this.#open.length * BLOCK_ROWS <= row) this.#open.push(this.#emptyBlock());
+    this.#block = this.#open[Math.floor((row - this.#rowsWritten) / BLOCK_ROWS)] as Block;
+    this.#at = row % BLOCK_ROWS;
   }
 
-  integers(row: number, column: number): BigInt64Array {
-    return this.#open[Math.floor((row - this.#rowsWritten) / BLOCK_ROWS)]?.[column] as BigInt64Array;
+  setInteger(column: number, value: number | bigint): void {
+    if (typeof value === 'bigint') (this.#block.cells[column] as BigInt64Array)[this.#at] = value;
+    else {
+      const halves = this.#block.halves[column] as Int32Array;
+      halves[2 * this.#at] = value;
+      halves[2 * this.#at + 1] = Math.floor(value / 2 ** 32);
+    }
   }
 
-  texts(row: number, column: number): string[] {
-    return this.#open[Math.floor((row - this.#rowsWritten) / BLOCK_ROWS)]?.[column] as string[];
+  setText(column: number, text: string): void {
+    (this.#block.cells[column] as string[])[this.#at] = text;
   }
 
   /** Writes the remaining blocks. */
@@ -151,23 +167,26 @@ class OpenBlocks {
   }
 
   #pass(rows: number): void {
-    const block = this.#open.shift() as readonly (BigInt64Array | string[])[];
+    this.#spare = this.#open.shift() as Block;
+    const block = this.#spare.cells;
     this.#put(
       rows === BLOCK_ROWS ? block : block.map((cells) => (cells instanceof BigInt64Array ? cells.subarray(0, rows) : cells.slice(0, rows))),
     );
     this.#rowsWritten += BLOCK_ROWS;
-    this.#spare = block;
   }
 
-  #emptyBlock(): readonly (BigInt64Array | string[])[] {
+  #emptyBlock(): Block {
     const block =
-      this.#spare ?? this.#kinds.map((kind) => (kind === 'number' ? new BigInt64Array(BLOCK_ROWS) : new Array<string>(BLOCK_ROWS)));
+      this.#spare?.cells ?? this.#kinds.map((kind) => (kind === 'number' ? new BigInt64Array(BLOCK_ROWS) : new Array<string>(BLOCK_ROWS)));
     this.#spare = undefined;
     for (const cells of block) {
       if (cells instanceof BigInt64Array) cells.fill(EMPTY);
       else cells.fill('');
     }
-    return block;
+    return {
+      cells: block,
+      halves: block.map((cells) => (cells instanceof BigInt64Array ? new Int32Array(cells.buffer) : new Int32Array())),
+    };
   }
 }
 

@@ -1,4 +1,5 @@
 /** Tracks the range, order and duplicates of the times in a table. */
+import { POWERS } from '../columns/numbers.ts';
 import type { Moment } from './times.ts';
 
 export type TimeOrder = 'ascending' | 'descending' | 'unsorted';
@@ -39,7 +40,7 @@ export class TimeSummary {
 
   add(seconds: number, nanos: number): void {
     if (this.#hasSkipped) this.isInOrder = false;
-    while (nanos !== 0 && nanos % 10 ** (9 - this.decimals) !== 0) {
+    while (nanos !== 0 && nanos % (POWERS[9 - this.decimals] as number) !== 0) {
       this.decimals++;
       this.finest = { seconds, nanos };
     }

@@ -22,6 +22,8 @@ const PLUS = 0x2b;
 const SLASH = 0x2f;
 /** The `T` of ISO 8601. */
 const T = 0x54;
+/** The `Z` that ends a time in UTC. */
+const Z = 0x5a;
 
 const monthNames = [
   'jan january januar janvier janv ene enero gen gennaio januari',
@@ -129,7 +131,8 @@ export class TimeScanner {
         if (this.#count === NUMBERS_MAX) return false;
         const begin = at;
         let value = 0;
-        for (let digit = code; digit >= 0x30 && digit <= 0x39; digit = text.charCodeAt(++at)) value = value * 10 + digit - 0x30;
+        for (let digit = code; digit >= 0x30 && digit <= 0x39; digit = ++at < length ? text.charCodeAt(at) : 0)
+          value = value * 10 + digit - 0x30;
         this.#numbers[this.#count] = value;
         this.#lengths[this.#count] = at - begin;
         this.#signs[this.#count++] = sign;
@@ -148,6 +151,10 @@ export class TimeScanner {
         hasColon ||= code === COLON;
         sign = code;
         at++;
+      } else if (code === Z && at === length - 1 && this.#count > 0) {
+        this.offset = 0;
+        this.ambiguousZone = null;
+        return true;
       } else if (isLetter(code)) {
         const begin = at;
         while (at < length && isLetter(text.charCodeAt(at))) at++;
@@ -198,8 +205,9 @@ export class TimeScanner {
 
   /** Parses the date. Returns how many numbers it consumed, or 0 if there is no valid date. */
   #readDate(order: DateOrder): number {
-    const [a = 0, b = 0, c = 0] = this.#numbers;
-    const [lengthA = 0, lengthB = 0, lengthC = 0] = this.#lengths;
+    // A pattern with square brackets would create an iterator for each row.
+    const { 0: a = 0, 1: b = 0, 2: c = 0 } = this.#numbers;
+    const { 0: lengthA = 0, 1: lengthB = 0, 2: lengthC = 0 } = this.#lengths;
     this.isOrdered = false;
     if (this.#month > 0) {
       // `Jan 2024`
