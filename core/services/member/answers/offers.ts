@@ -15,11 +15,13 @@ import type { Answers, Member } from '../member.ts';
 import { type Caller, watchFor } from '../progress.ts';
 import type { OfferSeen } from '../trade/buying.ts';
 import { endingBlock, endTrade, requireDone } from '../trade/ending.ts';
+import { partForOffer } from '../trade/offered-data.ts';
 import { pastTrades } from '../trade/past-trades.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { draftSale, saleNamed, tryRequest } from '../trade/selling.ts';
 import { requireUpgraded } from '../trade/tools.ts';
 import { termsView } from './catalogue.ts';
+import { offerContents } from './contents.ts';
 import { listOffers } from './offer-list.ts';
 import { columnsView, findTrade, offerGet } from './offer-views.ts';
 import { listEarnings, listPayments } from './payments.ts';
@@ -31,12 +33,16 @@ export function offerAnswers(member: Member): Answers<'requirement.offers' | 'of
   return {
     ...previewAnswers(member),
     'requirement.offers': (asked, caller) => offersForRequest(member, asked, caller),
-    'offer.dryRun': async ({ requestId, datasetId, columns }, caller) => {
+    'offer.dryRun': async ({ requestId, datasetId, columns, part }, caller) => {
       requireUpgraded(participant);
       const { requirement } = await requestNamed(participant, requestId as Hex);
       const table = await tableOfDataset(participant, datasetId as Hex, watchFor(caller, 'check'));
-      const trial = await tryRequest(participant, requestId as Hex, table.datasetId, columns ?? undefined);
+      const trial = await tryRequest(participant, requestId as Hex, table.datasetId, columns ?? undefined, part);
       return { ...trialView(trial.slots, trial.columns), words: requirement };
+    },
+    'offer.contents': (asked) => {
+      requireUpgraded(participant);
+      return offerContents(participant, asked);
     },
     'offer.make': (asked, caller) => makeOffer(member, asked, caller),
     'offer.continue': async ({ offerId }, caller) => {
@@ -55,17 +61,21 @@ export function offerAnswers(member: Member): Answers<'requirement.offers' | 'of
   };
 }
 
-async function makeOffer(
-  member: Member,
-  { requestId, datasetId, columns, acceptUnits = false, preview }: RequestOf<'offer.make'>,
-  caller: Caller,
-): Promise<OfferView> {
+async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
   const { participant, agenda } = member;
+  const { requestId, datasetId, columns, part, ...accepted } = asked;
   requireUpgraded(participant);
-  const { datasetId: table, state } = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
-  // The window has told the user that the offer records the dataset. A script must ask for that with `dataset publish`.
-  if (state !== 'ready' && !caller.isCommand) await agenda.attend({ kind: 'dataset', id: table }, caller);
-  const { offerId } = await draftSale(participant, requestId as Hex, table, { columns: columns ?? undefined, acceptUnits, preview });
+  const source = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
+  const choices = { ...accepted, columns: columns ?? undefined };
+  const { work, positions } =
+    part === undefined
+      ? { work: source, positions: choices.columns }
+      : await partForOffer(participant, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
+  if (work !== source) member.changed('datasets');
+  // The window has told the user that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
+  if (work.state !== 'ready' && (!caller.isCommand || part !== undefined))
+    await agenda.attend({ kind: 'dataset', id: work.datasetId }, caller);
+  const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions });
   member.changed('offers', 'datasets');
   const deposit = String(depositOf((await requestNamed(participant, requestId as Hex)).request));
   caller.onProgress({ step: 'drafted', fraction: null, note: { drafted: { offerId, deposit } } });
