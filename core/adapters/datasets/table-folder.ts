@@ -46,6 +46,7 @@ export function holdsTable(folder: string): boolean {
 /** The file from which a table was imported. */
 export interface Original {
   readonly name: string;
+  /** A piece may be overwritten when the next one is requested. */
   pieces(): AsyncIterable<Uint8Array>;
 }
 

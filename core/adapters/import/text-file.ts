@@ -20,7 +20,6 @@ import type { SourceFile } from './input-file.ts';
 const BEGINNING_BYTES = 1024 * 1024;
 const END_BYTES = 64 * 1024;
 const CHUNK_BYTES = 32 * 1024;
-const READ_BYTES = 16 * CHUNK_BYTES;
 
 /** This delimiter never occurs in text, so each line becomes one cell. */
 const WHOLE_LINES = '\0';
@@ -86,7 +85,7 @@ export async function* textOf({ file, size, encoding, isGuessed }: TextFile): As
   let done = 0;
   // After a chunk of ASCII, the decoder holds no part of a character and has seen the beginning. More ASCII then needs no decoder.
   let wasAscii = false;
-  for await (const piece of KeyedFile.pieces(file, READ_BYTES))
+  for await (const piece of KeyedFile.passingPieces(file))
     for (let at = 0; at < piece.length; at += CHUNK_BYTES) {
       const chunk = Buffer.from(piece.buffer, piece.byteOffset + at, Math.min(CHUNK_BYTES, piece.length - at));
       done += chunk.length;

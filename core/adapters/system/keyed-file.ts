@@ -138,11 +138,14 @@ export class KeyedFile {
       const { size } = await file.#file.stat();
       file.#size = size;
       if (place.key === null || place.isCounterMode) return file;
-      file.#chunks = new Chunks(place.key, await file.#stored(0, HEADER_BYTES));
+      file.#chunks = new Chunks(place.key, await file.#stored(0, new Uint8Array(HEADER_BYTES)));
       file.#size = plainSize(size);
       const last = lastChunk(file.#size);
       file.#tail = new Uint8Array(file.#size - last * CHUNK_BYTES);
-      if (!file.#chunks.open(file.#tail, last, true, await file.#stored(offsetOf(last), 2 * SEALED_CHUNK_BYTES))) throw damaged(place.path);
+      if (
+        !file.#chunks.open(file.#tail, last, true, await file.#stored(offsetOf(last), new Uint8Array(Math.max(0, size - offsetOf(last)))))
+      )
+        throw damaged(place.path);
       return file;
     } catch (error) {
       await file.close();
@@ -155,6 +158,16 @@ export class KeyedFile {
     const file = await KeyedFile.open(place);
     try {
       yield* file.pieces(0, file.size, size);
+    } finally {
+      await file.close();
+    }
+  }
+
+  /** Like {@link KeyedFile.pieces}, but each piece overwrites the one before. For a large file, this saves much of the kernel's work. */
+  static async *passingPieces(place: KeyedPath): AsyncGenerator<Uint8Array> {
+    const [file, room] = [await KeyedFile.open(place), new Uint8Array(PIECE_BYTES)];
+    try {
+      for (let position = 0; position < file.size; position += room.length) yield await file.read(position, room.length, room);
     } finally {
       await file.close();
     }
@@ -183,15 +196,18 @@ export class KeyedFile {
     await writing(this.#place.path, () => this.#file.sync());
   }
 
-  /** Reads `length` bytes from `position`, or fewer if the file ends first. @throws AppError `STORED_DATA_DAMAGED` */
-  async read(position: number, length: number): Promise<Uint8Array> {
+  /**
+   * Reads `length` bytes from `position`, or fewer if the file ends first. The result may use the memory of `room`.
+   * @throws AppError `STORED_DATA_DAMAGED`
+   */
+  async read(position: number, length: number, room?: Uint8Array): Promise<Uint8Array> {
     const end = Math.min(position + length, this.#size);
     if (end <= position) return new Uint8Array();
+    const bytes = room?.subarray(0, end - position) ?? new Uint8Array(end - position);
     if (this.#chunks === null) {
-      const [{ key }, bytes] = [this.#place, await this.#stored(position, end - position)];
-      return key === null ? bytes : counterMode(key, position, bytes);
+      const [{ key }, stored] = [this.#place, await this.#stored(position, bytes)];
+      return key === null ? stored : counterMode(key, position, stored);
     }
-    const bytes = new Uint8Array(end - position);
     const take = (index: number, plain: Uint8Array) => {
       const begin = index * CHUNK_BYTES;
       bytes.set(plain.subarray(Math.max(0, position - begin), end - begin), Math.max(0, begin - position));
@@ -200,7 +216,7 @@ export class KeyedFile {
     if (last === lastChunk(this.#size)) take(last--, this.#tail);
     if (first === this.#recent.index) take(first++, this.#recent.plain);
     if (first > last) return bytes;
-    const sealed = await this.#stored(offsetOf(first), offsetOf(last + 1) - offsetOf(first));
+    const sealed = await this.#stored(offsetOf(first), new Uint8Array(offsetOf(last + 1) - offsetOf(first)));
     for (let index = first; index <= last; index++) {
       const begin = index * CHUNK_BYTES - position;
       const isWhole = begin >= 0 && begin + CHUNK_BYTES <= bytes.length;
@@ -234,9 +250,9 @@ export class KeyedFile {
     }
   }
 
-  /** Reads bytes as they are on the disk. */
-  async #stored(position: number, length: number): Promise<Uint8Array> {
-    const bytes = new Uint8Array(length);
+  /** Fills `bytes` from the disk, and returns the filled part. */
+  async #stored(position: number, bytes: Uint8Array): Promise<Uint8Array> {
+    const { length } = bytes;
     let filled = 0;
     for (let read = -1; filled < length && read !== 0; filled += read)
       read = (await this.#file.read(bytes, filled, length - filled, position + filled)).bytesRead;
@@ -247,7 +263,7 @@ export class KeyedFile {
 /** Returns the SHA-256 of a file's decrypted bytes. */
 export async function sha256OfKeyed(place: KeyedPath): Promise<Hex> {
   const hash = createHash('sha256');
-  for await (const piece of KeyedFile.pieces(place)) hash.update(piece);
+  for await (const piece of KeyedFile.passingPieces(place)) hash.update(piece);
   return toHex(hash.digest());
 }
 

@@ -9,7 +9,6 @@ export const ALIGNED = ' ';
 /** The maximum length of a row, in characters. This is enough for 20,000 columns. */
 const ROW_LENGTH_MAX = 4_000_000;
 const QUOTE = 0x22;
-const NEWLINE = 0x0a;
 
 /**
  * Copies a cell's text. A cell is a substring of a large chunk of the file.
@@ -53,41 +52,35 @@ export class RecordSplitter {
     if (this.#rest.trim() !== '') throw unclosedQuote(this.#line);
   }
 
-  /**
-   * Passes each complete row to the sink. Returns the offset at which the remaining text starts.
-   * A plain loop is several times faster here than `indexOf` or `split`.
-   */
+  /** Passes each complete row to the sink. Returns the offset at which the remaining text starts. */
   #split(text: string): number {
-    const delimiter = this.#delimiter.charCodeAt(0);
-    const highest = Math.max(delimiter, QUOTE);
+    const delimiter = this.#delimiter;
+    // The positions of the next delimiter and quote outlast a row. Otherwise each row without one would search the rest of the text.
+    let next = -1;
+    let quote = -1;
     let row = 0;
-    let cell = 0;
-    // Most rows have as many cells as the row before, and an array of the right size is much quicker than one that grows.
-    let cells = new Array<string>(this.#width);
-    let count = 0;
-    for (let at = 0; at < text.length; at++) {
-      const code = text.charCodeAt(at);
-      if (code > highest) continue;
-      if (code === delimiter) {
-        cells[count++] = text.slice(cell, at);
-        cell = at + 1;
-      } else if (code === NEWLINE) {
-        if (at > row) cells[count++] = text.slice(cell, at);
-        if (count < cells.length) cells.length = count;
-        this.#width = count;
+    for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', row)) {
+      if (next < row) next = find(text, delimiter, row);
+      if (quote < row) quote = find(text, '"', row);
+      // Most rows have as many cells as the row before, and an array of the right size is quicker than one that grows.
+      const cells = new Array<string>(this.#width);
+      let count = 0;
+      let cell = row;
+      for (; next < end && cell !== quote; next = find(text, delimiter, cell)) {
+        cells[count++] = text.slice(cell, next);
+        cell = next + 1;
+      }
+      if (end > row) cells[count++] = text.slice(cell, end);
+      if (count < cells.length) cells.length = count;
+      this.#width = count;
+      if (quote < end && cells.some((each) => each.trimStart().startsWith('"'))) {
+        const after = this.#quotedRow(text, row);
+        if (after < 0) break;
+        row = after;
+      } else {
         this.#emit(cells);
         this.#line++;
-        cells = new Array<string>(count);
-        count = 0;
-        row = at + 1;
-        cell = row;
-      } else if (code === QUOTE && (at === cell || text.slice(cell, at).trim() === '')) {
-        const next = this.#quotedRow(text, row);
-        if (next < 0) return row;
-        count = 0;
-        row = next;
-        cell = next;
-        at = next - 1;
+        row = end + 1;
       }
     }
     return row;
@@ -130,4 +123,10 @@ export class RecordSplitter {
       return newline + 1;
     }
   }
+}
+
+/** Like `indexOf`, but returns the length of the text if nothing is found. */
+function find(text: string, wanted: string, from: number): number {
+  const at = text.indexOf(wanted, from);
+  return at < 0 ? text.length : at;
 }
