@@ -1,12 +1,13 @@
 /** Implements `vouchsafe validator|pkg|proxy`. */
 
 import { join } from 'node:path';
+import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { type Running, readServiceDescription, startService } from '../../services/hosting/service-home.ts';
 import { asOperator } from '../../services/operator/as-operator.ts';
 import { createValidator, genesisAt } from '../../services/validator/creation.ts';
-import { entityRoles } from '../../sharing/chain-reader.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, wholeNumber } from '../arguments.ts';
 import { addEntries, addResult, print, printEvent, printFields, printLog } from '../output.ts';
+import { namesOfRoles, rolesText } from '../role-words.ts';
 import { stopSignals } from '../stop-signals.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
@@ -158,7 +159,10 @@ export async function judge(offer: string, options: OperatorOptions & { readonly
     const { step, reason } = judgement.ok ? { step: null, reason: null } : judgement;
     addResult({ offerId, asRecorded: judgement.ok, step, reason, decided: options.decide === true });
     if (judgement.ok) print('The data matches what the owner recorded.');
-    else print(`Step ${judgement.step} fails, ${judgedSteps[judgement.step]}: ${judgement.reason}.`);
+    else
+      print(
+        `Step ${judgement.step} fails, ${judgement.reason === FALSE_PREVIEW ? 'the preview' : judgedSteps[judgement.step]}: ${judgement.reason}.`,
+      );
     if (options.decide) print(judgement.ok ? 'The owner is paid.' : "The buyer received the price and the owner's deposit.");
   });
 }
@@ -176,16 +180,6 @@ export async function compare(first: string, second: string, options: OperatorOp
     if (columns.length === 0) print('No pair of columns has equal values in at least half of the readings.');
     else print('If an owner broke an exclusive sale, `pkg revoke` stops them from starting new trades.');
   });
-}
-
-/** Returns the names of the roles in a bit mask. */
-export function namesOfRoles(roles: number): string[] {
-  return Object.entries(entityRoles).flatMap(([name, bit]) => ((roles & bit) === 0 ? [] : [name]));
-}
-
-/** Formats roles for display. */
-export function rolesText(roles: number): string {
-  return namesOfRoles(roles).join('+') || 'no role';
 }
 
 async function serveKind(kind: Running['name'], homes: readonly string[], options: Parameters<typeof lockOf>[0]): Promise<void> {

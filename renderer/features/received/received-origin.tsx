@@ -15,11 +15,13 @@ export const LINES_MAX = 5;
 /** Warns if the delivered data differs from what the offer stated, or may not mean what was requested. */
 export function OriginWarnings({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
+  const ofPreview = useTexts('previews');
   const { data: origin } = useCall('market.origin', { offerId });
   if (!origin) return null;
   return (
     <>
       {origin.isAsStated === false && <Notice kind="warning">{t('notAsStated')}</Notice>}
+      {origin.hasFalsePreview && <Notice kind="warning">{ofPreview('differs')}</Notice>}
       <Doubts doubts={origin.doubts} />
       {origin.concealed.length > 0 && (
         <Notice kind="warning" title={t('concealedTitle')}>
@@ -57,8 +59,12 @@ export function ReceivedOrigin({ received }: { readonly received: ReceivedView }
       <Disclosure title={t('details')}>
         <KeyValueList
           items={[
-            { label: t('size'), value: <Bytes value={received.fileBytes} /> },
-            { label: t('sha256'), value: <Copyable text={received.fileSha256} label={t('sha256')} />, help: t('sha256Help') },
+            ...(received.fileName === ''
+              ? []
+              : [
+                  { label: t('size'), value: <Bytes value={received.fileBytes} /> },
+                  { label: t('sha256'), value: <Copyable text={received.fileSha256} label={t('sha256')} />, help: t('sha256Help') },
+                ]),
             { label: t('datasetId'), value: <Copyable text={received.datasetId} label={t('datasetId')} /> },
             { label: t('requestId'), value: <Copyable text={received.requestId} label={t('requestId')} /> },
             { label: t('offerId'), value: <Copyable text={received.offerId} label={t('offerId')} /> },

@@ -1,6 +1,6 @@
 /**
  * The judge checks datasets in a worker thread. It must reach a verdict even on datasets that are designed to stall or crash that thread.
- * The number in each test case is the step at which the check must fail (docs/trade.md lists the steps).
+ * The number in each test case is the step at which the check must fail (docs/spec/trade.md lists the steps).
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -47,7 +47,7 @@ async function judged(bytes: Uint8Array): Promise<{ ok: boolean; step?: number; 
   const expected = { datasetId: seed, datasetRoot: 1n, asked: null };
   const data: JudgedFile = { ciphertext, folder: `${ciphertext}-table`, key: { key, label }, expected };
   const thread = new Worker(new URL('../../../../../core/services/authority/judge/judge-thread.ts', import.meta.url), {
-    workerData: { ...data, mod: 'data:,' },
+    workerData: data,
     resourceLimits: JUDGE_LIMITS,
   });
   try {
