@@ -20,15 +20,18 @@ import { warnOfMisreadUnits } from './misread-words.ts';
 export async function show(text: string, options: HomeOptions): Promise<void> {
   const dataset = await withMember(options, (call) => call('dataset.get', { datasetId: id32(text, 'dataset') }));
   const { datasetId, name, state, publishing, owner, rows, offers, datasetRoot, recordedInBlock: block } = dataset;
+  const { part, hasOriginal } = dataset;
   const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
   const seconds = Math.floor(dataset.createdAtMs / 1000);
   const obstacle = dataset.obstacle && errorOf(dataset.obstacle);
   const warnings = dataset.misreadUnits.map(english);
   addResult({ datasetId, name, state, publishing, owner, importedAt: isoTime(seconds), file, rows, columns: columnsOf(dataset) });
+  addResult({ hasOriginal, ...(part && { partOf: part.sourceId }) });
   addResult({ block, datasetRoot, offers, warnings, obstacle: obstacle && errorView(obstacle) });
   printFields({
     ...{ dataset: datasetId, name, state, owner, imported: formatSeconds(BigInt(seconds)) },
-    ...(file.name === '' ? {} : { file: `${file.name}, ${file.bytes} bytes`, rows }),
+    ...(part === null ? {} : { 'part of': `${part.sourceId} (${part.sourceName ?? 'deleted'})` }),
+    ...(rows === 0 ? {} : { file: hasOriginal ? `${file.name}, ${file.bytes} bytes` : 'none; buyers get only the table', rows }),
     ...(block === null ? {} : { recorded: `in block ${block}` }),
     offers,
   });

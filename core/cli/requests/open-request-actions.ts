@@ -55,12 +55,16 @@ function printRequest({ requestId, terms: { price, deadline, exclusiveUntil, che
 }
 
 /** Columns are numbered from 1, as in `--columns`. */
-function matchJson({ datasetId, datasetName: name, verdict, ready, columns }: MatchView) {
-  return { datasetId, name, verdict, ready, columns: columns.map((position) => (position === null ? null : position + 1)) };
+function matchJson({ datasetId, datasetName: name, verdict, ready, columns, onlyAsPart }: MatchView) {
+  const numbers = columns.map((position) => (position === null ? null : position + 1));
+  return { datasetId, name, verdict, ready, columns: numbers, ...(onlyAsPart && { onlyAsPart }) };
 }
 
-const matchLine = ({ datasetId, datasetName, verdict, ready }: MatchView) =>
-  `${datasetId}  "${datasetName}" ${verdictWords[verdict]}${ready || verdict === 'unchecked' ? '' : ' (not published yet)'}`;
+function matchLine({ datasetId, datasetName, verdict, ready, onlyAsPart }: MatchView): string {
+  const line = `${datasetId}  "${datasetName}" ${verdictWords[verdict]}`;
+  if (onlyAsPart) return `${line} (only as a part: use --only-asked)`;
+  return ready || verdict === 'unchecked' ? line : `${line} (not published yet)`;
+}
 
 export async function listOpen(options: HomeOptions & { readonly canMeet?: boolean }): Promise<void> {
   const { home, canMeet } = options;
