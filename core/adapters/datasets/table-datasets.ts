@@ -18,6 +18,7 @@ import { fillTable, tableOf } from '../../dataset/import/rows/filled-table.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
+import { cutView } from '../../dataset/table/cut.ts';
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { type CutPlan, planCut } from '../../dataset/table/cut-plan.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';
@@ -42,6 +43,7 @@ import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
 import { type FolderKeys, finishImport, HomeFolders, removeDatasetFiles } from './home-folders.ts';
 import { jsonOf, type KeyedFolder, readNote, storedFile, writeNote } from './keyed-folder.ts';
+import { holdsNotedPayload, notePayload } from './own-check.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
 import { type CutContents, cutContentsOf, cutFactsOf, writeCut } from './table-cut.ts';
 import {
@@ -216,6 +218,13 @@ export class TableDatasets extends HomeFolders {
     return withTable(this.ownFiles(datasetId), (table) => previewOf(table, fromHex(seed), level, signal));
   }
 
+  /** Returns the preview of a part that is not made yet. It has no seed, so its salt means nothing. */
+  cutPreview(datasetId: Hex, choice: CutChoice, level: PreviewLevel): Promise<string> {
+    return withTable(this.ownFiles(datasetId), async (table) =>
+      previewOf(await cutView(table, await planCut(table, choice)), new Uint8Array(32), level),
+    );
+  }
+
   receivedPreview(offerId: string, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
     return previewOfReceived(this.receivedFiles(offerId), level, signal);
   }
@@ -262,6 +271,7 @@ export class TableDatasets extends HomeFolders {
         watch,
       ),
     );
+    await notePayload(folder, seed, commitment.root);
     await writeNote(folder, commitmentName, JSON.stringify(commitment, withIntegers));
     return commitment;
   }
@@ -287,7 +297,7 @@ export class TableDatasets extends HomeFolders {
   }
 
   /**
-   * Encrypts the payload, then checks the encrypted file as a buyer would.
+   * Encrypts the payload, then checks that the encrypted file would pass the buyer's check.
    * Without this check, a faulty disk could damage the file unnoticed, and the owner would lose the deposit.
    * @throws AppError `DATASET_NOT_SOUND`
    */
@@ -305,14 +315,16 @@ export class TableDatasets extends HomeFolders {
       onProgress: (done) => onProgress?.(done, bytes),
     });
     const { root: datasetRoot } = await this.commitment(facts);
-    const expected = { datasetId: facts.datasetId, datasetRoot, asked: null };
-    const folder = checked(this.ownFiles(facts.datasetId));
-    const verdict = await openTable(outputPath, folder, { key, label }, expected, await this.#hash(), options);
-    await rm(folder.path, { recursive: true, force: true });
+    const own = this.ownFiles(facts.datasetId);
+    const encrypted = { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
     // Collect the garbage now. The next step is proving, which allocates little memory in this process.
     // V8 would therefore not start a collection by itself for a long time.
     if (bytes > LARGE_PAYLOAD_BYTES) releaseGarbage();
-    if (verdict.ok) return { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
+    if (await holdsNotedPayload(outputPath, { key, label }, own, datasetRoot, signal)) return encrypted;
+    const expected = { datasetId: facts.datasetId, datasetRoot, asked: null };
+    const verdict = await openTable(outputPath, checked(own), { key, label }, expected, await this.#hash(), options);
+    await rm(checked(own).path, { recursive: true, force: true });
+    if (verdict.ok) return encrypted;
     throw new AppError('DATASET_NOT_SOUND', {
       what: say`The encrypted file does not match the dataset: ${verbatim(verdict.reason)}.`,
       consequence: 'It was not sent to anybody.',
