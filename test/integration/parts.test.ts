@@ -186,8 +186,8 @@ describe('an offer of only what was asked', () => {
       { datasetId: inner, part: { depth: 2 } },
     ]);
     expect((await call('requirement.matches', { requestId, datasetId })).items).toMatchObject([{ verdict: 'answered' }]);
-    await call('terms.attach', { datasetId, text: 'For research only.' });
-    expect(JSON.stringify(await call('terms.attached', { datasetId: inner }))).toContain('For research only.');
+    const terms = await call('terms.attach', { datasetId, text: 'For research only.' });
+    expect(await call('terms.attached', { datasetId: inner })).toEqual(terms);
   });
 
   test('holds added columns, and the original file only if the owner adds it', async () => {

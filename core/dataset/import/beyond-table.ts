@@ -1,6 +1,6 @@
 /** Finds what an imported file holds beyond its table. A buyer who gets the original file gets all of that. */
 import { z } from 'zod';
-import { type Sentence, say } from '../../base/sentence.ts';
+import { type Said, type Sentence, say } from '../../base/sentence.ts';
 import { titleList } from '../table/cut-plan.ts';
 import type { ReadingAnswers } from './answers.ts';
 import type { Reading } from './recipe.ts';
@@ -41,6 +41,15 @@ export function beyondSentences({ sheets, columns, lines, isExcerpt }: BeyondTab
     ...(lines > 0 ? [say`Title lines, remarks and totals: ${lines}.`] : []),
     ...(isExcerpt ? [say`All cells outside the range or table that was read.`] : []),
   ];
+}
+
+/** Rewords a decision that says what stays in the original file, for a dataset that does not keep that file. */
+export function withoutOriginal(decision: Said): Said {
+  if (typeof decision === 'string' || !decision.template.includes('the original file')) return decision;
+  const [first = '', second = ''] = decision.values;
+  if (decision.template.startsWith('These hidden sheets')) return say`These hidden sheets are not read: ${first}.`;
+  if (!decision.template.startsWith('Each sensor')) return decision;
+  return say`Each sensor in "${first}" becomes a column with its values from "${second}". The other columns are not imported.`;
 }
 
 /** These answers change values, but neither the titles nor the times of a table. */

@@ -2,6 +2,7 @@
  * Computes the cells of a part from the cells of its table, one block at a time. All arithmetic is exact.
  * A value is rounded once, to the nearest step, and a half goes to the even step, as in an import.
  */
+import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
 import { BLOCK_ROWS, SPREAD_MAX } from './constants.ts';
 import { recordedUnit } from './conversion.ts';
@@ -32,8 +33,10 @@ export async function* cutBlocks(
   }));
   const intervalsIn = every && intervalFinder(table, every.ms);
   const outputs = cutters.map(({ cutter }) => cutter.output);
+  assert(outputs.length > 0, 'a part must have a column');
   const finished = function* () {
-    while (outputs[0]?.full.length) yield outputs.map(({ full }) => full.shift() as Cells);
+    // A column that is still computing its last cell fills its block later than the others.
+    while (outputs.every(({ full }) => full.length > 0)) yield outputs.map(({ full }) => full.shift() as Cells);
   };
   for (const { block, begin, end } of blocksWithin(plan)) {
     const intervals = intervalsIn && (await intervalsIn(block, begin, end));

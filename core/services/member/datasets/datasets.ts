@@ -4,6 +4,7 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { lineageDocument, lineageSchema } from '../../../sharing/lineage.ts';
 import type { Participant } from '../home/participant.ts';
 
 /** How many datasets are read from the disk at a time. */
@@ -51,6 +52,9 @@ export async function removeDataset(
   // Remove the document last. After a crash, the dataset is then still listed, and the user can delete it again.
   await (await participant.tables).remove(datasetId);
   await participant.removeDocument(datasetDocument(datasetId));
+  // Nobody was offered the dataset, so only its parts still need its lineage.
+  const known = await participant.records(lineageDocument('0x'), lineageSchema);
+  if (known.every(({ part }) => part?.sourceId !== datasetId)) await participant.documents.remove(lineageDocument(datasetId));
 }
 
 /**

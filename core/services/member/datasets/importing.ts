@@ -1,7 +1,7 @@
 /** Imports the files that an owner has chosen, in the app or with a command, and keeps the settings as a preset if asked. */
 
 import type { Hex } from '../../../base/bytes.ts';
-import { beyondSentences } from '../../../dataset/import/beyond-table.ts';
+import { beyondSentences, withoutOriginal } from '../../../dataset/import/beyond-table.ts';
 import { acceptedBy, topicsOf } from '../../../dataset/import/doubts.ts';
 import { sureSpelling } from '../../../dataset/units/spelling.ts';
 import type { ImportRequest } from '../../../operations/datasets.ts';
@@ -37,7 +37,8 @@ export async function importDataset(
       accepted: accepted ?? [...new Set([...acceptedBy(earlier ?? {}), ...topicsOf(report)])],
     });
   }
-  const { decisions, questions, losses } = report;
+  const { questions, losses } = report;
+  const decisions = original ? report.decisions : report.decisions.map(withoutOriginal);
   const made = (await tables.document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
   const beyond = original ? beyondSentences(report.source.beyond) : [];
   return { work, report: { decisions, questions, losses, beyond, columns: made } };

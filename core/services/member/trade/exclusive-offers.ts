@@ -112,7 +112,7 @@ async function requireNoObstacle(participant: Participant, request: Terms, datas
   if (obstacle === null) return;
   const other = obstacle.datasetId;
   const name = (await participant.documents.load(datasetDocument(other), datasetWorkSchema))?.name ?? other;
-  const consequence = 'Nothing was offered, and no deposit was locked.';
+  const consequence = 'Nothing was offered and no deposit was locked.';
   const data = { datasetId, overlaps: other };
   if (!obstacle.isSure)
     throw new AppError(

@@ -57,7 +57,7 @@ const refusal = (code: string, words: string) => ({ code, text: { what: expect.s
 
 describe('a long table', () => {
   const seconds = Array.from({ length: 3 * BLOCK_ROWS + 5 }, (_, row) => 2 * row - 1000);
-  const values = seconds.map((_, row) => (row % 11 === 0 ? null : ((row * 7919) % 2001) - 1000));
+  const values = seconds.map((_, row) => (row % 11 === 0 ? null : ((row * row * 7919) % 2001) - 1000));
   const states = seconds.map((_, row) => (row % 3 === 0 ? `s${row}` : ''));
   const table = tableOf(numbers('secret', seconds), times(seconds), numbers('level', values, 1), texts(states));
 
@@ -68,6 +68,15 @@ describe('a long table', () => {
     expect(part.cells).toEqual([seconds, values, states].map((cells) => cells.slice(first, end)));
     expect(part.sizes).toEqual([BLOCK_ROWS, BLOCK_ROWS, 200]);
   });
+
+  test.each<CutChoice>([{ round: [{ column: 2, places: 0 }] }, { every: { ms: 2000, take: 'last' } }])(
+    'has all columns in each block if a block of the part ends with one of the table: %j',
+    async (choice) => {
+      const { cells, sizes } = await cut(table, choice);
+      expect([cells[0], cells[1], cells[3], cells[2]?.length]).toEqual([seconds, seconds, states, seconds.length]);
+      expect(sizes).toEqual([BLOCK_ROWS, BLOCK_ROWS, BLOCK_ROWS, 5]);
+    },
+  );
 
   test.each(takes)('is thinned to the %s of each interval', async (take) => {
     const groups = [...Map.groupBy(seconds.keys(), (row) => 5 * Math.floor((seconds[row] as number) / 5))];
