@@ -1,5 +1,5 @@
 /**
- * A client of one proxy (docs/formats-http.md, "Proxy over HTTP").
+ * A client of one proxy (docs/spec/formats-http.md, "Proxy over HTTP").
  * The client verifies the proxy's signatures with the proxy's public key from the network file.
  */
 
@@ -27,7 +27,6 @@ import { previewBoxSchema } from '../../../sharing/trade/preview-claim.ts';
 import { termsSchema } from '../../../sharing/trade/terms-of-use.ts';
 import type { Destination } from '../connection/outgoing.ts';
 import { downloadFile } from '../connection/resumable-download.ts';
-import { uploadFile } from '../connection/resumable-upload.ts';
 import { ServiceConnection } from '../connection/service-connection.ts';
 import type { RequestSigner } from '../request-signature.ts';
 import { rulesOf } from './rules.ts';
@@ -97,6 +96,8 @@ export class ProxyClient {
   }): Promise<void> {
     const signer = this.#signer();
     const { path, sha256, bytes, signal, onProgress } = file;
+    // Few commands upload, and the library would slow the start of all.
+    const { uploadFile } = await import('../connection/resumable-upload.ts');
     try {
       await uploadFile(this.#connection, {
         file: path,
@@ -141,7 +142,7 @@ export class ProxyClient {
 
   /**
    * Stores an encoded header and its source context at the proxy. `headerHash` is the hash of both together.
-   * The source context ties the header to one dataset (docs/formats.md, "Contexts").
+   * The source context ties the header to one dataset (docs/spec/formats.md, "Contexts").
    */
   async putHeader(headerHash: Hex, header: Uint8Array, context: Uint8Array, signal?: AbortSignal): Promise<void> {
     await this.#connection.sendJson({
