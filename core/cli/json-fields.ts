@@ -155,18 +155,22 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
     note: '`kind` is `time`, `number`, `category` (few different texts) or `text`. `min`, `max` and `sum` are exact decimals in the unit of the file. `first` and `last` have a zone only if the file or `--zone` gives one. `duplicates` counts rows that repeat an earlier time. `series` lists the sensors of a table with one row per sensor and time. `preset` appears with `--home`.',
   },
   'dataset import': { fields: 'datasetId rows columns(title kind unit rounded) decisions questions losses' },
+  'dataset cut': {
+    fields: 'datasetId rows columns(title kind unit rounded) decisions questions losses name partOf isNew',
+    note: '`partOf` is the id of the source. `isNew` is false if the same cut was made before.',
+  },
   'dataset publish': { fields: 'datasetId state block datasetRoot' },
   'dataset pause': { fields: 'datasetId state' },
   'dataset copy': { fields: 'datasetId name rows columns(title kind unit)' },
   'dataset remove': { fields: 'datasetId removed' },
   'dataset confirm-units': { fields: 'datasetId confirmed' },
   'dataset list': {
-    list: 'datasetId state name misreadUnits(title recorded inFile)',
-    note: '`misreadUnits` appears if [a unit may be wrong](manual/import.md#units-of-older-datasets).',
+    list: 'datasetId state name partOf misreadUnits(title recorded inFile)',
+    note: 'A part follows its source, whose id is `partOf`. `misreadUnits` appears if [a unit may be wrong](manual/import.md#units-of-older-datasets).',
   },
   'dataset show': {
     fields:
-      'datasetId name state publishing owner importedAt file(name bytes sha256) rows columns(title kind unit) block datasetRoot offers warnings obstacle',
+      'datasetId name state publishing owner importedAt file(name bytes sha256) rows columns(title kind unit) hasOriginal partOf block datasetRoot offers warnings obstacle',
     note: '`offers` is their number. `obstacle` is an error or null.',
   },
   'dataset history': { list: 'event block time transactionHash offerId fields' },
@@ -182,7 +186,7 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   },
   'offer make': {
     fields: `${trial} deposit ${offer} block`,
-    note: `The fields after \`trial\` appear if the data meets the request. ${offerStates} Only a trade of version 1 has \`block\`.`,
+    note: `The fields after \`trial\` appear if the data meets the request. With \`--only-asked\`, \`datasetId\` is the part. ${offerStates} Only a trade of version 1 has \`block\`.`,
   },
   'offer continue': { fields: `${offer} block`, note: 'Only a trade of version 1 has `block`.' },
   'offer list': { list: offer, note: offerStates },
@@ -216,8 +220,8 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'requirement prices': { fields: 'sales low median high', note: 'The prices are null if `sales` is 0.' },
   'requirement past': { list: 'requestId price paid requirement', note: 'The newest request comes first.' },
   'requirement matches': {
-    list: 'datasetId name verdict ready columns',
-    note: 'The best match comes first. The verdict `meets` means that the dataset can be offered as it is.',
+    list: 'datasetId name verdict ready columns onlyAsPart',
+    note: 'The best match comes first. The verdict `meets` means that the dataset can be offered as it is, or with `--only-asked` if `onlyAsPart` is set.',
   },
   'requirement wanted': { list: 'datasetId requests', note: '`requests` counts the open requests that the dataset can be offered for.' },
   'requirement fund': onlyVersion1('block'),

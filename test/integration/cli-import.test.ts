@@ -29,7 +29,7 @@ let home: string;
 
 async function does(...words: string[]): Promise<string> {
   const { code, output, errors } = await vouchsafe([...words, '--home', home], { passphrase });
-  expect(errors).toBe('');
+  expect(errors).toMatch(/^(?:Buyers of this dataset also get the original file.*\n(?: {2}.*\n)+To prevent that.*\n)?$/);
   expect(code).toBe(0);
   return output;
 }

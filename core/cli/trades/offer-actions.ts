@@ -108,7 +108,6 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
     };
     const offer = await call('offer.make', { ...asked, acceptUnits, acceptOverlap, ...(preview && { preview }) }, { onProgress });
     if (asked.part !== undefined) print(`The offer holds the dataset ${offer.datasetId}.`);
-    addResult({ datasetId: offer.datasetId });
     await printOffer(call, offer, home);
     if (preview !== undefined) await tellPreview(call, offer.offerId, preview, home);
   });

@@ -26,6 +26,8 @@ describe('two people with two homes', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
+  const moreThanAsked = (before = '') => new RegExp(`^${before}The buyer gets more than was asked for:\n(?: {2}.*\n)+To offer only .*\n$`);
+
   /** Simulates a person's computer, with its own cache and passphrase. */
   function person(name: string, passphrase: string) {
     const environment = { XDG_CACHE_HOME: at(`${name}-cache`) };
@@ -115,12 +117,15 @@ describe('two people with two homes', () => {
     await ada.isRefused(`offer make ${requirement} ${dataset}`, 'DATASET_NOT_READY');
     expect(await ada.does(`dataset publish ${dataset}`)).toContain('Every reading is proved');
     expect(await ada.does(`offer check ${requirement} ${dataset}`)).toContain('The data meets the requirement.');
-    const made = await ada.does(`offer make ${requirement} ${dataset} --short-windows`, /^--short-windows has no effect: .*\n$/);
+    const made = await ada.does(
+      `offer make ${requirement} ${dataset} --short-windows`,
+      moreThanAsked('--short-windows has no effect: .*\n'),
+    );
     const offer = /^offer (\d+)$/m.exec(made)?.[1] as string;
     expect(made).toContain('Verified by the contract.');
     await ada.isRefused(`offer expire ${offer}`, 'OFFER_TOO_EARLY');
     expect(await ada.does(`offer revoke ${offer}`)).toMatch(/^revoke: final in block \d+\n$/);
-    expect(await ada.does(`offer make ${requirement} ${dataset}`)).toContain(`offer ${offer}\n`);
+    expect(await ada.does(`offer make ${requirement} ${dataset}`, moreThanAsked())).toContain(`offer ${offer}\n`);
     // Neither person has access to the operator's cache, so these proving keys came from the proxies.
     for (const name of ['ada', 'carl']) expect(readdirSync(at(`${name}-cache`, 'vouchsafe', 'artifacts')).length).toBeGreaterThan(0);
 
@@ -163,7 +168,7 @@ describe('two people with two homes', () => {
     const doubted = await ada.run(`offer make ${plain} ${dataset}`);
     expect(doubted.output).toContain('DOUBT  CO2: the greatest value at most 1000 (1000000000 ppm); found: 2400 ppm');
     expect(doubted.code).toBe(1);
-    expect(await ada.does(`offer make ${plain} ${dataset} --accept-units`)).toContain('Verified by the contract.');
+    expect(await ada.does(`offer make ${plain} ${dataset} --accept-units`, moreThanAsked())).toContain('Verified by the contract.');
 
     const settlement = `network settlement --home ${at('network')}`;
     const [, month, debtor] = /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec(await network(settlement)) ?? [];
