@@ -62,12 +62,13 @@ export class Matcher {
     const parts = await knownParts(this.#participant);
     const ids = new Set(parts.size === 0 ? [] : works.map(({ datasetId }) => datasetId));
     const isSkipped = (datasetId: Hex, part = parts.get(datasetId)) => part?.forOffer === true && ids.has(part.sourceId);
-    const unread = works.filter(({ datasetId }) => !this.#places.has(datasetId) && !isSkipped(datasetId));
+    const unread = works.filter(({ datasetId, archived }) => !archived && !this.#places.has(datasetId) && !isSkipped(datasetId));
     const reasons = await mapInTurns(unread, READS_AT_ONCE, (work) => this.#read(work));
     const left = unread.flatMap(({ datasetId }, at) => (reasons[at] ? [[datasetId, reasons[at]] as const] : []));
     return this.#candidates(this.#participant, [works, left, this.#places.size], async () => {
       const reasonOf = new Map(left);
       return works
+        .filter(({ archived }) => !archived)
         .flatMap(({ datasetId, name, state }) => {
           const table = this.#places.get(datasetId) ?? reasonOf.get(datasetId);
           return table === undefined ? [] : [{ datasetId, datasetName: name, ready: state === 'ready' && table !== 'unchecked', table }];
