@@ -71,7 +71,7 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
 
   listener.stage(7, 'Offer');
   away(listener, 'the buyer, the PKG, one proxy of four');
-  const trial = await tryRequest(owner, requestId, sourceId);
+  const trial = await tryRequest(owner, requestId, sourceId, undefined, {});
   if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId, positions);
   listener.check('dry run: every condition holds on the local data', true);
   const [known] = (await sales(owner)).filter((sale) => sale.requestId === requestId);
@@ -125,7 +125,8 @@ async function cutOut(plan: StoryPlan, owner: Participant, requestId: Hex, liste
   listener.done(`${rows} rows of ${columns.length} columns are imported`);
   const { planned, positions } = await offeredData(owner, requestId, source, { part: {} });
   const { work } = await makePart(owner, planned, { forOffer: true });
-  listener.done(`a part is cut: the ${planned.plan.columns.length} requested columns, without the original file`);
+  const { columns: kept, firstRow, endRow } = planned.plan;
+  listener.done(`a part is cut: the ${kept.length} requested columns, without the original file, in ${endRow - firstRow} rows`);
   return { sourceId: source.datasetId, datasetId: work.datasetId, positions };
 }
 
@@ -222,7 +223,7 @@ async function published(
   return requestId;
 }
 
-export async function requirementFor({ data, column, between, keywords }: StoryPlan): Promise<Requirement> {
+export async function requirementFor({ data, column, between, keywords, latest }: StoryPlan): Promise<Requirement> {
   const { columns, time } = await inspectTable(data);
   const numbers = columns.filter(({ kind }) => kind === 'number');
   const found = column === undefined ? numbers[0] : numbers.find(({ name }) => name === column);
@@ -234,6 +235,7 @@ export async function requirementFor({ data, column, between, keywords }: StoryP
     });
   const unit = found.unit === null ? '' : readUnit(found.unit, found.name).recorded;
   const [low, high] = between;
+  const period = latest === undefined ? { fact: 'span', atLeast: '0' } : { fact: 'latest', atMost: latest };
   return {
     version: 2,
     slots: [
@@ -246,7 +248,7 @@ export async function requirementFor({ data, column, between, keywords }: StoryP
           { fact: 'greatest', atMost: high },
         ],
       },
-      ...(time === null ? [] : [{ asks: 'time', kind: 'time' as const, claims: [{ fact: 'span', atLeast: '0' }] }]),
+      ...(time === null ? [] : [{ asks: 'time', kind: 'time' as const, claims: [period] }]),
     ],
     keywords: [...keywords],
   };

@@ -16,6 +16,8 @@ export interface StoryPlan {
   /** The lowest and the highest value that the requirement allows in the column, as decimal numbers. */
   readonly between: readonly [string, string];
   readonly keywords: readonly string[];
+  /** The latest time that the requirement allows, in ISO 8601. The owner sells only the rows up to it. */
+  readonly latest?: string;
   /** The real names of the owner and the buyer. Only the PKG sees them. */
   readonly names?: { readonly owner: string; readonly consumer: string };
 }

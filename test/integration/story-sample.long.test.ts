@@ -2,12 +2,13 @@
 import { expect, test } from 'vitest';
 import { vouchsafe } from '../kit/command-line.ts';
 
-test('the demo passes every stage and check with all 22,695 readings', async () => {
+test('the demo passes every stage and check with one month of the 22,695 readings', async () => {
   const { code, output, errors } = await vouchsafe(['demo'], { msMax: 3_500_000 });
   expect(errors).toBe('');
   const stages = [...output.matchAll(/^Stage (\d+): /gm)].map(([, number]) => Number(number));
   expect(stages).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
   expect(output).toContain('22695 rows of 2 columns are imported');
+  expect(output).toContain('without the original file, in 8385 rows');
   expect(output).toContain('every reading is proved, and three proxies signed storage receipts');
   expect(output).toContain('checked: the contract refuses the offer: ExclusivelyTaken');
   expect(output).toContain('a chart of 100 points and 20 sample rows');

@@ -31,6 +31,8 @@ import { printTrial } from '../trades/trade-words.ts';
 import { chainIdOf } from './network-source.ts';
 
 const SAMPLE = new URL('../../../resources/sample/machine-temperature.csv', import.meta.url);
+/** The buyer asks for December 2013, which has the sample's lowest and highest readings. */
+const SAMPLE_LATEST = '2013-12-31T23:59:59Z';
 const OWN_CHAIN_ID = 76401;
 /** The smallest number of authorities that still leaves a majority after two of them fail. */
 const COMPANIES_MIN = 5;
@@ -87,6 +89,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       data,
       between: [low, high],
       keywords: ['temperature', 'machine'],
+      ...(options.data === undefined && companies === 1 ? { latest: SAMPLE_LATEST } : {}),
       ...(options.column === undefined ? {} : { column: options.column }),
     };
     const network = await networkPlanOf(options, plan, report);
