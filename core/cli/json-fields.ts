@@ -19,7 +19,7 @@ const offerStates = 'The state is `none`, `open`, `sold`, `paid`, `at-fault`, `n
 const purchase = 'offerId state requestId datasetId outcome reason';
 const purchaseStates = 'The state is `found`, `fetched`, `bought`, `opened`, `received`, `refused` or `ended`.';
 const trial = 'holds trial(asks column fits doubt conditions)';
-const request = 'requestId buyer price deadline exclusiveUntil requirement';
+const request = 'requestId buyer price deadline exclusiveUntil checkOnDelivery requirement';
 const listing = 'datasetId title columns moreColumns rows period keywords terms';
 const backup = 'file kind savedAt bytes documents datasets received ciphertexts';
 const survey = 'threshold mayFail handOverPending members(name url account answers hasShare isOwn)';
@@ -192,7 +192,7 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'offer expire': endedOffer,
   'offer post': onlyVersion1(`${offer} block`),
 
-  'requirement publish': published,
+  'requirement publish': { fields: `${published.fields} checkOnDelivery` },
   'requirement continue': published,
   'requirement list': {
     list: 'requestId state requirement marketClosed',
@@ -200,7 +200,7 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   },
   'requirement open': { list: `${request} match`, note: '`--can-meet` adds `match`, the best dataset.' },
   'requirement offers': {
-    list: `${offer} columns(title unit decimals rounded) extent terms sales(paid atFault) doubts rounding`,
+    list: `${offer} columns(title unit decimals rounded) extent terms sales(paid atFault) checkOnDelivery doubts rounding`,
     note: "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer.",
   },
   'requirement show': {

@@ -37,12 +37,6 @@ try {
 
   await hands.become('Ada');
   const datasetId = (await ask(window, 'dataset.list', {})).items[0]?.datasetId ?? '';
-  await ask(window, 'dataset.publish', { datasetId });
-  await until(
-    'the record',
-    () => ask(window, 'dataset.get', { datasetId }),
-    ({ state }) => state === 'ready',
-  );
   await take('home');
   await open(`/open-requirements/${requestId}`);
   await take('offer');
@@ -55,7 +49,7 @@ try {
   await window.getByRole('button', { name: /^Import [\d,]+ rows/ }).waitFor();
   await take('import');
 
-  const { offerId } = await ask(window, 'offer.make', { requestId, datasetId, columns: null });
+  const { offerId } = await ask(window, 'offer.make', { requestId, datasetId, columns: null, part: {} });
   await until(
     'the offer',
     () => ask(window, 'offer.get', { offerId }),
