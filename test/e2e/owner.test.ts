@@ -98,7 +98,7 @@ test('the request screen shows why a dataset does not match, and one click accep
   await see('Does your column “outlet (bar)” hold “pressure”?');
   await look('nearly');
   await hands.press('Yes, use this column');
-  await see(/^About \d+ seconds? on this computer/);
+  await see(/^Proving every reading takes about \d+ seconds?/);
 });
 
 test('the app keeps the chosen dataset as a filter while the owner goes from the list of requests to an offer', async () => {

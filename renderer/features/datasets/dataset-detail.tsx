@@ -14,6 +14,7 @@ import {
   Notice,
   ProgressList,
   Query,
+  Row,
   Stack,
   StateBadge,
   Tabs,
@@ -71,14 +72,9 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
             </Button>
           ) : null}
           {dataset.columns.length > 0 && <MakePart dataset={dataset} />}
-          {next === 'publish' || next === 'continue' ? (
-            <Button
-              kind={next === 'publish' ? 'secondary' : 'primary'}
-              icon={next === 'publish' ? <Lock /> : <Play />}
-              busy={publish.running}
-              onPress={() => publish.start({ datasetId })}
-            >
-              {t(`action.${next}`)}
+          {next === 'continue' ? (
+            <Button kind="primary" icon={<Play />} busy={publish.running} onPress={() => publish.start({ datasetId })}>
+              {t('action.continue')}
             </Button>
           ) : null}
           {publishing && state !== 'ready' ? (
@@ -107,7 +103,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
             { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} /> },
             { id: 'data', label: t('tab.data'), content: <DatasetData dataset={dataset} /> },
             { id: 'sharing', label: t('tab.sharing'), count: offers, content: <DatasetSharing dataset={dataset} /> },
-            { id: 'terms', label: t('tab.terms'), content: <DatasetSale dataset={dataset} /> },
+            { id: 'terms', label: t('tab.terms'), content: <Sale dataset={dataset} publish={publish} /> },
             { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },
           ]}
         />
@@ -152,14 +148,31 @@ function Obstacle({
   );
 }
 
-/** Shows the progress of recording a dataset on the chain. */
-function Progress({
-  dataset,
-  publish,
-}: {
+interface Recording {
   readonly dataset: DatasetView;
   readonly publish: ReturnType<typeof useTask<'dataset.publish'>>;
-}) {
+}
+
+/** An offer records what it holds, so only the catalogue needs the record of a whole dataset. */
+function Sale({ dataset, publish }: Recording) {
+  const t = useTexts('datasets');
+  return (
+    <Stack gap={3}>
+      <DatasetSale dataset={dataset} />
+      {nextAction(dataset) === 'publish' && (
+        <Row wrap gap={3}>
+          <Button icon={<Lock />} busy={publish.running} onPress={() => publish.start({ datasetId: dataset.datasetId })}>
+            {t('action.publish')}
+          </Button>
+          <Text tone="quiet">{t(dataset.hasOriginal ? 'action.publish-file' : 'action.publish-help')}</Text>
+        </Row>
+      )}
+    </Stack>
+  );
+}
+
+/** Shows the progress of recording a dataset on the chain. */
+function Progress({ dataset, publish }: Recording) {
   const t = useTexts('datasets');
   const network = useCall('network.status', {});
   const { obstacle, publishing } = dataset;
@@ -170,11 +183,11 @@ function Progress({
   };
   const steps = datasetSteps(dataset);
   const current = steps.find(({ state }) => state !== 'done')?.id;
+  const isIdle = nextAction(dataset) === 'publish';
+  if (isIdle && !publish.running && publish.error === null) return null;
   return (
     <Stack gap={3}>
-      {nextAction(dataset) === 'publish' ? (
-        <Text tone="quiet">{t(dataset.hasOriginal ? 'action.publish-file' : 'action.publish-table')}</Text>
-      ) : (
+      {!isIdle && (
         <ProgressList
           label={t('progress')}
           steps={steps.map(({ id, state, waitsFor }) => {

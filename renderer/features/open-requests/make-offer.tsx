@@ -24,7 +24,6 @@ import {
   Notice,
   Query,
   Row,
-  Stack,
   TaskProgress,
   Text,
   Time,
@@ -36,6 +35,7 @@ import { Disclosure } from '../my-requests/disclosure.tsx';
 import { SaidLines } from '../my-requests/offer-notes.tsx';
 import { Contents } from '../parts/contents.tsx';
 import { PreviewChoice } from '../previews/preview-choice.tsx';
+import styles from './make-offer.module.css';
 
 interface OfferProps {
   readonly requirement: RequirementView;
@@ -54,6 +54,7 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
   const t = useTexts('open-requests');
   const ofParts = useTexts('parts');
   const ofPreviews = useTexts('previews');
+  const language = useLanguage();
   const [path, navigate] = useLocation();
   const make = useTask('offer.make');
   const [original, setOriginal] = useState(false);
@@ -74,14 +75,16 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
     );
   const isBlocked = ({ conflict, isRecorded }: OfferContentsView) =>
     result.isPlaceholderData || (isOffline && !isRecorded) || (conflict === 'unknown' ? !acceptOverlap : conflict !== null);
+  const workAhead = ({ isRecorded, provingSeconds }: OfferContentsView) =>
+    provingSeconds > 0 ? t('make.proving', { time: roughDuration(provingSeconds, language) }) : !isRecorded && t('make.records');
   return (
     <Card title={ofParts('gets')} actions={!make.running && change}>
       <Query result={result}>
         {(contents) => (
-          <Stack gap={3}>
+          <div className={styles.offer}>
             <Contents contents={contents} source={dataset} />
             <Original file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
-            <Deal terms={terms} datasetId={contents.offeredId ?? dataset.datasetId} provingSeconds={contents.provingSeconds} />
+            <Deal terms={terms} datasetId={contents.offeredId ?? dataset.datasetId} />
             <Disclosure title={t('make.preview', { level: ofPreviews(`level.${preview ?? 'none'}`) })}>
               <PreviewChoice datasetId={dataset.datasetId} cut={contents.cut} level={preview} onChange={setPreview} />
             </Disclosure>
@@ -98,24 +101,24 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
             )}
             {isOffline && <Notice kind="info">{t(contents.isRecorded ? 'make.offline' : 'make.offline-unrecorded')}</Notice>}
             {contents.offeredId !== null && !make.running && <Obstacle datasetId={contents.offeredId} />}
-            <TaskProgress task={make} title={t('make.running')} />
-            <Row align="center" gap={4} wrap>
-              <Button
-                kind="primary"
-                icon={<ShieldCheck />}
-                busy={make.running}
-                isDisabled={!make.running && isBlocked(contents)}
-                onPress={start}
-              >
-                {t('make.start')}
-              </Button>
-              {(make.running || !contents.isRecorded) && (
+            <div className={styles.decision}>
+              <TaskProgress task={make} title={t('make.running')} />
+              <Row align="center" gap={4}>
+                <Button
+                  kind="primary"
+                  icon={<ShieldCheck />}
+                  busy={make.running}
+                  isDisabled={!make.running && isBlocked(contents)}
+                  onPress={start}
+                >
+                  {t('make.start')}
+                </Button>
                 <Text tone="quiet" size="small">
-                  {t(make.running ? 'make.cancel-note' : 'make.records')}
+                  {make.running ? t('make.cancel-note') : workAhead(contents)}
                 </Text>
-              )}
-            </Row>
-          </Stack>
+              </Row>
+            </div>
+          </div>
         )}
       </Query>
     </Card>
@@ -149,11 +152,7 @@ function Original({
   );
 }
 
-function Deal({
-  terms: { price, deposit, exclusiveUntil },
-  datasetId,
-  provingSeconds,
-}: Pick<RequirementView, 'terms'> & Pick<OfferContentsView, 'provingSeconds'> & { readonly datasetId: string }) {
+function Deal({ terms: { price, deposit, exclusiveUntil }, datasetId }: Pick<RequirementView, 'terms'> & { readonly datasetId: string }) {
   const t = useTexts('open-requests');
   const language = useLanguage();
   const termsName = useTermsName();
@@ -167,7 +166,6 @@ function Deal({
     },
     termsOfUse !== undefined && { label: t('make.terms'), value: termsOfUse === null ? t('make.no-terms') : termsName(termsOfUse) },
     exclusiveUntil > 0 && { label: t('exclusive'), value: <Time seconds={exclusiveUntil} />, help: t('exclusive-help') },
-    provingSeconds > 0 && { label: t('make.proving'), value: t('make.proving-time', { time: roughDuration(provingSeconds, language) }) },
   ];
   return <KeyValueList items={facts.filter((fact) => fact !== false)} />;
 }
