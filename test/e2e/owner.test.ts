@@ -312,7 +312,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   const tick = (name: string) => dialog.getByRole('listitem').getByText(name, { exact: true }).click();
   await hands.agree('None');
   await see('Choose at least one column.');
-  await tick('Flow (m³/h)');
+  await tick('Flow (m3/h)');
   await dialog.getByRole('searchbox').fill('tank 58');
   await hands.agree('All');
   await hands.agree('Rename or round Tank 58 (°C)');
@@ -340,7 +340,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.choose(/^Plant/);
   await hands.press('See open requests');
   await hands.choose(/Flow of a plant/);
-  await see('2 of 61: time, Flow (m³/h)');
+  await see('2 of 61: time, Flow (m3/h)');
   await window.getByText(/^Add the original file/).click();
   await see(/Level/);
   await look('original');
@@ -360,7 +360,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   const offerId = window.url().split('/').at(-1) ?? '';
   await buy(window, sample.consumer, offerId);
   const received = (await ask(window, 'received.list', {})).items.find((each) => each.offerId === offerId);
-  expect(received).toMatchObject({ rows: 48, columns: [{ name: 'time' }, { name: 'Flow' }, { name: 'Temperature', scale: 1 }] });
+  expect(received).toMatchObject({ rows: 48, columns: [{ name: 'time' }, { name: 'Flow (m3/h)' }, { name: 'Temperature', scale: 1 }] });
   await hands.open('My requests');
   await hands.choose(/Flow of a plant/);
   await see(/^The readings are checked on delivery/);
