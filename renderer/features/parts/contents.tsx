@@ -61,7 +61,7 @@ export function Contents({
               <tr key={row}>
                 {columns.map(({ source: position, type }, place) => (
                   <td key={position} data-kind={type}>
-                    {type === 'number' ? localDecimal(cells[place] ?? '', language) : cells[place]}
+                    {(type === 'number' ? localDecimal(cells[place] ?? '', language) : cells[place]) || '–'}
                   </td>
                 ))}
               </tr>

@@ -79,17 +79,20 @@ export function PartDialog(props: PartDialogProps) {
             draft={draft}
             reading={reading}
             limited={limited}
+            hasRows={error === null}
             onChange={change}
           />
         ) : (
           <Text tone="quiet">{t('period.none')}</Text>
         )}
       </div>
-      {contents !== undefined && !lacksColumns && (
-        <Section title={t(asked === undefined ? 'holds' : 'gets')}>
-          <Contents contents={contents} source={dataset} />
-        </Section>
-      )}
+      <div className={styles.result}>
+        {contents !== undefined && !lacksColumns && (
+          <Section title={t(asked === undefined ? 'holds' : 'gets')}>
+            <Contents contents={contents} source={dataset} />
+          </Section>
+        )}
+      </div>
       {children}
     </Dialog>
   );

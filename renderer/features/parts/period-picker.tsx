@@ -20,6 +20,8 @@ interface PickerProps {
   readonly reading: PartReading;
   /** The cut with the limits of a request, if the part is for an offer. */
   readonly limited: CutChoice | undefined;
+  /** False if the choice gives no part. The chart then shows the whole dataset. */
+  readonly hasRows: boolean;
   readonly onChange: (change: Partial<PartDraft>) => void;
 }
 
@@ -34,7 +36,7 @@ export function PeriodPicker(props: PickerProps) {
       <TextField
         label={t(`period.${name}`)}
         value={draft[name]}
-        placeholder={t(`period.${name}-empty`)}
+        placeholder={t(props.limited === undefined ? `period.${name}-empty` : 'period.asked')}
         onChange={(typed) => onChange({ [name]: typed })}
         problem={found ? `${t(`period.${found.problem}`)} ${spellings && t('period.suggestion', { spellings })}` : null}
       />
@@ -73,13 +75,13 @@ export function PeriodPicker(props: PickerProps) {
 }
 
 /** Shows the period with half its length on each side, so the next drag can both narrow and widen it. */
-function Readings({ dataset, drawn, draft, reading, limited, onChange }: PickerProps & { readonly drawn: ColumnView }) {
+function Readings({ dataset, drawn, draft, reading, limited, hasRows, onChange }: PickerProps & { readonly drawn: ColumnView }) {
   const t = useTexts('parts');
   const zone = zoneOfDataset(dataset);
   const cut = limited ?? reading.cut;
   const ends = [cut?.toMs, cut?.latestMs].filter((end) => end !== undefined);
   const [fromMs, toMs] = useSettled([cut?.fromMs ?? null, ends.length === 0 ? null : Math.min(...ends)] as const);
-  const margin = fromMs === null || toMs === null ? null : (toMs - fromMs) / 2;
+  const margin = fromMs === null || toMs === null || !hasRows ? null : (toMs - fromMs) / 2;
   const range = margin === null ? { from: null, to: null } : { from: (fromMs ?? 0) - margin, to: (toMs ?? 0) + margin };
   const place = { kind: 'own', datasetId: dataset.datasetId } as const;
   const series = useCall('table.series', { place, source: drawn.source, ...range, buckets: BUCKETS }, { keepPrevious: true });
