@@ -1,5 +1,6 @@
 /** Tests deleting with real services: during a sale, with a storage node away, after a crash, and with homes that are restored. */
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { cpSync, existsSync, readdirSync, readFileSync, watch } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -11,8 +12,10 @@ import type { Call } from '../../core/services/member/member.ts';
 import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
 import { restoreHome } from '../../core/services/member/restore/restore.ts';
 import { draftSale } from '../../core/services/member/trade/selling.ts';
+import { begin, vouchsafe } from '../kit/command-line.ts';
 import { codeOf } from '../kit/services-scene.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
+import { memberAt } from '../kit/typing-member.ts';
 
 const DAY = 24 * 3600;
 const patience = { timeout: 120_000 };
@@ -185,4 +188,36 @@ test('finishes at the next start, at whichever write the program has crashed', a
     expect([existsSync(at('owner', 'datasets', datasetId.slice(2))), filesAtNodes()]).toEqual([false, before]);
     await reopen();
   }
+}, 600_000);
+
+test('the command finishes a deletion during which both it and a storage node were killed', async () => {
+  const before = filesAtNodes();
+  const datasetId = await recorded();
+  await owner.close();
+  const run = { passphrase: net.lock.passphrase };
+  const home = net.services.proxies[0] as string;
+  await net.stop(home);
+  const node = begin(['proxy', '--home', home], run);
+  await node.says('ready: ');
+  const words = ['dataset', 'delete', datasetId, '--home', at('owner')];
+  /** Runs the command, and kills `victim` or else the command at the first change in `folder`. */
+  const killAt = async (folder: string, victim?: typeof node) => {
+    const watcher = watch(folder);
+    const command = begin(words, run);
+    await once(watcher, 'change');
+    watcher.close();
+    await (victim ?? command).end('SIGKILL');
+    await command.end('SIGKILL');
+  };
+  await killAt(at('owner', 'ciphertexts'));
+  const { types } = memberAt(at('owner'), run);
+  expect(await types('dataset', 'list')).toContainEqual(expect.objectContaining({ datasetId, state: 'deleting', nodes: [] }));
+  await killAt(join(home, 'ciphertexts'), node);
+  const { code, output, errors } = await vouchsafe(words, run);
+  expect([code, errors, output]).toEqual([0, '', expect.stringContaining('storage node 1: not confirmed: it does not answer')]);
+  await net.start(home);
+  expect(await types('dataset', 'delete', datasetId)).toMatchObject({ state: 'deleted' });
+  expect(await types('dataset', 'list', '--deleted')).toContainEqual(expect.objectContaining({ datasetId, state: 'deleted' }));
+  expect([filesOf('owner').filter((name) => name.includes(datasetId.slice(2))), filesAtNodes()]).toEqual([[], before]);
+  owner = await programOf(await net.reopen('owner'));
 }, 600_000);
