@@ -1,5 +1,7 @@
 /** Builds the views of trades of version 1, and of their received data. */
 
+import { existsSync } from 'node:fs';
+import { datasetPaths } from '../adapters/datasets/home-folders.ts';
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../base/bytes.ts';
@@ -49,7 +51,7 @@ export async function requirementOffers(home: FirstHome, requestId: Hex): Promis
 export async function receivedList(home: FirstHome): Promise<ReceivedView[]> {
   const found: ReceivedView[] = [];
   for (const work of await purchases(home)) {
-    const document = hasData(work) ? await home.description({ kind: 'received', offerId: work.offerId }) : undefined;
+    const document = hasData(home, work) ? await home.description({ kind: 'received', offerId: work.offerId }) : undefined;
     if (document === undefined) continue;
     const { offerId, requestId, datasetId, state } = work;
     found.push({
@@ -120,8 +122,9 @@ export async function paymentList(home: FirstHome): Promise<PaymentView[]> {
   return payments;
 }
 
-function hasData(work: PurchaseWork | undefined): boolean {
-  return work?.state === 'received' || work?.state === 'ended';
+/** The buyer may have deleted the data. */
+function hasData({ home }: FirstHome, work: PurchaseWork | undefined): boolean {
+  return (work?.state === 'received' || work?.state === 'ended') && existsSync(datasetPaths.received(home, work.offerId));
 }
 
 /** Returns the views of the given trades. Skips trades in which this profile is neither the owner nor the buyer. */
@@ -163,7 +166,7 @@ export async function tradeView(home: FirstHome, offerId: string): Promise<Offer
     outcome: outcomeOf(offer, work, purchase),
     possibleSteps: offer === null ? [] : possibleSteps(side, offer, grant, now),
     obstacle: null,
-    received: hasData(purchase),
+    received: hasData(home, purchase),
   };
 }
 

@@ -160,6 +160,18 @@ test('the owner sees a dataset of version 1 with its rows, and a restore finds i
   await program.close();
 });
 
+test('both sides delete data of version 1', async () => {
+  const { datasetId, offers } = net.contents;
+  const [selling, buying] = [await openProgram(await net.open('owner'), host), await openProgram(buyer, host)];
+  await buying.call('received.delete', { offerId: offers.paid });
+  expect(await buying.call('received.list', {})).toMatchObject({ total: 4 });
+  const { obstacle, nodes } = await selling.call('dataset.delete', { datasetId }, { isCommand: true });
+  expect([obstacle, nodes.filter(({ state }) => state !== 'kept' && state !== 'deleted')]).toEqual([null, []]);
+  expect(await selling.call('offer.get', { offerId: offers.paid })).toMatchObject({ chainState: 'paid' });
+  await Promise.all([selling.close(), buying.close()]);
+  buyer = await net.open('buyer');
+});
+
 test('the buyer reclaims the money locked for a requirement without offers', async () => {
   await net.wait(8 * DAY);
   const { address } = buyer.keysOf(0).account;

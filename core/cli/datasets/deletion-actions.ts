@@ -36,7 +36,7 @@ export async function deleteDataset(text: string, options: HomeOptions & { reado
   addResult({ ...deletionResult(deletion), parts: deletion.parts.map(deletionResult), keptParts: kept });
   for (const each of all) {
     const done = each.nodes.length === 0 ? '' : ' It has no open offer.';
-    if (each.obstacle === null) print(`"${each.name}" is deleted from this home.${done}`, ...nodeLines(each));
+    if (each.obstacle === null || each.nodes.length > 0) print(`"${each.name}" is deleted from this home.${done}`, ...nodeLines(each));
     else print(`The deletion of "${each.name}" has begun, but is not finished. Open offers may still be bought.`);
   }
   if (kept.length > 0) {

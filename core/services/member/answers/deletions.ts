@@ -33,8 +33,10 @@ export function deletionAnswers(member: Member): Answers<keyof typeof deletionOp
     'dataset.delete': (asked, caller) => deleteDataset(member, asked, caller),
     'deletion.list': (asked) => listDeletions(participant, asked, (id) => obstacleOf(member, { kind: 'deletion', id })),
     'received.delete': async ({ offerId }) => {
+      const first = await participant.version1;
+      const older = (await first?.owns({ offerId })) ? await first?.views.trade(offerId) : undefined;
       // This needs no network, so the chain's state is not required even for a command.
-      await deleteReceived(participant, await offerGet(member, offerId, { side: 'consumer' }, {}));
+      await deleteReceived(participant, older ?? (await offerGet(member, offerId, { side: 'consumer' }, {})));
       changed('received', 'offers');
       return {};
     },

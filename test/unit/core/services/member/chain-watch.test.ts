@@ -23,6 +23,7 @@ async function watching() {
   const participant = {
     pseudonyms: [{ address: '0x01' }],
     network: {},
+    documents: { list: async () => [] },
     clock: { nowMs: () => Date.now() },
     membership: { reportPseudonyms: async () => undefined },
     index: { catchUp: async () => ({ seconds: 0 }), onChange: (hear: () => void) => Object.assign(home, { hear }) },
