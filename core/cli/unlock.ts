@@ -66,7 +66,7 @@ export function withDocuments<Result>(
       try {
         const { documents } = await readHome(store);
         await settleFolders(options.home, await datasetIdsIn(documents));
-        await sealFolders(options.home, store.folderKey, { onSealing: showSealing, onUnreadable: printError });
+        await sealFolders(options.home, store.folderKey, { onSealing: showSealing, onNotSealed: printError });
         return await work(documents, store.folderKey);
       } finally {
         await store.close();

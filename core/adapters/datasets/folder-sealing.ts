@@ -22,11 +22,11 @@ export interface SealingWatch {
   /** Gets the numbers of bytes. The last call has `done` equal to `total`. It is not called if there is nothing to do. */
   readonly onSealing?: ((done: number, total: number) => void) | undefined;
   /** Gets one error if some folders stay as they are. */
-  readonly onUnreadable?: ((error: AppError) => void) | undefined;
+  readonly onNotSealed?: ((error: AppError) => void) | undefined;
 }
 
 /** The caller must hold the home's lock, and nothing may read the folders during this call. */
-export async function sealFolders(home: string, keys: FolderKeys, { onSealing, onUnreadable }: SealingWatch): Promise<void> {
+export async function sealFolders(home: string, keys: FolderKeys, { onSealing, onNotSealed }: SealingWatch): Promise<void> {
   let failure: AppError | undefined;
   /** One folder that fails must not keep the home from opening, or the other folders from being encrypted. */
   const fail = (path: string, cause: unknown) => {
@@ -57,7 +57,7 @@ export async function sealFolders(home: string, keys: FolderKeys, { onSealing, o
     await sealFolder(folder, files, onBytes).catch((cause: unknown) => fail(folder.path, cause));
     onBytes(end - done);
   }
-  if (failure !== undefined) onUnreadable?.(notSealed(failure));
+  if (failure !== undefined) onNotSealed?.(notSealed(failure));
 }
 
 /** Only temporary folders have a dot in their name. */

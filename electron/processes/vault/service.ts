@@ -54,7 +54,7 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
     workplace: remoteWorkplace((kind) => connected(surroundings, kind)),
     onFaultyAuthority: warnOfAuthority(warnings, host),
     onUnreadable: logError,
-    onSealing: sealingTask(home, host),
+    ...sealingTask(home, host),
   };
   const opened = create === undefined ? await openParticipant(place) : (await createParticipant({ ...place, ...create })).participant;
   const participant = await withLatestNetwork(opened, place, logError);

@@ -136,7 +136,7 @@ export class Participant {
   readonly #workplace: Workplace;
   readonly #filesOf: FilesOfCircuit;
   readonly #onUnreadable: (error: AppError) => void;
-  readonly #onSealing: SealingWatch['onSealing'];
+  readonly #sealing: SealingWatch;
   readonly #proxyClients: readonly ProxyClient[];
   #version1: Promise<Version1 | undefined> | undefined;
   #tables: Promise<TableWorkshop> | undefined;
@@ -156,7 +156,7 @@ export class Participant {
     this.documents = parts.documents;
     this.transfer = config.transfer ?? {};
     this.#onUnreadable = config.onUnreadable ?? (() => undefined);
-    this.#onSealing = config.onSealing;
+    this.#sealing = { onSealing: config.onSealing, onNotSealed: config.onNotSealed ?? this.#onUnreadable };
     this.#store = parts.store;
     this.folders = new HomeFolders(parts.store.folder, parts.store.folderKey);
     this.#seed = parts.seed;
@@ -407,7 +407,7 @@ export class Participant {
   async #openTables(): Promise<TableWorkshop> {
     const { folderKey } = this.#store;
     const tables = await this.#workplace.openTables(this.home, await datasetIdsIn(this.documents), folderKey);
-    await sealFolders(this.home, folderKey, { onSealing: this.#onSealing, onUnreadable: this.#onUnreadable });
+    await sealFolders(this.home, folderKey, this.#sealing);
     return tables;
   }
 }

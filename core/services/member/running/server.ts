@@ -1,4 +1,5 @@
 /** `vouchsafe run`: holds a member's home, keeps the member's program going, and answers the commands of that home. */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Socket } from 'node:net';
 import { listenInHome } from '../../../adapters/home/home-socket.ts';
@@ -12,6 +13,7 @@ import { type OperationName, operations } from '../../../operations/table.ts';
 import { type CallContext, faultText } from '../../hosting/link.ts';
 import { warnOfAuthority } from '../answers/network.ts';
 import { isRenewed } from '../home/participant-home.ts';
+import { sealingTask } from '../home/sealing-task.ts';
 import type { Member } from '../member.ts';
 import { prepareForCommand } from '../program.ts';
 import { KeptProgram } from './kept-program.ts';
@@ -44,7 +46,12 @@ export async function runMember(
 
   // The store stays open while the program is reopened, so no other process can take the home in between.
   const store = await HomeStore.open(home, lock);
-  const kept = new KeptProgram({ home, lock, store, onUnreadable: warn, onFaultyAuthority }, host, warnings, onFailure);
+  const kept = new KeptProgram(
+    { home, lock, store, onUnreadable: warn, onFaultyAuthority, ...sealingTask(home, host) },
+    host,
+    warnings,
+    onFailure,
+  );
   const onFault = (error: unknown) => logWarning(faultText(error));
   const serve = async (socket: Socket) => {
     const channel = await openChannel(socket, 'server', store.accessForChild().key);

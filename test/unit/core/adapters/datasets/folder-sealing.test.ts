@@ -65,7 +65,7 @@ describe.each([
       vi.spyOn(KeyedFile.prototype, 'finish')
         .mockImplementationOnce(finish)
         .mockRejectedValue(writeFailure(made.home, { code: 'ENOSPC' }));
-      await sealFolders(made.home, testKeys, { onUnreadable: (error) => failures.push(error) });
+      await sealFolders(made.home, testKeys, { onNotSealed: (error) => failures.push(error) });
       vi.restoreAllMocks();
       expect(failures.map(({ code }) => code)).toEqual(plainDescription(made.folder.path) ? ['STORED_DATA_NOT_ENCRYPTED'] : []);
       expect(await contentOf(made)).toEqual(content);
