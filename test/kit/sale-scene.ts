@@ -41,6 +41,8 @@ export class MemoryTrade {
     this.afterOffer();
     return found;
   };
+  offerIds = async ({ datasetId }: { datasetId?: Hex }) =>
+    [...this.offers.values()].filter((offer) => offer.datasetId === datasetId).map(({ offerId }) => offerId);
   readonly words = new Map<bigint, string>();
   offerWords = async (offerId: bigint) => ({ words: this.words.get(offerId) ?? '' });
   soldOffers = async () => [];

@@ -4,23 +4,36 @@ import { addEntries, print } from '../output.ts';
 import { withStored } from '../stored-answers.ts';
 import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
+import { deletionResult, nodeLines, repeatLine } from './deletion-words.ts';
 import { warnOfMisreadUnits } from './misread-words.ts';
 
 const marker = (depth: number) => (depth === 0 ? '' : `${'  '.repeat(depth)}part: `);
 
-/** Lists the datasets that are stored in this home, with each part under its source. */
-export async function listDatasets(options: HomeOptions): Promise<void> {
-  const all = await withStored(options, (answers) => answers['dataset.stored']());
-  addEntries(
-    all.map(({ misreadUnits, part, ...dataset }) => ({
-      ...dataset,
-      ...(part && { partOf: part.sourceId }),
-      ...(misreadUnits.length > 0 ? { misreadUnits } : {}),
-    })),
-  );
-  if (all.length === 0) print(`No dataset yet. Import one with: ${command('dataset import FILE', options.home)}`);
+/** Lists the datasets that are stored in this home, with each part under its source. The unfinished deletions follow. */
+export async function listDatasets(options: HomeOptions & { readonly archived?: true; readonly deleted?: true }): Promise<void> {
+  const { archived, deleted, home } = options;
+  const { stored, deletions } = await withStored(options, async (answers) => ({
+    stored: deleted ? [] : await answers['dataset.stored'](),
+    deletions: archived ? [] : (await answers['deletion.list']({ unfinished: !deleted })).items,
+  }));
+  // After a crash, a dataset that is being deleted may still be stored.
+  const going = new Set(deletions.map(({ datasetId }) => datasetId));
+  const all = stored.filter((dataset) => dataset.archived === archived && !going.has(dataset.datasetId));
+  const entries = all.map(({ misreadUnits, part, ...dataset }) => ({
+    ...dataset,
+    ...(part && { partOf: part.sourceId }),
+    ...(misreadUnits.length > 0 ? { misreadUnits } : {}),
+  }));
+  addEntries([...entries, ...deletions.map(deletionResult)]);
   for (const dataset of all) {
     print(`${dataset.datasetId}  ${dataset.state.padEnd(9)}  ${marker(dataset.part?.depth ?? 0)}${dataset.name}`);
-    warnOfMisreadUnits(options.home, dataset);
+    warnOfMisreadUnits(home, dataset);
   }
+  for (const each of deletions) print(`${each.datasetId}  ${each.state.padEnd(9)}  ${each.name}`, ...nodeLines(each));
+  if (deletions.some(({ state }) => state === 'deleting')) print(repeatLine({ datasetId: 'DATASET' }, home));
+  const isEmpty = all.length + deletions.length === 0;
+  if (!archived && stored.some((dataset) => dataset.archived))
+    print(`To see the archive, run: ${command('dataset list --archived', home)}`);
+  else if (isEmpty && (archived || deleted)) print(`No dataset is ${archived ? 'archived' : 'deleted'}.`);
+  else if (isEmpty) print(`No dataset yet. Import one with: ${command('dataset import FILE', home)}`);
 }

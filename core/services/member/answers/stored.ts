@@ -22,10 +22,10 @@ export function storedAnswers(folders: HomeFolders, documents: Documents, datase
       for (const { datasetId } of works)
         sources.set(datasetId, (await documents.load(lineageDocument(datasetId), lineageSchema))?.part?.sourceId);
       for (const { item, depth } of underSources(works, (datasetId) => sources.get(datasetId))) {
-        const { datasetId, state, name } = item;
+        const { datasetId, state, name, archived } = item;
         const sourceId = sources.get(datasetId);
         const misreadUnits = await misreadUnitsIn(folders.ownFiles(datasetId));
-        all.push({ datasetId, state, name, misreadUnits, ...(sourceId && { part: { sourceId, depth } }) });
+        all.push({ datasetId, state, name, misreadUnits, ...(archived && { archived }), ...(sourceId && { part: { sourceId, depth } }) });
       }
       return all;
     },

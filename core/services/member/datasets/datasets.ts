@@ -4,6 +4,8 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { lineageDocument, lineageSchema } from '../../../sharing/lineage.ts';
+import { requireUndeleted } from '../deletion/records.ts';
 import type { Participant } from '../home/participant.ts';
 
 /** How many datasets are read from the disk at a time. */
@@ -31,8 +33,9 @@ export async function datasetOverview(participant: Participant): Promise<Overvie
   return overview;
 }
 
-/** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN` */
+/** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */
 export async function datasetNamed({ documents }: Participant, datasetId: Hex): Promise<DatasetWork> {
+  await requireUndeleted(documents, datasetId);
   return (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? unknown(datasetId);
 }
 
@@ -51,13 +54,16 @@ export async function removeDataset(
   // Remove the document last. After a crash, the dataset is then still listed, and the user can delete it again.
   await (await participant.tables).remove(datasetId);
   await participant.removeDocument(datasetDocument(datasetId));
+  // Nobody was offered the dataset, so only its parts still need its lineage.
+  const known = await participant.records(lineageDocument('0x'), lineageSchema);
+  if (known.every(({ part }) => part?.sourceId !== datasetId)) await participant.documents.remove(lineageDocument(datasetId));
 }
 
 /**
  * Returns whether a dataset can be deleted.
  * Deletion is refused if the dataset is recorded on the chain, or if a transaction to record it is pending.
  */
-export async function isRemovable({ outbox }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
+async function isRemovable({ outbox }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
   return state !== 'recorded' && state !== 'ready' && !(await outbox.has(`record-${datasetId.slice(2)}`));
 }
 
@@ -69,7 +75,7 @@ async function requireUnrecorded(participant: Participant, datasetId: Hex): Prom
     {
       what: say`The dataset "${work.name}" is recorded on the chain, or is being recorded.`,
       consequence: 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.',
-      remedy: 'Keep the dataset. Its record is permanent, but contains no readings.',
+      remedy: 'To take its offers back and delete it at the storage nodes too, use: vouchsafe dataset delete DATASET.',
     },
     { data: { datasetId } },
   );
