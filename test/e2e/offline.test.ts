@@ -16,6 +16,7 @@ describe('with the network stopped', () => {
   let ready: string;
   let fresh: string;
   let offerId: string;
+  let partOfferId: string;
 
   beforeAll(async () => {
     running = await launch();
@@ -97,11 +98,20 @@ describe('with the network stopped', () => {
     await window.getByText('2 steps wait to be sent', { exact: false }).waitFor();
   });
 
+  test('the offer of a part that is not recorded yet waits for the network', async () => {
+    const { window } = running;
+    const waiting = await ask(window, 'offer.make', { requestId, datasetId: fresh, columns: null, part: {} });
+    expect(waiting).toMatchObject({ workState: 'drafted', obstacle: { code: expect.stringMatching(/UNREACHABLE$/) } });
+    expect(await ask(window, 'dataset.get', { datasetId: waiting.datasetId })).toMatchObject({ state: 'encrypted' });
+    partOfferId = waiting.offerId;
+  });
+
   test('when the network is back, pending steps are sent in order and the trade completes', async () => {
     const { window } = running;
     await ask(window, 'ownNetwork.start', { networkId });
     await recorded(window, fresh);
     await offered(window, offerId);
+    await offered(window, partOfferId);
     await window.getByText('You see the state of').waitFor({ state: 'detached' });
     await until(
       'an empty outbox',

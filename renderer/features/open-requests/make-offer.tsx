@@ -16,7 +16,6 @@ import {
   Button,
   Card,
   Checkbox,
-  ErrorPanel,
   formatBytes,
   formatCoins,
   type KeyValue,
@@ -73,8 +72,8 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
       },
       () => undefined, // TaskProgress shows the error
     );
-  const isBlocked = ({ conflict, isRecorded }: OfferContentsView) =>
-    result.isPlaceholderData || (isOffline && !isRecorded) || (conflict === 'unknown' ? !acceptOverlap : conflict !== null);
+  const isBlocked = ({ conflict }: OfferContentsView) =>
+    result.isPlaceholderData || (conflict === 'unknown' ? !acceptOverlap : conflict !== null);
   const workAhead = ({ isRecorded, provingSeconds }: OfferContentsView) =>
     provingSeconds > 0 ? t('make.proving', { time: roughDuration(provingSeconds, language) }) : !isRecorded && t('make.records');
   return (
@@ -99,8 +98,7 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
             ) : (
               contents.conflict !== null && <Notice kind="warning">{t(`conflict.${contents.conflict}`)}</Notice>
             )}
-            {isOffline && <Notice kind="info">{t(contents.isRecorded ? 'make.offline' : 'make.offline-unrecorded')}</Notice>}
-            {contents.offeredId !== null && !make.running && <Obstacle datasetId={contents.offeredId} />}
+            {isOffline && <Notice kind="info">{t('make.offline')}</Notice>}
             <div className={styles.decision}>
               <TaskProgress task={make} title={t('make.running')} />
               <Row align="center" gap={4}>
@@ -168,9 +166,4 @@ function Deal({ terms: { price, deposit, exclusiveUntil }, datasetId }: Pick<Req
     exclusiveUntil > 0 && { label: t('exclusive'), value: <Time seconds={exclusiveUntil} />, help: t('exclusive-help') },
   ];
   return <KeyValueList items={facts.filter((fact) => fact !== false)} />;
-}
-
-/** Says why the recording of the offered dataset has stopped. */
-function Obstacle({ datasetId }: { readonly datasetId: string }) {
-  return <ErrorPanel error={useCall('dataset.get', { datasetId }).data?.obstacle} compact />;
 }

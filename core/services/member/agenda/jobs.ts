@@ -2,6 +2,7 @@
 import type { Hex } from '../../../base/bytes.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
+import { datasetNamed } from '../datasets/datasets.ts';
 import { advanceTable, proveReadings, tableOfDataset } from '../datasets/tables.ts';
 import { advanceDeletion } from '../deletion/deleting.ts';
 import { withdrawSale } from '../deletion/offers.ts';
@@ -43,11 +44,22 @@ export async function goOn(member: Member, job: Job, caller: Caller): Promise<Ou
   const sale = kind === 'offer' ? await documents.load(saleDocument(id), saleWorkSchema) : undefined;
   if (sale !== undefined && (await deletionOf(documents, sale.datasetId)) !== undefined)
     return sale.state === 'ended' || (await withdrawSale(participant, sale, caller.signal)) ? done : waits();
+  if (sale?.state === 'drafted') await recordFirst(member, sale.datasetId, caller);
   const { state } =
     kind === 'offer'
       ? await advanceSale(participant, id, watch)
       : await advanceBuying(participant, BigInt(id), { buy: decided.accept, confirm: decided.confirm }, watch);
   return state === 'ended' || state === 'fetched' ? done : waits();
+}
+
+/** Runs the job that records the dataset of an offer. If that job waits for the network, the offer waits with the same error. */
+async function recordFirst({ participant, agenda }: Member, datasetId: Hex, caller: Caller): Promise<void> {
+  const isReady = async () => (await datasetNamed(participant, datasetId)).state === 'ready';
+  if (await isReady()) return;
+  const name = { kind: 'dataset', id: datasetId } as const;
+  await agenda.attend(name, caller);
+  const error = agenda.view(name)?.error;
+  if (error && !(await isReady())) throw error;
 }
 
 async function publishDataset(

@@ -62,7 +62,7 @@ export function offerAnswers(member: Member): Answers<'requirement.offers' | 'of
 }
 
 async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
-  const { participant, agenda } = member;
+  const { participant } = member;
   const { requestId, datasetId, columns, part, ...accepted } = asked;
   requireUpgraded(participant);
   const source = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
@@ -73,9 +73,8 @@ async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller:
       : await partForOffer(participant, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
   if (work !== source) member.changed('datasets');
   // The window has told the user that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
-  if (work.state !== 'ready' && (!caller.isCommand || part !== undefined))
-    await agenda.attend({ kind: 'dataset', id: work.datasetId }, caller);
-  const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions });
+  const records = !caller.isCommand || part !== undefined;
+  const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions, records });
   member.changed('offers', 'datasets');
   const deposit = String(depositOf((await requestNamed(participant, requestId as Hex)).request));
   caller.onProgress({ step: 'drafted', fraction: null, note: { drafted: { offerId, deposit } } });

@@ -5,6 +5,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import { lineageDocument, lineageSchema } from '../../../sharing/lineage.ts';
+import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { requireUndeleted } from '../deletion/records.ts';
 import type { Participant } from '../home/participant.ts';
 
@@ -61,10 +62,11 @@ export async function removeDataset(
 
 /**
  * Returns whether a dataset can be deleted.
- * Deletion is refused if the dataset is recorded on the chain, or if a transaction to record it is pending.
+ * Deletion is refused if the dataset is recorded on the chain, or if a pending transaction or an offer is about to record it.
  */
-async function isRemovable({ outbox }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
-  return state !== 'recorded' && state !== 'ready' && !(await outbox.has(`record-${datasetId.slice(2)}`));
+async function isRemovable(participant: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
+  if (state === 'recorded' || state === 'ready' || (await participant.outbox.has(`record-${datasetId.slice(2)}`))) return false;
+  return (await participant.records(saleDocument(''), saleWorkSchema)).every((sale) => sale.datasetId !== datasetId);
 }
 
 async function requireUnrecorded(participant: Participant, datasetId: Hex): Promise<void> {

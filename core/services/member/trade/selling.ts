@@ -77,6 +77,8 @@ export interface OfferChoices {
   /** Offers the data although the home cannot tell whether an exclusive trade has the same readings. */
   readonly acceptOverlap?: boolean | undefined;
   readonly preview?: PreviewLevel | undefined;
+  /** Accepts a dataset that is not recorded yet. The offer's job then records it. */
+  readonly records?: boolean;
   /** Skips the check for exclusive trades, to show that the market refuses the offer too. */
   readonly breaksExclusive?: boolean;
 }
@@ -122,7 +124,7 @@ export async function standingSale({ documents }: Participant, offerId: string):
 /** Drafts the offer of a dataset for a request. @throws AppError `DATASET_NOT_READY`, and the errors of {@link requireOfferable} */
 export async function draftSale(participant: Participant, requestId: Hex, datasetId: Hex, choices: OfferChoices = {}): Promise<SaleWork> {
   const { documents } = participant;
-  const dataset = await readyTable(participant, datasetId);
+  const dataset = await (choices.records ? datasetNamed : readyTable)(participant, datasetId);
   const offerId = tradeOfferId(requestId, datasetId).toString();
   if (choices.acceptOverlap) await acceptOverlapOf(participant, offerId);
   const { preview } = choices;
