@@ -64,6 +64,8 @@ export const datasetView = z.strictObject({
   fileSha256: id32,
   /** Whether the dataset holds the imported file. A buyer of the whole dataset then gets that file too. */
   hasOriginal: z.boolean(),
+  /** New trades and parts use a second import of such a dataset, whose columns may differ. */
+  isOfVersion1: z.boolean().exactOptional(),
   /** The zone of the times. Null for UTC. */
   zone: line(100).nullable(),
   /** Null unless the dataset is a part. `depth` counts the sources above it. It is 0, and the name is null, if the source was deleted. */

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
-import { scheduleNewProofs } from '../../core/services/ceremony/new-keys.ts';
+import { scheduleNewKeys } from '../../core/services/ceremony/new-keys.ts';
 import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
@@ -101,8 +101,8 @@ test('real circuits: a ceremony replaces the proving keys', async () => {
 
 test('real circuits: a dataset from before the ceremony is proved again and sold, but only with valid proving keys', async () => {
   const schedule = vi.fn((id: Hex) => proveReadings(owner, id, {}, [1]));
-  await scheduleNewProofs(owner, schedule);
-  await scheduleNewProofs(owner, schedule);
+  await scheduleNewKeys(owner, schedule);
+  await scheduleNewKeys(owner, schedule);
   expect(schedule.mock.calls).toEqual([[datasetId]]);
   const requestId = await drafted();
   await onlyWithValidKeys(buyer, () => publishRequest(buyer, requestId));

@@ -11,6 +11,7 @@ import { errorView, purchaseView } from '../json-views.ts';
 import { addEntries, addResult, print, tell } from '../output.ts';
 import { tellProgress } from '../progress.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
+import { checkWords } from '../requests/check-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
@@ -73,6 +74,7 @@ async function tellOffer(call: Call, offerId: string, home: string): Promise<voi
   const stated = await call('market.stated', { offerId });
   addResult(notesView(stated.notes));
   tell(...offerLines(offer.words, stated));
+  if (offer.checkOnDelivery) tell(checkWords(true));
   if (stated.preview !== undefined) tell(previewLine(offerId, stated.preview, home));
 }
 

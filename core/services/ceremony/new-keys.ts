@@ -9,7 +9,7 @@ const seenDocument = 'keys-seen';
 const seenSchema = z.object({ version: z.literal(1), keys: z.string() });
 
 /** After each ceremony, calls `schedule` once for every recorded dataset. Its job fetches the new keys, so offers work offline. */
-export async function scheduleNewProofs(participant: Participant, schedule: (datasetId: Hex) => Promise<void>): Promise<void> {
+export async function scheduleNewKeys(participant: Participant, schedule: (datasetId: Hex) => Promise<void>): Promise<void> {
   const { network, documents } = participant;
   if (network.markets.at(-1)?.ceremony === undefined) return;
   const keys = keysId(network);

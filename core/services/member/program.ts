@@ -7,7 +7,7 @@ import { isAppError } from '../../base/app-error.ts';
 import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
 import { isDroppedFromKeys } from '../ceremony/member.ts';
-import { scheduleNewProofs } from '../ceremony/new-keys.ts';
+import { scheduleNewKeys } from '../ceremony/new-keys.ts';
 import { faultText } from '../hosting/link.ts';
 import { Agenda } from './agenda/agenda.ts';
 import { jobReporter, workId } from './agenda/job-tasks.ts';
@@ -81,7 +81,7 @@ export async function openProgram(
       agenda.takeUp((await unfinishedDeletions(participant.documents)).map((id) => ({ kind: 'deletion', id })));
       agenda.begin();
       chainWatch.begin();
-      await scheduleNewProofs(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);
+      await scheduleNewKeys(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);
       keepMembership(member, fault);
       watched.begin();
     },

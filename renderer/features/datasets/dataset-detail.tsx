@@ -70,7 +70,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
               {t('action.offer')}
             </Button>
           ) : null}
-          {dataset.columns.length > 0 && <MakePart dataset={dataset} />}
+          {dataset.columns.length > 0 && !dataset.isOfVersion1 && <MakePart dataset={dataset} />}
           {next === 'continue' ? (
             <Button kind="primary" icon={<Play />} busy={publish.running} onPress={() => publish.start({ datasetId })}>
               {t('action.continue')}

@@ -180,7 +180,7 @@ async function viewOf(member: Member, work: DatasetWork, offered: number): Promi
     datasetId,
     name: work.name,
     ...noFile,
-    ...(older && { hasOriginal: true }),
+    ...(older && { hasOriginal: true, isOfVersion1: true }),
     ...file,
     part: await partView(member, datasetId),
     state: work.state,
