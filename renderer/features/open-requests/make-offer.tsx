@@ -91,15 +91,15 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
               <SaidLines lines={contents.becomesPublic} />
             </Disclosure>
             <BeforeTrade />
-            {contents.conflict === 'unknown' ? (
-              <Checkbox isSelected={acceptOverlap} onChange={setAcceptOverlap} help={t('make.overlap-help')}>
-                {t('make.overlap')}
-              </Checkbox>
-            ) : (
-              contents.conflict !== null && <Notice kind="warning">{t(`conflict.${contents.conflict}`)}</Notice>
-            )}
-            {isOffline && <Notice kind="info">{t('make.offline')}</Notice>}
             <div className={styles.decision}>
+              {contents.conflict === 'unknown' ? (
+                <Checkbox isSelected={acceptOverlap} onChange={setAcceptOverlap} help={t('make.overlap-help')}>
+                  {t('make.overlap')}
+                </Checkbox>
+              ) : (
+                contents.conflict !== null && <Notice kind="warning">{t(`conflict.${contents.conflict}`)}</Notice>
+              )}
+              {isOffline && <Notice kind="info">{t('make.offline')}</Notice>}
               <TaskProgress task={make} title={t('make.running')} />
               <Row align="center" gap={4}>
                 <Button
