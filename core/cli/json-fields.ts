@@ -144,7 +144,7 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   outbox: { list: 'name kind state since', note: 'The state is `waiting` or `sent`.' },
   status: {
     fields:
-      'name chainId chain checkedAt block makesBlocks clockAheadSeconds pkg authorities needed proxies(index url reachable) threshold warnings(company warning time)',
+      'name chainId chain checkedAt block makesBlocks clockAheadSeconds pkg authorities needed proxies(index url reachable) threshold warnings(company warning time) updatesNeeded(storageNodes judges)',
     note: '`chain` is `current`, `reading`, `busy` or `offline`. The exit status is 0 even if services are down. A home keeps warnings only while `run` runs.',
   },
   run: { note: 'Runs until it is stopped, and prints [its log](manual/scripts.md#the-log).' },
@@ -177,12 +177,16 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'dataset preset remove': { fields: 'name removed' },
 
   'offer check': {
-    fields: trial,
-    note: 'Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number.',
+    fields: `${trial} preview together(earlier leftOut preview)`,
+    note: '`--preview` adds `preview`, as in `offer preview`, and `together`, which is null without earlier previews of these readings. Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number.',
   },
   'offer make': {
     fields: `${trial} deposit ${offer} block`,
     note: `The fields after \`trial\` appear if the data meets the request. ${offerStates} Only a trade of version 1 has \`block\`.`,
+  },
+  'offer preview': {
+    fields: 'offerId level rows first last width columns(title kind unit step runs) sample checked judges(outdated silent)',
+    note: 'A run has `time`, `count`, `least`, `mean` and `greatest`. `sample` is a list of rows. Values are decimal strings in the unit of their column, or null.',
   },
   'offer continue': { fields: `${offer} block`, note: 'Only a trade of version 1 has `block`.' },
   'offer list': { list: offer, note: offerStates },
@@ -200,8 +204,8 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   },
   'requirement open': { list: `${request} match`, note: '`--can-meet` adds `match`, the best dataset.' },
   'requirement offers': {
-    list: `${offer} columns(title unit decimals rounded) extent terms sales(paid atFault) doubts rounding`,
-    note: "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer.",
+    list: `${offer} columns(title unit decimals rounded) extent terms sales(paid atFault) preview doubts rounding`,
+    note: "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer. `preview` is `chart`, `rows`, `unknown` or null.",
   },
   'requirement show': {
     fields: `${request} state mine offers deposit marketClosed`,

@@ -355,9 +355,25 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.agree('Use this part');
   await window.getByRole('region', { name: 'The buyer gets' }).getByText('48 of 120').waitFor();
   await look('buyer-gets');
+  const choosePreview = async (level: string) => {
+    await window.getByText(/^What the buyer sees before paying/).click();
+    await window.getByText(level, { exact: true }).click();
+    await see('The buyer sees this before paying');
+  };
+  await choosePreview('Chart and sample rows');
+  await window.getByRole('region', { name: '2 sample rows' }).scrollIntoViewIfNeeded();
+  await look('preview');
   await hands.press('Offer');
   await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
   const offerId = window.url().split('/').at(-1) ?? '';
+  await hands.open('My data');
+  await hands.choose(/^Plant/);
+  await hands.press('See open requests');
+  await hands.choose(/Flow of a plant/);
+  await choosePreview('Chart');
+  await see('You have sent another preview that may show the same readings');
+  await window.getByRole('region', { name: '2 sample rows' }).scrollIntoViewIfNeeded();
+  await look('previews-together');
   await buy(window, sample.consumer, offerId);
   const received = (await ask(window, 'received.list', {})).items.find((each) => each.offerId === offerId);
   expect(received).toMatchObject({ rows: 48, columns: [{ name: 'time' }, { name: 'Flow' }, { name: 'Temperature', scale: 1 }] });
