@@ -6,7 +6,8 @@ import { soleJudgeOf } from '../../../sharing/authorities/judges.ts';
 import type { Participant } from '../home/participant.ts';
 import { tradeTools } from './tools.ts';
 
-const ANSWER_MS = 5000;
+/** Shorter than the time after which a connection warns of a slow service. */
+const ANSWER_MS = 4000;
 
 /** Which of some services know a set of rules. */
 export interface Knowing<Name> {
