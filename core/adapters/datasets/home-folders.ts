@@ -5,7 +5,7 @@ import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
 import type { TablePlace } from '../../operations/tables.ts';
-import { clearPartialFiles, ifWritable, renameDurably } from '../system/atomic-file.ts';
+import { clearPartialFiles, ifWritable, renameDurably, writing } from '../system/atomic-file.ts';
 import type { KeyedFolder } from './keyed-folder.ts';
 
 /** Returns the key of a folder, by its name in {@link folderName}. */
@@ -89,7 +89,11 @@ export async function finishImport(home: string, datasetId: Hex): Promise<void> 
   await renameDurably(datasetPaths.imported(home, datasetId), datasetPaths.own(home, datasetId));
 }
 
-export async function removeDatasetFiles(home: string, datasetId: Hex): Promise<void> {
-  await rm(datasetPaths.own(home, datasetId), { recursive: true, force: true });
-  await rm(datasetPaths.ciphertext(home, datasetId), { force: true });
+/** Deletes a folder, and the ciphertext of `datasetId` if that is given. After a crash, the folder is either whole or gone. */
+export async function removeFiles(home: string, folder: string, datasetId: Hex | null): Promise<void> {
+  await writing(folder, async () => {
+    if (datasetId !== null) await rm(datasetPaths.ciphertext(home, datasetId), { force: true });
+    if (existsSync(folder)) await renameDurably(folder, `${folder}.deleted`);
+    await rm(`${folder}.deleted`, { recursive: true, force: true });
+  });
 }

@@ -58,6 +58,6 @@ export function deletePreviews(database: DatabaseSync, names: readonly string[])
   database.prepare('DELETE FROM preview WHERE name IN (SELECT value FROM json_each(?))').run(JSON.stringify(names));
 }
 
-export function deletePreviewsOf(database: DatabaseSync, datasetId: Hex): void {
-  database.prepare('DELETE FROM preview WHERE dataset_id = ?').run(datasetId);
+export function deletePreviewsOf(database: DatabaseSync, datasetId: Hex, owner: Hex): void {
+  database.prepare('DELETE FROM preview WHERE dataset_id = ? AND owner = ?').run(datasetId, owner);
 }

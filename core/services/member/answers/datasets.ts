@@ -6,6 +6,7 @@ import { mapInTurns } from '../../../base/in-turn.ts';
 import { zoneOf } from '../../../dataset/table/exported.ts';
 import { misreadWords } from '../../../dataset/units/misread.ts';
 import { type DatasetView, goesOnByItself } from '../../../operations/datasets.ts';
+import type { deletionOperations } from '../../../operations/deletions.ts';
 import { matches, type Page, pageOf } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { askedPeriod, crossesPeriod } from '../../../proofs/conditions/asked-period.ts';
@@ -13,7 +14,7 @@ import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../s
 import { underSources } from '../../../sharing/lineage.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { copyWithUnits } from '../datasets/copy.ts';
-import { confirmUnits, datasetNamed, datasetOverview, datasets, isRemovable, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
+import { confirmUnits, datasetNamed, datasetOverview, datasets, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
 import { importDataset } from '../datasets/importing.ts';
 import { knownParts, lineages } from '../datasets/lineage.ts';
 import { makePart, planPart } from '../datasets/parts.ts';
@@ -31,7 +32,10 @@ import type { WatchedFiles } from './watched-folder.ts';
 
 const name = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
-export function datasetAnswers(member: Member, watched: WatchedFiles): Answers<'dataset.' | 'preset.'> {
+export function datasetAnswers(
+  member: Member,
+  watched: WatchedFiles,
+): Omit<Answers<'dataset.' | 'preset.'>, keyof typeof deletionOperations> {
   const { participant } = member;
   const stored = storedAnswers(participant.folders, participant.documents, () => datasets(participant));
   return {
@@ -81,14 +85,17 @@ export function datasetAnswers(member: Member, watched: WatchedFiles): Answers<'
   };
 }
 
-async function datasetList(member: Member, { search, partsOf, ...page }: RequestOf<'dataset.list'>): Promise<Page<DatasetView>> {
+async function datasetList(
+  member: Member,
+  { search, partsOf, archived = false, ...page }: RequestOf<'dataset.list'>,
+): Promise<Page<DatasetView>> {
   const { participant } = member;
   const known = search ? await lineages(participant) : undefined;
   const parts = await knownParts(participant);
-  const { newestFirst } = await datasetOverview(participant);
-  const listed = underSources(newestFirst, (datasetId) => parts.get(datasetId)?.sourceId, partsOf as Hex | undefined).map(
-    ({ item }) => item,
+  const shelf = (await datasetOverview(participant)).newestFirst.filter(
+    (work) => partsOf !== undefined || archived === (work.archived === true),
   );
+  const listed = underSources(shelf, (datasetId) => parts.get(datasetId)?.sourceId, partsOf as Hex | undefined).map(({ item }) => item);
   const found = listed.filter(({ datasetId, name }) => {
     const { file, columns = [] } = known?.get(datasetId) ?? {};
     return matches(search, name, file?.name, ...columns.filter((title) => title !== null));
@@ -181,7 +188,7 @@ async function viewOf(member: Member, work: DatasetWork, offered: number): Promi
     // Once a dataset is ready, the program downloads the proving keys. Report no obstacle for a ready dataset, even if that download failed.
     // The program retries the download when the owner makes an offer. The task list still shows the failed download.
     obstacle: file === undefined ? filesMissing : work.state === 'ready' ? null : obstacleOf(member, name(datasetId)),
-    removable: await isRemovable(member.participant, work),
+    archived: work.archived === true,
     owner: work.owner,
     createdAtMs: work.createdAtMs,
     datasetRoot: committed?.datasetRoot ?? null,
