@@ -1,9 +1,12 @@
 /** Checks the choice for a part against its table, and finds the rows and columns of the part. It reads only a few blocks. */
+
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Said, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { BLOCK_ROWS } from './constants.ts';
+import { timeWithOffset } from './csv.ts';
 import type { CutChoice } from './cut-choice.ts';
+import { zoneOf } from './exported.ts';
 import { floorDivide, powerOfTen } from './integers.ts';
 import { firstWhere } from './intervals.ts';
 import { blockCount } from './payload.ts';
@@ -76,6 +79,12 @@ export function millisecondsOf(time: bigint, decimals: number): number {
   return decimals <= 3 ? Number(time) * 10 ** (3 - decimals) : Number(floorDivide(time, powerOfTen(decimals - 3)));
 }
 
+/** Writes a time in the zone of the table, in which the owner also types it. */
+function timeText(ms: number, columns: readonly Column[]): string {
+  const column = { kind: 'time', title: '', unit: 's', decimals: 3, rounded: false } as const;
+  return timeWithOffset(column, BigInt(ms), zoneOf(columns)).replace('.000', '');
+}
+
 export function invalidPart(what: Said, remedy: Said): AppError {
   return new AppError('PART_INVALID', { what, consequence: say`No part was made.`, remedy });
 }
@@ -146,9 +155,10 @@ async function rowsOf(table: BlockTable, { fromMs, toMs, latestMs, every }: CutC
       say`Choose only columns, or import the file again with its time column.`,
     );
   }
+  const written = (ms: number) => timeText(ms, table.columns);
   if (fromMs !== undefined && toMs !== undefined && toMs <= fromMs)
     throw invalidPart(
-      say`The period begins at ${new Date(fromMs)}, but ends at ${new Date(toMs)}.`,
+      say`The period begins at ${written(fromMs)}, but ends at ${written(toMs)}.`,
       say`Choose an end after the start. The end itself is not included.`,
     );
   const scale = powerOfTen(decimals);
@@ -162,7 +172,7 @@ async function rowsOf(table: BlockTable, { fromMs, toMs, latestMs, every }: CutC
   if (end <= firstRow)
     throw emptyPart(
       say`The dataset has no row in this period.`,
-      say`Its rows reach from ${new Date(await timeOf(0))} to ${new Date(await timeOf(timed - 1))}. Choose a period with rows.`,
+      say`Its rows reach from ${written(await timeOf(0))} to ${written(await timeOf(timed - 1))}. Choose a period with rows.`,
     );
   return {
     firstRow,

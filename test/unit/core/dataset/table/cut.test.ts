@@ -163,6 +163,12 @@ test.each<[string, CutChoice, string, string]>([
   await expect(cut(table, choice)).rejects.toMatchObject(refusal(code, words));
 });
 
+test('names the times of a refused period in the zone of the table', async () => {
+  await expect(cut(tableOf(times([0, 60], { zone: 'Europe/Berlin' })), { fromMs: DAY })).rejects.toMatchObject({
+    text: { remedy: expect.stringContaining('from 1970-01-01T01:00:00+01:00 to 1970-01-01T01:01:00+01:00') },
+  });
+});
+
 test('cuts only columns from a table without times', async () => {
   const table = tableOf(numbers('a', [1, 2]), numbers('b', [3, 4]));
   expect((await cut(table, { columns: [1] })).cells).toEqual([[3, 4]]);
