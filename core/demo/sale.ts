@@ -142,7 +142,10 @@ async function tellPreview(buyer: Participant, offer: TradeOffer | null, listene
   const claim = bindingClaimIn((await buyer.trade.offerWords(offer.offerId)).words);
   // An earlier version of the demo may have made the offer in a kept folder.
   if (claim === null) return;
-  const { shown } = await fetchPreview(buyer, offer, 0, claim);
+  const fetch = () => fetchPreview(buyer, offer, 0, claim);
+  // A proxy serves the preview once its own validator has the offer.
+  await whenVisible(async () => (await codeOf(fetch())) !== 'PREVIEW_MISSING' || null);
+  const { shown } = await fetch();
   const [runs, rows] = [Math.max(...shown.map((column) => column.runs.length)), shown[0]?.sample.length];
   listener.done(`the buyer sees a preview with the hash on the chain: a chart of ${runs} points and ${rows} sample rows`);
 }

@@ -12,16 +12,20 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
+import { previewAnswers } from '../../core/services/member/answers/previews.ts';
 import { listDataset, ownListing, unlistDataset } from '../../core/services/member/catalogue/catalogue.ts';
 import { agreeToTerms, attachTerms, termsOfDataset } from '../../core/services/member/catalogue/terms-of-use.ts';
 import { datasets } from '../../core/services/member/datasets/datasets.ts';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
+import type { Member } from '../../core/services/member/member.ts';
 import { type RestoreReport, restoreHome } from '../../core/services/member/restore/restore.ts';
 import { advanceBuying, askFor, boughtOffers, publishRequest, requests, saveBought } from '../../core/services/member/trade/buying.ts';
 import { writeOriginNote } from '../../core/services/member/trade/origin.ts';
+import { claimOf, levelsSent } from '../../core/services/member/trade/previews.ts';
 import { advanceSale, draftSale, sales, takeBack } from '../../core/services/member/trade/selling.ts';
+import { claimIn } from '../../core/sharing/trade/preview-claim.ts';
 import { termsHash } from '../../core/sharing/trade/terms-of-use.ts';
 import { originalIn } from '../kit/folder-keys.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
@@ -52,7 +56,7 @@ describe('restoring a lost home', () => {
     const terms = { price: ETHER.toString(), deadline, exclusiveUntil: 0, everyReading: false };
     ({ requestId } = await askFor(buyer, warm, terms, 0));
     await publishRequest(buyer, requestId);
-    const { offerId } = await draftSale(owner, requestId, datasetId);
+    const { offerId } = await draftSale(owner, requestId, datasetId, { preview: 'rows' });
     await advanceSale(owner, offerId);
     return offerId;
   }
@@ -130,6 +134,9 @@ describe('restoring a lost home', () => {
       expect(await ownListing(participant, datasetId)).toMatchObject({ title: 'Oven' });
       await unlistDataset(participant, datasetId);
       expect(await ownListing(participant, datasetId)).toBeNull();
+      expect(await levelsSent(participant, datasetId)).toEqual(['rows']);
+      expect((await draftSale(participant, requestId, datasetId, { preview: 'rows' })).offerId).toBe(left);
+      expect(await claimOf(participant, datasetId, 'rows')).toEqual(claimIn((await participant.trade.offerWords(BigInt(open))).words));
       await takeBack(participant, open);
       expect((await sales(participant)).find(({ offerId }) => offerId === open)).toMatchObject({ state: 'ended', outcome: 'unsold' });
     } finally {
@@ -160,6 +167,8 @@ describe('restoring a lost home', () => {
       expect(report.missing).toEqual([]);
       expect(await requests(participant)).toHaveLength(4);
       expect((await publishRequest(participant, requestId)).state).toBe('published');
+      const shown = await previewAnswers({ participant } as Member)['offer.preview']({ offerId: left }, {} as never);
+      expect(shown).toMatchObject({ preview: { rows: 60 }, isChecked: true });
       await saveBought(participant, paid, at('received.csv'));
       await writeOriginNote(participant, paid, { path: at('received.csv') }, { spoken: english, conditions: '' });
       expect(readFileSync(at('received.csv.about.txt'), 'utf8')).toContain(TERMS);

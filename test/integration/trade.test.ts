@@ -40,10 +40,9 @@ import { makePart, planPart } from '../../core/services/member/datasets/parts.ts
 import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import type { Member } from '../../core/services/member/member.ts';
-import { restoreSale } from '../../core/services/member/restore/trades.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
 import { originOf } from '../../core/services/member/trade/origin.ts';
-import { levelsSent, ownPreview, previewSentDocument } from '../../core/services/member/trade/previews.ts';
+import { ownPreview } from '../../core/services/member/trade/previews.ts';
 import { advanceSale, draftSale, saleNamed, takeBack } from '../../core/services/member/trade/selling.ts';
 import { datasetDocument, datasetWorkSchema } from '../../core/sharing/dataset-record.ts';
 import { type DatasetFiles, datasetMachine } from '../../core/sharing/dataset-workflow.ts';
@@ -540,7 +539,7 @@ describe('a preview', () => {
     return BigInt(offerId);
   }
 
-  test('is seen before the sale, survives a restore, and costs an honest owner nothing if the buyer turns to the judge', async () => {
+  test('is seen before the sale, and costs an honest owner nothing if the buyer turns to the judge', async () => {
     const requestId = await asked({ everyReading: false });
     await draftSale(owner, requestId, datasetId, { preview: 'chart' });
     const { offerId: id } = await draftSale(owner, requestId, datasetId, { preview: 'rows' });
@@ -557,9 +556,6 @@ describe('a preview', () => {
     });
     expect(preview.sample[0]).toEqual(['2026-01-01T02:22:00Z', '24.2', 'running']);
 
-    for (const name of [saleDocument(id), previewSentDocument(datasetId)]) await owner.documents.remove(name);
-    await restoreSale(owner, { keys: owner.keysOf(0), item: offerId }, () => undefined);
-    expect(await levelsSent(owner, datasetId)).toEqual(['rows']);
     expect((await seen(offerId, owner)).preview).toEqual(preview);
     expect(await codeOf(draftSale(owner, requestId, datasetId))).toBe('OFFER_HAS_OTHER_PREVIEW');
 

@@ -4,6 +4,7 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { OfferView, StatedView, TradeTrustView } from '../../../operations/offers.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import { tradeOfferId } from '../../../proofs/conditions/identifiers.ts';
 import { judgesOf } from '../../../sharing/authorities/judges.ts';
 import { contributorsOf } from '../../../sharing/ceremony.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
@@ -17,8 +18,9 @@ import type { OfferSeen } from '../trade/buying.ts';
 import { endingBlock, endTrade, requireDone } from '../trade/ending.ts';
 import { partForOffer } from '../trade/offered-data.ts';
 import { pastTrades } from '../trade/past-trades.ts';
+import { otherPreview } from '../trade/previews.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
-import { draftSale, saleNamed, tryRequest } from '../trade/selling.ts';
+import { draftSale, saleNamed, standingSale, tryRequest } from '../trade/selling.ts';
 import { requireUpgraded } from '../trade/tools.ts';
 import { termsView } from './catalogue.ts';
 import { offerContents } from './contents.ts';
@@ -72,6 +74,10 @@ async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller:
       ? { work: source, positions: choices.columns }
       : await partForOffer(participant, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
   if (work !== source) member.changed('datasets');
+  // A running job would overwrite a new draft, and send the preview that the owner no longer wants.
+  const known = await standingSale(participant, tradeOfferId(requestId as Hex, work.datasetId).toString());
+  if (known && known.preview !== asked.preview && member.agenda.view({ kind: 'offer', id: known.offerId })?.state === 'running')
+    throw otherPreview(known);
   // The window has told the user that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
   const records = !caller.isCommand || part !== undefined;
   const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions, records });

@@ -17,7 +17,7 @@ import type { TradeOffer, TradeRequest } from '../../../sharing/trade/market.ts'
 import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
 import { bindingClaimIn, openPreview, type PreviewClaim, previewLabel } from '../../../sharing/trade/preview-claim.ts';
 import { PREVIEW_RULE } from '../../../sharing/trade/rules.ts';
-import { readyTable } from '../datasets/tables.ts';
+import { datasetNamed } from '../datasets/datasets.ts';
 import type { Participant } from '../home/participant.ts';
 import { recent } from '../remembered.ts';
 import { tradeTools } from './tools.ts';
@@ -47,9 +47,9 @@ export async function notePreviewSent(participant: Participant, datasetId: Hex, 
 const made = recent<string>(16);
 const fetched = recent<Preview>(64);
 
-/** Returns the preview of one of the owner's recorded datasets, as canonical JSON. */
+/** Returns the preview of one of the owner's datasets, as canonical JSON. */
 export async function ownPreview(participant: Participant, datasetId: Hex, level: PreviewLevel): Promise<string> {
-  const dataset = await readyTable(participant, datasetId);
+  const dataset = await datasetNamed(participant, datasetId);
   return made(participant, `${datasetId} ${level}`, async () => (await participant.tables).preview(dataset, level, {}));
 }
 
@@ -76,7 +76,11 @@ export async function keepsDraft({ trade, outbox }: Participant, known: SaleWork
     (await outbox.pending()).includes(`offer-${known.offerId}`) ||
     ((await trade.offer(BigInt(known.offerId)))?.state ?? 'unsold') !== 'unsold';
   if (known.state === 'granted' && !(await isSent())) return false;
-  throw new AppError('OFFER_HAS_OTHER_PREVIEW', {
+  throw otherPreview(known);
+}
+
+export function otherPreview(known: SaleWork): AppError {
+  return new AppError('OFFER_HAS_OTHER_PREVIEW', {
     what:
       known.preview === undefined
         ? say`You have already made this offer without a preview.`
@@ -118,7 +122,7 @@ export async function leavePreview(participant: Participant, work: SaleWork, req
   throw failureToTell(failures.filter(({ code }) => code !== 'NOT_FOUND')) ?? nodesOutdated(nodes.map((_, position) => position + 1));
 }
 
-/** Fetches the preview of an offer for one of the user's requests. @throws AppError `PREVIEW_FALSE`, `PREVIEW_MISSING` */
+/** Fetches the preview of an offer for one of the user's requests. @throws AppError `PREVIEW_FALSE`, `PREVIEW_MISSING`, or a node's error */
 export function fetchPreview(participant: Participant, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
   return fetched(participant, JSON.stringify([String(offer.offerId), claim]), () => askNodes(participant, offer, pseudonymIndex, claim));
 }
@@ -135,13 +139,15 @@ async function askNodes(participant: Participant, offer: TradeOffer, pseudonymIn
     const preview = await openPreview(keys.messageKey, offer.offerId, claim, answer.value);
     if (preview !== null) return preview;
   }
-  if (failures.every(({ code }) => passingErrors.includes(code)) && failures.length === nodes.length) throw failures[0];
   if (failures.length < nodes.length)
     throw new AppError('PREVIEW_FALSE', {
       what: 'The stored preview is not the one that the offer names.',
       consequence: 'It is not shown, because nobody would check it after delivery.',
       remedy: 'Do not rely on any preview of this offer. If you need one, buy another offer.',
     });
+  // A node that does not answer may be the only one with the preview.
+  const passing = failures.find(({ code }) => passingErrors.includes(code));
+  if (passing !== undefined) throw passing;
   throw new AppError('PREVIEW_MISSING', {
     what: 'No storage node that answers has the preview of this offer.',
     consequence: 'The data cannot be seen before the purchase.',
