@@ -52,10 +52,17 @@ export function delimiterOf(text: string): string {
     [ALIGNED, 0.7],
   ] as const) {
     if (!text.includes(delimiter)) continue;
-    const score = weight * regularity(rowsOf(text, delimiter).filter((row) => row.cells.some((cell) => cell !== '')));
+    const rows = rowsOf(text, delimiter).filter((row) => row.cells.some((cell) => cell !== ''));
+    const score = delimiter === ALIGNED && isOneColumn(rows) ? 0 : weight * regularity(rows);
     if (score > best.score) best = { delimiter, score };
   }
   return best.delimiter;
+}
+
+/** Returns whether only the titles have several words, and each row from the first value on has one cell. */
+function isOneColumn(rows: readonly Row[]): boolean {
+  const first = rows.findIndex(({ cells }) => /^(number|time)$/.test(classOf(cells[0] ?? '')));
+  return first > 0 && rows.slice(first).every(({ cells }) => cells.length === 1) && rows.length - first >= first;
 }
 
 /**

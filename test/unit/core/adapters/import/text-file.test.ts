@@ -131,6 +131,10 @@ describe('structure', () => {
     expect(reading.decisions.map(english)).toContain('The header is in line 2, the units are in line 3.');
   });
 
+  test('reads a single column whose title has spaces', async () => {
+    expect(columns(await read('Room 3 (°C)\n21.5\n22.5\n'))).toBe('Room 3 (°C)[°C]:number=44');
+  });
+
   test('reads aligned text with the newest row first and the time in five columns', async () => {
     const reading = await read(
       '#YY  MM DD hh mm  WDIR WSPD\n#yr  mo dy hr mn  degT m/s\n2024 01 30 08 10   280  3.0\n2024 01 30 08 00    MM  4.5\n2024 01 30 07 50   270  2.0\n' +
