@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { ready, spawnService, stopService } from '../../../core/demo/service-processes.ts';
 import { vouchsafe } from '../../kit/command-line.ts';
 import { createStoryNetwork } from '../../kit/story-network.ts';
+import { projectRoot } from '../../tidy/project.ts';
 
 export const passphrase = 'a passphrase of a benchmark';
 
@@ -42,8 +43,8 @@ export async function startMarket(folder: string) {
   };
 }
 
-async function answerOf(words: readonly string[], checkout?: string) {
-  const { code, output, errors } = await vouchsafe([...words, '--json'], { passphrase, msMax: 3_600_000, ...(checkout && { checkout }) });
+async function answerOf(words: readonly string[], checkout = projectRoot) {
+  const { code, output, errors } = await vouchsafe([...words, '--json'], { passphrase, msMax: 3_600_000, checkout });
   assert.equal(code, 0, `${words.join(' ')}: ${errors}`);
   return JSON.parse(output);
 }
