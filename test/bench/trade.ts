@@ -126,8 +126,8 @@ async function cells(): Promise<void> {
       'record',
       measure(() => record(datasetId)),
     );
-    const { offerId } = await owner.types('offer', 'make', requestId, datasetId);
-    return together([imported, recorded, await command(buyer, 'purchase accept', offerId)]).wall;
+    const { offerId } = await owner.types('offer', 'make', requestId, datasetId, '--columns', '2');
+    return together([imported, recorded, ...(await buy(buyer, offerId))]).wall;
   };
   heading(what);
   const requestId = await ask(current.buyer, '--check-on-delivery');
@@ -230,7 +230,7 @@ function importFile(owner: Member, file: string): Promise<Measured<{ datasetId: 
 }
 
 async function ask(buyer: Member, ...options: readonly string[]): Promise<string> {
-  const conditions = ['--column', 'sensor 1', '--unit', 'bar', '--between', '0', '100'];
+  const conditions = ['--column', 'sensor 1', '--unit', 'bar', '--between', '0', '1000'];
   return (await buyer.types('requirement', 'publish', ...conditions, '--price', '1', ...options)).requestId;
 }
 

@@ -10,7 +10,7 @@ export const timeOfRow = (row: number): string => new Date(FIRST_MS + 1000 * row
 export function writePlantFile(path: string, rows: number, columns: number): void {
   const sensors = Array.from({ length: columns - 2 }, (_, index) => `sensor ${index + 1}`);
   writeFileSync(path, `time,${sensors.map((name) => `${name} (bar)`).join()},state\n`);
-  const readings = Array.from({ length: 2 ** 16 }, (_, index) => (20 + index / 1000).toFixed(3));
+  const readings = Array.from({ length: 2 ** 16 }, (_, index) => (20 + index / 100).toFixed(2));
   let noise = 1;
   const reading = () => {
     noise = (Math.imul(noise, 1_664_525) + 1_013_904_223) | 0;

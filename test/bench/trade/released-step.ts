@@ -10,7 +10,7 @@ try {
   if (step === 'record') await (await service('selling')).advanceTable(member, datasetId);
   else {
     const { askFor, publishRequest } = await service('buying');
-    const slots = [{ asks: 'sensor 1', kind: 'number', unit: 'bar', claims: [{ fact: 'greatest', atMost: '100' }] }];
+    const slots = [{ asks: 'sensor 1', kind: 'number', unit: 'bar', claims: [{ fact: 'greatest', atMost: '1000' }] }];
     const terms = {
       price: String(10n ** 18n),
       deadline: Math.floor(Date.now() / 1000) + 86_400 * 7,
