@@ -316,6 +316,7 @@ export const contract = {
   'watch.begin': withoutPath('watch.begin', operations['watch.begin'].request.omit({ path: true })),
   'received.save': withoutPath('received.save', operations['received.save'].request.omit({ path: true })),
   'received.export': withoutPath('received.export', operations['received.export'].request.omit({ path: true })),
+  'requirement.export': withoutPath('requirement.export', operations['requirement.export'].request.omit({ path: true })),
   'activity.export': withoutPath('activity.export', operations['activity.export'].request.omit({ path: true })),
   'table.rows': call('vault', z.strictObject({ place: tablePlace, offset: z.int().min(0), count: z.int().min(1).max(1000) }), tableView),
   'table.statistics': call('vault', z.strictObject({ place: tablePlace, source: z.int().min(0) }), statisticsView),

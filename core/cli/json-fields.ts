@@ -199,6 +199,10 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
     note: '`marketClosed` appears if the request was published before the PKG was split.',
   },
   'requirement open': { list: `${request} match`, note: '`--can-meet` adds `match`, the best dataset.' },
+  'requirement export': {
+    fields: 'file bytes rows description origin notes purchases(purchase offerId owner seller rows terms) leftOut(offerId reason text)',
+    note: '`reason` is `refunded`, `disputed`, `not-received`, `deleted` or `columns-unknown`.',
+  },
   'requirement offers': {
     list: `${offer} columns(title unit decimals rounded) extent terms sales(paid atFault) doubts rounding`,
     note: "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer.",

@@ -59,6 +59,10 @@ export const notePathOf = (file: string): string => `${file}.about.txt`;
 const saving = offerRef.extend({ path, note: noteWordsView.exactOptional(), keepsExisting: z.boolean().exactOptional() });
 /** In the app, `path` is null if the user cancels the save dialog. */
 const saved = z.strictObject({ path: path.nullable(), bytes: z.int().exactOptional() });
+const exported = saved.extend({ notes: z.array(said).exactOptional(), description: z.string().nullable().exactOptional() });
+
+/** Why the table of all purchases lacks one of them. */
+export const leftOutReasons = ['refunded', 'disputed', 'not-received', 'deleted', 'columns-unknown'] as const;
 
 export const purchaseOperations = {
   /** Remembers the descriptions that the user has seen. Buying one of these offers fails if its owner has replaced it since. */
@@ -85,7 +89,18 @@ export const purchaseOperations = {
    */
   'received.export': task(
     saving.extend({ format: z.enum(exportFormats), asRequested: z.boolean().exactOptional(), forPrograms: z.boolean().exactOptional() }),
-    saved.extend({ notes: z.array(said).exactOptional(), description: z.string().nullable().exactOptional() }),
+    exported,
+  ),
+  /**
+   * Writes all purchases of a request as one table, in the request's names and units.
+   * The table's column `purchase` counts through `purchases`, from 1.
+   */
+  'requirement.export': task(
+    saving.omit({ offerId: true }).extend({ requestId: id32, format: z.enum(exportFormats) }),
+    exported.extend({
+      purchases: z.array(offerRef.extend({ owner: address, seller: z.string(), rows: z.int(), terms: id32.nullable() })).exactOptional(),
+      leftOut: z.array(offerRef.extend({ reason: z.enum(leftOutReasons), text: said })).exactOptional(),
+    }),
   ),
   'market.stated': query(offerRef, statedView),
   'market.origin': query(offerRef, originView),

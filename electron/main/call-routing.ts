@@ -66,6 +66,7 @@ const rate = { burst: 600, perSecond: 200 } as const;
 const savedAs: Partial<Record<ChannelName, string>> = {
   'received.save': 'received.csv',
   'received.export': 'received',
+  'requirement.export': 'purchases',
   'activity.export': 'activity.csv',
 };
 
@@ -178,13 +179,14 @@ export class CallRouting {
     request: Record<string, unknown>,
     context: CallContext,
   ): Promise<string> {
+    const ending = String(request.format).replace(/-.*/, '');
+    if (name === 'requirement.export') return `${fallback}.${ending}`;
     if (!name.startsWith('received.')) return fallback;
     const list = contract['received.list'].response.safeParse(
       await this.#ports.ask(service, 'received.list', { offerId: request.offerId }, context),
     );
     const fileName = plainFileName(list.data?.items[0]?.fileName ?? '') || fallback;
     if (name === 'received.save') return savedName(fileName);
-    const ending = String(request.format).replace(/-.*/, '');
     return `${fileName.replace(/\.\w{1,8}$/, '')}.${ending}`;
   }
 

@@ -166,6 +166,20 @@ test('the buyer saves the data with a note on its origin, and opens the folder o
   await sees('The saved file was moved or deleted.');
 });
 
+test('the buyer saves all purchases of the request as one table', async () => {
+  const path = join(newFolder(), 'all.csv');
+  await hands.open('My requests');
+  await hands.choose(/hydraulic press/);
+  await willSaveTo(running.app, path);
+  await hands.press('Save all…');
+  await running.window.getByRole('menuitem', { name: /^CSV/ }).first().click();
+  await sees('Saved as all.csv');
+  await look('saved-all');
+  const lines = readFileSync(path, 'utf8').trim().split('\n');
+  expect([lines.length, lines[0]]).toEqual([601, expect.stringMatching(/^seller,purchase,/)]);
+  expect(readFileSync(`${path}.about.txt`, 'utf8')).toContain('<b>Do not</b> pass the data on.');
+});
+
 test('the history shows the payment, and a copy of the request shows the price of the earlier sale', async () => {
   await hands.open('Coins & history');
   await sees('The locked price of 5 coins went to the owner.');

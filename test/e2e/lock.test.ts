@@ -354,6 +354,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'received.list': {},
   'received.check': { offerId },
   'received.save': { offerId },
+  'requirement.export': { requestId: id, format: 'csv' },
   'received.export': { offerId, format: 'csv' },
   'activity.list': {},
   'activity.export': {},

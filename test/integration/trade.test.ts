@@ -3,7 +3,7 @@
  * Either the proxies or the PKG can deliver the data. The judge detects cheating. A buyer gets the data only after paying.
  */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { keccak256, toUtf8Bytes, Wallet } from 'ethers';
@@ -33,6 +33,7 @@ import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { planPreview } from '../../core/services/member/answers/preview-plan.ts';
 import { viewOfOwn } from '../../core/services/member/answers/preview-views.ts';
 import { previewAnswers } from '../../core/services/member/answers/previews.ts';
+import { exportPurchases } from '../../core/services/member/answers/request-export.ts';
 import { readCatalogue, unlistDataset } from '../../core/services/member/catalogue/catalogue.ts';
 import { agreeToTerms, attachTerms } from '../../core/services/member/catalogue/terms-of-use.ts';
 import { datasetNamed } from '../../core/services/member/datasets/datasets.ts';
@@ -673,4 +674,53 @@ describe('an owner who cheats', () => {
     expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
     expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'at-fault', received: false });
   });
+});
+
+test('a buyer saves all purchases of a request as one table, and learns which are left out', async () => {
+  const at = (name: string) => join(net.folder, name);
+  const slots: Requirement['slots'] = [{ asks: 'Room', kind: 'number', unit: 'Cel', claims: [{ fact: 'greatest', atMost: '40' }] }];
+  const requestId = await asked({ everyReading: false, requirement: { version: 2, slots, keywords: [] } });
+  const inProcess = () =>
+    exportPurchases(
+      { participant: buyer } as Member,
+      { requestId, path: at('some.csv'), format: 'csv' },
+      { signal: new AbortController().signal, onProgress: () => undefined },
+    );
+  const offerIds: bigint[] = [];
+  for (const [place, table] of ['T [°F]\n68\n77', 'Room (°C)\n21.5\n22.5', 'T (°C)\n1\n2', 'T (°C)\n3\n4', 'T (°C)\n5\n6'].entries()) {
+    writeFileSync(at(`room-${place}.csv`), `${table}\n`);
+    const room = (await importTable(owner, at(`room-${place}.csv`), { pseudonymIndex: 0, units: new Map() })).datasetId;
+    await advanceTable(owner, room);
+    if (place === 1) await attachTerms(owner, room, 'Keep it.\nPurchase 1: free');
+    const { offerId } = await draftSale(owner, requestId, room, { columns: [0] });
+    await advanceSale(owner, offerId);
+    offerIds.push(BigInt(offerId));
+  }
+  const [first, second, deleted, refunded, waiting] = offerIds as [bigint, bigint, bigint, bigint, bigint];
+  await advanceBuying(buyer, first, { buy: false, confirm: false });
+  await expect(inProcess()).rejects.toThrow('You have bought nothing');
+  await agreeToTerms(buyer, String(second), termsHash('Keep it.\nPurchase 1: free'));
+  for (const offerId of [first, second, deleted]) await advanceBuying(buyer, offerId, all);
+  rmSync(buyer.receivedFolder(String(deleted)), { recursive: true });
+  await advanceBuying(buyer, refunded, { buy: true, confirm: false });
+  vi.spyOn(await buyer.tables, 'receive').mockRejectedValueOnce(new Error('stopped'));
+  await codeOf(advanceBuying(buyer, waiting, all));
+  const { purchases, leftOut } = await inProcess();
+  expect(purchases?.map(({ offerId }) => BigInt(offerId))).toEqual([first, second, refunded]);
+  expect(leftOut?.map(({ reason }) => reason).sort()).toEqual(['deleted', 'not-received']);
+  await advanceBuying(buyer, waiting, all);
+
+  await net.wait(8 * DAY);
+  await advanceBuying(buyer, refunded, { buy: true, confirm: false });
+  await buyer.close();
+  const { output } = await vouchsafe(['requirement', 'export', requestId, at('all.csv'), '--home', at('buyer'), '--json'], net.lock);
+  buyer = await net.reopen('buyer');
+  const seller = owner.keysOf(0).account.address;
+  expect(JSON.parse(output)).toMatchObject({ rows: 6, purchases: [{ purchase: 1, offerId: String(first), seller }, {}, {}] });
+  expect(JSON.parse(output).leftOut).toContainEqual(expect.objectContaining({ offerId: String(refunded), reason: 'refunded' }));
+  const rows = ['1,20.000', '1,25.000', '2,21.500', '2,22.500', '3,5.000', '3,6.000'].map((row) => `${seller},${row}\n`);
+  expect(readFileSync(at('all.csv'), 'utf8')).toBe(`seller,purchase,Room (°C)\n${rows.join('')}`);
+  const note = readFileSync(at('all.csv.about.txt'), 'utf8');
+  for (const part of [`Purchase 2: ${seller}`, `Offer ${deleted} is left out`, '    Keep it.\n    Purchase 1: free'])
+    expect(note).toContain(part);
 });

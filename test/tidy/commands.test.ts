@@ -79,6 +79,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'ceremony contribute': ['ceremony.contribute'],
   'dataset import': ['dataset.import'],
   'purchase save': ['received.save'],
+  'requirement export': ['requirement.export'],
   'purchase export': ['received.export'],
   'history export': ['activity.export'],
   'network create': ['ownNetwork.create'],

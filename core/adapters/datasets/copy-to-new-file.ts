@@ -60,19 +60,23 @@ export async function copyToNewFile(
     if (opened) await rm(target, { force: true });
     signal?.throwIfAborted();
     if (isAppError(cause)) throw cause;
-    const reason = (cause as NodeJS.ErrnoException).code ?? 'unknown';
-    const exists = reason === 'EEXIST';
-    throw new AppError(
-      exists ? 'FILE_EXISTS' : 'FILE_NOT_WRITABLE',
-      {
-        what: exists ? say`The file ${target} already exists.` : say`${target} cannot be written (${reason}).`,
-        consequence: exists ? 'It was not changed, and nothing was copied.' : 'No copy was made. The received data is kept.',
-        remedy: exists
-          ? 'Choose another file name, or move the existing file.'
-          : 'Check that the folder exists and is writable, and that the disk has free space.',
-      },
-      { data: { path: target, reason }, cause },
-    );
+    throw notWritten(target, (cause as NodeJS.ErrnoException).code ?? 'unknown', cause);
   }
   return { sha256: toHex(hash.digest()), bytes: copied };
+}
+
+/** `reason` is the system's error code. */
+export function notWritten(target: string, reason: string, cause?: unknown): AppError {
+  const exists = reason === 'EEXIST';
+  return new AppError(
+    exists ? 'FILE_EXISTS' : 'FILE_NOT_WRITABLE',
+    {
+      what: exists ? say`The file ${target} already exists.` : say`${target} cannot be written (${reason}).`,
+      consequence: exists ? 'It was not changed, and nothing was copied.' : 'No copy was made. The received data is kept.',
+      remedy: exists
+        ? 'Choose another file name, or move the existing file.'
+        : 'Check that the folder exists and is writable, and that the disk has free space.',
+    },
+    { data: { path: target, reason }, cause },
+  );
 }

@@ -31,7 +31,7 @@ import type { Requirement } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { Lineage } from '../../sharing/lineage.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
-import { type Exported, type ExportTarget, exportTable } from '../export/export-table.ts';
+import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from '../export/export-table.ts';
 import { hashedFiles } from '../import/file-hashes.ts';
 import { type Inputs, inputFiles, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
@@ -49,6 +49,7 @@ import { type CutContents, cutContentsOf, cutFactsOf, writeCut } from './table-c
 import {
   committedOriginal,
   holdsTable,
+  openCells,
   payloadOf,
   readTableDocument,
   type TableDocument,
@@ -401,6 +402,22 @@ export class TableDatasets extends HomeFolders {
     // Data of format version 1 has no stored table, so we build the table from the original file.
     const original = { ...(await storedFile(folder, 'original')), name: 'original' };
     return exportTable(await tableOf(await inspectTable(original, options), {}), target, source, options);
+  }
+
+  /** Exports several purchases of one request as one table. @throws the errors of `exportTable` */
+  async exportJoined(
+    requirement: Requirement,
+    offers: readonly JoinedOffer[],
+    target: ExportFile,
+    options: TransferOptions,
+  ): Promise<Exported> {
+    const purchases = [];
+    for (const offer of offers) {
+      const folder = this.receivedFiles(offer.offerId);
+      const { columns, rows } = await readTableDocument(folder);
+      purchases.push({ ...offer, columns, rows, open: () => openCells(folder, { columns, rows }) });
+    }
+    return exportJoined(requirement, purchases, target, options);
   }
 
   /**

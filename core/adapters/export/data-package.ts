@@ -23,8 +23,8 @@ export interface ExportedFile {
   readonly bytes: number;
   readonly sha256: Hex;
   readonly plan: ExportPlan;
-  /** A human-readable text that states where the data came from. */
-  readonly source: string;
+  /** Human-readable texts that state where the data came from. */
+  readonly sources: readonly string[];
 }
 
 const PACKAGE_NAME = 'vouchsafe-exports';
@@ -86,7 +86,7 @@ function jsonOf(text: string): unknown {
   }
 }
 
-function resourceOf({ path, format, decimalComma, bytes, sha256, plan, source }: ExportedFile) {
+function resourceOf({ path, format, decimalComma, bytes, sha256, plan, sources }: ExportedFile) {
   const name = basename(path);
   return {
     type: 'table',
@@ -96,7 +96,7 @@ function resourceOf({ path, format, decimalComma, bytes, sha256, plan, source }:
     ...(format === 'csv' ? { encoding: 'utf-8' } : {}),
     bytes,
     hash: `sha256:${sha256.slice(2)}`,
-    sources: [{ title: source }],
+    sources: sources.map((title) => ({ title })),
     ...(decimalComma ? { dialect: { delimiter: ';' } } : {}),
     schema: {
       fields: plan.planned.map((planned, position) => ({

@@ -2,7 +2,7 @@
 import type { SchemaElement } from 'hyparquet';
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
 import { say } from '../../base/sentence.ts';
-import { blocksOf, type Cells, type ExportedTable } from '../../dataset/table/exported.ts';
+import { type Cells, type ExportedTable } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
 import { powerOfTen } from '../../dataset/table/integers.ts';
 import { type Column, EMPTY, INTEGER_END } from '../../dataset/table/table.ts';
@@ -35,7 +35,7 @@ export async function* parquetOf(table: ExportedTable): AsyncGenerator<Uint8Arra
     kept = columns.map(() => []);
     return written();
   };
-  for await (const block of blocksOf(table)) {
+  for await (const block of table.blocks()) {
     for (const [position, cells] of block.entries())
       append(kept[position] as unknown[], columns[position] as Column, cells, long[position] === true);
     if ((kept[0]?.length ?? 0) * columns.length >= GROUP_CELLS) yield await writeGroup();

@@ -5,7 +5,7 @@ import { ZipFile } from 'yazl';
 import { say } from '../../base/sentence.ts';
 import type { Zone } from '../../dataset/import/time/zones.ts';
 import { cellText, timeWithOffset } from '../../dataset/table/csv.ts';
-import { blocksOf, type ExportedTable, onClock, zoneOf } from '../../dataset/table/exported.ts';
+import { type ExportedTable, onClock, zoneOf } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
 import { type Column, EMPTY } from '../../dataset/table/table.ts';
 import { notPossible } from './refusals.ts';
@@ -38,13 +38,19 @@ const parts = {
   'xl/styles.xml': `<styleSheet xmlns="${main}"><numFmts count="2"><numFmt numFmtId="164" formatCode="yyyy\\-mm\\-dd\\ hh:mm:ss"/><numFmt numFmtId="165" formatCode="yyyy\\-mm\\-dd\\ hh:mm:ss.000"/></numFmts><fonts count="2"><font><sz val="11"/><name val="Calibri"/></font><font><b/><sz val="11"/><name val="Calibri"/></font></fonts><fills count="2"><fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill></fills><borders count="1"><border/></borders><cellStyleXfs count="1"><xf/></cellStyleXfs><cellXfs count="4"><xf/><xf fontId="1" applyFont="1"/><xf numFmtId="164" applyNumberFormat="1"/><xf numFmtId="165" applyNumberFormat="1"/></cellXfs><cellStyles count="1"><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles></styleSheet>`,
 };
 
-/** @throws AppError `EXPORT_NOT_POSSIBLE` */
+/** @throws AppError `EXPORT_NOT_POSSIBLE` if a sheet cannot hold so many rows */
+export function requireSheetRows(rows: number): void {
+  if (rows > ROWS_MAX) throw notPossible(say`The table has ${rows} rows, but Excel allows at most ${ROWS_MAX}.`);
+}
+
+/** Call {@link requireSheetRows} first. @throws AppError `EXPORT_NOT_POSSIBLE` */
 export function workbookOf(table: ExportedTable): AsyncIterable<Uint8Array> {
-  if (table.rows > ROWS_MAX) throw notPossible(say`The table has ${table.rows} rows, but Excel allows at most ${ROWS_MAX}.`);
   const zip = new ZipFile();
   const output = zip.outputStream as Readable;
   const sheet = Readable.from(sheetOf(table));
   for (const stream of [zip, sheet]) stream.on('error', (error: Error) => output.destroy(error));
+  // If the export is cancelled, the table must stop reading and close its files.
+  output.on('close', () => sheet.destroy());
   for (const [name, text] of Object.entries(parts)) zip.addBuffer(Buffer.from(`${header}\n${text}`), name);
   zip.addReadStream(sheet, 'xl/worksheets/sheet1.xml');
   zip.end();
@@ -61,7 +67,7 @@ async function* sheetOf(table: ExportedTable): AsyncGenerator<Buffer> {
   yield Buffer.from(
     `${header}\n<worksheet xmlns="${main}"><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews><cols>${widths.join('')}</cols><sheetData><row>${titles.join('')}</row>`,
   );
-  for await (const block of blocksOf(table)) {
+  for await (const block of table.blocks()) {
     const cells = block.map((column, position) =>
       column instanceof BigInt64Array
         ? Array.from(column, (integer) => (table.long[position] ? longCell : numberCell)(columns[position] as Column, integer, zone))

@@ -37,6 +37,10 @@ function requirementCommand(): Command {
   onRequest('offers', 'list the offers made for a request').action(async (id, options) =>
     (await import('./request-offers-action.ts')).listOffers(id, options),
   );
+  onRequest('export', "write all purchases of your request as one table, in the request's names and units: .csv, .xlsx or .parquet")
+    .argument('<file>', 'the file to write')
+    .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
+    .action(async (id, file, options) => (await import('../trades/received-actions.ts')).exportAll(id, file, options));
   onRequest('show', 'show one request of any buyer').action(async (id, options) => (await open()).show(id, options));
   onRequest('close', 'close your request before its deadline').action(async (id, options) => (await own()).close(id, options));
   onRequest('discard', 'delete a request that is not published yet').action(async (id, options) => (await own()).discard(id, options));

@@ -1,4 +1,4 @@
-/** Implements `vouchsafe purchase received|check|origin|save|export`. */
+/** Implements `vouchsafe purchase received|check|origin|save|export` and `vouchsafe requirement export`. */
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { exportFormatOf } from '../../adapters/export/export-table.ts';
@@ -6,10 +6,13 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
+import { visibleLine } from '../../base/visible-text.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import { notePathOf } from '../../operations/purchases.ts';
+import type { RequirementWordsView } from '../../operations/requests.ts';
+import type { ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/member.ts';
-import { offerIdArgument } from '../arguments.ts';
+import { id32, offerIdArgument } from '../arguments.ts';
 import { addEntries, addResult, print } from '../output.ts';
 import { extentWords, termsWords } from '../requests/catalogue-actions.ts';
 import { command } from '../turns.ts';
@@ -98,21 +101,46 @@ export function exportTo(
     forPrograms: true,
   };
   return withMember(options, async (call) => {
-    const { bytes, notes = [], description: written } = await call('received.export', { ...(await saving(call, offer, file)), ...choices });
-    const description = written ? join(dirname(file), basename(written)) : null;
-    addResult({ file, bytes, description, notes: notes.map(english) });
-    print(`${bytes} bytes, saved as ${file}`, ...notes.map((note) => `  ${english(note)}`));
-    if (description !== null) print(`Its columns are described in ${description}`);
-    printNotePath(file);
+    printExported(file, await call('received.export', { ...(await saving(call, offer, file)), ...choices }));
   });
 }
 
-/** Asks for a new file, with a note on its origin beside it. */
+/** Writes all purchases of a request as one table. */
+export function exportAll(request: string, file: string, options: HomeOptions & { readonly decimalComma?: boolean }): Promise<void> {
+  const [requestId, format] = [id32(request, 'request'), exportFormatOf(file, options.decimalComma === true)];
+  return withMember(options, async (call) => {
+    const { words } = await call('requirement.get', { requestId });
+    const exported = await call('requirement.export', { requestId, format, ...newFile(file, words) });
+    const { purchases = [], leftOut = [] } = exported;
+    addResult({
+      rows: purchases.reduce((sum, { rows }) => sum + rows, 0),
+      purchases: purchases.map((each, index) => ({ purchase: index + 1, ...each })),
+      leftOut: leftOut.map(({ text, ...each }) => ({ ...each, text: english(text) })),
+    });
+    for (const [index, { seller, rows, offerId }] of purchases.entries())
+      print(`Purchase ${index + 1}: ${extentWords({ rows, period: null })} from ${visibleLine(seller)}, offer ${offerId}`);
+    for (const { text } of leftOut) print(`WARNING  ${english(text)}`);
+    printExported(file, exported);
+  });
+}
+
+function printExported(file: string, { bytes, notes = [], description: written }: ResponseOf<'received.export'>): void {
+  const description = written ? join(dirname(file), basename(written)) : null;
+  addResult({ file, bytes, description, notes: notes.map(english) });
+  print(`${bytes} bytes, saved as ${file}`, ...notes.map((note) => `  ${english(note)}`));
+  if (description !== null) print(`Its columns are described in ${description}`);
+  printNotePath(file);
+}
+
 async function saving(call: Call, offer: string, file: string) {
   const offerId = String(offerIdArgument(offer));
-  const words = (await call('market.origin', { offerId }))?.words;
-  const conditions = words === undefined ? '' : requirementLine({ version: words.version, slots: words.slots, keywords: [] });
-  return { offerId, path: resolve(file), keepsExisting: true, note: { language: 'en' as const, conditions } };
+  return { offerId, ...newFile(file, (await call('market.origin', { offerId }))?.words) };
+}
+
+/** Asks for a new file, with a note on its origin beside it. */
+function newFile(file: string, words: RequirementWordsView | null | undefined) {
+  const conditions = words ? requirementLine({ version: words.version, slots: words.slots, keywords: [] }) : '';
+  return { path: resolve(file), keepsExisting: true, note: { language: 'en' as const, conditions } };
 }
 
 function printNotePath(file: string): void {

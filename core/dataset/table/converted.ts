@@ -45,8 +45,8 @@ export async function unitChange(column: Column, unit: string, cells: AsyncItera
   return [exact, fine].find((change) => change !== undefined && fits(change)) ?? null;
 }
 
-/** Returns the least and the greatest integer of a column. */
-async function endsOf(cells: AsyncIterable<BigInt64Array>): Promise<readonly bigint[]> {
+/** Returns the least and the greatest integer of a column, or nothing if all its cells are empty. */
+export async function endsOf(cells: AsyncIterable<BigInt64Array>): Promise<readonly bigint[]> {
   let [least, greatest] = [INTEGER_END, -INTEGER_END];
   for await (const block of cells) {
     for (const integer of block) {
@@ -54,7 +54,7 @@ async function endsOf(cells: AsyncIterable<BigInt64Array>): Promise<readonly big
       if (integer > greatest) greatest = integer;
     }
   }
-  return [least, greatest];
+  return least > greatest ? [] : [least, greatest];
 }
 
 function product([a, b]: Fraction, [c, d]: Fraction): Fraction {

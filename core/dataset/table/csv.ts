@@ -6,7 +6,7 @@
 import { utf8 } from '../../base/bytes.ts';
 import { isoOffset } from '../import/time/times.ts';
 import type { Zone } from '../import/time/zones.ts';
-import { blocksOf, type Cells, exportedNames, onClock, plainText, uniqueNames, zoneOf } from './exported.ts';
+import { type BlockTable, blocksOf, type Cells, exportedNames, onClock, plainText, uniqueNames, zoneOf } from './exported.ts';
 import { decimalText } from './facts.ts';
 import { type Column, EMPTY, type Table } from './table.ts';
 
@@ -20,13 +20,13 @@ export interface CsvStyle {
 const byteOrderMark = '\uFEFF';
 
 /** Yields the bytes of the CSV file, one block of rows at a time. */
-export async function* csvOf(table: Table, { decimalComma = false, names }: CsvStyle = {}): AsyncGenerator<Uint8Array> {
+export async function* csvOf(table: Table | BlockTable, { decimalComma = false, names }: CsvStyle = {}): AsyncGenerator<Uint8Array> {
   const delimiter = decimalComma ? ';' : ',';
   const zone = zoneOf(table.columns);
   const titles = (names ?? uniqueNames(exportedNames(table.columns, decimalComma), ' ')).map(quoted);
   // Without the byte order mark, spreadsheet programs assume an older encoding instead of UTF-8.
   yield utf8(`${decimalComma ? byteOrderMark : ''}${titles.join(delimiter)}\n`);
-  for await (const block of blocksOf(table)) {
+  for await (const block of 'blocks' in table ? table.blocks() : blocksOf(table)) {
     const columns = block.map((cells, position) => textsOf(table.columns[position] as Column, cells, decimalComma, zone));
     // Readers skip empty lines, so the empty cell of a table with one column needs quotes.
     const lines = Array.from({ length: block[0]?.length ?? 0 }, (_, row) => columns.map((cells) => cells[row]).join(delimiter) || '""');

@@ -2,9 +2,9 @@
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { Zone } from '../import/time/zones.ts';
 import { startsLikeFormula } from './csv.ts';
-import { type ExportFormat, onClock, plainText, ZONE_SECONDS_MAX, zoneOf } from './exported.ts';
+import { type BlockTable, type Cells, type ExportFormat, onClock, plainText, ZONE_SECONDS_MAX, zoneOf } from './exported.ts';
 import { floorDivide, powerOfTen } from './integers.ts';
-import { type Column, EMPTY, type Table } from './table.ts';
+import { type Column, EMPTY } from './table.ts';
 
 export interface ColumnLimits {
   /** Whether the column has more digits than the format's usual type holds. The writer must then choose another type. */
@@ -18,36 +18,60 @@ const DIGITS_END = powerOfTen(15);
 const EXCEL_TIME_DECIMALS = 3;
 /** Matches texts that lose leading zeros or last digits if they are read as numbers. */
 const fragileDigits = /^[+-]?(?:0\d+|\d{16,})$/;
-const none: ColumnLimits = { isLong: false, notes: [] };
 
-/** Reads one column. `name` is the column's name in the exported file. */
-export async function limitsOf(table: Table, position: number, name: string, format: ExportFormat): Promise<ColumnLimits> {
-  const column = table.columns[position] as Column;
-  if (column.kind === 'time') return timeLimits(table, position, name, format);
-  if (column.kind === 'text') return format.startsWith('csv') ? { ...none, notes: await csvTextNotes(table.texts(position), name) } : none;
-  if ((format === 'parquet' && column.decimals === 0) || (await count(table.integers(position), hasManyDigits)) === 0) return none;
-  if (format === 'parquet') return { isLong: true, notes: [say`"${name}" has more than 15 digits, so it is saved with the type DECIMAL.`] };
-  if (format === 'xlsx') return { isLong: true, notes: [say`"${name}" is saved as text, because Excel keeps only 15 digits of a number.`] };
-  return { isLong: true, notes: [say`"${name}" has more than 15 digits. The file has them all, but spreadsheets keep only 15.`] };
+/** A kind of cell that needs a note. `finds` is true if every cell of the column is of that kind. */
+interface Limit {
+  readonly finds: true | ((cell: bigint | string) => boolean);
+  readonly isLong?: true;
+  note(rows: number): Sentence;
+}
+
+/** Reads the table once, and returns the limits of each column. `names` are the columns' names in the exported file. */
+export async function limitsOf(
+  table: BlockTable,
+  names: readonly string[],
+  format: ExportFormat,
+  signal?: AbortSignal,
+): Promise<ColumnLimits[]> {
+  const zone = zoneOf(table.columns);
+  const tallies = table.columns.map((column, position) =>
+    columnLimits(column, names[position] as string, format, zone).map((limit) => ({ ...limit, rows: 0 })),
+  );
+  for await (const block of table.blocks()) {
+    signal?.throwIfAborted();
+    for (const [position, cells] of block.entries())
+      for (const tally of tallies[position] ?? []) tally.rows += tally.finds === true ? cells.length : count(cells, tally.finds);
+  }
+  return tallies
+    .map((all) => all.filter(({ rows }) => rows > 0))
+    .map((met) => ({ isLong: met.some(({ isLong }) => isLong), notes: met.map(({ note, rows }) => note(rows)) }));
+}
+
+function columnLimits({ kind, decimals }: Column, name: string, format: ExportFormat, zone: Zone | null): Limit[] {
+  if (kind === 'time') return timeLimits(decimals, name, format, zone);
+  if (kind === 'text') return format.startsWith('csv') ? csvTextLimits(name) : [];
+  if (format === 'parquet' && decimals === 0) return [];
+  const note = () => {
+    if (format === 'parquet') return say`"${name}" has more than 15 digits, so it is saved with the type DECIMAL.`;
+    if (format === 'xlsx') return say`"${name}" is saved as text, because Excel keeps only 15 digits of a number.`;
+    return say`"${name}" has more than 15 digits. The file has them all, but spreadsheets keep only 15.`;
+  };
+  return [{ finds: (cell) => hasManyDigits(cell as bigint), isLong: true, note }];
 }
 
 function hasManyDigits(integer: bigint): boolean {
-  if (integer === EMPTY) return false;
   let digits = integer < 0n ? -integer : integer;
   while (digits >= DIGITS_END && digits % 10n === 0n) digits /= 10n;
   return digits >= DIGITS_END;
 }
 
-async function timeLimits(table: Table, position: number, name: string, format: ExportFormat): Promise<ColumnLimits> {
-  const { decimals } = table.columns[position] as Column;
+function timeLimits(decimals: number, name: string, format: ExportFormat, zone: Zone | null): Limit[] {
   if (format === 'xlsx' && decimals > EXCEL_TIME_DECIMALS)
-    return { isLong: true, notes: [say`"${name}" is saved as text, because Excel keeps times only to the millisecond.`] };
-  const zone = zoneOf(table.columns);
-  if (zone === null || zone.isFixed || format === 'csv' || format === 'parquet') return none;
-  const repeated = await count(table.integers(position), (integer) => integer !== EMPTY && isRepeated(integer, decimals, zone));
-  if (repeated === 0) return none;
-  const note = say`"${name}" has local times in the hour that repeats when summer time ends (rows: ${repeated}). Only the order of the rows tells the two hours apart. Parquet and CSV with a decimal point keep the exact times.`;
-  return { ...none, notes: [note] };
+    return [{ finds: true, isLong: true, note: () => say`"${name}" is saved as text, because Excel keeps times only to the millisecond.` }];
+  if (zone === null || zone.isFixed || format === 'csv' || format === 'parquet') return [];
+  const note = (rows: number) =>
+    say`"${name}" has local times in the hour that repeats when summer time ends (rows: ${rows}). Only the order of the rows tells the two hours apart. Parquet and CSV with a decimal point keep the exact times.`;
+  return [{ finds: (cell) => isRepeated(cell as bigint, decimals, zone), note }];
 }
 
 function isRepeated(integer: bigint, decimals: number, zone: Zone): boolean {
@@ -55,25 +79,26 @@ function isRepeated(integer: bigint, decimals: number, zone: Zone): boolean {
   return Math.abs(clock) <= ZONE_SECONDS_MAX && zone.offsetsOf(clock).length > 1;
 }
 
-async function csvTextNotes(blocks: AsyncIterable<readonly string[]>, name: string): Promise<Sentence[]> {
-  let [formulas, controls, digits] = [0, 0, 0];
-  for await (const block of blocks) {
-    for (const text of block) {
-      if (startsLikeFormula(text)) formulas++;
-      if (plainText(text) !== text) controls++;
-      if (fragileDigits.test(text)) digits++;
-    }
-  }
+function csvTextLimits(name: string): Limit[] {
   return [
-    formulas > 0 && say`In "${name}", a space is put before each text that a spreadsheet would run as a formula (rows: ${formulas}).`,
-    controls > 0 &&
-      say`In "${name}", control characters are replaced with the character U+FFFD (rows: ${controls}). Excel and Parquet files keep them.`,
-    digits > 0 && say`Read "${name}" as text. A program that reads it as numbers drops leading zeros and changes long identifiers.`,
-  ].filter((note) => note !== false);
+    {
+      finds: (cell) => startsLikeFormula(cell as string),
+      note: (rows) => say`In "${name}", a space is put before each text that a spreadsheet would run as a formula (rows: ${rows}).`,
+    },
+    {
+      finds: (cell) => plainText(cell as string) !== cell,
+      note: (rows) =>
+        say`In "${name}", control characters are replaced with the character U+FFFD (rows: ${rows}). Excel and Parquet files keep them.`,
+    },
+    {
+      finds: (cell) => fragileDigits.test(cell as string),
+      note: () => say`Read "${name}" as text. A program that reads it as numbers drops leading zeros and changes long identifiers.`,
+    },
+  ];
 }
 
-async function count(blocks: AsyncIterable<BigInt64Array>, counts: (integer: bigint) => boolean): Promise<number> {
+function count(cells: Cells, finds: (cell: bigint | string) => boolean): number {
   let found = 0;
-  for await (const block of blocks) for (const integer of block) if (counts(integer)) found++;
+  for (const cell of cells) if (cell !== EMPTY && finds(cell)) found++;
   return found;
 }

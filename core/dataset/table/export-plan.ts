@@ -9,6 +9,7 @@ import { type UnitChange, unitChange } from './converted.ts';
 import { startsLikeFormula } from './csv.ts';
 import { limitsOf } from './export-limits.ts';
 import {
+  blocksOf,
   type ExportedTable,
   type ExportFormat,
   exportedNames,
@@ -50,39 +51,59 @@ export interface ExportStyle {
   readonly asked: readonly AskedColumn[];
 }
 
-export async function planExport(source: Table, { format, forPeople, asked }: ExportStyle): Promise<ExportPlan> {
+export async function planExport(source: Table, { format, forPeople, asked }: ExportStyle, signal?: AbortSignal): Promise<ExportPlan> {
   const askedAt = (position: number) => asked.find((each) => each.position === position);
-  const changed = await Promise.all(source.columns.map((_, position) => asAsked(source, position, askedAt(position))));
-  const table: Table = {
-    columns: changed.map(({ column }) => column),
-    rows: source.rows,
-    texts: (position) => source.texts(position),
-    async *integers(position) {
-      const change = changed[position]?.change;
-      for await (const block of source.integers(position)) yield change ? block.map(change.convert) : block;
-    },
-  };
+  const planned = await Promise.all(source.columns.map((_, position) => planColumn(source, position, askedAt(position))));
+  async function* blocks() {
+    for await (const block of blocksOf(source))
+      yield block.map((cells, position) => {
+        const change = planned[position]?.change;
+        return change && cells instanceof BigInt64Array ? cells.map(change.convert) : cells;
+      });
+  }
+  // Requested columns get their names first. Otherwise a column without proof could take the name that the buyer looks for.
+  const first = asked.map(({ position }) => position);
+  return completePlan({ planned, rows: source.rows, blocks }, { format, forPeople, first }, signal);
+}
+
+interface Naming extends Omit<ExportStyle, 'asked'> {
+  /** The positions of the columns that keep their names if several columns have the same name, the most important first. */
+  readonly first: readonly number[];
+  /** See `uniqueNames`. */
+  readonly keyOf?: (name: string) => string;
+}
+
+/** Names the columns, and notes what the format changes. */
+export async function completePlan(
+  { planned, rows, blocks }: Pick<ExportPlan, 'planned' | 'rows' | 'blocks'>,
+  { format, forPeople, first, keyOf }: Naming,
+  signal?: AbortSignal,
+): Promise<ExportPlan> {
+  const table = { columns: planned.map(({ column }) => column), rows, blocks };
   const wanted = exportedNames(table.columns, format === 'xlsx' || format === 'csv-comma', forPeople ? nameForPeople : nameWithCode).map(
     (name) => (forPeople ? visibleLine(name) : name),
   );
-  // Requested columns get their names first. Otherwise a column without proof could take the name that the buyer looks for.
-  const order = [...new Set([...asked.map(({ position }) => position), ...wanted.keys()])];
+  const order = [...new Set([...first, ...wanted.keys()])];
   const unique = uniqueNames(
     order.map((position) => wanted[position] as string),
     ' ',
+    keyOf,
   );
   const names = wanted.map((_, position) => unique[order.indexOf(position)] as string);
-  const planned: (PlannedColumn & { readonly isLong: boolean })[] = [];
-  for (const [position, each] of changed.entries()) {
-    const name = names[position] as string;
-    const { isLong, notes } = await limitsOf(table, position, name, format);
-    planned.push({
-      ...each,
-      isLong,
-      notes: [...each.notes, ...recordNotes(each.recorded), ...nameNotes(name, wanted[position] as string, format), ...notes],
-    });
-  }
-  return { ...table, names, long: planned.map(({ isLong }) => isLong), planned };
+  const limits = await limitsOf(table, names, format, signal);
+  const notesAt = (at: number) => [...nameNotes(names[at] as string, wanted[at] as string, format), ...(limits[at]?.notes ?? [])];
+  return {
+    ...table,
+    names,
+    long: limits.map(({ isLong }) => isLong),
+    planned: planned.map((each, position) => ({ ...each, notes: [...each.notes, ...notesAt(position)] })),
+  };
+}
+
+/** Plans one column. If it cannot get the requested name and unit, `column` is the same object as `recorded`. */
+export async function planColumn(table: Table, position: number, asked: AskedColumn | undefined): Promise<PlannedColumn> {
+  const planned = await asAsked(table, position, asked);
+  return { ...planned, notes: [...planned.notes, ...recordNotes(planned.recorded)] };
 }
 
 async function asAsked(table: Table, position: number, asked: AskedColumn | undefined): Promise<PlannedColumn> {

@@ -14,8 +14,13 @@ export type ExportFormat = (typeof exportFormats)[number];
 /** The cells of one column in one block. */
 export type Cells = BigInt64Array | readonly string[];
 
+/** A table that is read in blocks of any length. Each call of `blocks` starts at the first row. */
+export interface BlockTable extends Pick<Table, 'columns' | 'rows'> {
+  blocks(): AsyncIterable<readonly Cells[]>;
+}
+
 /** A table as it goes into a file. The lists have one entry for each column. */
-export interface ExportedTable extends Table {
+export interface ExportedTable extends BlockTable {
   readonly names: readonly string[];
   /** See `ColumnLimits`. */
   readonly long: readonly boolean[];
@@ -56,15 +61,15 @@ export function plainText(text: string): string {
   return text.replaceAll(/(?![\t\n]|\r\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, '\ufffd');
 }
 
-/** Appends `separator` and a number to each name that repeats an earlier one. */
-export function uniqueNames(names: readonly string[], separator: string): string[] {
+/** Appends `separator` and a number to each name that repeats an earlier one. Names with the same `keyOf` count as equal. */
+export function uniqueNames(names: readonly string[], separator: string, keyOf = (name: string) => name): string[] {
   const taken = new Set<string>();
-  for (const name of names) {
+  return names.map((name) => {
     let own = name;
-    for (let count = 2; taken.has(own); count++) own = `${name}${separator}${count}`;
-    taken.add(own);
-  }
-  return [...taken];
+    for (let count = 2; taken.has(keyOf(own)); count++) own = `${name}${separator}${count}`;
+    taken.add(keyOf(own));
+    return own;
+  });
 }
 
 /** Yields all cells, one block of rows at a time. */

@@ -44,6 +44,9 @@ const keyed = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4
 const input = z.union([path, keyed]);
 const inputs = z.union([input, z.array(input).min(1).max(10_000)]);
 const proved = z.custom<ProvedStatement>((value) => provedStatementSchema.safeParse(value).success);
+const exportFile = z.object({ path, format: z.enum(exportFormats), replaces: z.boolean() });
+/** An argument with this schema names the folder of each offer. */
+const joinedOffers = z.array(z.object({ offerId: offerIdText, seller: z.string().max(200), positions: z.array(position).max(8) })).min(1);
 
 type Methods = {
   [Name in keyof TableDatasets as ReturnType<TableDatasets[Name]> extends Promise<unknown> ? Name : never]: TableDatasets[Name];
@@ -91,15 +94,10 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   export: {
     takes: [
       offerIdText,
-      z.object({
-        path,
-        format: z.enum(exportFormats),
-        replaces: z.boolean(),
-        forPeople: z.boolean().exactOptional(),
-        asked: expected.shape.asked.unwrap().exactOptional(),
-      }),
+      exportFile.extend({ forPeople: z.boolean().exactOptional(), asked: expected.shape.asked.unwrap().exactOptional() }),
     ],
   },
+  exportJoined: { takes: [requirement, joinedOffers, exportFile] },
 };
 
 /** The schema of a vault's call to one method in `tableWork`. {@link givenToTable} validates the method's arguments. */
@@ -119,6 +117,7 @@ export function givenToTable(name: TableWorkName, given: readonly unknown[]): un
 export function tableFoldersOf(name: TableWorkName, given: readonly unknown[]): string[] {
   return (tableWork[name].takes as readonly z.ZodType[]).flatMap((shape, place) => {
     if (shape === offerIdText) return [folderName.received(given[place] as string)];
+    if (shape === joinedOffers) return joinedOffers.parse(given[place]).map(({ offerId }) => folderName.received(offerId));
     if (shape === facts) return [folderName.own((given[place] as z.infer<typeof facts>).datasetId)];
     return shape === id ? [folderName.own(given[place] as string)] : [];
   });

@@ -30,6 +30,7 @@ import {
   toast,
 } from '../../ui/index.ts';
 import { MisreadRequest, RequestWords } from '../open-requests/request-words.tsx';
+import { useSavingAll } from '../received/saving.tsx';
 import { checkName } from './check-choice.tsx';
 import { CloseRequest } from './close-request.tsx';
 import { Disclosure } from './disclosure.tsx';
@@ -74,6 +75,8 @@ function Loaded({
   const { words, state, obstacle, escrow, marketClosed } = requirement;
   const isDraft = state === 'drafted' || state === 'proved';
   const isOver = isPast(requirement.terms.deadline, now);
+  const saving = useSavingAll(requirement.requestId, words);
+  const purchases = useCall('offer.list', { side: 'consumer', requestId: requirement.requestId });
   return (
     <DetailPane
       title={titleOf(words)}
@@ -82,6 +85,7 @@ function Loaded({
       actions={
         <>
           {isOver && state === 'open' && BigInt(escrow) > 0n && <Reclaim requirement={requirement} />}
+          {purchases.data?.items.some(({ received }) => received) && saving.menu}
           {words !== null && (
             <LinkButton to={`/requirements/new/request/${requirement.requestId}`} icon={<Copy />}>
               {t('duplicate')}
@@ -92,6 +96,7 @@ function Loaded({
       }
     >
       <Stack gap={6}>
+        {saving.status}
         {marketClosed && !isOver && (
           <Notice kind="warning" title={t('marketClosed')}>
             {t('marketClosedText', { button: t('duplicate') })}

@@ -4,11 +4,13 @@
  */
 import { FileDown, FolderOpen } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import { exportFormats } from '../../../core/dataset/table/exported.ts';
+import type { Said } from '../../../core/base/sentence.ts';
+import { type ExportFormat, exportFormats } from '../../../core/dataset/table/exported.ts';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
+import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, ErrorPanel, Menu, Notice, TaskProgress } from '../../ui/index.ts';
+import { Button, Checkbox, ErrorPanel, Menu, Notice, TaskProgress, Text } from '../../ui/index.ts';
 import { SaidLines } from '../my-requests/offer-notes.tsx';
 import { useConditionsText } from '../my-requests/request-words.ts';
 import { LINES_MAX } from './received-origin.tsx';
@@ -19,25 +21,15 @@ import { LINES_MAX } from './received-origin.tsx';
  */
 export function useSaving({ offerId, fileName, state }: ReceivedView): { readonly menu: ReactNode; readonly status: ReactNode } {
   const t = useTexts('received');
-  const conditions = useConditionsText();
+  const formatItems = useFormatItems();
   const origin = useCall('market.origin', { offerId });
-  // The window isolates right-to-left names with invisible characters, which a saved note must not have.
-  const note = { language: useLanguage(), conditions: origin.data ? conditions(origin.data.words).replaceAll(/[\u2068\u2069]/g, '') : '' };
+  const note = useNote(origin.data?.words);
   const renamed = origin.data?.renamed ?? [];
   const [wantsRequested, setWantsRequested] = useState(true);
   const asRequested = wantsRequested && renamed.length > 0;
   const saving = useTask('received.save');
   const exporting = useTask('received.export');
-  const showing = useAction('file.show');
-  const [path, setPath] = useState<string | null>(null);
-  const save = (run: () => Promise<{ readonly path: string | null }>) => () => {
-    for (const earlier of [saving, exporting, showing]) earlier.reset();
-    setPath(null);
-    run().then(
-      (saved) => setPath(saved.path),
-      () => undefined, // the task holds the error, and TaskProgress shows it
-    );
-  };
+  const { save, result } = useSaved([saving, exporting], exporting.value?.notes);
   const menu = (
     <Menu
       label={t('save')}
@@ -52,19 +44,13 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
         </Button>
       }
       items={[
-        ...exportFormats.map((format) => ({
-          id: format,
-          label: t(`format.${format}`),
-          detail: t(`formatDetail.${format}`),
-          onAction: save(() => exporting.run({ offerId, format, asRequested, note })),
-        })),
+        ...formatItems((format) => save(() => exporting.run({ offerId, format, asRequested, note }))),
         ...(fileName === ''
           ? []
           : [{ id: 'original', label: t('saveOriginal'), detail: fileName, onAction: save(() => saving.run({ offerId, note })) }]),
       ]}
     />
   );
-  const notes = exporting.value?.notes ?? [];
   const status = (
     <>
       {renamed.length > 0 && (
@@ -74,6 +60,82 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
       )}
       <TaskProgress task={saving} />
       <TaskProgress task={exporting} />
+      {result}
+    </>
+  );
+  return { menu, status };
+}
+
+/** Like {@link useSaving}, for all purchases of a request in one table. */
+export function useSavingAll(
+  requestId: string,
+  words: RequirementWordsView | null,
+): { readonly menu: ReactNode; readonly status: ReactNode } {
+  const t = useTexts('received');
+  const formatItems = useFormatItems();
+  const note = useNote(words);
+  const exporting = useTask('requirement.export');
+  const { save, result } = useSaved([exporting], exporting.value?.notes);
+  const leftOut = exporting.value?.leftOut ?? [];
+  const menu = (
+    <Menu
+      label={t('saveAll')}
+      trigger={
+        <Button icon={<FileDown />} busy={exporting.running}>
+          {t('saveAll')}
+        </Button>
+      }
+      items={formatItems((format) => save(() => exporting.run({ requestId, format, note })))}
+    />
+  );
+  const status = (
+    <>
+      <TaskProgress task={exporting} />
+      {leftOut.length > 0 && (
+        <Notice kind="warning" title={t('leftOut', { count: leftOut.length })}>
+          {[...Map.groupBy(leftOut, ({ reason }) => reason)].map(([reason, { length }]) => (
+            <Text key={reason}>{t(`leftOutAs.${reason}`, { number: length })}</Text>
+          ))}
+        </Notice>
+      )}
+      {result}
+    </>
+  );
+  return { menu, status };
+}
+
+function useNote(words: RequirementWordsView | null | undefined) {
+  const conditions = useConditionsText();
+  // The window isolates right-to-left names with invisible characters, which a saved note must not have.
+  return { language: useLanguage(), conditions: words ? conditions(words).replaceAll(/[\u2068\u2069]/g, '') : '' };
+}
+
+function useFormatItems() {
+  const t = useTexts('received');
+  return (actionOf: (format: ExportFormat) => () => void) =>
+    exportFormats.map((format) => ({
+      id: format,
+      label: t(`format.${format}`),
+      detail: t(`formatDetail.${format}`),
+      onAction: actionOf(format),
+    }));
+}
+
+/** `save` wraps a run of one of the tasks. `result` then shows the saved file with its notes. */
+function useSaved(tasks: readonly { reset(): void }[], notes: readonly Said[] = []) {
+  const t = useTexts('received');
+  const showing = useAction('file.show');
+  const [path, setPath] = useState<string | null>(null);
+  const save = (run: () => Promise<{ readonly path: string | null }>) => () => {
+    for (const earlier of [...tasks, showing]) earlier.reset();
+    setPath(null);
+    run().then(
+      (saved) => setPath(saved.path),
+      () => undefined, // the task holds the error, and TaskProgress shows it
+    );
+  };
+  const result = (
+    <>
       {path !== null && (
         <Notice
           kind="success"
@@ -91,5 +153,5 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
       <ErrorPanel error={showing.error} compact />
     </>
   );
-  return { menu, status };
+  return { save, result };
 }

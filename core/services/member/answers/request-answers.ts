@@ -7,6 +7,7 @@ import type { Answers, Member } from '../member.ts';
 import { removeCopies } from '../trade/request-copies.ts';
 import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';
 import { openRequests, requestMatches, wantedCounts } from './open-requests.ts';
+import { exportPurchases } from './request-export.ts';
 import {
   ownRequests,
   requestCheck,
@@ -30,6 +31,7 @@ export function requestAnswers(member: Member): Omit<Answers<'requirement.'>, 'r
       }
       return tradesByVersion2(participant) ? openRequests(member, asked) : { items: [], total: 0, open: 0 };
     },
+    'requirement.export': (asked, caller) => exportPurchases(member, asked, caller),
     'requirement.matches': (asked) => requestMatches(member, asked),
     'requirement.wanted': async ({ datasetIds }, { isCommand }) => {
       if (isCommand) {

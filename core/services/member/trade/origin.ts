@@ -133,28 +133,35 @@ export async function writeOriginNote(participant: Participant, offerId: string,
   const paragraphs = [
     [say`${basename(file.path)} was bought with Vouchsafe in the network "${participant.network.name}".`],
     [...(origin === null ? [] : tradeLines(origin)), say`Offer: ${offerId}`],
-    [
-      ...(origin === null ? [] : [say`Conditions that the data meets: ${words.conditions}`]),
-      say`Checked after delivery: the data is exactly what the owner recorded.`,
-      ...(origin?.isAsStated === true ? [say`Rows and period are as the offer stated.`] : []),
-      ...(origin?.isAsStated === false ? [say`Rows or period differ from what the offer stated.`] : []),
-      ...(origin?.hasFalsePreview ? [say`The data differs from the preview of the offer.`] : []),
-      ...(origin === null ? [] : columnNotes(origin).doubts),
-      say`A proof cannot show that readings are genuine.`,
-    ],
+    [...(origin === null ? [] : [say`Conditions that the data meets: ${words.conditions}`]), ...checkLines(origin)],
     origin === null ? [] : roundingLines(origin),
     file.notes ?? [],
     [terms === null ? say`The owner attached no terms of use.` : say`Terms of use (SHA-256 ${terms.slice(2)}):`],
   ];
   // Only the terms may have line breaks, and they come last. A title with a line break could otherwise forge a line of the note.
-  const text = paragraphs
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.map((line) => visibleLine(words.spoken(line))).join('\n'));
   const ending = terms === null ? '' : `${visibleText(words.spoken(await termsOrReason(participant, terms)))}\n`;
-  await writeFileAtomically(notePathOf(file.path), utf8(`${text.join('\n\n')}\n${ending}`));
+  await writeFileAtomically(notePathOf(file.path), utf8(`${noteText(paragraphs, words)}\n${ending}`));
 }
 
-function roundingLines(origin: Origin): Said[] {
+export function noteText(paragraphs: readonly (readonly Said[])[], { spoken }: NoteWords): string {
+  return paragraphs
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.map((line) => visibleLine(spoken(line))).join('\n'))
+    .join('\n\n');
+}
+
+export function checkLines(origin: Origin | null): Said[] {
+  return [
+    say`Checked after delivery: the data is exactly what the owner recorded.`,
+    ...(origin?.isAsStated === true ? [say`Rows and period are as the offer stated.`] : []),
+    ...(origin?.isAsStated === false ? [say`Rows or period differ from what the offer stated.`] : []),
+    ...(origin?.hasFalsePreview ? [say`The data differs from the preview of the offer.`] : []),
+    ...(origin === null ? [] : columnNotes(origin).doubts),
+    say`A proof cannot show that readings are genuine.`,
+  ];
+}
+
+export function roundingLines(origin: Origin): Said[] {
   const { rounding, concealed } = columnNotes(origin);
   if (rounding.length === 0) return [say`According to the owner's record, no column is rounded.`];
   return [
@@ -164,7 +171,7 @@ function roundingLines(origin: Origin): Said[] {
   ];
 }
 
-function tradeLines({ owner, requirement, request, datasetId, receivedAtMs, extent: { rows, period } }: Origin): Said[] {
+export function tradeLines({ owner, requirement, request, datasetId, receivedAtMs, extent: { rows, period } }: Origin): Said[] {
   return [
     say`Request: ${requirement.title ?? request.requestId}`,
     say`Received: ${new Date(receivedAtMs)}`,
@@ -176,7 +183,7 @@ function tradeLines({ owner, requirement, request, datasetId, receivedAtMs, exte
   ];
 }
 
-function termsOrReason(participant: Participant, terms: Hex): Promise<Said> {
+export function termsOrReason(participant: Participant, terms: Hex): Promise<Said> {
   return termsText(participant, terms).then(verbatim, (error: unknown) => {
     // After a restore, the home must fetch the text of the terms again. If that fetch fails, the buyer still gets the data.
     // The note then contains the hash of the terms, but not their text.
