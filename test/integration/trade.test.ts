@@ -687,8 +687,15 @@ test('a buyer saves all purchases of a request as one table, and learns which ar
       { signal: new AbortController().signal, onProgress: () => undefined },
     );
   const offerIds: bigint[] = [];
-  for (const [place, table] of ['T [°F]\n68\n77', 'Room (°C)\n21.5\n22.5', 'T (°C)\n1\n2', 'T (°C)\n3\n4', 'T (°C)\n5\n6'].entries()) {
-    writeFileSync(at(`room-${place}.csv`), `${table}\n`);
+  const columns = [
+    ['T [°F]', 68, 77],
+    ['Room (°C)', 21.5, 22.5],
+    ['T (°C)', 1, 2],
+    ['T (°C)', 3, 4],
+    ['T (°C)', 5, 6],
+  ];
+  for (const [place, [title, one, two]] of columns.entries()) {
+    writeFileSync(at(`room-${place}.csv`), `${title},door\n${one},open\n${two},open\n`);
     const room = (await importTable(owner, at(`room-${place}.csv`), { pseudonymIndex: 0, units: new Map() })).datasetId;
     await advanceTable(owner, room);
     if (place === 1) await attachTerms(owner, room, 'Keep it.\nPurchase 1: free');
@@ -718,8 +725,8 @@ test('a buyer saves all purchases of a request as one table, and learns which ar
   const seller = owner.keysOf(0).account.address;
   expect(JSON.parse(output)).toMatchObject({ rows: 6, purchases: [{ purchase: 1, offerId: String(first), seller }, {}, {}] });
   expect(JSON.parse(output).leftOut).toContainEqual(expect.objectContaining({ offerId: String(refunded), reason: 'refunded' }));
-  const rows = ['1,20.000', '1,25.000', '2,21.500', '2,22.500', '3,5.000', '3,6.000'].map((row) => `${seller},${row}\n`);
-  expect(readFileSync(at('all.csv'), 'utf8')).toBe(`seller,purchase,Room (°C)\n${rows.join('')}`);
+  const rows = ['1,20.000', '1,25.000', '2,21.500', '2,22.500', '3,5.000', '3,6.000'].map((row) => `${seller},${row},open\n`);
+  expect(readFileSync(at('all.csv'), 'utf8')).toBe(`seller,purchase,Room (°C),door\n${rows.join('')}`);
   const note = readFileSync(at('all.csv.about.txt'), 'utf8');
   for (const part of [`Purchase 2: ${seller}`, `Offer ${deleted} is left out`, '    Keep it.\n    Purchase 1: free'])
     expect(note).toContain(part);
