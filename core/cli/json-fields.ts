@@ -18,8 +18,9 @@ const offer = 'offerId state requestId datasetId owner buyer dueAt';
 const offerStates = 'The state is `none`, `open`, `sold`, `paid`, `at-fault`, `no-verdict` or `unsold`.';
 const purchase = 'offerId state requestId datasetId outcome reason';
 const purchaseStates = 'The state is `found`, `fetched`, `bought`, `opened`, `received`, `refused` or `ended`.';
+const deletion = 'datasetId state name deletedAt nodes(number url retired state until reason)';
 const trial = 'holds trial(asks column fits doubt conditions)';
-const request = 'requestId buyer price deadline exclusiveUntil requirement';
+const request = 'requestId buyer price deadline exclusiveUntil checkOnDelivery requirement';
 const listing = 'datasetId title columns moreColumns rows period keywords terms';
 const backup = 'file kind savedAt bytes documents datasets received ciphertexts';
 const survey = 'threshold mayFail handOverPending members(name url account answers hasShare isOwn)';
@@ -144,7 +145,7 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   outbox: { list: 'name kind state since', note: 'The state is `waiting` or `sent`.' },
   status: {
     fields:
-      'name chainId chain checkedAt block makesBlocks clockAheadSeconds pkg authorities needed proxies(index url reachable) threshold warnings(company warning time)',
+      'name chainId chain checkedAt block makesBlocks clockAheadSeconds pkg authorities needed proxies(index url reachable) threshold warnings(company warning time) updatesNeeded(storageNodes judges)',
     note: '`chain` is `current`, `reading`, `busy` or `offline`. The exit status is 0 even if services are down. A home keeps warnings only while `run` runs.',
   },
   run: { note: 'Runs until it is stopped, and prints [its log](manual/scripts.md#the-log).' },
@@ -155,18 +156,29 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
     note: '`kind` is `time`, `number`, `category` (few different texts) or `text`. `min`, `max` and `sum` are exact decimals in the unit of the file. `first` and `last` have a zone only if the file or `--zone` gives one. `duplicates` counts rows that repeat an earlier time. `series` lists the sensors of a table with one row per sensor and time. `preset` appears with `--home`.',
   },
   'dataset import': { fields: 'datasetId rows columns(title kind unit rounded) decisions questions losses' },
+  'dataset cut': {
+    fields: 'datasetId rows columns(title kind unit rounded) decisions questions losses name partOf isNew',
+    note: '`partOf` is the id of the source. `isNew` is false if the same cut was made before.',
+  },
   'dataset publish': { fields: 'datasetId state block datasetRoot' },
   'dataset pause': { fields: 'datasetId state' },
   'dataset copy': { fields: 'datasetId name rows columns(title kind unit)' },
   'dataset remove': { fields: 'datasetId removed' },
+  'dataset delete': {
+    fields: `${deletion} parts(${deletion}) keptParts(datasetId name)`,
+    note: "The state is `deleted`, or `deleting` while a storage node must be asked again; both exit with 0. A node's state is `deleted`, `kept`, `away`, `refused`, `outdated` or `file-deleted`.",
+  },
+  'dataset rename': { fields: 'datasetId name' },
+  'dataset archive': { fields: 'datasetId archived' },
+  'dataset unarchive': { fields: 'datasetId archived' },
   'dataset confirm-units': { fields: 'datasetId confirmed' },
   'dataset list': {
-    list: 'datasetId state name misreadUnits(title recorded inFile)',
-    note: '`misreadUnits` appears if [a unit may be wrong](manual/import.md#units-of-older-datasets).',
+    list: 'datasetId state name partOf misreadUnits(title recorded inFile) archived deletedAt nodes(number url retired state until reason)',
+    note: 'A part follows its source, whose id is `partOf`. `misreadUnits` appears if [a unit may be wrong](manual/import.md#units-of-older-datasets). Unfinished deletions follow, as `dataset delete` prints them.',
   },
   'dataset show': {
     fields:
-      'datasetId name state publishing owner importedAt file(name bytes sha256) rows columns(title kind unit) block datasetRoot offers warnings obstacle',
+      'datasetId name state publishing owner importedAt file(name bytes sha256) rows columns(title kind unit) hasOriginal partOf block datasetRoot offers warnings obstacle',
     note: '`offers` is their number. `obstacle` is an error or null.',
   },
   'dataset history': { list: 'event block time transactionHash offerId fields' },
@@ -177,12 +189,16 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'dataset preset remove': { fields: 'name removed' },
 
   'offer check': {
-    fields: trial,
-    note: 'Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number.',
+    fields: `${trial} preview together(earlier leftOut preview)`,
+    note: '`--preview` adds `preview`, as in `offer preview`, and `together`, which is null without earlier previews of these readings. Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number.',
   },
   'offer make': {
     fields: `${trial} deposit ${offer} block`,
-    note: `The fields after \`trial\` appear if the data meets the request. ${offerStates} Only a trade of version 1 has \`block\`.`,
+    note: `The fields after \`trial\` appear if the data meets the request. With \`--only-asked\`, \`datasetId\` is the part. ${offerStates} Only a trade of version 1 has \`block\`.`,
+  },
+  'offer preview': {
+    fields: 'offerId level rows first last width columns(title kind unit step runs) sample checked judges(outdated silent)',
+    note: 'A run has `time`, `count`, `least`, `mean` and `greatest`. `sample` is a list of rows. Values are decimal strings in the unit of their column, or null.',
   },
   'offer continue': { fields: `${offer} block`, note: 'Only a trade of version 1 has `block`.' },
   'offer list': { list: offer, note: offerStates },
@@ -192,7 +208,7 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'offer expire': endedOffer,
   'offer post': onlyVersion1(`${offer} block`),
 
-  'requirement publish': published,
+  'requirement publish': { fields: `${published.fields} checkOnDelivery` },
   'requirement continue': published,
   'requirement list': {
     list: 'requestId state requirement marketClosed',
@@ -204,8 +220,8 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
     note: '`reason` is `refunded`, `disputed`, `not-received`, `deleted` or `columns-unknown`.',
   },
   'requirement offers': {
-    list: `${offer} columns(title unit decimals rounded) extent terms sales(paid atFault) doubts rounding`,
-    note: "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer.",
+    list: `${offer} columns(title unit decimals rounded) extent terms sales(paid atFault) preview checkOnDelivery doubts rounding`,
+    note: "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer. `preview` is `chart`, `rows`, `unknown` or null.",
   },
   'requirement show': {
     fields: `${request} state mine offers deposit marketClosed`,
@@ -220,8 +236,8 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'requirement prices': { fields: 'sales low median high', note: 'The prices are null if `sales` is 0.' },
   'requirement past': { list: 'requestId price paid requirement', note: 'The newest request comes first.' },
   'requirement matches': {
-    list: 'datasetId name verdict ready columns',
-    note: 'The best match comes first. The verdict `meets` means that the dataset can be offered as it is.',
+    list: 'datasetId name verdict ready columns onlyAsPart',
+    note: 'The best match comes first. The verdict `meets` means that the dataset can be offered as it is, or with `--only-asked` if `onlyAsPart` is set.',
   },
   'requirement wanted': { list: 'datasetId requests', note: '`requests` counts the open requests that the dataset can be offered for.' },
   'requirement fund': onlyVersion1('block'),
@@ -238,6 +254,7 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
     list: 'offerId requestId datasetId name bytes sha256 rows columns(title unit)',
     note: 'The newest data comes first.',
   },
+  'purchase delete': { fields: 'offerId deleted' },
   'purchase check': {
     fields: 'holds checks(what found recorded holds)',
     note: 'The exit status is 1 if the data differs from its record.',

@@ -64,6 +64,8 @@ export const datasetView = z.strictObject({
   fileSha256: id32,
   /** Whether the dataset holds the imported file. A buyer of the whole dataset then gets that file too. */
   hasOriginal: z.boolean(),
+  /** New trades and parts use a second import of such a dataset, whose columns may differ. */
+  isOfVersion1: z.boolean().exactOptional(),
   /** The zone of the times. Null for UTC. */
   zone: line(100).nullable(),
   /** Null unless the dataset is a part. `depth` counts the sources above it. It is 0, and the name is null, if the source was deleted. */
@@ -77,8 +79,7 @@ export const datasetView = z.strictObject({
   publishing: z.boolean(),
   /** The error that blocks the next step, if any. */
   obstacle: errorView.nullable(),
-  /** Whether the dataset can be deleted. A dataset can be deleted only before it is published. */
-  removable: z.boolean(),
+  archived: z.boolean(),
   owner: address,
   createdAtMs: z.int(),
   datasetRoot: line(80).nullable(),
@@ -99,6 +100,7 @@ export function goesOnByItself({ publishing, obstacle }: Pick<DatasetView, 'publ
 
 /** A dataset as its home stores it. `misreadUnits` lists the columns whose recorded unit disagrees with the imported file. */
 const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true }).extend({
+  archived: z.literal(true).exactOptional(),
   misreadUnits: z.array(z.strictObject({ title: z.string(), recorded: z.string(), inFile: z.string() })).readonly(),
   /** Set for a part. */
   part: z.strictObject({ sourceId: id32, depth: z.int() }).exactOptional(),
@@ -143,7 +145,7 @@ export const importReport = z.strictObject({
 
 export const datasetOperations = {
   /** Newest first, with each part after its source. The search covers a dataset's name, the name of its file and the titles of its columns. */
-  'dataset.list': query(searchRequest.extend({ partsOf: id32.optional() }), pageView(datasetView)),
+  'dataset.list': query(searchRequest.extend({ partsOf: id32.optional(), archived: z.boolean().exactOptional() }), pageView(datasetView)),
   /** All datasets, in the order of their ids, with each part after its source. This query needs neither the network nor the agenda. */
   'dataset.stored': query(nothing, z.array(storedDataset)),
   /** `stopped` lists the datasets that cannot be recorded until the user acts. */

@@ -98,7 +98,7 @@ test('the request screen shows why a dataset does not match, and one click accep
   await see('Does your column “outlet (bar)” hold “pressure”?');
   await look('nearly');
   await hands.press('Yes, use this column');
-  await see(/^About \d+ seconds? on this computer/);
+  await see(/^Proving every reading takes about \d+ seconds?/);
 });
 
 test('the app keeps the chosen dataset as a filter while the owner goes from the list of requests to an offer', async () => {
@@ -312,7 +312,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   const tick = (name: string) => dialog.getByRole('listitem').getByText(name, { exact: true }).click();
   await hands.agree('None');
   await see('Choose at least one column.');
-  await tick('Flow (m³/h)');
+  await tick('Flow (m3/h)');
   await dialog.getByRole('searchbox').fill('tank 58');
   await hands.agree('All');
   await hands.agree('Rename or round Tank 58 (°C)');
@@ -340,7 +340,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.choose(/^Plant/);
   await hands.press('See open requests');
   await hands.choose(/Flow of a plant/);
-  await see('2 of 61: time, Flow (m³/h)');
+  await see('2 of 61: time, Flow (m3/h)');
   await window.getByText(/^Add the original file/).click();
   await see(/Level/);
   await look('original');
@@ -355,12 +355,28 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.agree('Use this part');
   await window.getByRole('region', { name: 'The buyer gets' }).getByText('48 of 120').waitFor();
   await look('buyer-gets');
+  const choosePreview = async (level: string) => {
+    await window.getByText(/^What the buyer sees before paying/).click();
+    await window.getByText(level, { exact: true }).click();
+    await see('The buyer sees this before paying');
+  };
+  await choosePreview('Chart and sample rows');
+  await window.getByRole('region', { name: '2 sample rows' }).scrollIntoViewIfNeeded();
+  await look('preview');
   await hands.press('Offer');
   await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
   const offerId = window.url().split('/').at(-1) ?? '';
+  await hands.open('My data');
+  await hands.choose(/^Plant/);
+  await hands.press('See open requests');
+  await hands.choose(/Flow of a plant/);
+  await choosePreview('Chart');
+  await see('You have sent another preview that may show the same readings');
+  await window.getByRole('region', { name: '2 sample rows' }).scrollIntoViewIfNeeded();
+  await look('previews-together');
   await buy(window, sample.consumer, offerId);
   const received = (await ask(window, 'received.list', {})).items.find((each) => each.offerId === offerId);
-  expect(received).toMatchObject({ rows: 48, columns: [{ name: 'time' }, { name: 'Flow' }, { name: 'Temperature', scale: 1 }] });
+  expect(received).toMatchObject({ rows: 48, columns: [{ name: 'time' }, { name: 'Flow (m3/h)' }, { name: 'Temperature', scale: 1 }] });
   await hands.open('My requests');
   await hands.choose(/Flow of a plant/);
   await see(/^The readings are checked on delivery/);

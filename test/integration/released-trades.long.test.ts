@@ -43,6 +43,11 @@ describe('on a network that the released program made', () => {
   const network = join(folder, 'released-network');
   let rita: Member;
   let nina: Member;
+  let sold: Awaited<ReturnType<typeof draft>>;
+  let unsold: typeof sold;
+  const nodesAfterDeleting = async ({ datasetId }: typeof sold) => [
+    ...new Set((await nina.types('dataset', 'delete', datasetId)).nodes.map(({ state }: { state: string }) => state)),
+  ];
 
   beforeAll(async () => {
     await typist(released)('network', 'create', '--home', network, '--first-port', '0');
@@ -56,8 +61,17 @@ describe('on a network that the released program made', () => {
   test('a released owner answers a request that checks on delivery', async () =>
     sell(rita, nina, await draft(rita), { asking: ['--check-on-delivery'] }));
 
-  test('a new owner records without proofs, and sells to a released buyer who needs them', async () =>
-    sell(nina, rita, await draft(nina), { recording: ['--no-proofs'] }));
+  test('a new owner records without proofs, and sells to a released buyer who needs them', async () => {
+    sold = await draft(nina);
+    await sell(nina, rita, sold, { recording: ['--no-proofs'] });
+  });
+
+  test('a released storage node deletes what it can, and the entry leaves the catalogue of a released member', async () => {
+    unsold = await draft(nina);
+    await nina.types('dataset', 'publish', unsold.datasetId, '--no-proofs');
+    expect([await nodesAfterDeleting(sold), await nodesAfterDeleting(unsold)]).toEqual([['outdated'], ['file-deleted']]);
+    expect(await rita.types('catalogue', 'list')).not.toContainEqual(expect.objectContaining({ datasetId: sold.datasetId }));
+  });
 
   test('a preview needs one updated storage node, is not called checked under a released judge, and disturbs no released party', async () => {
     const { datasetId } = await draft(nina);
@@ -91,6 +105,10 @@ describe('on a network that the released program made', () => {
     const old = await draft(ada);
     await start(network, current);
     await sell(memberAt(ada.home, current), rita, old);
+  });
+
+  test('updated storage nodes finish the deletions', async () => {
+    expect([await nodesAfterDeleting(sold), await nodesAfterDeleting(unsold)]).toEqual([['kept'], ['deleted']]);
   });
 
   test('after an update, an owner is told of a unit that the released program misread', async () => {

@@ -3,7 +3,7 @@
  * Either the proxies or the PKG can deliver the data. The judge detects cheating. A buyer gets the data only after paying.
  */
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { keccak256, toUtf8Bytes, Wallet } from 'ethers';
@@ -708,7 +708,7 @@ test('a buyer saves all purchases of a request as one table, and learns which ar
   await expect(inProcess()).rejects.toThrow('You have bought nothing');
   await agreeToTerms(buyer, String(second), termsHash('Keep it.\nPurchase 1: free'));
   for (const offerId of [first, second, deleted]) await advanceBuying(buyer, offerId, all);
-  rmSync(buyer.receivedFolder(String(deleted)), { recursive: true });
+  await (await buyer.tables).removeReceived(String(deleted), null);
   await advanceBuying(buyer, refunded, { buy: true, confirm: false });
   vi.spyOn(await buyer.tables, 'receive').mockRejectedValueOnce(new Error('stopped'));
   await codeOf(advanceBuying(buyer, waiting, all));

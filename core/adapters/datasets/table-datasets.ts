@@ -41,7 +41,7 @@ import { encryptToFile } from '../system/encrypted-file.ts';
 import { sha256OfKeyed } from '../system/keyed-file.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
-import { type FolderKeys, finishImport, HomeFolders, removeDatasetFiles } from './home-folders.ts';
+import { type FolderKeys, finishImport, HomeFolders, removeFiles } from './home-folders.ts';
 import { jsonOf, type KeyedFolder, readNote, storedFile, writeNote } from './keyed-folder.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
@@ -191,7 +191,12 @@ export class TableDatasets extends HomeFolders {
 
   /** Deletes the files of one of the owner's datasets. */
   remove(datasetId: Hex): Promise<void> {
-    return removeDatasetFiles(this.home, datasetId);
+    return removeFiles(this.home, this.ownFolder(datasetId), datasetId);
+  }
+
+  /** Deletes received data, and the ciphertext of `datasetId` if that is given. */
+  removeReceived(offerId: string, datasetId: Hex | null): Promise<void> {
+    return removeFiles(this.home, this.receivedFolder(offerId), datasetId);
   }
 
   /** Returns a file's column names. The caller uses them to look up a preset (saved import settings). */

@@ -3,6 +3,7 @@
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
+import { isDeleted } from '../../operations/offer-states.ts';
 import type { OfferView, TradeTrustView } from '../../operations/offers.ts';
 import type { Call } from '../../services/member/member.ts';
 import { hexArgument, offerIdArgument } from '../arguments.ts';
@@ -10,6 +11,7 @@ import { errorView, purchaseView } from '../json-views.ts';
 import { addEntries, addResult, print, tell } from '../output.ts';
 import { tellProgress } from '../progress.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
+import { checkWords } from '../requests/check-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
@@ -72,6 +74,7 @@ async function tellOffer(call: Call, offerId: string, home: string): Promise<voi
   const stated = await call('market.stated', { offerId });
   addResult(notesView(stated.notes));
   tell(...offerLines(offer.words, stated));
+  if (offer.checkOnDelivery) tell(checkWords(true));
   if (stated.preview !== undefined) tell(previewLine(offerId, stated.preview, home));
 }
 
@@ -89,6 +92,7 @@ function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): str
   const { offerId, workState, record, sale } = purchase;
   if (record?.outcome != null) {
     const end = endWords(record.outcome, 'buyer');
+    if (isDeleted(purchase)) return `${end} The data is deleted from this computer.`;
     return record.received ? `${end} Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}` : end;
   }
   if (workState === 'received')

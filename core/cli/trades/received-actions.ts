@@ -1,4 +1,4 @@
-/** Implements `vouchsafe purchase received|check|origin|save|export` and `vouchsafe requirement export`. */
+/** Implements `vouchsafe purchase received|check|origin|save|export|delete` and `vouchsafe requirement export`. */
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { exportFormatOf } from '../../adapters/export/export-table.ts';
@@ -130,6 +130,13 @@ function printExported(file: string, { bytes, notes = [], description: written }
   print(`${bytes} bytes, saved as ${file}`, ...notes.map((note) => `  ${english(note)}`));
   if (description !== null) print(`Its columns are described in ${description}`);
   printNotePath(file);
+}
+
+export async function deleteData(offer: string, options: HomeOptions): Promise<void> {
+  const offerId = String(offerIdArgument(offer));
+  await withMember(options, (call) => call('received.delete', { offerId }));
+  addResult({ offerId, deleted: true });
+  print('The received data is deleted from this home. Files that you saved and backups are unchanged.');
 }
 
 async function saving(call: Call, offer: string, file: string) {

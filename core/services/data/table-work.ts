@@ -65,6 +65,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
   finishImport: { takes: [hash], writes: (datasetId) => datasetId },
   remove: { takes: [hash], writes: (datasetId) => datasetId },
+  removeReceived: { takes: [offerIdText, hash.nullable()], writes: (offerId) => offerId },
   cutPlan: { takes: [id, cutChoice] },
   cutContents: { takes: [id, cutChoice] },
   cutFacts: { takes: [id, cutChoice] },

@@ -1,34 +1,34 @@
 /** The detail pane of a dataset: its status, the next action and the tabs. */
-import { Lock, Pause, Play, Search, Trash2 } from 'lucide-react';
+import { Lock, Pause, Play, Search } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import { type DatasetView, goesOnByItself } from '../../../core/operations/datasets.ts';
-import { useAction, useCall, useTask } from '../../api/client.ts';
+import { errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
 import { useSaid, useTexts } from '../../app/texts.ts';
 import {
   Button,
-  ConfirmDialog,
   DetailPane,
   ErrorPanel,
-  Menu,
   Notice,
   ProgressList,
   Query,
+  Row,
   Stack,
   StateBadge,
   Tabs,
   TaskProgress,
   Text,
-  toast,
 } from '../../ui/index.ts';
 import { DatasetSale } from '../catalogue/dataset-sale.tsx';
 import { MakePart } from '../parts/make-part.tsx';
 import { SourceLink } from '../parts/part-names.tsx';
 import { DatasetData } from './dataset-data.tsx';
 import { DatasetFacts } from './dataset-facts.tsx';
+import { DatasetMenu } from './dataset-menu.tsx';
 import { datasetSteps, nextAction } from './dataset-progress.ts';
 import { DatasetReadings } from './dataset-readings.tsx';
 import { DatasetSharing } from './dataset-sharing.tsx';
+import { DeletionDetail } from './deletions.tsx';
 import { MisreadUnits } from './misread-units.tsx';
 
 export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
@@ -36,6 +36,8 @@ export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
   const [, navigate] = useLocation();
   const dataset = useCall('dataset.get', { datasetId });
   const close = () => navigate('/datasets');
+  if (dataset.error && errorViewOf(dataset.error).code === 'DATASET_DELETED')
+    return <DeletionDetail datasetId={datasetId} onClose={close} />;
   if (dataset.data === undefined) {
     return (
       <DetailPane title={t('detail')} onClose={close}>
@@ -52,8 +54,6 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   const { datasetId, name, state, publishing } = dataset;
   const publish = useTask('dataset.publish');
   const pause = useAction('dataset.pause');
-  const remove = useAction('dataset.remove');
-  const [removing, setRemoving] = useState(false);
   const [tab, setTab] = useState('overview');
   const next = nextAction(dataset);
   const offers = useCall('offer.list', { side: 'owner', datasetId, limit: 0 }).data?.total ?? dataset.offers;
@@ -70,15 +70,10 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
               {t('action.offer')}
             </Button>
           ) : null}
-          {dataset.columns.length > 0 && <MakePart dataset={dataset} />}
-          {next === 'publish' || next === 'continue' ? (
-            <Button
-              kind={next === 'publish' ? 'secondary' : 'primary'}
-              icon={next === 'publish' ? <Lock /> : <Play />}
-              busy={publish.running}
-              onPress={() => publish.start({ datasetId })}
-            >
-              {t(`action.${next}`)}
+          {dataset.columns.length > 0 && !dataset.isOfVersion1 && <MakePart dataset={dataset} />}
+          {next === 'continue' ? (
+            <Button kind="primary" icon={<Play />} busy={publish.running} onPress={() => publish.start({ datasetId })}>
+              {t('action.continue')}
             </Button>
           ) : null}
           {publishing && state !== 'ready' ? (
@@ -86,12 +81,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
               {t('action.pause')}
             </Button>
           ) : null}
-          {dataset.removable ? (
-            <Menu
-              label={t('action.more')}
-              items={[{ id: 'remove', label: t('action.remove'), icon: <Trash2 />, danger: true, onAction: () => setRemoving(true) }]}
-            />
-          ) : null}
+          <DatasetMenu dataset={dataset} />
         </>
       }
     >
@@ -107,25 +97,11 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
             { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} /> },
             { id: 'data', label: t('tab.data'), content: <DatasetData dataset={dataset} /> },
             { id: 'sharing', label: t('tab.sharing'), count: offers, content: <DatasetSharing dataset={dataset} /> },
-            { id: 'terms', label: t('tab.terms'), content: <DatasetSale dataset={dataset} /> },
+            { id: 'terms', label: t('tab.terms'), content: <Sale dataset={dataset} publish={publish} /> },
             { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },
           ]}
         />
       </Stack>
-      <ConfirmDialog
-        isOpen={removing}
-        onClose={() => setRemoving(false)}
-        title={t('remove.title', { name })}
-        confirmLabel={t('remove.confirm')}
-        danger
-        onConfirm={async () => {
-          await remove.run({ datasetId });
-          toast({ text: t('remove.done', { name }) });
-          navigate('/datasets');
-        }}
-      >
-        {t('remove.local')}
-      </ConfirmDialog>
     </DetailPane>
   );
 }
@@ -152,14 +128,31 @@ function Obstacle({
   );
 }
 
-/** Shows the progress of recording a dataset on the chain. */
-function Progress({
-  dataset,
-  publish,
-}: {
+interface Recording {
   readonly dataset: DatasetView;
   readonly publish: ReturnType<typeof useTask<'dataset.publish'>>;
-}) {
+}
+
+/** An offer records what it holds, so only the catalogue needs the record of a whole dataset. */
+function Sale({ dataset, publish }: Recording) {
+  const t = useTexts('datasets');
+  return (
+    <Stack gap={3}>
+      <DatasetSale dataset={dataset} />
+      {nextAction(dataset) === 'publish' && (
+        <Row wrap gap={3}>
+          <Button icon={<Lock />} busy={publish.running} onPress={() => publish.start({ datasetId: dataset.datasetId })}>
+            {t('action.publish')}
+          </Button>
+          <Text tone="quiet">{t(dataset.hasOriginal ? 'action.publish-file' : 'action.publish-help')}</Text>
+        </Row>
+      )}
+    </Stack>
+  );
+}
+
+/** Shows the progress of recording a dataset on the chain. */
+function Progress({ dataset, publish }: Recording) {
   const t = useTexts('datasets');
   const network = useCall('network.status', {});
   const { obstacle, publishing } = dataset;
@@ -170,11 +163,11 @@ function Progress({
   };
   const steps = datasetSteps(dataset);
   const current = steps.find(({ state }) => state !== 'done')?.id;
+  const isIdle = nextAction(dataset) === 'publish';
+  if (isIdle && !publish.running && publish.error === null) return null;
   return (
     <Stack gap={3}>
-      {nextAction(dataset) === 'publish' ? (
-        <Text tone="quiet">{t(dataset.hasOriginal ? 'action.publish-file' : 'action.publish-table')}</Text>
-      ) : (
+      {!isIdle && (
         <ProgressList
           label={t('progress')}
           steps={steps.map(({ id, state, waitsFor }) => {

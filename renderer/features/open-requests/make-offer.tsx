@@ -16,7 +16,6 @@ import {
   Button,
   Card,
   Checkbox,
-  ErrorPanel,
   formatBytes,
   formatCoins,
   type KeyValue,
@@ -24,7 +23,6 @@ import {
   Notice,
   Query,
   Row,
-  Stack,
   TaskProgress,
   Text,
   Time,
@@ -36,6 +34,7 @@ import { Disclosure } from '../my-requests/disclosure.tsx';
 import { SaidLines } from '../my-requests/offer-notes.tsx';
 import { Contents } from '../parts/contents.tsx';
 import { PreviewChoice } from '../previews/preview-choice.tsx';
+import styles from './make-offer.module.css';
 
 interface OfferProps {
   readonly requirement: RequirementView;
@@ -54,6 +53,7 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
   const t = useTexts('open-requests');
   const ofParts = useTexts('parts');
   const ofPreviews = useTexts('previews');
+  const language = useLanguage();
   const [path, navigate] = useLocation();
   const make = useTask('offer.make');
   const [original, setOriginal] = useState(false);
@@ -72,16 +72,18 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
       },
       () => undefined, // TaskProgress shows the error
     );
-  const isBlocked = ({ conflict, isRecorded }: OfferContentsView) =>
-    result.isPlaceholderData || (isOffline && !isRecorded) || (conflict === 'unknown' ? !acceptOverlap : conflict !== null);
+  const isBlocked = ({ conflict }: OfferContentsView) =>
+    result.isPlaceholderData || (conflict === 'unknown' ? !acceptOverlap : conflict !== null);
+  const workAhead = ({ isRecorded, provingSeconds }: OfferContentsView) =>
+    provingSeconds > 0 ? t('make.proving', { time: roughDuration(provingSeconds, language) }) : !isRecorded && t('make.records');
   return (
     <Card title={ofParts('gets')} actions={!make.running && change}>
       <Query result={result}>
         {(contents) => (
-          <Stack gap={3}>
+          <div className={styles.offer}>
             <Contents contents={contents} source={dataset} />
             <Original file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
-            <Deal terms={terms} datasetId={contents.offeredId ?? dataset.datasetId} provingSeconds={contents.provingSeconds} />
+            <Deal terms={terms} datasetId={contents.offeredId ?? dataset.datasetId} />
             <Disclosure title={t('make.preview', { level: ofPreviews(`level.${preview ?? 'none'}`) })}>
               <PreviewChoice datasetId={dataset.datasetId} cut={contents.cut} level={preview} onChange={setPreview} />
             </Disclosure>
@@ -89,33 +91,32 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
               <SaidLines lines={contents.becomesPublic} />
             </Disclosure>
             <BeforeTrade />
-            {contents.conflict === 'unknown' ? (
-              <Checkbox isSelected={acceptOverlap} onChange={setAcceptOverlap} help={t('make.overlap-help')}>
-                {t('make.overlap')}
-              </Checkbox>
-            ) : (
-              contents.conflict !== null && <Notice kind="warning">{t(`conflict.${contents.conflict}`)}</Notice>
-            )}
-            {isOffline && <Notice kind="info">{t(contents.isRecorded ? 'make.offline' : 'make.offline-unrecorded')}</Notice>}
-            {contents.offeredId !== null && !make.running && <Obstacle datasetId={contents.offeredId} />}
-            <TaskProgress task={make} title={t('make.running')} />
-            <Row align="center" gap={4} wrap>
-              <Button
-                kind="primary"
-                icon={<ShieldCheck />}
-                busy={make.running}
-                isDisabled={!make.running && isBlocked(contents)}
-                onPress={start}
-              >
-                {t('make.start')}
-              </Button>
-              {(make.running || !contents.isRecorded) && (
-                <Text tone="quiet" size="small">
-                  {t(make.running ? 'make.cancel-note' : 'make.records')}
-                </Text>
+            <div className={styles.decision}>
+              {contents.conflict === 'unknown' ? (
+                <Checkbox isSelected={acceptOverlap} onChange={setAcceptOverlap} help={t('make.overlap-help')}>
+                  {t('make.overlap')}
+                </Checkbox>
+              ) : (
+                contents.conflict !== null && <Notice kind="warning">{t(`conflict.${contents.conflict}`)}</Notice>
               )}
-            </Row>
-          </Stack>
+              {isOffline && <Notice kind="info">{t('make.offline')}</Notice>}
+              <TaskProgress task={make} title={t('make.running')} />
+              <Row align="center" gap={4}>
+                <Button
+                  kind="primary"
+                  icon={<ShieldCheck />}
+                  busy={make.running}
+                  isDisabled={!make.running && isBlocked(contents)}
+                  onPress={start}
+                >
+                  {t('make.start')}
+                </Button>
+                <Text tone="quiet" size="small">
+                  {make.running ? t('make.cancel-note') : workAhead(contents)}
+                </Text>
+              </Row>
+            </div>
+          </div>
         )}
       </Query>
     </Card>
@@ -149,11 +150,7 @@ function Original({
   );
 }
 
-function Deal({
-  terms: { price, deposit, exclusiveUntil },
-  datasetId,
-  provingSeconds,
-}: Pick<RequirementView, 'terms'> & Pick<OfferContentsView, 'provingSeconds'> & { readonly datasetId: string }) {
+function Deal({ terms: { price, deposit, exclusiveUntil }, datasetId }: Pick<RequirementView, 'terms'> & { readonly datasetId: string }) {
   const t = useTexts('open-requests');
   const language = useLanguage();
   const termsName = useTermsName();
@@ -167,12 +164,6 @@ function Deal({
     },
     termsOfUse !== undefined && { label: t('make.terms'), value: termsOfUse === null ? t('make.no-terms') : termsName(termsOfUse) },
     exclusiveUntil > 0 && { label: t('exclusive'), value: <Time seconds={exclusiveUntil} />, help: t('exclusive-help') },
-    provingSeconds > 0 && { label: t('make.proving'), value: t('make.proving-time', { time: roughDuration(provingSeconds, language) }) },
   ];
   return <KeyValueList items={facts.filter((fact) => fact !== false)} />;
-}
-
-/** Says why the recording of the offered dataset has stopped. */
-function Obstacle({ datasetId }: { readonly datasetId: string }) {
-  return <ErrorPanel error={useCall('dataset.get', { datasetId }).data?.obstacle} compact />;
 }

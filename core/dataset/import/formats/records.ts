@@ -9,7 +9,6 @@ export const ALIGNED = ' ';
 /** The maximum length of a row, in characters. This is enough for 20,000 columns. */
 const ROW_LENGTH_MAX = 4_000_000;
 const QUOTE = 0x22;
-const NEWLINE = 0x0a;
 
 /**
  * Copies a cell's text. A cell is a substring of a large chunk of the file.
@@ -25,6 +24,7 @@ export class RecordSplitter {
   readonly #sink: RowSink;
   #rest = '';
   #line = 1;
+  #width = 0;
 
   constructor(delimiter: string, sink: RowSink) {
     this.#delimiter = delimiter;
@@ -33,7 +33,8 @@ export class RecordSplitter {
 
   /** @throws AppError `DATASET_CSV_MALFORMED` */
   push(piece: string): void {
-    let text = this.#rest + piece;
+    // `+` would give a string of two parts, whose characters are slower to read.
+    let text = [this.#rest, piece].join('');
     // If the text ends with a carriage return, keep that character for the next call. It may be the first half of a CRLF.
     const held = text.endsWith('\r') ? '\r' : '';
     if (text.includes('\r'))
@@ -51,34 +52,35 @@ export class RecordSplitter {
     if (this.#rest.trim() !== '') throw unclosedQuote(this.#line);
   }
 
-  /**
-   * Passes each complete row to the sink. Returns the offset at which the remaining text starts.
-   * A plain loop is several times faster here than `indexOf` or `split`.
-   */
+  /** Passes each complete row to the sink. Returns the offset at which the remaining text starts. */
   #split(text: string): number {
-    const delimiter = this.#delimiter.charCodeAt(0);
+    const delimiter = this.#delimiter;
+    // The positions of the next delimiter and quote outlast a row. Otherwise each row without one would search the rest of the text.
+    let next = -1;
+    let quote = -1;
     let row = 0;
-    let cell = 0;
-    let cells: string[] = [];
-    for (let at = 0; at < text.length; at++) {
-      const code = text.charCodeAt(at);
-      if (code === delimiter) {
-        cells.push(text.slice(cell, at));
-        cell = at + 1;
-      } else if (code === NEWLINE) {
-        if (at > row) cells.push(text.slice(cell, at));
+    for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', row)) {
+      if (next < row) next = find(text, delimiter, row);
+      if (quote < row) quote = find(text, '"', row);
+      // Most rows have as many cells as the row before, and an array of the right size is quicker than one that grows.
+      const cells = new Array<string>(this.#width);
+      let count = 0;
+      let cell = row;
+      for (; next < end && cell !== quote; next = find(text, delimiter, cell)) {
+        cells[count++] = text.slice(cell, next);
+        cell = next + 1;
+      }
+      if (end > row) cells[count++] = text.slice(cell, end);
+      if (count < cells.length) cells.length = count;
+      this.#width = count;
+      if (quote < end && cells.some((each) => each.trimStart().startsWith('"'))) {
+        const after = this.#quotedRow(text, row);
+        if (after < 0) break;
+        row = after;
+      } else {
         this.#emit(cells);
         this.#line++;
-        cells = [];
-        row = at + 1;
-        cell = row;
-      } else if (code === QUOTE && (at === cell || text.slice(cell, at).trim() === '')) {
-        const next = this.#quotedRow(text, row);
-        if (next < 0) return row;
-        cells = [];
-        row = next;
-        cell = next;
-        at = next - 1;
+        row = end + 1;
       }
     }
     return row;
@@ -121,4 +123,10 @@ export class RecordSplitter {
       return newline + 1;
     }
   }
+}
+
+/** Like `indexOf`, but returns the length of the text if nothing is found. */
+function find(text: string, wanted: string, from: number): number {
+  const at = text.indexOf(wanted, from);
+  return at < 0 ? text.length : at;
 }

@@ -1,8 +1,15 @@
 /** The steps of each kind of job. */
 import type { Hex } from '../../../base/bytes.ts';
+import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
+import { datasetNamed } from '../datasets/datasets.ts';
 import { advanceTable, proveReadings, tableOfDataset } from '../datasets/tables.ts';
+import { advanceDeletion } from '../deletion/deleting.ts';
+import { withdrawSale } from '../deletion/offers.ts';
+import { deletionOf } from '../deletion/records.ts';
 import type { Participant } from '../home/participant.ts';
+import type { Member } from '../member.ts';
+import { renewFirst } from '../membership/upkeep.ts';
 import { type Caller, type CallerWatch, watchFor } from '../progress.ts';
 import { advanceBuying, publishRequest } from '../trade/buying.ts';
 import { advanceSale } from '../trade/selling.ts';
@@ -13,13 +20,19 @@ import type { Job } from './stored-jobs.ts';
 const done: Outcome = { kind: 'done' };
 
 /** Advances a job as far as possible. */
-export async function goOn(participant: Participant, job: Job, caller: Caller): Promise<Outcome> {
+export async function goOn(member: Member, job: Job, caller: Caller): Promise<Outcome> {
   const { kind, id, decided } = job;
+  // A deletion needs no live pseudonym, and must not wait for the network before it removes the files.
+  if (kind === 'deletion') return advanceDeletion(member, id as Hex, caller);
+  await renewFirst(member, caller.signal);
   const watch = watchFor(caller, kind);
+  const { participant } = member;
+  const { documents } = participant;
+  if (kind === 'dataset' && (await deletionOf(documents, id as Hex)) !== undefined) return done;
   if (kind === 'dataset') return publishDataset(participant, id as Hex, watch, caller, decided.prove);
   if (kind === 'requirement') {
     // A draft of version 1 has no such document. It is published only when the user asks.
-    if ((await participant.documents.list(requestDocument(id))).length === 0) return done;
+    if ((await documents.list(requestDocument(id))).length === 0) return done;
     watch.begin('prove');
     await publishRequest(participant, id as Hex, watch);
     return done;
@@ -27,12 +40,26 @@ export async function goOn(participant: Participant, job: Job, caller: Caller): 
   const first = await participant.version1;
   if (first !== undefined && (await first.owns({ offerId: id })))
     return (await first.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
+  const waits = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(participant, id) });
+  const sale = kind === 'offer' ? await documents.load(saleDocument(id), saleWorkSchema) : undefined;
+  if (sale !== undefined && (await deletionOf(documents, sale.datasetId)) !== undefined)
+    return sale.state === 'ended' || (await withdrawSale(participant, sale, caller.signal)) ? done : waits();
+  if (sale?.state === 'drafted') await recordFirst(member, sale.datasetId, caller);
   const { state } =
     kind === 'offer'
       ? await advanceSale(participant, id, watch)
       : await advanceBuying(participant, BigInt(id), { buy: decided.accept, confirm: decided.confirm }, watch);
-  if (state === 'ended' || state === 'fetched') return done;
-  return { kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(participant, id) };
+  return state === 'ended' || state === 'fetched' ? done : waits();
+}
+
+/** Runs the job that records the dataset of an offer. If that job waits for the network, the offer waits with the same error. */
+async function recordFirst({ participant, agenda }: Member, datasetId: Hex, caller: Caller): Promise<void> {
+  const isReady = async () => (await datasetNamed(participant, datasetId)).state === 'ready';
+  if (await isReady()) return;
+  const name = { kind: 'dataset', id: datasetId } as const;
+  await agenda.attend(name, caller);
+  const error = agenda.view(name)?.error;
+  if (error && !(await isReady())) throw error;
 }
 
 async function publishDataset(

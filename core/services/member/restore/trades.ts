@@ -15,6 +15,7 @@ import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workf
 import { bindingClaimIn } from '../../../sharing/trade/preview-claim.ts';
 import { boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
 import { requestDocument, requestWorkSchema } from '../../../sharing/trade/request-workflow.ts';
+import { deletionOf } from '../deletion/records.ts';
 import type { Participant } from '../home/participant.ts';
 import { advanceBuying } from '../trade/buying.ts';
 import { notePreviewSent } from '../trade/previews.ts';
@@ -65,7 +66,8 @@ export async function restoreSale(participant: Participant, { keys, item }: Keye
   const outcome = marketOutcomes.find((ended) => ended === state);
   const work = { ...facts, positions, ...(outcome === undefined ? { state: 'offered' as const } : { state: 'ended' as const, outcome }) };
   await documents.save(saleDocument(offerId), saleWorkSchema, work);
-  if (outcome === undefined && (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) === undefined)
+  const dataset = (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? (await deletionOf(documents, datasetId));
+  if (outcome === undefined && dataset === undefined)
     miss('offer', offerId, `The next steps of offer ${offerId}`, 'Its dataset could not be restored.');
   return { state: work.state, known: false };
 }
