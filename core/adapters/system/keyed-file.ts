@@ -102,7 +102,7 @@ export class KeyedFile {
   /** The last chunk, decrypted. In a new file, it reaches the disk when more bytes follow or when the file is finished. */
   #tail = nothing;
   /** The chunk that was last read in part. Short reads often follow each other. */
-  #recent = { index: -1, plain: nothing };
+  #recent: { readonly index: number; readonly plain: Uint8Array } = { index: -1, plain: nothing };
   #room = nothing;
 
   private constructor(place: KeyedPath, file: FileHandle) {
