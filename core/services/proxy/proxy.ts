@@ -263,15 +263,16 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   headers.addRoutes(app);
   grants.addRoutes(app);
   addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
-  if (config.artifactsFolder !== undefined) {
-    const artifacts = new DiskBlobStore(config.artifactsFolder);
-    // These routes are public, because a new member has no pseudonym yet. The client checks the hash of each file that it downloads.
-    for (const method of ['GET', 'HEAD'] as const)
-      app.route<{ Params: { sha256: string } }>({
-        method,
-        url: '/v1/keys/:sha256',
-        handler: async (request, reply) => sendBlob(request, reply, artifacts, blobNameOf(request.params.sha256)),
-      });
-  }
+  if (config.artifactsFolder !== undefined) addArtifactRoutes(app, new DiskBlobStore(config.artifactsFolder));
   return async () => ({ ...(await uploads.storage()), ...grants.storage() });
+}
+
+/** These routes are public, because a new member has no pseudonym yet. The client checks the hash of each file that it downloads. */
+function addArtifactRoutes(app: FastifyInstance, artifacts: DiskBlobStore): void {
+  for (const method of ['GET', 'HEAD'] as const)
+    app.route<{ Params: { sha256: string } }>({
+      method,
+      url: '/v1/keys/:sha256',
+      handler: async (request, reply) => sendBlob(request, reply, artifacts, blobNameOf(request.params.sha256)),
+    });
 }

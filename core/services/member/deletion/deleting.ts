@@ -3,10 +3,13 @@
  * Invariants: the deletion's record is saved first, and from then on nothing can use the dataset. Every step is safe to repeat.
  * The nodes are asked only when no offer can open any more, because the owner would lose by an offer that nobody can deliver.
  */
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import type { Outcome } from '../agenda/schedule.ts';
 import { withdrawEntry } from '../catalogue/catalogue.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
@@ -21,6 +24,8 @@ import { type Deletion, deletionOf, newDeletion, saveDeletion } from './records.
 
 /** The pause before the nodes are asked again equals the age of the deletion, within these bounds. */
 const PAUSE_SECONDS = { least: 30, most: 6 * 3600 };
+/** A storage node may see a block this much later. Until then it names the deadline of an offer that was just taken back. */
+const LAG_MS = 1500;
 /** A retired node may be switched off for good. It is not asked any more after this time, and the list shows its last answer. */
 const RETIRED_MS = 30 * 24 * 3_600_000;
 
@@ -53,14 +58,19 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
   const sent = deletion.sent ?? (record && { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash });
   if (sent !== null) {
     await finishSending(participant, `record-${datasetId.slice(2)}`, signal);
+    const hadOpenOffer = (await participant.index.offers({ datasetId, states: ['open'] })).total > 0;
     await withdrawOffers(participant, datasetId, deletion.pseudonymIndex, signal);
     const isUnlisted = deletion.isUnlisted || (await unlist(participant, deletion));
     deletion = { ...deletion, sent, isUnlisted, asksAll: false, nodes: await askNodes(participant, deletion, sent, signal) };
+    if (hadOpenOffer && deletion.nodes.some(({ state }) => state === 'kept')) {
+      await delay(LAG_MS, undefined, { signal });
+      deletion = { ...deletion, nodes: await askNodes(participant, deletion, sent, signal) };
+    }
   }
   const ageMs = clock.nowMs() - deletion.askedAtMs;
   const left = deletion.nodes.filter(({ state, retired }) => state !== 'deleted' && (state === 'kept' || !retired || ageMs < RETIRED_MS));
   const next: Deletion = { ...deletion, state: left.length === 0 ? 'deleted' : 'deleting' };
-  if (JSON.stringify(next) !== JSON.stringify(begun)) {
+  if (!isDeepStrictEqual(next, begun)) {
     await saveDeletion(documents, next);
     member.changed('datasets', 'catalogue');
   }
@@ -76,9 +86,13 @@ async function deleteHere({ participant, agenda, changed }: Member, deletion: De
   const { datasetId } = deletion;
   const load = () => documents.load(datasetDocument(datasetId), datasetWorkSchema);
   if ((await load()) === undefined) return deletion;
-  await agenda.remove({ kind: 'dataset', id: datasetId });
+  // Offers stop first, because the job of an offer can start the job of its dataset.
   for (const { offerId } of (await unendedSales(participant, datasetId)).filter(isDraft))
     await agenda.remove({ kind: 'offer', id: offerId });
+  await agenda.remove({ kind: 'dataset', id: datasetId });
+  // Only the chain knows whether a draft with a grant has become an offer.
+  for (const { offerId, state } of await unendedSales(participant, datasetId))
+    if (state === 'drafted' || state === 'proved') await documents.remove(saleDocument(offerId));
   // Only now is it certain how far the dataset has come.
   const work = await load();
   const sent = work && 'headerHash' in work ? { headerHash: work.headerHash, ciphertextHash: work.ciphertextHash } : deletion.sent;
