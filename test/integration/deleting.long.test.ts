@@ -129,6 +129,7 @@ test('lets a running sale finish, takes everything else back, and is not undone 
   await carl('received.delete', { offerId: sold });
   const left = [(await carl('received.list', {})).total, (await carl('offer.list', { state: 'under-way' })).total, filesOf('buyer')];
   expect(left).toEqual([0, 0, []]);
+  await expect(carl('received.save', { offerId: sold, path: at('copy.csv') })).rejects.toThrow('is deleted from this computer');
 
   await reopen('backup');
   expect(await codeOf(offered(third, datasetId))).toBe('PROXY_DATASET_DELETED');

@@ -10,6 +10,7 @@ import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { EventFilter, IndexedEvent } from '../../../sharing/chain-index.ts';
 import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
+import { deletionOf } from '../deletion/records.ts';
 import { type Answers, isOwn, type Member } from '../member.ts';
 import { pricedOffer } from '../trade/own-trades.ts';
 import { orStored } from '../trade/requests-seen.ts';
@@ -89,7 +90,9 @@ async function activityView(member: Member, event: EventView, older: readonly Of
       words: isOlder ? (older.find((each) => each.requestId === requestId)?.words ?? null) : await wordsOf(member, requestId),
     };
   if (datasetId === null) return view;
-  const dataset = await member.participant.documents.load(datasetDocument(datasetId as Hex), datasetWorkSchema);
+  const { documents } = member.participant;
+  const dataset =
+    (await documents.load(datasetDocument(datasetId as Hex), datasetWorkSchema)) ?? (await deletionOf(documents, datasetId as Hex));
   if (dataset !== undefined) return { ...view, datasetName: clipped(dataset.name, 200) };
   return { ...view, other: fields.owner === undefined ? null : { address: fields.owner.toLowerCase(), role: 'owner' } };
 }

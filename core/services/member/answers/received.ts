@@ -7,6 +7,7 @@ import { matches, pageOf } from '../../../operations/page.ts';
 import type { ReceivedView } from '../../../operations/purchases.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { renamedColumns } from '../../../sharing/trade/as-requested.ts';
+import { requireReceivedKept } from '../deletion/received.ts';
 import type { Answers, Member } from '../member.ts';
 import { watchFor } from '../progress.ts';
 import { checkBought, exportReceived, saveBought } from '../trade/buying.ts';
@@ -22,16 +23,19 @@ export function receivedAnswers(member: Member): Omit<Answers<'received.' | 'mar
   return {
     'received.list': (asked) => listReceived(member, asked),
     'received.check': async ({ offerId }, caller) => {
+      await requireReceivedKept(participant, offerId);
       const lines = await checkBought(participant, offerId, watchFor(caller, 'check'));
       return { checks: lines.map((line) => ({ ...line, holds: line.local === line.chain })) };
     },
     'received.save': async (asked, caller) => {
       const { offerId, path, keepsExisting = false } = asked;
+      await requireReceivedKept(participant, offerId);
       const save = (target: string) => saveBought(participant, offerId, target, watchFor(caller, 'copy'));
       return withNote(member, asked, { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) });
     },
     'received.export': async (asked, caller) => {
       const { offerId, path, format, asRequested = false, keepsExisting = false, forPrograms = false } = asked;
+      await requireReceivedKept(participant, offerId);
       const target = { path, format, replaces: !keepsExisting, forPeople: !forPrograms, asRequested };
       const { bytes, description, notes } = await exportReceived(participant, offerId, target, watchFor(caller, 'copy'));
       return withNote(member, asked, { path, bytes, description, notes: [...notes] });

@@ -31,3 +31,14 @@ export async function deleteReceived(participant: Participant, { offerId, side, 
   const work = await boughtNamed(participant, offerId);
   if (work !== undefined) await documents.save(boughtDocument(offerId), boughtWorkSchema, work);
 }
+
+/** Deleted data cannot be received again, so the usual advice for missing data would not work. @throws AppError `PURCHASE_NOT_RECEIVED` */
+export async function requireReceivedKept(participant: Participant, offerId: string): Promise<void> {
+  const work = await boughtNamed(participant, offerId);
+  if (work?.state !== 'ended' || !work.received || existsSync(participant.receivedFolder(offerId))) return;
+  throw new AppError('PURCHASE_NOT_RECEIVED', {
+    what: 'The data of this purchase is deleted from this computer.',
+    consequence: 'Nothing was copied or changed.',
+    remedy: 'Use a file that you have saved, or restore a backup.',
+  });
+}
