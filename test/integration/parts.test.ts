@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { payloadOf, withTable } from '../../core/adapters/datasets/table-folder.ts';
@@ -18,7 +19,9 @@ import type { Call } from '../../core/services/member/member.ts';
 import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
 import { advanceBuying, askFor, publishRequest } from '../../core/services/member/trade/buying.ts';
 import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
+import { datasetDocument } from '../../core/sharing/dataset-record.ts';
 import { lineageDocument } from '../../core/sharing/lineage.ts';
+import { saleDocument } from '../../core/sharing/trade/offer-workflow.ts';
 import { begin, vouchsafe } from '../kit/command-line.ts';
 import { startTradeNetwork, type TradeNetwork } from '../kit/trade-network.ts';
 import { workbookOf } from '../kit/zip.ts';
@@ -143,8 +146,8 @@ describe('an offer of only what was asked', () => {
     const decrypted = [
       JSON.stringify(document),
       await (await net.buyer.tables).receivedPreview(offerId, 'rows', {}),
-      Buffer.concat(await Array.fromAsync((await payloadOf(received, document.seed as Hex)).source())),
-      Buffer.concat(await withTable(received, (table) => Array.fromAsync(csvOf(table)))),
+      await buffer((await payloadOf(received, document.seed as Hex)).source()),
+      await withTable(received, (table) => buffer(csvOf(table))),
     ].map((bytes) => Buffer.from(bytes));
     const stored = [net.services.pkg, ...net.services.proxies].flatMap((folder) =>
       readdirSync(folder, { recursive: true, withFileTypes: true }).flatMap((entry) =>
@@ -241,7 +244,17 @@ describe('exclusivity', () => {
     const late = await cut(datasetId, { columns: [1], ...hours(23, 48) });
     await call('dataset.publish', { datasetId: late });
     const draft = await draftSale(owner, later, late);
-    const reserved = (await call('offer.make', { requestId: exclusive, datasetId, columns: null, part: {} })).datasetId as Hex;
+    // The exclusive offer is interrupted after its transaction was signed.
+    const save = owner.documents.save.bind(owner.documents);
+    const interrupted = vi.spyOn(owner.documents, 'save').mockImplementation(async (name, schema, value) => {
+      await save(name, schema, value);
+      if (name.startsWith('outbox-offer-')) throw new Error('interrupted');
+    });
+    const reserved = await cut(datasetId, { columns: [1], ...hours(0, 24) });
+    await call('dataset.publish', { datasetId: reserved });
+    const { offerId } = await draftSale(owner, exclusive, reserved);
+    await expect(advanceSale(owner, offerId)).rejects.toThrow('interrupted');
+    interrupted.mockRestore();
     expect(await codeOf(advanceSale(owner, draft.offerId))).toBe('OFFER_EXCLUSIVE');
 
     expect([
@@ -262,12 +275,11 @@ describe('exclusivity', () => {
     const again = (await imported('pump.csv', csv(200), { original: false })).datasetId;
     expect([await conflictOf(later, again, {}), await conflictOf(other, again, {})]).toEqual(['reserved', null]);
 
-    // A restore from the recovery phrase brings a part back without its lineage.
-    await owner.documents.remove(lineageDocument(reserved));
+    // A home from an older backup knows neither the part nor its offer.
+    for (const name of [lineageDocument(reserved), datasetDocument(reserved), saleDocument(offerId)]) await owner.documents.remove(name);
     const unsure = { requestId: other, datasetId: again, columns: null, part: {} };
     expect(await codeOf(call('offer.make', unsure))).toBe('OFFER_OVERLAP_UNKNOWN');
     expect(await call('offer.make', { ...unsure, acceptOverlap: true })).toMatchObject({ chainState: 'open' });
-    await call('offer.step', { offerId: (await call('offer.list', { requestId: exclusive })).items[0]?.offerId ?? '', step: 'revoke' });
   });
 });
 

@@ -2,7 +2,7 @@
 import { cellText, timeWithOffset } from '../../dataset/table/csv.ts';
 import { type CutTable, cutBlocks, cutInto, cutView, describeCut, firstCells } from '../../dataset/table/cut.ts';
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
-import { type CutPlan, planCut } from '../../dataset/table/cut-plan.ts';
+import { type CutPlan, countBlankRows, planCut } from '../../dataset/table/cut-plan.ts';
 import { zoneOf } from '../../dataset/table/exported.ts';
 import { type Column, EMPTY } from '../../dataset/table/table.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
@@ -17,6 +17,7 @@ const FIRST_ROWS = 5;
 
 export interface CutContents extends CutTable {
   readonly plan: CutPlan;
+  readonly blankRows: number;
   /** The cells of the first rows, as text. */
   readonly firstRows: readonly (readonly string[])[];
 }
@@ -35,7 +36,7 @@ export function cutContentsOf(source: KeyedFolder, choice: CutChoice): Promise<C
     const firstRows = Array.from({ length: Math.min(rows, FIRST_ROWS) }, (_, row) =>
       columns.map((column, position) => textOf(column, block[position]?.[row] ?? '')),
     );
-    return { plan, columns, rows, firstRows };
+    return { plan, columns, rows, firstRows, blankRows: await countBlankRows(table, plan) };
   });
 }
 

@@ -20,7 +20,7 @@ import { type Commitment, commitTable } from '../../dataset/table/commitment.ts'
 import { csvOf } from '../../dataset/table/csv.ts';
 import { cutView } from '../../dataset/table/cut.ts';
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
-import { type CutPlan, planCut } from '../../dataset/table/cut-plan.ts';
+import { type CutPlan, countBlankRows, planCut } from '../../dataset/table/cut-plan.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';
 import { previewOf } from '../../dataset/table/preview.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
@@ -161,6 +161,10 @@ export class TableDatasets extends HomeFolders {
 
   cutContents(datasetId: Hex, choice: CutChoice): Promise<CutContents> {
     return cutContentsOf(this.ownFiles(datasetId), choice);
+  }
+
+  cutBlankRows(datasetId: Hex, choice: CutChoice): Promise<number> {
+    return withTable(this.ownFiles(datasetId), async (table) => countBlankRows(table, await planCut(table, choice)));
   }
 
   cutFacts(datasetId: Hex, choice: CutChoice): ReturnType<typeof cutFactsOf> {

@@ -9,7 +9,7 @@ import type { CutChoice } from './cut-choice.ts';
 import { zoneOf } from './exported.ts';
 import { floorDivide, powerOfTen } from './integers.ts';
 import { firstWhere } from './intervals.ts';
-import { blockCount } from './payload.ts';
+import { blockCount, blockRows } from './payload.ts';
 import { type Column, checkColumns, EMPTY, MalformedTable, type Table } from './table.ts';
 
 /** A table whose blocks can be read in any order. */
@@ -28,6 +28,8 @@ export interface Period {
 export interface CutPlan {
   /** The columns of the part, in the order of the table. `source` is the position there. Cutting may still set `rounded`. */
   readonly columns: readonly { readonly source: number; readonly column: Column }[];
+  /** The positions of these columns, except for the time. A row is *blank* if none of them has a value. */
+  readonly readings: readonly number[];
   /** The rows of the table from `firstRow` to before `endRow` go into the part. */
   readonly firstRow: number;
   readonly endRow: number;
@@ -51,7 +53,49 @@ export async function planCut(table: BlockTable, choice: CutChoice): Promise<Cut
   if (empty.length > 0 && (choice.columns !== undefined || columns.every(({ column }) => column.kind === 'time')))
     throw emptyPart(say`These columns have no value in the period: ${titleList(empty)}.`, say`Choose another period, or other columns.`);
   if (empty.length > 0) losses.push(say`These columns have no value in the period and are left out: ${titleList(empty)}.`);
-  return { columns, ...rows, every: choice.every ?? null, losses };
+  const readings = columns.flatMap(({ source, column }) => (column.kind === 'time' ? [] : source));
+  const every = choice.every ?? null;
+  return { columns, readings, ...(every === null ? rows : await withoutBlankEnds(table, readings, rows)), every, losses };
+}
+
+/** Marks the blank rows of a block with 1. Usually the first column settles that there are none. */
+export async function blankRowsIn(table: BlockTable, readings: CutPlan['readings'], block: number): Promise<Uint8Array> {
+  const blank = new Uint8Array(blockRows(table.rows, block)).fill(readings.length === 0 ? 0 : 1);
+  for (const position of readings) {
+    const isText = table.columns[position]?.kind === 'text';
+    const [cells, empty] = isText ? [await table.textBlock(position, block), ''] : [await table.integerBlock(position, block), EMPTY];
+    for (let row = 0; row < blank.length; row++) if (cells[row] !== empty) blank[row] = 0;
+    if (!blank.includes(1)) break;
+  }
+  return blank;
+}
+
+/** Counts the blank rows of a part whose times may show when a column that was left out had a value. */
+export async function countBlankRows(table: BlockTable, plan: CutPlan): Promise<number> {
+  if (plan.every !== null || plan.period === null || plan.columns.length === table.columns.length) return 0;
+  let count = 0;
+  for (const { block, begin, end } of blocksWithin(plan))
+    count += (await blankRowsIn(table, plan.readings, block)).subarray(begin, end).reduce((sum, mark) => sum + mark, 0);
+  return count;
+}
+
+/** A thinned part has no row for blank rows, so its period begins and ends with a reading. */
+async function withoutBlankEnds(table: BlockTable, readings: CutPlan['readings'], rows: Rows): Promise<Rows> {
+  const find = async (blocks: ReturnType<typeof blocksWithin>, search: 'indexOf' | 'lastIndexOf') => {
+    for (const { block, begin, end } of blocks) {
+      const place = (await blankRowsIn(table, readings, block)).subarray(begin, end)[search](0);
+      if (place >= 0) return block * BLOCK_ROWS + begin + place;
+    }
+    throw emptyPart(say`The dataset has no row in this period.`, say`Choose another period, or other columns.`);
+  };
+  const [first, last] = [await find(blocksWithin(rows), 'indexOf'), await find(blocksWithin(rows).toReversed(), 'lastIndexOf')];
+  return { firstRow: first, endRow: last + 1, period: { firstMs: await timeOfRow(table, first), lastMs: await timeOfRow(table, last) } };
+}
+
+async function timeOfRow(table: BlockTable, row: number): Promise<number> {
+  const position = table.columns.findIndex(({ kind }) => kind === 'time');
+  const times = await table.integerBlock(position, Math.floor(row / BLOCK_ROWS));
+  return millisecondsOf(times[row % BLOCK_ROWS] as bigint, (table.columns[position] as Column).decimals);
 }
 
 /** Returns whether the error says that a choice gives no part. */
@@ -164,8 +208,7 @@ async function rowsOf(table: BlockTable, { fromMs, toMs, latestMs, every }: CutC
   const scale = powerOfTen(decimals);
   const since = (ms: number) => firstRowWhere(table, position, (time) => 1000n * time >= BigInt(ms) * scale);
   const after = (ms: number) => firstRowWhere(table, position, (time) => 1000n * time > BigInt(ms) * scale);
-  const timeOf = async (row: number) =>
-    millisecondsOf((await table.integerBlock(position, Math.floor(row / BLOCK_ROWS)))[row % BLOCK_ROWS] as bigint, decimals);
+  const timeOf = (row: number) => timeOfRow(table, row);
   const timed = await firstRowWhere(table, position, () => false);
   const firstRow = fromMs === undefined ? 0 : await since(fromMs);
   const end = Math.min(toMs === undefined ? timed : await since(toMs), latestMs === undefined ? timed : await after(latestMs));
@@ -196,9 +239,12 @@ async function firstRowWhere(table: BlockTable, position: number, test: (time: b
 }
 
 /** Lists the blocks that hold the planned rows, each with the range of these rows in the block. */
-export function* blocksWithin({ firstRow, endRow }: Omit<Rows, 'period'>): Generator<{ block: number; begin: number; end: number }> {
-  for (let block = Math.floor(firstRow / BLOCK_ROWS); block * BLOCK_ROWS < endRow; block++)
-    yield { block, begin: Math.max(0, firstRow - block * BLOCK_ROWS), end: Math.min(BLOCK_ROWS, endRow - block * BLOCK_ROWS) };
+export function blocksWithin({ firstRow, endRow }: Omit<Rows, 'period'>): { block: number; begin: number; end: number }[] {
+  const first = Math.floor(firstRow / BLOCK_ROWS);
+  return Array.from({ length: blockCount(endRow) - first }, (_, place) => {
+    const block = first + place;
+    return { block, begin: Math.max(0, firstRow - block * BLOCK_ROWS), end: Math.min(BLOCK_ROWS, endRow - block * BLOCK_ROWS) };
+  });
 }
 
 async function hasValue(table: BlockTable, position: number, rows: Rows): Promise<boolean> {

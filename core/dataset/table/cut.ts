@@ -7,7 +7,7 @@ import { say } from '../../base/sentence.ts';
 import { BLOCK_ROWS, SPREAD_MAX } from './constants.ts';
 import { recordedUnit } from './conversion.ts';
 import type { Take } from './cut-choice.ts';
-import { type BlockTable, blocksWithin, type CutPlan, invalidPart, millisecondsOf } from './cut-plan.ts';
+import { type BlockTable, blankRowsIn, blocksWithin, type CutPlan, invalidPart, millisecondsOf } from './cut-plan.ts';
 import { type Cells, zoneOf } from './exported.ts';
 import { powerOfTen, roundDivide } from './integers.ts';
 import { intervalStart } from './intervals.ts';
@@ -31,7 +31,7 @@ export async function* cutBlocks(
     source,
     cutter: cutterOf(table.columns[source] as Column, column, every?.take),
   }));
-  const intervalsIn = every && intervalFinder(table, every.ms);
+  const intervalsIn = every && intervalFinder(table, plan.readings, every.ms);
   const outputs = cutters.map(({ cutter }) => cutter.output);
   assert(outputs.length > 0, 'a part must have a column');
   const finished = function* () {
@@ -101,15 +101,22 @@ interface Intervals {
   readonly startsMs: number[];
 }
 
-function intervalFinder(table: BlockTable, everyMs: number): (block: number, begin: number, end: number) => Promise<Intervals> {
+function intervalFinder(
+  table: BlockTable,
+  readings: CutPlan['readings'],
+  everyMs: number,
+): (block: number, begin: number, end: number) => Promise<Intervals> {
   const position = table.columns.findIndex(({ kind }) => kind === 'time');
   const { decimals } = table.columns[position] as Column;
   const zone = zoneOf(table.columns);
   let last: number | undefined;
   return async (block, begin, end) => {
     const times = await table.integerBlock(position, block);
+    const blank = await blankRowsIn(table, readings, block);
     const found: Intervals = { rows: [], startsMs: [] };
     for (let row = begin; row < end; row++) {
+      // A blank row begins no interval, and adds nothing to the interval before it.
+      if (blank[row] === 1) continue;
       const start = intervalStart(millisecondsOf(times[row] as bigint, decimals), everyMs, zone);
       if (start === last) continue;
       last = start;

@@ -68,6 +68,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   removeReceived: { takes: [offerIdText, hash.nullable()], writes: (offerId) => offerId },
   cutPlan: { takes: [id, cutChoice] },
   cutContents: { takes: [id, cutChoice] },
+  cutBlankRows: { takes: [id, cutChoice] },
   cutFacts: { takes: [id, cutChoice] },
   cut: { takes: [id, id, cutChoice, z.boolean()], writes: (_, partId) => partId },
   misreadUnits: { takes: [id] },

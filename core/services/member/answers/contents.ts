@@ -24,7 +24,7 @@ import { requestNamed } from '../trade/requests-seen.ts';
 import { standingSale } from '../trade/selling.ts';
 import { clipped, tableColumnView } from './column-view.ts';
 
-export function contentsView({ plan, columns, rows, firstRows }: CutContents): ContentsView {
+export function contentsView({ plan, columns, rows, firstRows, blankRows }: CutContents): ContentsView {
   const { period, every } = plan;
   const zone = zoneOf(columns);
   const timeOfRow = (ms: number) => (every === null ? ms : intervalStart(ms, every.ms, zone));
@@ -36,15 +36,16 @@ export function contentsView({ plan, columns, rows, firstRows }: CutContents): C
     rows,
     period: period && { firstMs: timeOfRow(period.firstMs), lastMs: timeOfRow(period.lastMs) },
     firstRows: firstRows.map((cells) => cells.map((cell) => clipped(cell))),
-    notes: lossesOf(plan, columns),
+    notes: lossesOf(plan, columns, blankRows),
   };
 }
 
-/** Says what a part lacks of the chosen readings. `columns` are those of the finished part. */
-export function lossesOf({ losses, every }: CutPlan, columns: readonly Column[]): Said[] {
+/** Says how a part differs from the chosen readings. `columns` are those of the finished part. */
+export function lossesOf({ losses, every }: CutPlan, columns: readonly Column[], blankRows: number): Said[] {
   const texts = every === null || every.take === 'last' ? [] : columns.filter(({ kind }) => kind === 'text').map(({ title }) => title);
   return [
     ...losses,
+    ...(blankRows === 0 ? [] : [say`Number of rows without a value in the chosen columns: ${blankRows}. The buyer gets their times.`]),
     ...(texts.length === 0 ? [] : [say`These columns hold texts, so each interval has its last text: ${titleList(texts)}.`]),
     ...columns.flatMap((column) => roundingNote(column) ?? []),
   ];
@@ -101,7 +102,7 @@ async function originalOf(participant: Participant, { source, plan, footprint }:
       ...beyondSentences({ ...known, columns: [...left, ...known.columns] }),
       ...(otherRows > 0 ? [say`Rows outside the period: ${otherRows}.`] : []),
       ...(isCoarser ? [say`The readings before they were rounded or thinned out.`] : []),
-      ...(beyond === null ? [say`Any sheets, columns and title lines that were not imported.`] : []),
+      ...(beyond === null ? [say`Any sheets, columns, rows and digits of the file that this dataset lacks.`] : []),
     ],
   };
 }

@@ -135,7 +135,8 @@ async function datasetCut(
   const { work, isNew } = await makePart(participant, planned, { name }, watch);
   member.changed('datasets');
   const columns = (await (await participant.tables).document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
-  const report = { decisions: [], questions: [], losses: lossesOf(planned.plan, columns), beyond: [], columns };
+  const blankRows = await (await participant.tables).cutBlankRows(planned.source.datasetId, cut);
+  const report = { decisions: [], questions: [], losses: lossesOf(planned.plan, columns, blankRows), beyond: [], columns };
   return { ...(await datasetGet(member, work.datasetId)), report, isNew };
 }
 

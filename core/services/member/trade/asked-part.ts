@@ -26,7 +26,7 @@ export function askedCut(requirement: Requirement, columns: readonly Column[], a
 }
 
 /**
- * Returns all columns of a dataset. Those at `positions` are described as the part would hold them, and only they have facts.
+ * Returns all columns of a dataset. Those at `positions` are described as the part would hold them, and have facts.
  * @throws AppError `PART_INVALID`, `PART_EMPTY`
  */
 export async function askedFacts(
@@ -40,7 +40,8 @@ export async function askedFacts(
   const { columns } = await tables.document(datasetId);
   const asked = positions.filter((position): position is number => position !== null && position < columns.length);
   const isAsked = ({ column }: { readonly column: number }) => asked.includes(column);
-  const narrowed = { ...part, columns: [], round: part.round?.filter(isAsked), rename: part.rename?.filter(isAsked) };
+  // Added columns matter only in a thinned part, where they decide which intervals have a row.
+  const narrowed = part.every ? part : { ...part, columns: [], round: part.round?.filter(isAsked), rename: part.rename?.filter(isAsked) };
   const cut = asked.length === 0 ? [] : await tables.cutFacts(datasetId, askedCut(requirement, columns, asked, narrowed));
   return columns.map((column, position) => cut.find(({ source }) => source === position) ?? { ...column, facts: [] });
 }

@@ -2,6 +2,7 @@
  * Applies the rule for exclusive sales to all of the owner's datasets that overlap (core/sharing/trade/overlap.ts).
  * The check before a draft saves needless work. The check before sending is the one that counts, because drafts are not on the chain.
  */
+
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -13,6 +14,7 @@ import type { RequestTerms } from '../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import type { Footprint } from '../../../sharing/trade/overlap.ts';
 import { endOf, type TradeTools } from '../../../sharing/trade/tools.ts';
+import { whileOnline } from '../../../sharing/while-online.ts';
 import { lineageOf, lineages } from '../datasets/lineage.ts';
 import { type Overlapping, overlapFinder } from '../datasets/overlaps.ts';
 import type { Participant } from '../home/participant.ts';
@@ -30,7 +32,10 @@ export interface Obstacle {
 
 /** Finds all datasets that overlap the readings, including the dataset that holds them. */
 export async function overlapping(participant: Participant, footprint: Footprint): Promise<Overlapping> {
-  const offered = (await participant.records(saleDocument(''), saleWorkSchema)).map(({ datasetId }) => datasetId);
+  const owners = participant.pseudonyms.map(({ address }) => address);
+  // The chain also knows the offers that this home does not: those from another computer, and those since a restored backup.
+  const recorded = await whileOnline(async () => (await participant.index.offers({ owners })).items, []);
+  const offered = [...(await participant.records(saleDocument(''), saleWorkSchema)), ...recorded].map(({ datasetId }) => datasetId);
   return (await overlapFinder(participant, [...(await lineages(participant)).keys(), ...offered]))(footprint);
 }
 
@@ -93,6 +98,9 @@ export function guardedOutbox(
       const isAccepted = (await participant.documents.list(acceptedDocument(offerId))).length > 0;
       // Offers of overlapping datasets go one at a time, so each check sees the offers before it.
       return inTurnOf(participant, async () => {
+        // An interrupted offer is signed, but not on the chain yet. It would be sent ahead of this one.
+        if ((await participant.outbox.pending()).some((step) => step !== name && step.startsWith('offer-')))
+          await participant.outbox.finish();
         await requireNoObstacle(participant, request, datasetId, { yes, unknown: isAccepted ? [] : found.unknown });
         return send();
       });

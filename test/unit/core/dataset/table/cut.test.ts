@@ -5,7 +5,7 @@ import { Zone } from '../../../../../core/dataset/import/time/zones.ts';
 import { BLOCK_ROWS } from '../../../../../core/dataset/table/constants.ts';
 import { cutBlocks, cutInto, cutView, firstCells } from '../../../../../core/dataset/table/cut.ts';
 import { type CutChoice, takes } from '../../../../../core/dataset/table/cut-choice.ts';
-import { type BlockTable, planCut } from '../../../../../core/dataset/table/cut-plan.ts';
+import { type BlockTable, countBlankRows, planCut } from '../../../../../core/dataset/table/cut-plan.ts';
 import { intervalEnd, intervalStart } from '../../../../../core/dataset/table/intervals.ts';
 import { EMPTY } from '../../../../../core/dataset/table/table.ts';
 import type { FilledColumn } from '../../../../kit/small-table.ts';
@@ -125,15 +125,23 @@ test('computes the mean of integers that no floating-point number holds', async 
 });
 
 test('has no row for an interval without readings, and leaves out rows without a time', async () => {
-  const table = tableOf(times([0, 10, 200, null]), numbers('a', [1, 3, null, 9]));
-  expect(await cut(table, { every: { ms: MINUTE, take: 'mean' } })).toMatchObject({
+  const table = tableOf(
+    times([-70, 0, 10, 70, 200, 250, null]),
+    numbers('a', [null, 1, 3, null, 5, null, 9]),
+    texts(['', '', '', 'trip', '', '', '']),
+  );
+  const every = { ms: MINUTE, take: 'mean' } as const;
+  expect(await cut(table, { every, columns: [1] })).toMatchObject({
     cells: [
       [0, 180],
-      [2, null],
+      [2, 5],
     ],
     losses: ['Number of rows without a time that are left out: 1.'],
   });
-  expect((await cut(table, {})).rows).toBe(4);
+  expect((await planCut(table, { every, columns: [1] })).period).toEqual({ firstMs: 0, lastMs: 200_000 });
+  expect((await cut(table, { every })).cells[1]).toEqual([2, null, 5]);
+  expect((await cut(table, { columns: [1] })).rows).toBe(7);
+  expect(await countBlankRows(table, await planCut(table, { columns: [1] }))).toBe(3);
 });
 
 test('includes the latest time of a request, but nothing within the same millisecond after it', async () => {
