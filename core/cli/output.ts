@@ -69,6 +69,11 @@ export function warn(...lines: readonly string[]): void {
   write(process.stderr, lines);
 }
 
+/** Prints a line to standard error only if that is a terminal, so scripts never see it. */
+export function tellTerminal(line: string): void {
+  if (process.stderr.isTTY) warn(line);
+}
+
 /** Warns that an option has no effect, if the user gave it a value. */
 export function warnIgnored(flag: string, value: unknown, reason: string): void {
   if (value !== undefined) warn(`${flag} has no effect: ${reason}.`);
