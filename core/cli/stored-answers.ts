@@ -1,16 +1,25 @@
 /** Gives a command the operations that need only the files of a home. Such a command starts quickly and never uses the network. */
 
+import { HomeFolders } from '../adapters/datasets/home-folders.ts';
+import type { RequestOf, ResponseOf } from '../operations/table.ts';
 import { storedAnswers } from '../services/member/answers/stored.ts';
+import { listDeletions } from '../services/member/deletion/records.ts';
 import { recordsIn } from '../services/member/home/person-home.ts';
 import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
 import { printError } from './output.ts';
 import { type HomeOptions, withDocuments } from './unlock.ts';
 
-export function withStored<Result>(
-  options: HomeOptions,
-  work: (answers: ReturnType<typeof storedAnswers>) => Promise<Result>,
-): Promise<Result> {
-  return withDocuments(options, (documents) =>
-    work(storedAnswers(options.home, documents, () => recordsIn(documents, datasetDocument('0x'), datasetWorkSchema, printError))),
+type Stored = ReturnType<typeof storedAnswers> & {
+  'deletion.list'(asked: RequestOf<'deletion.list'>): Promise<ResponseOf<'deletion.list'>>;
+};
+
+export function withStored<Result>(options: HomeOptions, work: (answers: Stored) => Promise<Result>): Promise<Result> {
+  return withDocuments(options, (documents, keys) =>
+    work({
+      ...storedAnswers(new HomeFolders(options.home, keys), documents, () =>
+        recordsIn(documents, datasetDocument('0x'), datasetWorkSchema, printError),
+      ),
+      'deletion.list': (asked) => listDeletions({ records: (prefix, schema) => recordsIn(documents, prefix, schema, printError) }, asked),
+    }),
   );
 }

@@ -29,6 +29,8 @@ export const termsView = z.strictObject({
   deadline: seconds,
   /** No other buyer may buy the same data until this time. The value is 0 if the request is not exclusive. */
   exclusiveUntil: seconds,
+  /** Whether owners need not prove every reading. The readings are then checked only after delivery. Missing in version 1. */
+  checkOnDelivery: z.boolean().exactOptional(),
 });
 export type TermsView = z.infer<typeof termsView>;
 export const requirementView = z.strictObject({
@@ -75,6 +77,8 @@ export const matchView = z.strictObject({
   ]),
   columns: z.array(z.int().nullable()),
   ready: z.boolean(),
+  /** Set if the verdict is about the part that the request asks for, and the whole dataset cannot be offered. */
+  onlyAsPart: z.literal(true).exactOptional(),
 });
 export type MatchView = z.infer<typeof matchView>;
 /**
@@ -84,7 +88,7 @@ export type MatchView = z.infer<typeof matchView>;
 export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'other-names', 'no-unit'];
 /**
  * How well the user's datasets fit a request, from best to worst.
- * `nearly` means that the values meet the conditions, but the owner must first record the dataset or confirm its columns.
+ * `nearly` means that the values meet the conditions, but the owner must first confirm its columns or their units.
  * `offered` means that the user has made an offer, and has no other dataset for the request.
  */
 export const fits = ['fits', 'nearly', 'offered', 'no'] as const;
@@ -165,6 +169,7 @@ export const requestOperations = {
       exclusiveDays: z.int().min(0).max(publicationLimits.exclusiveDays),
       /** The end of the exclusivity as a time. It takes the place of `exclusiveDays`, and must be after the deadline. */
       exclusiveUntil: z.int().optional(),
+      checkOnDelivery: termsView.shape.checkOnDelivery,
       pseudonymIndex: z.int().min(0),
       /** Only saves the draft, which `requirement.continue` then publishes. */
       draft: z.boolean().optional(),

@@ -1,7 +1,7 @@
 /**
  * Routes a window's call to the main process or to a service. Validates the request and the answer against ipc-contract.ts.
  * A window refers to a file by a token, which this module replaces with the file's path.
- * The module also adds the active profile's folder to each `table.*` request, and runs slow calls as tasks that show their progress.
+ * The module also runs slow calls as tasks that show their progress.
  */
 
 import { RateLimiter } from '../../core/adapters/http/server/rate-limiter.ts';
@@ -47,8 +47,6 @@ export interface RoutingPorts {
   serviceFor(kind: 'vault' | 'data'): Promise<string>;
   /** Returns the id of a network's operator service, and starts that service if needed. @throws AppError `LOCKED`, `NETWORK_UNKNOWN` */
   operatorOf(networkId: string): Promise<string>;
-  /** Returns the active profile's folder. @throws AppError `NO_PROFILE` */
-  activeHome(): string;
   /** @throws AppError `FILE_TOKEN_UNKNOWN` */
   fileOf(token: string): FileView;
   /** Returns the chosen path, or null if the user cancels. */
@@ -68,6 +66,7 @@ const rate = { burst: 600, perSecond: 200 } as const;
 const savedAs: Partial<Record<ChannelName, string>> = {
   'received.save': 'received.csv',
   'received.export': 'received',
+  'requirement.export': 'purchases',
   'activity.export': 'activity.csv',
 };
 
@@ -159,7 +158,6 @@ export class CallRouting {
         ...rest,
         ...(chosen === undefined ? {} : { path: chosen.path }),
         ...(more === undefined ? {} : { morePaths: more.map((each) => this.#ports.fileOf(each).path) }),
-        ...(name.startsWith('table.') ? { home: this.#ports.activeHome() } : {}),
       },
       context,
     );
@@ -181,13 +179,14 @@ export class CallRouting {
     request: Record<string, unknown>,
     context: CallContext,
   ): Promise<string> {
+    const ending = String(request.format).replace(/-.*/, '');
+    if (name === 'requirement.export') return `${fallback}.${ending}`;
     if (!name.startsWith('received.')) return fallback;
     const list = contract['received.list'].response.safeParse(
       await this.#ports.ask(service, 'received.list', { offerId: request.offerId }, context),
     );
     const fileName = plainFileName(list.data?.items[0]?.fileName ?? '') || fallback;
     if (name === 'received.save') return savedName(fileName);
-    const ending = String(request.format).replace(/-.*/, '');
     return `${fileName.replace(/\.\w{1,8}$/, '')}.${ending}`;
   }
 

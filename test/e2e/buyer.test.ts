@@ -98,13 +98,23 @@ test('the buyer compares two offers, and can buy only after agreeing to the term
   const requestId = (await ask(window, 'requirement.mine', {})).items[0]?.requestId ?? '';
   await hands.become('Ada');
   for (const datasetId of datasets)
-    await offered(window, (await ask(window, 'offer.make', { requestId, datasetId, columns: null })).offerId);
+    await offered(
+      window,
+      (await ask(window, 'offer.make', { requestId, datasetId, columns: null, preview: datasetId === datasets[0] ? 'rows' : 'chart' }))
+        .offerId,
+    );
   await hands.become('Carl');
   await hands.open('My requests');
   await look('requests');
   await hands.choose(/hydraulic press/);
   await sees('Proved: Every value between 50 and 110');
   const cards = ['600', '320'].map((rows) => window.getByRole('article').filter({ has: window.getByText(rows, { exact: true }) }));
+  for (const card of cards) await card.getByRole('img', { name: /least, mean and greatest values of value/ }).waitFor();
+  await hands.press('See sample rows');
+  await window.getByRole('dialog').getByText('Checked preview').waitFor();
+  expect(await window.getByRole('region', { name: '20 sample rows' }).getByRole('row').count()).toBe(21);
+  await look('preview');
+  await window.keyboard.press('Escape');
   const [first, second] = await Promise.all(cards.map((card) => card.boundingBox()));
   await look('offers');
   expect(await window.locator('main button[class*="primary"]').allInnerTexts()).toEqual(['Buy']);
@@ -154,6 +164,20 @@ test('the buyer saves the data with a note on its origin, and opens the folder o
   rmSync(path);
   await hands.press('Show in folder');
   await sees('The saved file was moved or deleted.');
+});
+
+test('the buyer saves all purchases of the request as one table', async () => {
+  const path = join(newFolder(), 'all.csv');
+  await hands.open('My requests');
+  await hands.choose(/hydraulic press/);
+  await willSaveTo(running.app, path);
+  await hands.press('Save all…');
+  await running.window.getByRole('menuitem', { name: /^CSV/ }).first().click();
+  await sees('Saved as all.csv');
+  await look('saved-all');
+  const lines = readFileSync(path, 'utf8').trim().split('\n');
+  expect([lines.length, lines[0]]).toEqual([601, expect.stringMatching(/^seller,purchase,/)]);
+  expect(readFileSync(`${path}.about.txt`, 'utf8')).toContain('<b>Do not</b> pass the data on.');
 });
 
 test('the history shows the payment, and a copy of the request shows the price of the earlier sale', async () => {
@@ -260,6 +284,52 @@ test(
   },
   PATIENCE_MS,
 );
+
+test('the buyer deletes received data', async () => {
+  const count = async () => (await ask(running.window, 'received.list', {})).total;
+  const before = await count();
+  await hands.pick('More actions', 'Delete from this computer');
+  await look('delete-received');
+  await hands.agree('Delete');
+  await sees('is deleted from this computer.');
+  expect(await count()).toBe(before - 1);
+});
+
+test('the owner renames, archives and deletes datasets, and sees what each storage node has confirmed', async () => {
+  const { window } = running;
+  const shelf = async (name: string) => {
+    await window.getByRole('button', { name: /Which datasets/ }).click();
+    await window.getByRole('option', { name }).click();
+  };
+  await hands.become('Ada');
+  await hands.open('My data');
+  await hands.choose(/Press 5/);
+  await hands.pick('More actions', 'Rename');
+  await hands.type({ Name: 'Old press' });
+  await hands.agree('Rename');
+  await hands.pick('More actions', 'Archive');
+  await sees('is archived.');
+  await window.getByRole('row', { name: /press 5|Old press/i }).waitFor({ state: 'detached' });
+  await shelf('Archived');
+  await hands.choose(/Old press/);
+  await look('archived');
+  await hands.pick('More actions', 'Delete');
+  await hands.agree('Delete');
+  await sees('Storage node 1');
+  await shelf('Current');
+  await hands.choose(/Press 4/);
+  await hands.pick('More actions', 'Delete');
+  await sees('They keep sold data for its buyer until');
+  await look('delete');
+  await hands.agree('Delete');
+  await sees('Kept for a buyer until');
+  await sees('1 deletion is not finished yet.');
+  await look('deleting');
+  await hands.press('Show');
+  await hands.choose(/Old press/);
+  await sees(/^(\d) of \1 storage nodes have confirmed/);
+  await look('deleted');
+});
 
 test('all visited screens pass the accessibility checks of axe-core, and have no overflowing content', () => {
   expect(faults).toEqual([]);

@@ -157,7 +157,7 @@ describe('two profiles of the app', () => {
       state: 'open',
       mine: true,
       words,
-      terms: { price, deposit: String(ether / 2n), exclusiveUntil: 0 },
+      terms: { price, deposit: String(ether / 2n), exclusiveUntil: 0, checkOnDelivery: false },
     });
     expect((await consumer.ask('requirement.mine', {})).items).toHaveLength(1);
 
@@ -171,11 +171,11 @@ describe('two profiles of the app', () => {
     ]);
     const { datasetId } = imported;
     const place = { kind: 'own', datasetId } as const;
-    const page = await data.ask('table.rows', { home: at('Ada'), place, offset: 290, count: 100 });
+    const page = await owner.ask('table.rows', { place, offset: 290, count: 100 });
     expect(page.rows).toHaveLength(10);
     expect(page.rows[0]?.[0]).toMatch(/^2013-12-.*Z$/);
     expect(page.totalRows).toBe(ROWS);
-    const series = await data.ask('table.series', { home: at('Ada'), place, source: 1, from: null, to: null, buckets: 10 });
+    const series = await owner.ask('table.series', { place, source: 1, from: null, to: null, buckets: 10 });
     expect(series.axis).toBe('time');
     expect(new Date(series.at[0] as number).getUTCFullYear()).toBe(2013);
     expect(series.at.length).toBeLessThanOrEqual(10);
@@ -183,7 +183,7 @@ describe('two profiles of the app', () => {
     const ready = await owner.ask('dataset.publish', { datasetId }, { onProgress: (progress) => steps.push(progress) });
     expect(ready).toMatchObject({ state: 'ready', publishing: false, obstacle: null });
     expect(steps).toContainEqual({ step: 'encrypted', fraction: null });
-    await expect(owner.ask('dataset.remove', { datasetId })).rejects.toMatchObject({ code: 'DATASET_ON_CHAIN' });
+    expect(steps).not.toContainEqual(expect.objectContaining({ step: 'prove' }));
 
     // The title of the owner's column differs from the title in the request, so the owner selects the column by hand.
     const { requestId } = requirement;
@@ -238,7 +238,7 @@ describe('two profiles of the app', () => {
     expect(checks.map(({ what }) => what)).toEqual(['dataset-root', 'file-sha256']);
     expect(await consumer.ask('received.save', { offerId, path: at('copy.csv') })).toMatchObject({ path: at('copy.csv') });
     expect(readFileSync(at('copy.csv'))).toEqual(readFileSync(at('data.csv')));
-    const copy = await data.ask('table.rows', { home: at('Carl'), place: { kind: 'received', offerId }, offset: 290, count: 100 });
+    const copy = await consumer.ask('table.rows', { place: { kind: 'received', offerId }, offset: 290, count: 100 });
     expect(copy.rows).toEqual(page.rows);
 
     owner = await openVault('Ada');
@@ -272,7 +272,7 @@ describe('two profiles of the app', () => {
     writeFileSync(at('other.csv'), readFileSync(at('data.csv')));
     const other = { path: at('other.csv'), columns: null, ...choice };
     const spare = await owner.ask('dataset.import', { ...other, name: 'Spare' });
-    await owner.ask('dataset.remove', { datasetId: spare.datasetId });
+    await owner.ask('dataset.delete', { datasetId: spare.datasetId });
     await network?.stop();
     const { datasetId } = await owner.ask('dataset.import', { ...other, name: 'Offline' });
     const waiting = await owner.ask('dataset.publish', { datasetId });

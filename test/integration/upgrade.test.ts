@@ -151,13 +151,25 @@ test('the owner sees a dataset of version 1 with its rows, and a restore finds i
   const program = await openProgram(owner, host);
   const dataset = await program.call('dataset.get', { datasetId });
   expect(dataset).toMatchObject({ fileName: 'readings.csv', obstacle: null, offers: Object.keys(offers).length });
-  const table = await DataTable.open((await owner.tables).ownFolder(datasetId));
+  const table = await DataTable.open((await owner.tables).ownFiles(datasetId));
   const page = await table.rows(0, 2, {}).finally(() => table.close());
   expect(page).toMatchObject({ totalRows: dataset.rows, columns: dataset.columns, rows: { length: 2 } });
   await owner.documents.remove(offerDocument(offers.paid));
   const { restored } = await restoreParticipant(owner);
   expect(restored).toContainEqual({ kind: 'offer', id: offers.paid, state: 'ended', known: false });
   await program.close();
+});
+
+test('both sides delete data of version 1', async () => {
+  const { datasetId, offers } = net.contents;
+  const [selling, buying] = [await openProgram(await net.open('owner'), host), await openProgram(buyer, host)];
+  await buying.call('received.delete', { offerId: offers.paid });
+  expect(await buying.call('received.list', {})).toMatchObject({ total: 4 });
+  const { obstacle, nodes } = await selling.call('dataset.delete', { datasetId }, { isCommand: true });
+  expect([obstacle, nodes.filter(({ state }) => state !== 'kept' && state !== 'deleted')]).toEqual([null, []]);
+  expect(await selling.call('offer.get', { offerId: offers.paid })).toMatchObject({ chainState: 'paid' });
+  await Promise.all([selling.close(), buying.close()]);
+  buyer = await net.open('buyer');
 });
 
 test('the buyer reclaims the money locked for a requirement without offers', async () => {

@@ -1,8 +1,7 @@
 /** Detects the encoding of a text file and streams its text or rows. */
 
-import { isUtf8 } from 'node:buffer';
+import { isAscii, isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
-import { fromHex } from '../../base/bytes.ts';
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
 import { intervalRows, isIntervalFile } from '../../dataset/import/formats/interval-file.ts';
@@ -84,11 +83,17 @@ export async function* textOf({ file, size, encoding, isGuessed }: TextFile): As
     }
   };
   let done = 0;
-  for await (const chunk of KeyedFile.pieces(file, CHUNK_BYTES)) {
-    done += chunk.length;
-    file.onRead(done, size);
-    yield decode(chunk);
-  }
+  // After a chunk of ASCII, the decoder holds no part of a character and has seen the beginning. More ASCII then needs no decoder.
+  let wasAscii = false;
+  for await (const piece of KeyedFile.passingPieces(file))
+    for (let at = 0; at < piece.length; at += CHUNK_BYTES) {
+      const chunk = Buffer.from(piece.buffer, piece.byteOffset + at, Math.min(CHUNK_BYTES, piece.length - at));
+      done += chunk.length;
+      file.onRead(done, size);
+      const isPlain = encoding === 'utf-8' && isAscii(chunk);
+      yield isPlain && wasAscii ? chunk.toString('latin1') : decode(chunk);
+      wasAscii = isPlain;
+    }
   yield decode();
 }
 
@@ -143,8 +148,8 @@ function withoutPadding(bytes: Uint8Array): Uint8Array {
   return bytes[last] === 0x0a ? bytes.subarray(0, last + 1) : bytes;
 }
 
-async function readEnds({ path, key }: KeyedPath): Promise<{ beginning: Uint8Array; end: Uint8Array; size: number }> {
-  const file = await KeyedFile.open(path, key && fromHex(key));
+async function readEnds(place: KeyedPath): Promise<{ beginning: Uint8Array; end: Uint8Array; size: number }> {
+  const file = await KeyedFile.open(place);
   try {
     const { size } = file;
     // Read the end of the file from an even offset, to keep the two bytes of each UTF-16 character together.
@@ -165,7 +170,7 @@ function utf16Of(bytes: Uint8Array, end: Uint8Array): Encoding | null {
   if (head.startsWith('\xff\xfe')) return 'utf-16le';
   if (head.startsWith('\xfe\xff')) return 'utf-16be';
   const zeros = [0, 0];
-  for (const [index, byte] of bytes.entries()) if (byte === 0) zeros[index % 2] = (zeros[index % 2] as number) + 1;
+  for (let at = bytes.indexOf(0); at >= 0; at = bytes.indexOf(0, at + 1)) zeros[at % 2] = (zeros[at % 2] as number) + 1;
   const [even = 0, odd = 0] = zeros;
   if (even + odd > 0) {
     // In UTF-16, every second byte of ASCII text is zero.

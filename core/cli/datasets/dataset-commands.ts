@@ -1,9 +1,10 @@
 /** Defines `vouchsafe dataset ...`. To resume an interrupted command, the user runs it again. */
 
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';
 
 const datasetActions = () => import('./dataset-actions.ts');
+const deletionActions = () => import('./deletion-actions.ts');
 const importActions = () => import('./import-actions.ts');
 const watchActions = () => import('./watch-actions.ts');
 
@@ -35,6 +36,20 @@ function readAs(command: Command): Command {
     .option('--repeated-hour <which>', 'summer or standard: how to read an ambiguous hour when the clocks go back');
 }
 
+function addCut(dataset: Command): void {
+  homeCommand(dataset, 'cut', 'make a part: a new dataset with chosen columns and rows, and without the original file')
+    .argument('<dataset>', 'id of the dataset')
+    .option('--columns <names...>', 'names or numbers of the columns to keep; the time column always comes along')
+    .option('--from <time>', 'the start of the period, which is included; a time without a zone is in the zone of the dataset')
+    .option('--to <time>', 'the end of the period, which is not included; a date means the start of that day')
+    .option('--every <length>', 'one row for each interval, counted from midnight, such as 30s, 15min, 1h or 1d; needs --take')
+    .option('--take <which>', 'the value of an interval: mean, min, max or last')
+    .option('--round <column=places...>', 'round a column to this many decimal places; -1 rounds to tens')
+    .option('--rename <old=new...>', 'give a column another name')
+    .option('--name <name>', 'name of the part (default: its columns and days)')
+    .action(async (datasetId, options) => (await import('./cut-action.ts')).cut(datasetId, options));
+}
+
 export function datasetCommand(): Command {
   const dataset = new Command('dataset').description('import data, encrypt it, record it on chain');
   readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
@@ -46,6 +61,7 @@ export function datasetCommand(): Command {
   readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
     .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
     .option('--columns <names...>', 'import only these columns and the time column')
+    .option('--no-original', 'keep only the table; otherwise buyers of the whole dataset also get the file')
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
     .option('--for <requirement>', 'take the units from this request, for columns whose unit the file does not give')
@@ -55,8 +71,10 @@ export function datasetCommand(): Command {
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'index of the pseudonym that owns the dataset', '0')
     .action(async (files, options) => (await importActions()).importFiles(files, options));
+  addCut(dataset);
   homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
     .argument('<dataset>', 'id of the dataset')
+    .option('--no-proofs', 'only record the dataset; an offer later proves the columns that it needs')
     .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));
   homeCommand(dataset, 'pause', 'stop publishing a dataset until you publish it again')
     .argument('<dataset>', 'id of the dataset')
@@ -68,12 +86,14 @@ export function datasetCommand(): Command {
   homeCommand(dataset, 'remove', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
+  addTidyingCommands(dataset);
   homeCommand(dataset, 'confirm-units', 'say that the recorded units of a dataset are right, although its file disagrees')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).confirm(datasetId, options));
-  homeCommand(dataset, 'list', 'list your datasets and their states').action(async (options) =>
-    (await import('./dataset-list-action.ts')).listDatasets(options),
-  );
+  homeCommand(dataset, 'list', 'list your datasets and their states')
+    .addOption(new Option('--archived', 'list the archived datasets instead').conflicts('deleted'))
+    .option('--deleted', 'list the deleted datasets instead, with what each storage node has confirmed')
+    .action(async (options) => (await import('./dataset-list-action.ts')).listDatasets(options));
   homeCommand(dataset, 'show', 'show the file, the columns and the state of a dataset')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).show(datasetId, options));
@@ -97,4 +117,21 @@ export function datasetCommand(): Command {
     .argument('<name>', 'name of the preset')
     .action(async (name, options) => (await import('./preset-actions.ts')).removeNamed(name, options));
   return dataset;
+}
+
+function addTidyingCommands(dataset: Command): void {
+  homeCommand(dataset, 'delete', 'take its offers back, and delete a dataset for good from this home and from the storage nodes')
+    .argument('<dataset>', 'id of the dataset')
+    .option('--with-parts', 'also delete the parts that were cut from it')
+    .action(async (datasetId, options) => (await deletionActions()).deleteDataset(datasetId, options));
+  homeCommand(dataset, 'rename', 'give a dataset another name in this home')
+    .argument('<dataset>', 'id of the dataset')
+    .argument('<name>', 'the new name')
+    .action(async (datasetId, name, options) => (await deletionActions()).rename(datasetId, name, options));
+  homeCommand(dataset, 'archive', 'leave a dataset out of the list and of the matches for requests')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, true, options));
+  homeCommand(dataset, 'unarchive', 'bring an archived dataset back into the list')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, false, options));
 }

@@ -36,15 +36,18 @@ import { ENTRIES_MAX } from '../../sharing/trade/catalogue.ts';
 import { tradeMessagesVersion } from '../../sharing/trade/messages.ts';
 import { type EntityTerms, RequestAuthentication } from '../hosting/request-authentication.ts';
 import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './catalogue.ts';
+import { DeletionOrders, deletionSchema } from './deletion-orders.ts';
+import { ProxyDeletions } from './deletions.ts';
 import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { type HeaderLimits, ProxyHeaders } from './headers.ts';
+import { type PreviewLimits, previewSchema } from './previews.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './sales.ts';
 import { ProxyShares } from './shares.ts';
 import { openProxyKeys, proxySchema } from './state.ts';
 import { bucketOf, openBlobs } from './storage.ts';
 import { ProxyUploads, type UploadLimits, type UploadStorage } from './uploads.ts';
 
-interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits {
+interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits, PreviewLimits {
   readonly signerRate: RateLimit;
   /**
    * Limits the rate at which each signer may send grants and ask for fragments. Each such request blocks the event loop for about 40 ms.
@@ -63,6 +66,8 @@ const defaultProxyLimits: ProxyLimits = {
   ownerHeadersMax: 10_000,
   ownerEntriesMax: 250,
   totalEntriesMax: ENTRIES_MAX,
+  ownerPreviewBytesMax: 64 * 2 ** 20,
+  totalPreviewBytesMax: 2 * 2 ** 30,
   signerRate: { burst: 200, perSecond: 50 },
   heavyRate: { burst: 50, perSecond: 2 },
 };
@@ -91,7 +96,7 @@ export interface ProxyConfig {
   readonly httpLimits?: Partial<HttpLimits>;
 }
 
-/** How often the proxy deletes the shares of offers that have ended. */
+/** How often the proxy deletes the shares of offers that have ended, and the datasets whose deletion had to wait. */
 const deletionMs = 24 * 3600 * 1000;
 
 const statuses = {
@@ -121,11 +126,13 @@ const statuses = {
   PROXY_NOT_THE_OWNER: 403,
   PROXY_FILE_MISSING: 409,
   PROXY_FILE_PROMISED: 409,
+  PROXY_DATASET_DELETED: 410,
   PROXY_OFFER_NOT_SOLD: 403,
   PROXY_MARKET_UNKNOWN: 503,
   OFFER_EXCLUSIVE: 409,
   PROXY_ENTRY_OUTDATED: 409,
   PROXY_TERMS_UNKNOWN: 404,
+  PROXY_PREVIEW_UNKNOWN: 404,
   REQUEST_RANGE_REFUSED: 416,
 };
 
@@ -138,7 +145,13 @@ interface RunningProxy extends RunningService {
 
 /** Starts a proxy. @throws AppError if the port or the home is unusable */
 export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
-  const database = openServiceDatabase(config.home, 'proxy.sqlite', [`${replayStoreSchema}; ${proxySchema}`, saleSchema, catalogueSchema]);
+  const database = openServiceDatabase(config.home, 'proxy.sqlite', [
+    `${replayStoreSchema}; ${proxySchema}`,
+    saleSchema,
+    catalogueSchema,
+    previewSchema,
+    deletionSchema,
+  ]);
   try {
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
     database.exec('PRAGMA secure_delete = ON');
@@ -162,7 +175,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
 }
 
 /** The start does not wait for the first deletion, because its duration grows with the number of trades. */
-function deleteEndedDaily(app: FastifyInstance, holders: readonly (ProxyGrants | ProxySales)[], log: ServiceLog): void {
+function deleteEndedDaily(app: FastifyInstance, holders: readonly { deleteEnded(): Promise<void> }[], log: ServiceLog): void {
   let isStopped = false;
   const deleteEnded = () =>
     mapInTurns(holders, 1, (holder) => holder.deleteEnded()).catch((error: unknown) => {
@@ -195,7 +208,9 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const authenticateOwner = authenticated(liveOwner);
   // A version 2 network accepts revoked pseudonyms here, because a revoked buyer must still receive the data that they have bought.
   const authenticateParty = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined });
-  const common = { database, clock, limits, log, authenticateOwner };
+  const orders = new DeletionOrders(database);
+  const { requireKept, requireFileKept } = orders;
+  const common = { database, clock, limits, log, authenticateOwner, requireKept, requireFileKept };
   let sales: ProxySales | undefined;
   const uploads = await ProxyUploads.open({
     ...common,
@@ -207,12 +222,13 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   });
   const headers = new ProxyHeaders({ ...common, engine, network, authenticateParty });
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
-  const kept = { database, log, engine, headers, shares, chain, network, keys };
+  const kept = { database, log, engine, headers, shares, chain, network, keys, requireKept };
   const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
   if (config.sales !== undefined) {
     sales = new ProxySales({
       ...kept,
       ...config.sales,
+      limits,
       heavyLimiter: new RateLimiter(limits.heavyRate, clock),
       hasFile: (record) => uploads.hasWhole(record),
       authenticateOwner,
@@ -220,7 +236,10 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
     });
     sales.addRoutes(app);
   }
-  deleteEndedDaily(app, sales === undefined ? [grants] : [grants, sales], log);
+  const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
+  const deletions = new ProxyDeletions({ database, orders, chain, trade: config.sales?.trade, uploads, grants, log, authenticate });
+  deletions.addRoutes(app);
+  deleteEndedDaily(app, [grants, ...(sales === undefined ? [] : [sales]), deletions], log);
 
   const info: ProxyInfo = {
     version: proxyMessagesVersion,
@@ -244,15 +263,16 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   headers.addRoutes(app);
   grants.addRoutes(app);
   addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
-  if (config.artifactsFolder !== undefined) {
-    const artifacts = new DiskBlobStore(config.artifactsFolder);
-    // These routes are public, because a new member has no pseudonym yet. The client checks the hash of each file that it downloads.
-    for (const method of ['GET', 'HEAD'] as const)
-      app.route<{ Params: { sha256: string } }>({
-        method,
-        url: '/v1/keys/:sha256',
-        handler: async (request, reply) => sendBlob(request, reply, artifacts, blobNameOf(request.params.sha256)),
-      });
-  }
+  if (config.artifactsFolder !== undefined) addArtifactRoutes(app, new DiskBlobStore(config.artifactsFolder));
   return async () => ({ ...(await uploads.storage()), ...grants.storage() });
+}
+
+/** These routes are public, because a new member has no pseudonym yet. The client checks the hash of each file that it downloads. */
+function addArtifactRoutes(app: FastifyInstance, artifacts: DiskBlobStore): void {
+  for (const method of ['GET', 'HEAD'] as const)
+    app.route<{ Params: { sha256: string } }>({
+      method,
+      url: '/v1/keys/:sha256',
+      handler: async (request, reply) => sendBlob(request, reply, artifacts, blobNameOf(request.params.sha256)),
+    });
 }

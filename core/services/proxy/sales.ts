@@ -2,9 +2,10 @@
  * Handles version 2 offers at a proxy (docs/spec/trade.md).
  * Before an offer, the owner sends the header, the encrypted file and a key share.
  * Invariants: the proxy signs a receipt only when it has stored all three, and they match the records in the chain's final blocks.
- * The proxy keeps all three until the receipt expires, measured by the chain's time.
+ * The proxy keeps all three until the receipt expires, measured by the chain's time. Only the owner can release it (deletions.ts).
  * The proxy makes fragments only for the buyer, and only after the sale is final.
  */
+
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
@@ -26,7 +27,10 @@ import { identityOfDataset, readHeader } from '../../sharing/trade/header-check.
 import { isServed, KEPT_SECONDS, type TradeRequest } from '../../sharing/trade/market.ts';
 import { type Markets, requireFreeElsewhere } from '../../sharing/trade/markets.ts';
 import { saleFragmentSchema, saleGrantSchema, signReceipt, tradeMessagesVersion } from '../../sharing/trade/messages.ts';
+import { bindingClaimIn, newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../sharing/trade/preview-claim.ts';
+import { nodeRules } from '../../sharing/trade/rules.ts';
 import { decoded, type ProxyHeaders } from './headers.ts';
+import { deletePreviews, keepPreview, type PreviewLimits, storedPreview } from './previews.ts';
 import type { ProxyShares } from './shares.ts';
 import type { ProxyKeys } from './state.ts';
 
@@ -43,6 +47,8 @@ interface SalesOptions extends SaleMarket {
   readonly shares: ProxyShares;
   /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
   readonly hasFile: (record: ChainDataRecord) => Promise<boolean>;
+  /** Throws if the owner has deleted the dataset. */
+  readonly requireKept: (datasetId: Hex) => void;
   readonly chain: ChainReader;
   readonly network: { readonly chainId: bigint; readonly dataRecords: Hex };
   readonly keys: ProxyKeys;
@@ -52,6 +58,7 @@ interface SalesOptions extends SaleMarket {
   readonly authenticateBuyer: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Limits how often each signer may send HTTP requests that need a lot of CPU time. */
   readonly heavyLimiter: RateLimiter;
+  readonly limits: PreviewLimits;
 }
 
 /** The table added in version 2 of the proxy's database. */
@@ -98,9 +105,18 @@ export class ProxySales {
       return { version: proxyMessagesVersion, grant: toHex(row.encoded_grant), context: toHex(row.context) };
     });
     app.post('/v2/fragments', async (request) => this.#fragment(request));
+    app.put<OfferRoute>('/v2/previews/:offerId', { bodyLimit: 2 * PREVIEW_BOX_BYTES_MAX + 1024 }, async (request, reply) => {
+      await this.#keepPreview(request, request.params.offerId);
+      return reply.code(204).send();
+    });
+    app.get<OfferRoute>('/v2/previews/:offerId', async (request) => ({
+      version: tradeMessagesVersion,
+      box: toHex(await this.#preview(request, request.params.offerId)),
+    }));
+    app.get('/v2/rules', async () => nodeRules);
   }
 
-  /** Deletes the shares of offers that have ended. Asks the chain once for all offers. @throws AppError `CHAIN_UNREACHABLE` */
+  /** Deletes the shares and previews of offers that have ended. Asks the chain once for all offers. @throws AppError `CHAIN_UNREACHABLE` */
   async deleteEnded(): Promise<void> {
     const { database, index, trade, log } = this.#options;
     const ended: string[] = [];
@@ -110,6 +126,7 @@ export class ProxySales {
         if ((await this.#boundUntil(row)) === null) ended.push(row.offer_id);
     });
     if (ended.length === 0) return;
+    deletePreviews(database, ended);
     database.prepare('DELETE FROM sale_grant WHERE offer_id IN (SELECT value FROM json_each(?))').run(JSON.stringify(ended));
     // Truncate the write-ahead log, because it still contains the deleted shares.
     database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
@@ -168,6 +185,7 @@ export class ProxySales {
     const market = this.#marketOf(context);
     const asked = await this.#openRequest(body.requestId);
     const record = await this.#recordOf(context, asked, owner);
+    this.#options.requireKept(record.datasetId);
     await requireFreeElsewhere(trade, asked, record.datasetId);
     // Decode the grant only after checking that the signer owns the dataset.
     // Decoding takes about 100 ms. Without that check, other members could overload the proxy by sending grants.
@@ -179,6 +197,7 @@ export class ProxySales {
     const grantHash = toHex(hashOfGrant(engine, context, grant));
     await this.#requireReplaceable(offerName, grantHash);
     await shares.requireShare(context, grant, fromHex(body.shareBox));
+    this.#options.requireKept(record.datasetId);
     database
       .prepare(
         `INSERT INTO sale_grant (offer_id, request_id, ciphertext_hash, grant_hash, encoded_grant, context, share_box) VALUES (?, ?, ?, ?, ?, ?, ?)
@@ -188,6 +207,7 @@ export class ProxySales {
       .run(offerName, body.requestId, record.ciphertextHash, grantHash, fromHex(body.grant), fromHex(body.context), fromHex(body.shareBox));
     // Check the files again, because the owner may have deleted the encrypted file before the grant was stored.
     await this.#requireFiles(record);
+    this.#options.requireKept(record.datasetId);
     log({ event: 'share-kept', data: { offerId: offerName } });
     return signReceipt(keys.account, { chainId: network.chainId, market: market.address }, context.offerId, grantHash);
   }
@@ -262,6 +282,32 @@ export class ProxySales {
     throw new AppError('PROXY_GRANT_UNKNOWN', {
       what: 'The storage node has no key share for this offer.',
       consequence: 'It cannot serve the offer.',
+      remedy: 'Ask the other storage nodes.',
+    });
+  }
+
+  /** Stores a preview next to the offer's share. The share limits how long the preview stays. */
+  async #keepPreview(request: FastifyRequest, offerName: string): Promise<void> {
+    const { database, limits, heavyLimiter } = this.#options;
+    const { pseudonym: owner } = await this.#options.authenticateOwner(request);
+    takeFromRate(heavyLimiter, owner, say`storage node`);
+    const { hash, box } = readJsonBody(bodyBytes(request), newPreviewSchema);
+    const granted = parseIdentity(decodeGrantContext(this.#row(offerName).context).ownerIdentity);
+    if (granted.kind !== 'dataset' || granted.pseudonym !== owner) throw refused(say`the dataset is not recorded for the signer`);
+    keepPreview(database, limits, { name: offerName, datasetId: granted.datasetId, owner, hash, content: fromHex(box) });
+  }
+
+  /** Serves a preview only to the buyer, and only if the recorded offer names it. The preview of an abandoned draft stays hidden. */
+  async #preview(request: FastifyRequest, offerName: string): Promise<Uint8Array> {
+    const { database, trade } = this.#options;
+    const { pseudonym } = await this.#options.authenticateBuyer(request);
+    const offer = await trade.offer(BigInt(this.#row(offerName).offer_id));
+    const claim = offer?.buyer === pseudonym ? bindingClaimIn((await trade.offerWords(offer.offerId)).words) : null;
+    const box = claim && storedPreview(database, offerName, claim.hash);
+    if (box) return box;
+    throw new AppError('PROXY_PREVIEW_UNKNOWN', {
+      what: 'The storage node has no preview of this offer for you.',
+      consequence: 'Nothing was changed.',
       remedy: 'Ask the other storage nodes.',
     });
   }

@@ -30,6 +30,8 @@ import {
   toast,
 } from '../../ui/index.ts';
 import { MisreadRequest, RequestWords } from '../open-requests/request-words.tsx';
+import { useSavingAll } from '../received/saving.tsx';
+import { checkName } from './check-choice.tsx';
 import { CloseRequest } from './close-request.tsx';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
@@ -73,6 +75,8 @@ function Loaded({
   const { words, state, obstacle, escrow, marketClosed } = requirement;
   const isDraft = state === 'drafted' || state === 'proved';
   const isOver = isPast(requirement.terms.deadline, now);
+  const saving = useSavingAll(requirement.requestId, words);
+  const purchases = useCall('offer.list', { side: 'consumer', requestId: requirement.requestId });
   return (
     <DetailPane
       title={titleOf(words)}
@@ -81,6 +85,7 @@ function Loaded({
       actions={
         <>
           {isOver && state === 'open' && BigInt(escrow) > 0n && <Reclaim requirement={requirement} />}
+          {purchases.data?.items.some(({ received }) => received) && saving.menu}
           {words !== null && (
             <LinkButton to={`/requirements/new/request/${requirement.requestId}`} icon={<Copy />}>
               {t('duplicate')}
@@ -91,6 +96,7 @@ function Loaded({
       }
     >
       <Stack gap={6}>
+        {saving.status}
         {marketClosed && !isOver && (
           <Notice kind="warning" title={t('marketClosed')}>
             {t('marketClosedText', { button: t('duplicate') })}
@@ -235,6 +241,9 @@ function Terms({ requirement: { terms, escrow } }: { readonly requirement: Requi
           ...(terms.exclusiveUntil === 0
             ? []
             : [{ label: t('exclusiveUntil'), value: <Time seconds={terms.exclusiveUntil} />, help: t('exclusiveUntilHelp') }]),
+          ...(terms.checkOnDelivery === undefined
+            ? []
+            : [{ label: t('check'), value: t(`check.${checkName(terms)}`), help: t(`check.${checkName(terms)}.says`) }]),
           ...(escrow === '0' ? [] : [{ label: t('escrow'), value: <Amount wei={escrow} />, help: t('escrowHelp') }]),
         ]}
       />

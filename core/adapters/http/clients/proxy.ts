@@ -2,6 +2,7 @@
  * A client of one proxy (docs/spec/formats-http.md, "Proxy over HTTP").
  * The client verifies the proxy's signatures with the proxy's public key from the network file.
  */
+
 import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
@@ -21,12 +22,15 @@ import {
   uploadIdOf,
 } from '../../../sharing/proxy-messages.ts';
 import { type CataloguePage, type Entry, pageSchema } from '../../../sharing/trade/catalogue.ts';
+import { type DeletionOrder, deletionAnswerSchema, deletionMarkSchema } from '../../../sharing/trade/deletion.ts';
 import { receiptSchema, tradeMessagesVersion, tradeProxyInfoSchema } from '../../../sharing/trade/messages.ts';
+import { previewBoxSchema } from '../../../sharing/trade/preview-claim.ts';
 import { termsSchema } from '../../../sharing/trade/terms-of-use.ts';
 import type { Destination } from '../connection/outgoing.ts';
 import { downloadFile } from '../connection/resumable-download.ts';
 import { ServiceConnection } from '../connection/service-connection.ts';
 import type { RequestSigner } from '../request-signature.ts';
+import { rulesOf } from './rules.ts';
 
 interface ProxyClientOptions extends Destination {
   /** This proxy's number, as shown to the user. The first proxy has the number 1. */
@@ -248,6 +252,41 @@ export class ProxyClient {
     );
     if (receipt.grantHash !== grantHash || !isReceiptSignedBy(this.#options.signingKey, receipt)) throw this.#unsigned(say`receipt`);
     return receipt;
+  }
+
+  /**
+   * Has the proxy delete a dataset. Returns null if it has, and otherwise the time until which it must keep the data.
+   * @throws AppError `NOT_FOUND` if the proxy's program cannot delete datasets
+   */
+  async deleteDataset(datasetId: Hex, order: DeletionOrder, signal?: AbortSignal): Promise<number | null> {
+    const value = { version: tradeMessagesVersion, ...order };
+    const request = { method: 'PUT', path: `/v2/deletions/${datasetId}`, value, signer: this.#signer(), signal } as const;
+    return (await this.#connection.requestJson(request, deletionAnswerSchema)).keptUntil;
+  }
+
+  /** Returns the mark of the signer's order to delete a dataset, or null if the proxy has no such order. The caller must check it. */
+  async deletionMark(datasetId: Hex, signal?: AbortSignal): Promise<Hex | null> {
+    const request = { method: 'GET', path: `/v2/deletions/${datasetId}`, signer: this.#signer(), signal } as const;
+    return (await this.#connection.requestJson(request, deletionMarkSchema)).mark;
+  }
+
+  /** Deletes a ciphertext only. @throws AppError `PROXY_UPLOAD_UNKNOWN`, `PROXY_FILE_PROMISED` */
+  async deleteCiphertext(sha256: Hex, signal?: AbortSignal): Promise<void> {
+    await this.#connection.request({ method: 'DELETE', path: ciphertextPath(sha256), signer: this.#signer(), signal });
+  }
+
+  async putPreview(offerId: bigint, hash: Hex, box: Uint8Array): Promise<void> {
+    const value = { version: tradeMessagesVersion, hash, box: toHex(box) };
+    await this.#connection.sendJson({ method: 'PUT', path: `/v2/previews/${offerId}`, value, signer: this.#signer() });
+  }
+
+  async preview(offerId: bigint, signal?: AbortSignal): Promise<Uint8Array> {
+    const request = { method: 'GET', path: `/v2/previews/${offerId}`, signer: this.#signer(), signal };
+    return fromHex((await this.#connection.requestJson(request, previewBoxSchema)).box);
+  }
+
+  rules(signal?: AbortSignal): Promise<readonly string[]> {
+    return rulesOf(this.#connection, signal);
   }
 
   async putEntry(entry: Entry): Promise<void> {

@@ -12,6 +12,8 @@ import { afterProperties, timeUnitBelow } from './property-rows.ts';
 import { stackedNames } from './stacked-names.ts';
 
 export const SAMPLE_ROWS = 1000;
+/** A sample is split in pieces of this many characters, until it has given enough rows. */
+const PIECE_LENGTH = 1 << 16;
 const PROPERTIES_MAX = 20;
 
 /** Returns the index of a column, given its name or number. @throws AppError `DATASET_NO_COLUMN` */
@@ -27,7 +29,7 @@ export function rowsOf(text: string, delimiter: string, most = SAMPLE_ROWS): rea
   const splitter = new RecordSplitter(delimiter, (cells, line) => {
     if (rows.length < most) rows.push({ line, cells: cells.map((cell) => cell.trim()) });
   });
-  splitter.push(text);
+  for (let at = 0; at < text.length && rows.length < most; at += PIECE_LENGTH) splitter.push(text.slice(at, at + PIECE_LENGTH));
   return rows;
 }
 
@@ -50,10 +52,17 @@ export function delimiterOf(text: string): string {
     [ALIGNED, 0.7],
   ] as const) {
     if (!text.includes(delimiter)) continue;
-    const score = weight * regularity(rowsOf(text, delimiter).filter((row) => row.cells.some((cell) => cell !== '')));
+    const rows = rowsOf(text, delimiter).filter((row) => row.cells.some((cell) => cell !== ''));
+    const score = delimiter === ALIGNED && isOneColumn(rows) ? 0 : weight * regularity(rows);
     if (score > best.score) best = { delimiter, score };
   }
   return best.delimiter;
+}
+
+/** Returns whether only the titles have several words, and each row from the first value on has one cell. */
+function isOneColumn(rows: readonly Row[]): boolean {
+  const first = rows.findIndex(({ cells }) => /^(number|time)$/.test(classOf(cells[0] ?? '')));
+  return first > 0 && rows.slice(first).every(({ cells }) => cells.length === 1) && rows.length - first >= first;
 }
 
 /**

@@ -4,6 +4,9 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { lineageDocument, lineageSchema } from '../../../sharing/lineage.ts';
+import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
+import { requireUndeleted } from '../deletion/records.ts';
 import type { Participant } from '../home/participant.ts';
 
 /** How many datasets are read from the disk at a time. */
@@ -15,7 +18,6 @@ export function datasets(participant: Participant): Promise<DatasetWork[]> {
 
 interface Overview {
   readonly newestFirst: readonly DatasetWork[];
-  readonly hasReady: boolean;
   /** The datasets that have left the state `imported`, but are not ready. */
   readonly halfDone: readonly DatasetWork[];
 }
@@ -26,15 +28,15 @@ export async function datasetOverview(participant: Participant): Promise<Overvie
   const all = await datasets(participant);
   const overview = overviews.get(all) ?? {
     newestFirst: all.toSorted((left, right) => right.createdAtMs - left.createdAtMs),
-    hasReady: all.some(({ state }) => state === 'ready'),
     halfDone: all.filter(({ state }) => state !== 'imported' && state !== 'ready'),
   };
   overviews.set(all, overview);
   return overview;
 }
 
-/** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN` */
+/** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */
 export async function datasetNamed({ documents }: Participant, datasetId: Hex): Promise<DatasetWork> {
+  await requireUndeleted(documents, datasetId);
   return (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? unknown(datasetId);
 }
 
@@ -53,14 +55,18 @@ export async function removeDataset(
   // Remove the document last. After a crash, the dataset is then still listed, and the user can delete it again.
   await (await participant.tables).remove(datasetId);
   await participant.removeDocument(datasetDocument(datasetId));
+  // Nobody was offered the dataset, so only its parts still need its lineage.
+  const known = await participant.records(lineageDocument('0x'), lineageSchema);
+  if (known.every(({ part }) => part?.sourceId !== datasetId)) await participant.documents.remove(lineageDocument(datasetId));
 }
 
 /**
  * Returns whether a dataset can be deleted.
- * Deletion is refused if the dataset is recorded on the chain, or if a transaction to record it is pending.
+ * Deletion is refused if the dataset is recorded on the chain, or if a pending transaction or an offer is about to record it.
  */
-export async function isRemovable({ outbox }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
-  return state !== 'recorded' && state !== 'ready' && !(await outbox.has(`record-${datasetId.slice(2)}`));
+async function isRemovable(participant: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
+  if (state === 'recorded' || state === 'ready' || (await participant.outbox.has(`record-${datasetId.slice(2)}`))) return false;
+  return (await participant.records(saleDocument(''), saleWorkSchema)).every((sale) => sale.datasetId !== datasetId);
 }
 
 async function requireUnrecorded(participant: Participant, datasetId: Hex): Promise<void> {
@@ -71,7 +77,7 @@ async function requireUnrecorded(participant: Participant, datasetId: Hex): Prom
     {
       what: say`The dataset "${work.name}" is recorded on the chain, or is being recorded.`,
       consequence: 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.',
-      remedy: 'Keep the dataset. Its record is permanent, but contains no readings.',
+      remedy: 'To take its offers back and delete it at the storage nodes too, use: vouchsafe dataset delete DATASET.',
     },
     { data: { datasetId } },
   );

@@ -1,7 +1,8 @@
 /** Imports a table, records it on the chain, and proves its readings. Every action is safe to repeat. */
 
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import { z } from 'zod';
+import { storedFile } from '../../../adapters/datasets/keyed-folder.ts';
 import { proveSegments } from '../../../adapters/datasets/readings-ahead.ts';
 import type { ImportChoices, ImportReport } from '../../../adapters/datasets/table-datasets.ts';
 import type { InputFile, Inputs } from '../../../adapters/import/input-file.ts';
@@ -9,7 +10,8 @@ import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { type ReadingsProofs, readingsProofs } from '../../../proofs/conditions/statements.ts';
+import type { ColumnCommitment } from '../../../dataset/table/commitment.ts';
+import { readingsProofs } from '../../../proofs/conditions/statements.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import type { ProvedStatement } from '../../../proofs/proof.ts';
 import {
@@ -21,12 +23,14 @@ import {
 } from '../../../sharing/dataset-record.ts';
 import { datasetMachine } from '../../../sharing/dataset-workflow.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
+import type { Lineage } from '../../../sharing/lineage.ts';
 import type { TradeTools } from '../../../sharing/trade/tools.ts';
 import { supervision, transferOf, type Watch } from '../../../sharing/watch.ts';
 import { advance } from '../../../sharing/workflow.ts';
 import type { Participant } from '../home/participant.ts';
 import { provingKeyOf, tradeTools } from '../trade/tools.ts';
 import { datasetNamed } from './datasets.ts';
+import { lineageOfTable, saveLineage } from './lineage.ts';
 
 export interface TableChoice extends ImportChoices {
   readonly name?: string;
@@ -48,27 +52,33 @@ export async function importWithReport(
   choice: TableChoice,
   watch: Watch,
 ): Promise<{ readonly work: DatasetWork; readonly report: ImportReport }> {
-  const { documents, random, clock } = participant;
   const [first] = [files].flat() as [string | InputFile];
   const {
     name = (typeof first === 'string' ? basename(first) : first.name).slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),
     pseudonymIndex,
     ...choices
   } = choice;
+  const work = newDataset(participant, pseudonymIndex, name);
+  const { datasetId } = work;
+  const { report, ...table } = await (await participant.tables).importTable(files, datasetId, choices, transferOf(participant, watch));
+  await addDataset(participant, work, { ...lineageOfTable(datasetId, table), ...report.source });
+  return { work, report };
+}
+
+/** Draws the id and the seed of a new dataset. Stores nothing. @throws AppError `DATASET_NAME_TOO_LONG` */
+export function newDataset({ keysOf, random, clock }: Participant, pseudonymIndex: number, name: string): DatasetWork {
   if (name.length > DATASET_NAME_LENGTH_MAX)
     throw new AppError('DATASET_NAME_TOO_LONG', {
       what: say`The name of the dataset has ${name.length} characters.`,
       consequence: 'Nothing was imported.',
       remedy: say`Choose a name of at most ${DATASET_NAME_LENGTH_MAX} characters.`,
     });
-  const owner = participant.keysOf(pseudonymIndex).account.address;
+  const owner = keysOf(pseudonymIndex).account.address;
   const salt = toHex(random.bytes(32));
-  const datasetId = datasetIdOf(owner, salt);
-  const { report } = await (await participant.tables).importTable(files, datasetId, choices, transferOf(participant, watch));
-  const work: DatasetWork = {
+  return {
     version: 2,
     state: 'imported',
-    datasetId,
+    datasetId: datasetIdOf(owner, salt),
     salt,
     name,
     pseudonymIndex,
@@ -77,9 +87,13 @@ export async function importWithReport(
     keywords: [],
     createdAtMs: clock.nowMs(),
   };
-  await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
-  await (await participant.tables).finishImport(datasetId);
-  return { work, report };
+}
+
+/** Adds a dataset whose table is in its temporary folder. After a crash, the dataset exists exactly if its document was saved. */
+export async function addDataset(participant: Participant, work: DatasetWork, lineage: Lineage): Promise<void> {
+  await saveLineage(participant, lineage);
+  await participant.documents.save(datasetDocument(work.datasetId), datasetWorkSchema, work);
+  await (await participant.tables).finishImport(work.datasetId);
 }
 
 /** Returns the name of the document that links a version 1 dataset to its version 2 copy. */
@@ -102,7 +116,7 @@ export async function tableOfDataset(participant: Participant, datasetId: Hex, w
   if (file === undefined) return work;
   const units = new Map(file.columns.map((column) => [column.name, column.type === 'number' ? column.unit : ''] as const));
   const { name, pseudonymIndex } = work;
-  const source = join((await participant.tables).ownFolder(datasetId), 'original');
+  const source = { ...(await storedFile((await participant.tables).ownFiles(datasetId), 'original')), name: 'original' };
   const made = await importTable(participant, source, { name, pseudonymIndex, units, fileName: file.fileName }, watch);
   await documents.save(document, renewedSchema, { version: 1, datasetId: made.datasetId });
   return made;
@@ -157,25 +171,36 @@ export async function proveReadings(
       return otherwise;
     });
   };
-  const columns: { readonly position: number; readonly proofs: ReadingsProofs; readonly first: number }[] = [];
+  // The proofs hold the cells of a column. They are built when needed, so that only one column is in memory at a time.
+  const proofsOf = async (column: ColumnCommitment, position: number) =>
+    readingsProofs(column, await tables.cells(datasetId, position), hash);
+  const columns: { readonly column: ColumnCommitment; readonly position: number; readonly first: number }[] = [];
   for (const [position, column] of commitment.columns.entries()) {
     if (column.summary === null || positions?.includes(position) === false) continue;
     if (await unlessOffline(() => trade.isProved(column.content), false)) continue;
-    const proofs = readingsProofs(column, await tables.cells(datasetId, position), hash);
     const state = await unlessOffline(() => trade.readingsOf(account.address, column.content), 0n);
-    columns.push({ position, proofs, first: state === 0n ? 0 : proofs.states.indexOf(state) });
+    columns.push({ column, position, first: state === 0n ? 0 : (await proofsOf(column, position)).states.indexOf(state) });
   }
-  const total = columns.reduce((sum, { proofs, first }) => sum + proofs.states.length - 1 - first, 0);
+  const total = columns.reduce((sum, { column, first }) => sum + column.segments.length - first, 0);
   let done = 0;
   watch.onProgress?.({ step: 'prove', done, total });
-  for (const { position, proofs, first } of columns) {
-    for (let from = first; from < proofs.states.length - 1; from += PROOFS_PER_TRANSACTION) {
-      const until = Math.min(from + PROOFS_PER_TRANSACTION, proofs.states.length - 1);
-      const proved = await proveSegments({ tables, prover, key }, { datasetId, position, proofs, from, until }, watch.signal, () =>
-        watch.onProgress?.({ step: 'prove', done: ++done, total }),
-      );
-      await unlessOffline(() => sendReadings(tools, dataset, position, from, proved), undefined);
+  // The next proofs are made while a transaction becomes final.
+  let sending: Promise<void> | undefined;
+  try {
+    for (const { column, position, first } of columns) {
+      const proofs = await proofsOf(column, position);
+      for (let from = first; from < column.segments.length; from += PROOFS_PER_TRANSACTION) {
+        const until = Math.min(from + PROOFS_PER_TRANSACTION, column.segments.length);
+        const proved = await proveSegments({ tables, prover, key }, { datasetId, position, proofs, from, until }, watch.signal, () =>
+          watch.onProgress?.({ step: 'prove', done: ++done, total }),
+        );
+        await sending;
+        sending = unlessOffline(() => sendReadings(tools, dataset, position, from, proved), undefined);
+        sending.catch(() => undefined); // the error is thrown where `sending` is awaited
+      }
     }
+  } finally {
+    await sending;
   }
   if (offline !== undefined) throw offline;
 }

@@ -5,12 +5,8 @@
  * So an interrupted restore is safe to repeat.
  */
 
-import { existsSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../adapters/chain/chain-history.ts';
 import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
-import { renameDurably, writing } from '../../../adapters/system/atomic-file.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { DecodeError } from '../../../base/codec.ts';
@@ -27,6 +23,8 @@ import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../
 import { datasetIdentity } from '../../../sharing/dataset-workflow.ts';
 import { everyProxy } from '../../../sharing/network-proxies.ts';
 import { type Keyed, notRestorable } from '../../../sharing/restored.ts';
+import { deletionFinder } from '../deletion/nodes.ts';
+import { deletionOf, newDeletion, saveDeletion } from '../deletion/records.ts';
 import type { Participant, ParticipantConfig } from '../home/participant.ts';
 import { openParticipant } from '../home/participant-home.ts';
 import { restoreTerms } from './terms.ts';
@@ -137,12 +135,14 @@ class Restoration {
   readonly #history: ChainHistory;
   readonly #report: RestoreReport;
   readonly #options: RestoreOptions;
+  readonly #isDeleted: ReturnType<typeof deletionFinder>;
 
   constructor(participant: Participant, report: RestoreReport, options: RestoreOptions) {
     this.#participant = participant;
     this.#history = createChainHistory(participant.index);
     this.#report = report;
     this.#options = options;
+    this.#isDeleted = deletionFinder(participant);
   }
 
   async run(): Promise<void> {
@@ -241,10 +241,18 @@ class Restoration {
     const { documents, network, engine, parameters, chain, pkg } = this.#participant;
     const { datasetId, recordedAt, blockNumber, transactionHash } = item;
     const owner = keys.account.address;
+    if ((await deletionOf(documents, datasetId)) !== undefined) return { state: 'deleted', known: true };
     const known = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
     const folder = await this.#ownFolder(datasetId);
     if (known !== undefined && folder !== undefined) return { state: known.state, known: true };
     const record = await chain.dataRecord(datasetId);
+    // Some nodes may still have the data, for a buyer or because they were away. The agenda goes on asking them.
+    if (record !== null && (await this.#isDeleted(keys, datasetId))) {
+      const facts = { datasetId, name: known?.name ?? datasetId.slice(0, 10), pseudonymIndex: keys.index };
+      const sent = { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
+      await saveDeletion(documents, newDeletion({ ...facts, sent, askedAtMs: this.#participant.clock.nowMs() }));
+      return { state: 'deleted', known: false };
+    }
     const salt = await this.#history.saltIn(transactionHash, (words) => datasetIdOf(owner, words) === datasetId);
     if (record === null || salt === null) throw notRestorable(say`The salt of the dataset was not found on the chain.`);
     const { header, context } = await this.#header(keys, record);
@@ -310,37 +318,21 @@ class Restoration {
     });
   }
 
-  /**
-   * Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data.
-   * Then moves the dataset into the folder of the user's own datasets.
-   */
+  /** Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data. */
   async #fetchDataset(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {
     const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
     const tables = await this.#participant.tables;
     const { signal } = this.#options;
     const transfer = signal ? { signal } : {};
-    // Received data is stored under an offer id, but this download has no offer. So use the dataset id in its place.
-    // Both kinds of id are long hashes, so a collision is practically impossible.
-    const offerId = BigInt(datasetId).toString();
-    if (!existsSync(tables.receivedFolder(offerId))) {
-      const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };
-      await this.#fromProxies(keys, (proxy) => proxy.downloadCiphertext(file));
-    }
+    const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };
+    await this.#fromProxies(keys, (proxy) => proxy.downloadCiphertext(file));
     const label = fileLabelOf(decodeSourceContext(context));
-    const verdict = existsSync(tables.ciphertextPath(datasetId))
-      ? await tables.bringBack(datasetId, key, label, datasetRoot, transfer)
-      : undefined;
-    if (verdict?.ok === true) return;
+    const verdict = await tables.bringBack(datasetId, key, label, datasetRoot, transfer);
+    if (verdict.ok) return;
     const first = await (await this.#participant.version1)?.restore.files();
-    if (first === undefined)
-      throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict?.reason ?? '')}.`);
+    if (first === undefined) throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
     // The data is not a version 2 table, so unpack it as version 1.
-    await first.unpack({ offerId, datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
-    const place = join(this.#participant.home, 'datasets', datasetId.slice(2));
-    await writing(place, async () => {
-      await mkdir(dirname(place), { recursive: true, mode: 0o700 });
-      await renameDurably(tables.receivedFolder(offerId), place);
-    });
+    await first.unpack({ kind: 'own', datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
   }
 
   /** Returns the result of the first proxy that succeeds. If all fail, the error lists their reasons. */
