@@ -1,7 +1,7 @@
 /** The fields and limits of a preview (docs/spec/previews.md). A preview comes from another party, so its reader trusts nothing. */
 import { z } from 'zod';
 import { COLUMNS_MAX, KINDS, ROWS_MAX } from './constants.ts';
-import { decimalsOf } from './table.ts';
+import { type ColumnKind, decimalsOf } from './table.ts';
 
 export const PREVIEW_VERSION = 1;
 /** In the salt, a level is its index in this list plus one. */
@@ -20,6 +20,8 @@ const integerText = /^(0|-?[1-9]\d{0,19})$/;
 const integer = z.string().regex(integerText).nullable();
 const text = z.string().max(100);
 const decimals = ([least, greatest]: readonly [number, number]) => z.int().min(least).max(greatest);
+const column = (kind: ColumnKind) =>
+  z.strictObject({ title: text, kind: z.literal(kind), unit: text, decimals: decimals(decimalsOf[kind]) });
 
 const previewShape = z.strictObject({
   version: z.literal(PREVIEW_VERSION),
@@ -32,9 +34,7 @@ const previewShape = z.strictObject({
   time: z
     .strictObject({ decimals: decimals(decimalsOf.time), first: integer, last: integer, starts: z.array(integer).max(RUNS_MAX) })
     .nullable(),
-  columns: z
-    .array(z.strictObject({ title: text, kind: z.literal(KINDS), unit: text, decimals: decimals(decimalsOf.number) }))
-    .max(COLUMNS_MAX),
+  columns: z.array(z.union(KINDS.map(column))).max(COLUMNS_MAX),
   /** The content of the first columns. A run is its count, least, mean and greatest value. */
   shown: z.array(
     z.strictObject({

@@ -41,6 +41,7 @@ test.each([
   ['another version', '"version":1', '"version":2'],
   ['a number that is a text', '["19","20"]', '["19","x"]'],
   ['a huge exponent', '"decimals":0', '"decimals":1000000000'],
+  ['a time with the decimals of a number', '"decimals":0,"kind":"number"', '"decimals":-11,"kind":"time"'],
   ['content for a column that it does not describe', '"shown":[', '"shown":[{"runs":[],"sample":[]},'],
   ['no JSON', '{', ''],
 ])('does not show a preview with the named hash but %s', async (_, from, to) => {
