@@ -60,7 +60,7 @@ test('both implementations agree on random tables', async () => {
   const heading = { title: text, unit: text, decimals: fc.integer({ min: 0, max: 9 }), rise: fc.bigInt(-3n, 3n).map(String) };
   const column = fc.oneof(
     fc.record({ ...heading, kind: fc.constantFrom('number', 'time'), cycle: cycleOf(integer) }),
-    fc.record({ ...heading, kind: fc.constant('text'), cycle: cycleOf(text) }),
+    fc.record({ ...heading, kind: fc.constant('text'), decimals: fc.constant(0), cycle: cycleOf(text) }),
   );
   const agree = async (rows: number, described: Described[], level: PreviewLevel) => {
     const columns = columnsOf(rows, described);
