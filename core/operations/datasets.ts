@@ -79,6 +79,8 @@ export const datasetView = z.strictObject({
   publishing: z.boolean(),
   /** The error that blocks the next step, if any. */
   obstacle: errorView.nullable(),
+  /** Whether `dataset.remove` can delete the dataset. That is possible only before it is published. */
+  removable: z.boolean(),
   archived: z.boolean(),
   owner: address,
   createdAtMs: z.int(),

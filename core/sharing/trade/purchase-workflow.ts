@@ -105,7 +105,9 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           const end = await ended(tools, work, false);
           if (end !== undefined) return end;
           if (!decided.buy) return undefined;
-          await buy(tools, work, offer, await ports.requireAgreed());
+          const described = await ports.requireAgreed();
+          await requireStillKept(tools, work);
+          await buy(tools, work, offer, described);
           return { ...work, state: 'bought' };
         },
       },
@@ -224,6 +226,30 @@ function misleading(reason: ReturnType<typeof say>): AppError {
     consequence: 'It was not used; no money is at risk.',
     remedy: 'The owner is at fault. Do not buy this offer.',
   });
+}
+
+/**
+ * An owner can take an offer back, have the dataset deleted, and make the offer again with the old receipts.
+ * The judge could then not check the sale. A proxy deletes nothing while the offer is open, so its grant shows that the data stays.
+ * @throws AppError `OFFER_DATA_GONE`, or a proxy's error if none has answered
+ */
+async function requireStillKept({ place, proxies, keysOf }: TradeTools, work: BoughtWork): Promise<void> {
+  const { threshold } = place.market;
+  const asked = proxies(keysOf(work.pseudonymIndex));
+  const failures: AppError[] = [];
+  let kept = 0;
+  for await (const answer of answersOf(asked, (proxy, _, signal) => proxy.saleGrant(BigInt(work.offerId), signal))) {
+    if ('failure' in answer) failures.push(answer.failure);
+    else if (++kept >= threshold) return;
+  }
+  const silent = failures.filter(({ code }) => code !== 'PROXY_GRANT_UNKNOWN');
+  if (kept + silent.length < threshold)
+    throw new AppError('OFFER_DATA_GONE', {
+      what: 'The storage nodes do not keep the data of this offer any more.',
+      consequence: 'Nothing was paid.',
+      remedy: 'Do not buy this offer.',
+    });
+  if (kept === 0) throw failureToTell(silent);
 }
 
 async function buy({ trade, outbox, keysOf, transfer }: TradeTools, work: BoughtWork, offer: TradeOffer, described: Hex): Promise<void> {

@@ -14,7 +14,7 @@ import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../s
 import { underSources } from '../../../sharing/lineage.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { copyWithUnits } from '../datasets/copy.ts';
-import { confirmUnits, datasetNamed, datasetOverview, datasets, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
+import { confirmUnits, datasetNamed, datasetOverview, datasets, isRemovable, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
 import { importDataset } from '../datasets/importing.ts';
 import { knownParts, lineages } from '../datasets/lineage.ts';
 import { makePart, planPart } from '../datasets/parts.ts';
@@ -189,6 +189,7 @@ async function viewOf(member: Member, work: DatasetWork, offered: number): Promi
     // Once a dataset is ready, the program downloads the proving keys. Report no obstacle for a ready dataset, even if that download failed.
     // The program retries the download when the owner makes an offer. The task list still shows the failed download.
     obstacle: file === undefined ? filesMissing : work.state === 'ready' ? null : obstacleOf(member, name(datasetId)),
+    removable: await isRemovable(member.participant, work),
     archived: work.archived === true,
     owner: work.owner,
     createdAtMs: work.createdAtMs,

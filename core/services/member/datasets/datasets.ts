@@ -64,7 +64,7 @@ export async function removeDataset(
  * Returns whether a dataset can be deleted.
  * Deletion is refused if the dataset is recorded on the chain, or if a pending transaction or an offer is about to record it.
  */
-async function isRemovable(participant: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
+export async function isRemovable(participant: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
   if (state === 'recorded' || state === 'ready' || (await participant.outbox.has(`record-${datasetId.slice(2)}`))) return false;
   return (await participant.records(saleDocument(''), saleWorkSchema)).every((sale) => sale.datasetId !== datasetId);
 }

@@ -27,7 +27,7 @@ beforeEach(async () => {
 });
 afterEach(() => world.end());
 
-type ProxyBehaviour = 'honest' | 'lies' | 'hangs' | 'lost its disk';
+type ProxyBehaviour = 'honest' | 'lies' | 'hangs' | 'lost its disk' | 'has deleted';
 
 /** Creates a sold offer in a market with a threshold of two proxies. The buyer has already downloaded the ciphertext. */
 async function sold(behaviours: readonly ProxyBehaviour[]) {
@@ -59,6 +59,7 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
   const proxies = behaviours.map((behaviour, position): SaleProxy => {
     const answer = async <Value>(value: () => Value): Promise<Value> => {
       if (behaviour === 'lost its disk') throw unreachable();
+      if (behaviour === 'has deleted') throw new AppError('PROXY_GRANT_UNKNOWN', { what: 'Gone.', consequence: 'None.', remedy: 'None.' });
       // Simulates the client's timeout.
       if (behaviour === 'hangs') await new Promise((resolve) => setTimeout(resolve, 50)).then(() => Promise.reject(unreachable()));
       return value();
@@ -123,7 +124,12 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
     context: toHex(dataset.encoded.context),
   };
   const expectedKey = decapsulate(engine, parameters, ownerKey, dataset.header, dataset.context);
-  return { run: () => advance(boughtMachine(tools, ports), work), trade, pkg, pkgAsked, calls, unpacked, expectedKey, faulty };
+  /** Starts one step earlier, before the payment. */
+  const buy = () => {
+    setOffer(trade, dataset, asked, 'open', trade.now + DAY);
+    return advance(boughtMachine(tools, ports), { ...work, state: 'fetched' });
+  };
+  return { buy, run: () => advance(boughtMachine(tools, ports), work), trade, pkg, pkgAsked, calls, unpacked, expectedKey, faulty };
 }
 
 test.each<[readonly ProxyBehaviour[], 'proxies' | 'PKG']>([
@@ -139,6 +145,15 @@ test.each<[readonly ProxyBehaviour[], 'proxies' | 'PKG']>([
   expect(pkgAsked).toEqual(from === 'PKG' ? ['dataset key'] : []);
   expect(calls).toEqual(['confirm']);
   expect(faulty).toEqual(behaviours.flatMap((behaviour, position) => (behaviour === 'lies' ? [position + 1] : [])));
+});
+
+test.each<[readonly ProxyBehaviour[], string]>([
+  [['has deleted', 'has deleted', 'has deleted', 'lies'], 'OFFER_DATA_GONE'],
+  [['has deleted', 'has deleted', 'hangs', 'hangs'], 'SERVICE_UNREACHABLE'],
+])('if the proxies behave as %j, the buyer does not pay', async (behaviours, code) => {
+  const { buy, calls } = await sold(behaviours);
+  await expect(buy()).rejects.toMatchObject({ code });
+  expect(calls).toEqual([]);
 });
 
 test('the price is refunded after the deadline if the PKG stays offline', async () => {
