@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
+import { isOver } from '../../../operations/offer-states.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import type { Outcome } from '../agenda/schedule.ts';
@@ -121,7 +122,10 @@ async function unlist(participant: Participant, { datasetId, pseudonymIndex }: D
 async function requireNoFirstTrade(participant: Participant, { datasetId, name }: DatasetWork): Promise<void> {
   const first = await participant.version1;
   const locked = ((await first?.underWay()) ?? []).filter(({ kind }) => kind === 'offer').map(({ id }) => id);
-  const running = (await first?.views.trades())?.find((trade) => trade.datasetId === datasetId && locked.includes(trade.offerId));
+  const trades = ((await first?.views.trades()) ?? []).filter((trade) => trade.datasetId === datasetId && locked.includes(trade.offerId));
+  // The record of a trade that has ended on the chain can catch up only while the dataset exists.
+  for (const { offerId: id } of trades.filter(isOver)) await first?.advance({ kind: 'offer', id }, { accept: false, confirm: false }, {});
+  const running = trades.find((trade) => !isOver(trade));
   if (running === undefined) return;
   throw new AppError('DATASET_IN_TRADE', {
     what: say`The offer ${running.offerId} of version 1 still needs the dataset "${name}".`,
