@@ -145,11 +145,11 @@ function tableNotes(all: readonly Joined[], kept: readonly Joined[]): Sentence[]
 
 function plannedOf({ head, role, sources, span }: Joined, purchases: readonly Purchase[]): PlannedColumn {
   const name = nameForPeople(head);
-  const own = [...sources.values()].map(({ column }) => column);
-  const zones = new Set(own.map((column) => zoneName([column])));
-  const zone = role === 'time' && zones.size === 1 ? own[0]?.zone : undefined;
+  const times = head.kind === 'time' ? purchases.flatMap(({ columns }) => columns.filter(({ kind }) => kind === 'time')) : [];
+  const zones = new Set(times.map((column) => zoneName([column])));
+  const zone = zones.size === 1 ? times[0]?.zone : undefined;
   const column = { ...head, decimals: span?.decimals ?? 0, rounded: false, ...(zone !== undefined && { zone }) };
-  const coarsest = own.reduce((least, { decimals }) => Math.min(least, decimals), column.decimals);
+  const coarsest = [...sources.values()].reduce((least, { decimals }) => Math.min(least, decimals), column.decimals);
   const step = (decimals: number) => ({ decimal: decimalText(1n, decimals) });
   const general = [
     zones.size > 1 && say`The purchases have different time zones, so "${name}" is in UTC.`,
