@@ -165,7 +165,7 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'dataset copy': { fields: 'datasetId name rows columns(title kind unit)' },
   'dataset remove': { fields: 'datasetId removed' },
   'dataset delete': {
-    fields: `${deletion} parts(${deletion}) keptParts(datasetId name)`,
+    fields: `${deletion} parts(datasetId state name deletedAt nodes) keptParts(datasetId name)`,
     note: "The state is `deleted`, or `deleting` while a storage node must be asked again; both exit with 0. A node's state is `deleted`, `kept`, `away`, `refused`, `outdated` or `file-deleted`.",
   },
   'dataset rename': { fields: 'datasetId name' },
