@@ -19,6 +19,7 @@ import type { Call } from '../../core/services/member/member.ts';
 import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
 import { advanceBuying, askFor, publishRequest } from '../../core/services/member/trade/buying.ts';
 import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
+import { tradeTools } from '../../core/services/member/trade/tools.ts';
 import { datasetDocument } from '../../core/sharing/dataset-record.ts';
 import { lineageDocument } from '../../core/sharing/lineage.ts';
 import { saleDocument } from '../../core/sharing/trade/offer-workflow.ts';
@@ -280,6 +281,9 @@ describe('exclusivity', () => {
     const unsure = { requestId: other, datasetId: again, columns: null, part: {} };
     expect(await codeOf(call('offer.make', unsure))).toBe('OFFER_OVERLAP_UNKNOWN');
     expect(await call('offer.make', { ...unsure, acceptOverlap: true })).toMatchObject({ chainState: 'open' });
+    // Otherwise every later offer would need that confirmation too.
+    const takeBack = { contract: 'tradeMarket', method: 'takeBack', arguments: [offerId] } as const;
+    await tradeTools(owner).outbox.perform('take-back', owner.keysOf(0).account, takeBack);
   });
 });
 
