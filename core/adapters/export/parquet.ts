@@ -2,7 +2,7 @@
 import type { SchemaElement } from 'hyparquet';
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
 import { say } from '../../base/sentence.ts';
-import { type Cells, type ExportedTable } from '../../dataset/table/exported.ts';
+import type { Cells, ExportedTable } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
 import { powerOfTen } from '../../dataset/table/integers.ts';
 import { type Column, EMPTY, INTEGER_END } from '../../dataset/table/table.ts';
