@@ -684,7 +684,7 @@ test('a buyer saves all purchases of a request as one table, and learns which ar
     );
   const offerIds: bigint[] = [];
   const columns = [
-    ['T [°F]', 68, 77],
+    ['Temp [°F]', 68, 77],
     ['Room (°C)', 21.5, 22.5],
     ['T (°C)', 1, 2],
     ['T (°C)', 3, 4],
