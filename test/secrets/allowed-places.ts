@@ -31,6 +31,7 @@ const proxies = [1, 2, 3, 4].map(
 
 export const allowedPlaces: readonly AllowedPlace[] = [
   { file: /^data\.csv$/, secret: anyReading, reason: "the owner's own file, before it is imported" },
+  { file: /^sent\.csv$/, secret: anyReading, reason: 'the part that the demo saves, to compare it with the received file' },
   { file: /^received\.csv$/, secret: anyReading, reason: 'the file that the buyer paid for and saved' },
   {
     file: /^traffic\/PKG-\d+-request$/,

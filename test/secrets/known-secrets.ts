@@ -119,10 +119,12 @@ export async function knownSecrets({ passphrase, lock, owner, consumer, network,
       secrets.push(await homeKey(who, home, lock));
     }
 
+  // The owner may have sold a part, which lies beside its source.
+  const { datasetId } = await documentOf(owner.home, lock, 'sale-', z.object({ datasetId: hex }));
   const dataset = await documentOf(
     owner.home,
     lock,
-    'dataset-',
+    `dataset-${datasetId.slice(2)}`,
     z.object({ datasetId: hex, seed: hex, identityKey: hex, header: hex, context: hex }),
   );
   const identityKey = decodeIdentityKey(engine, fromHex(dataset.identityKey));
@@ -233,7 +235,7 @@ async function readings(ownerHome: string, lock: DocumentLock, datasetId: Hex, d
   await withTable(folder, async (table) => {
     for (const position of table.columns.keys())
       for await (const block of table.integers(position))
-        for (const first of rows.keys()) {
+        for (let first = 0; first + rowsInARow < block.length; first++) {
           const bytes = new Uint8Array(block.slice(first, first + rowsInARow).buffer);
           secrets.push({ name: 'readings as integers', bytes, form: 'bytes' });
         }
