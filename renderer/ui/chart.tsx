@@ -43,9 +43,11 @@ const ALONG_LABEL_WIDTH = 80;
 /** The distance in pixels between the plot and a label of the y axis. */
 const TICK_AND_GAP = 10;
 
+const captionOf = ({ label, unit = '' }: Pick<ChartProps, 'label' | 'unit'>) => columnName({ title: label, unit });
+
 /** The chart is as wide as its parent. Changing `label` resets the zoom history. */
 export function Chart(props: ChartProps) {
-  return <ZoomableChart key={props.label} {...props} unit={unitForPeople(props.unit ?? '')} />;
+  return <ZoomableChart key={props.label} {...props} caption={captionOf(props)} unit={unitForPeople(props.unit ?? '')} />;
 }
 
 export interface PeriodChartProps extends Omit<ChartProps, 'onRange' | 'asked'> {
@@ -64,7 +66,7 @@ export function PeriodChart({ onPeriod, action, ...props }: PeriodChartProps) {
   return (
     <figure className={styles.chart}>
       <figcaption className={styles.caption}>
-        <span>{columnName({ title: props.label, unit })}</span>
+        <span>{captionOf(props)}</span>
         <span className={styles.zoom}>{action}</span>
       </figcaption>
       <div ref={place} className={classNames(styles.place, styles.low)} role="img" aria-label={props.description} />
@@ -72,8 +74,8 @@ export function PeriodChart({ onPeriod, action, ...props }: PeriodChartProps) {
   );
 }
 
-function ZoomableChart(props: ChartProps & { readonly unit: string }) {
-  const { label, description, at, unit, onRange, asked } = props;
+function ZoomableChart(props: ChartProps & { readonly caption: string; readonly unit: string }) {
+  const { caption, description, at, unit, onRange, asked } = props;
   const t = useTexts('ui');
   const language = useLanguage();
   const [steps, setSteps] = useState<readonly Range[]>([]);
@@ -89,7 +91,7 @@ function ZoomableChart(props: ChartProps & { readonly unit: string }) {
   return (
     <figure className={styles.chart}>
       <figcaption className={styles.caption}>
-        <span>{columnName({ title: label, unit })}</span>
+        <span>{caption}</span>
         {asked !== undefined && (
           <span className={styles.asked}>
             {t(low === null ? 'chart.askedMost' : high === null ? 'chart.askedLeast' : 'chart.asked', { low, high })}

@@ -53,6 +53,8 @@ function Grid<Row>({ label, columns, rows, rowKey, onOpen, selected = null, empt
     count: rows.length,
     getScrollElement: () => scroller.current,
     estimateSize: () => rowHeights[density],
+    // Measured heights belong to rows, not to places. Otherwise a new row would shift them to its neighbours.
+    getItemKey: (index) => (rows[index] === undefined ? index : rowKey(rows[index])),
     overscan: 12,
     useFlushSync: false,
   });

@@ -300,6 +300,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await window.keyboard.press('Escape');
   await hands.become('Carl');
   await publish('Flow of a plant', 'Flow', 'm3/h', '100', { checkOnDelivery: true });
+  await publish('Flow once more', 'Flow', 'm3/h', '99');
   await hands.become('Ada');
   await hands.open('My data');
   await hands.press('Import');
@@ -336,6 +337,8 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await see('Part of “Plant”');
   await window.getByRole('row', { name: /Five days Part · 120 rows/ }).waitFor();
   await look('part');
+  const boxes = await window.getByRole('row').evaluateAll((all) => all.map((row) => row.getBoundingClientRect().toJSON() as DOMRect));
+  expect(boxes.slice(1).filter(({ top }, place) => Math.abs(top - (boxes[place]?.bottom ?? 0)) > 1.5)).toEqual([]);
 
   await hands.choose(/^Plant/);
   await hands.press('See open requests');
@@ -369,7 +372,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.open('My data');
   await hands.choose(/^Plant/);
   await hands.press('See open requests');
-  await hands.choose(/Flow of a plant/);
+  await hands.choose(/Flow once more/);
   await choosePreview('Chart');
   await see('You have sent another preview that may show the same readings');
   await window.getByRole('region', { name: '2 sample rows' }).scrollIntoViewIfNeeded();
