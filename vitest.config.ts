@@ -68,6 +68,7 @@ export default defineConfig({
           // projects can run at the same time.
           name: 'own-ports',
           include: ownPorts,
+          exclude: long,
           fileParallelism: false,
           testTimeout: 900_000,
           hookTimeout: 900_000,
