@@ -151,7 +151,7 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'pe
       ...(mean === undefined ? [] : [t('chart.mean')]),
     ];
     // A line cannot show a single value between two gaps. If most values are missing, the chart therefore also draws each value as a point.
-    const isSparse = maximum.length === 1 || maximum.filter((value) => value !== null).length < maximum.length / 2;
+    const isSparse = maximum.filter((value) => value !== null).length < maximum.length / 2;
     const size = () => ({ width: Math.max(1, element.clientWidth), height: Math.max(1, element.clientHeight) });
     const token = (name: string) => getComputedStyle(element).getPropertyValue(name).trim();
     const selected = (self: uPlot) => {

@@ -30,7 +30,7 @@ export function OfferChart({ offer, described }: { readonly offer: OfferView; re
   const column = asked?.[0] ?? charts[0];
   return (
     <Stack gap={2}>
-      {column ? <PreviewChart column={column} rows={preview.rows} /> : <Text tone="quiet">{t('chart.none')}</Text>}
+      {column ? <PreviewChart column={column} preview={preview} /> : <Text tone="quiet">{t('chart.none')}</Text>}
       <Row justify="between" wrap>
         <Badge tone={isChecked ? 'success' : 'warning'} icon={isChecked ? <BadgeCheck /> : <TriangleAlert />}>
           {t(isChecked ? 'checked' : 'unchecked')}

@@ -21,19 +21,21 @@ export function hasChart({ runs }: Column): boolean {
 }
 
 /** Draws the least, mean and greatest value of each run. Runs stand at their first times, or at their first rows if a time is missing. */
-export function PreviewChart({ column, rows }: { readonly column: Column; readonly rows: number }) {
+export function PreviewChart({ column, preview: { rows, last } }: { readonly column: Column; readonly preview: PreviewView }) {
   const t = useTexts('previews');
   const series = useMemo(() => {
     const runs = column.runs ?? [];
     const times = runs.flatMap(({ time }) => msOf(time) ?? []);
-    const figures = (name: 'least' | 'mean' | 'greatest') => runs.map((run) => (run[name] === null ? null : Number(run[name])));
+    // The last run is drawn again at the end of the table. A single run would otherwise have no width.
+    const drawn = [...runs, ...runs.slice(-1)];
+    const figures = (name: 'least' | 'mean' | 'greatest') => drawn.map((run) => (run[name] === null ? null : Number(run[name])));
     return {
       ...(times.length === runs.length
-        ? { axis: 'time' as const, at: times }
-        : { axis: 'row' as const, at: runs.map((_, run) => Math.floor((run * rows) / runs.length) + 1) }),
+        ? { axis: 'time' as const, at: [...times, Math.max(...times, msOf(last) ?? Number.NEGATIVE_INFINITY)] }
+        : { axis: 'row' as const, at: [...runs.map((_, run) => Math.floor((run * rows) / runs.length) + 1), rows] }),
       ...{ minimum: figures('least'), mean: figures('mean'), maximum: figures('greatest') },
     };
-  }, [column, rows]);
+  }, [column, rows, last]);
   return <Chart label={column.title} description={t('chart.description', { column: column.title })} unit={column.unit} {...series} />;
 }
 
@@ -77,7 +79,7 @@ export function Readings({ preview }: { readonly preview: PreviewView }) {
   return (
     <Stack gap={3}>
       {options.length > 1 && <Select label={t('chart.of')} value={id ?? null} onChange={setChosen} options={options} />}
-      {column ? <PreviewChart column={column} rows={preview.rows} /> : <Text tone="quiet">{t('chart.none')}</Text>}
+      {column ? <PreviewChart column={column} preview={preview} /> : <Text tone="quiet">{t('chart.none')}</Text>}
       {preview.sample.length > 0 && <Sample preview={preview} />}
     </Stack>
   );
