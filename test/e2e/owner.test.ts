@@ -337,7 +337,10 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await see('Part of “Plant”');
   await window.getByRole('row', { name: /Five days Part · 120 rows/ }).waitFor();
   await look('part');
-  const boxes = await window.getByRole('row').evaluateAll((all) => all.map((row) => row.getBoundingClientRect().toJSON() as DOMRect));
+  const boxes = await window
+    .getByRole('grid')
+    .getByRole('row')
+    .evaluateAll((all) => all.map((row) => row.getBoundingClientRect().toJSON() as DOMRect));
   expect(boxes.slice(1).filter(({ top }, place) => Math.abs(top - (boxes[place]?.bottom ?? 0)) > 1.5)).toEqual([]);
 
   await hands.choose(/^Plant/);
