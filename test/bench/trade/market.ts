@@ -15,7 +15,7 @@ export type Member = Awaited<ReturnType<Market['admit']>>;
 
 /** Starts a network in `folder`. `stop` deletes the folder. */
 export async function startMarket(folder: string) {
-  const [network, running] = [join(folder, 'network'), new Array<ChildProcess>()];
+  const [network, running] = [join(folder, 'network'), [] as ChildProcess[]];
   const { services } = await createStoryNetwork(folder, passphrase);
   const start = ({ kind, homes }: (typeof services)[number]) => {
     const service = spawnService(kind, homes, passphrase);

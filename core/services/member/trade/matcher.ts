@@ -6,6 +6,7 @@
 
 import { setImmediate as pause } from 'node:timers/promises';
 import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
+import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type InTurn, mapInTurns, takeTurns } from '../../../base/in-turn.ts';
 import { askedPeriod, crossesPeriod } from '../../../proofs/conditions/asked-period.ts';
@@ -85,17 +86,22 @@ export class Matcher {
     if (matches.length < this.#tables.length) await pause();
     const matchers = new Map<string, ReturnType<typeof matcherOf>>();
     const period = matches.length < this.#tables.length ? askedPeriod(requirement) : {};
+    const tries: Promise<void>[] = [];
     for (const { datasetId, headings, columns } of this.#tables.slice(matches.length)) {
       const match = matchers.get(headings) ?? matcherOf(requirement, columns);
       matchers.set(headings, match);
       const place = matches.push(match(columns)) - 1;
       if (matches[place]?.verdict !== 'fails' || !crossesPeriod(columns, period)) continue;
-      inTurn(async () => {
-        const part = await matchOfPart(this.#participant, datasetId, columns, requirement);
-        if (part.verdict !== 'fails' && part.verdict !== 'no-column') matches[place] = { ...part, onlyAsPart: true };
-      }).catch(() => undefined); // If the part is empty or unreadable, the dataset keeps its verdict. A dry run shows the error.
+      const tryPart = async () => {
+        const part = await matchOfPart(this.#participant, datasetId, columns, requirement).catch((error: unknown) => {
+          // If the part is empty or unreadable, the dataset keeps its verdict. A dry run shows the error.
+          if (!isAppError(error)) throw error;
+        });
+        if (part && part.verdict !== 'fails' && part.verdict !== 'no-column') matches[place] = { ...part, onlyAsPart: true };
+      };
+      tries.push(inTurn(tryPart));
     }
-    await inTurn.idle();
+    await Promise.all([...tries, inTurn.idle()]);
     return ({ table }) => (typeof table === 'number' ? (matches[table] as DatasetMatch) : { verdict: table, columns: [] });
   }
 
