@@ -5,8 +5,9 @@
  * A recorded header never changes.
  */
 
-import { AppError } from '../base/app-error.ts';
+import type { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../base/bytes.ts';
+import { takeTurns } from '../base/in-turn.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import { decodeSourceContext, encodeSourceContext, type SourceContext } from '../crypto/context.ts';
 import { type FileLabel, fileLabelOf } from '../crypto/file-stream.ts';
@@ -28,7 +29,7 @@ import {
 import type { Documents } from './documents.ts';
 import type { Network } from './network-file.ts';
 import type { Outbox } from './outbox.ts';
-import { answersOf, failureToTell, type PkgPort, type Proxies, type TransferOptions } from './service-ports.ts';
+import { answersOf, failureToTell, type PkgPort, type Proxies, type ProxyPort, type TransferOptions } from './service-ports.ts';
 import { identityOfDataset } from './trade/header-check.ts';
 import { dataRecordTypes, signTypedData } from './typed-data.ts';
 import { bring, type Machine } from './workflow.ts';
@@ -60,6 +61,8 @@ export interface DatasetPorts {
 
 /** The number of plaintext bytes per encrypted chunk. */
 const CHUNK_BYTES = 64 * 1024;
+/** A second upload uses the time in which a proxy checks and stores a chunk. More would only share the same line. */
+const UPLOADS_AT_ONCE = 2;
 
 /** Returns the identity under which a dataset is encrypted. */
 export function datasetIdentity(network: Network, record: Pick<ChainDataRecord, 'owner' | 'datasetId' | 'holder'>): string {
@@ -131,27 +134,24 @@ async function encryptDataset(ports: DatasetPorts, work: DatasetIn<'committed'>)
 
 async function uploadDataset(ports: DatasetPorts, work: DatasetIn<'encrypted'>): Promise<DatasetWork> {
   const { files, network, proxies, keysOf, transfer } = ports;
-  const keys = keysOf(work.pseudonymIndex);
-  const file = {
-    ...transfer,
-    path: files.ciphertextPath(work.datasetId),
-    sha256: work.ciphertextHash,
-    bytes: work.ciphertextBytes,
-  };
-  const clients = proxies(keys);
-  const failures: AppError[] = [];
+  const clients = proxies(keysOf(work.pseudonymIndex));
+  const file = { path: files.ciphertextPath(work.datasetId), sha256: work.ciphertextHash, bytes: work.ciphertextBytes };
   const [header, context] = [fromHex(work.header), fromHex(work.context)];
-  // Send the header to all proxies. Then upload the file to one proxy at a time, in the order in which the proxies answer.
-  for await (const answer of answersOf(clients, (proxy, _, signal) => proxy.putHeader(work.headerHash, header, context, signal))) {
-    try {
-      if ('failure' in answer) throw answer.failure;
-      await clients[answer.position]?.uploadCiphertext(file);
-    } catch (error) {
-      // Collect the error and continue, because the upload needs to succeed on only `threshold` proxies.
-      if (!(error instanceof AppError)) throw error;
-      failures.push(error);
-    }
-  }
+  const sent = clients.map(() => 0);
+  const inTurn = takeTurns(UPLOADS_AT_ONCE);
+  const upload = async (proxy: ProxyPort, position: number, enough: AbortSignal) => {
+    const signal = AbortSignal.any(transfer.signal ? [transfer.signal, enough] : [enough]);
+    const onProgress = (bytes: number) => {
+      sent[position] = bytes;
+      transfer.onProgress?.(Math.floor(sent.reduce((sum, each) => sum + each) / clients.length), file.bytes);
+    };
+    // The header goes first, so a proxy that does not answer takes no turn from the others.
+    await proxy.putHeader(work.headerHash, header, context, signal);
+    await inTurn(() => proxy.uploadCiphertext({ ...file, signal, onProgress }));
+  };
+  // The upload needs to succeed on only `threshold` proxies.
+  const failures: AppError[] = [];
+  for await (const answer of answersOf(clients, upload)) if ('failure' in answer) failures.push(answer.failure);
   const failure = failureToTell(failures);
   if (failure && clients.length - failures.length < network.threshold) throw failure;
   return { ...work, state: 'uploaded' };
