@@ -4,6 +4,7 @@
  * Invariant: a proof is returned only after it has been verified against the public signals in the job.
  */
 
+import { setImmediate as pause } from 'node:timers/promises';
 import { takeTurns } from '../../base/in-turn.ts';
 import type { Groth16Proof, ProofEngineName } from '../../proofs/proof.ts';
 import type { VerifyingKey } from '../../proofs/verifying-key.ts';
@@ -44,11 +45,18 @@ export type ProofAnswer =
   | { readonly kind: 'no-memory' }
   | { readonly kind: 'failed'; readonly reason: string };
 
-/** Runs the jobs of one process. Computes the next witness while the current proof runs. */
+/** A witness, during its turn at the prover. After `endTurn`, the next proof may begin. */
+interface Turn {
+  readonly witness: Uint8Array;
+  endTurn(): void;
+}
+
+/** Runs the jobs of one process. While a proof runs, it computes the next witness and verifies the previous proof. */
 export class ProofJobs {
   readonly #calculator = new WitnessCalculator();
   readonly #calculating = takeTurns();
   readonly #proving = takeTurns();
+  readonly #verifying = takeTurns();
   readonly #snarkjs = new SnarkjsProver();
   /** Null if this machine cannot run the fast prover. */
   #fast: ProofEngine | null | undefined;
@@ -87,36 +95,38 @@ export class ProofJobs {
   /** Makes a proof. If the first attempt fails, this method tries once more with snarkjs, which reads the proving key from disk again. */
   async #prove(job: ProveJob, signal: AbortSignal): Promise<unknown> {
     return (
-      (await this.#withWitness(job, signal, (witness) => this.#firstAttempt(job, witness, signal))) ??
-      this.#withWitness(job, signal, (witness) => this.#verifiedProof(this.#snarkjs, job, witness, signal))
+      (await this.#withWitness(job, signal, (turn) => this.#firstAttempt(job, turn, signal))) ??
+      this.#withWitness(job, signal, (turn) => this.#verifiedProof(this.#snarkjs, job, turn, signal))
     );
   }
 
-  async #withWitness(job: ProveJob, signal: AbortSignal, prove: (witness: Uint8Array) => Promise<unknown>): Promise<unknown> {
+  async #withWitness(job: ProveJob, signal: AbortSignal, prove: (turn: Turn) => Promise<unknown>): Promise<unknown> {
     const { proof } = await this.#calculating(async () => {
       signal.throwIfAborted();
       const witness = await this.#calculator.calculate(job.inputs, job.witnessCalculator);
       // The next witness is calculated only once this proof has begun, so at most two witnesses are in memory.
       await this.#proving.idle();
-      const check = async () => {
+      const check = async (endTurn: () => void) => {
         try {
           if (publicSignalsOf(witness, job.publicSignals.length).join() !== job.publicSignals.join())
             throw new Error('the public signals of the witness differ from the statement');
-          return await prove(witness);
+          return await prove({ witness, endTurn });
         } finally {
           wipe(witness);
+          endTurn();
         }
       };
-      return { proof: this.#proving(check) };
+      const proof = new Promise((resolve) => this.#proving(() => new Promise<void>((endTurn) => resolve(check(endTurn)))));
+      return { proof };
     });
     return proof;
   }
 
   /** Returns the proof. Returns null if the attempt failed and a second attempt with snarkjs may succeed. */
-  async #firstAttempt(job: ProveJob, witness: Uint8Array, signal: AbortSignal): Promise<unknown> {
+  async #firstAttempt(job: ProveJob, turn: Turn, signal: AbortSignal): Promise<unknown> {
     const engine = this.#engine();
     try {
-      return await this.#verifiedProof(engine, job, witness, signal);
+      return await this.#verifiedProof(engine, job, turn, signal);
     } catch (error) {
       signal.throwIfAborted();
       // After these two errors, do not retry with snarkjs. It would fail too, because it needs the same files and even more memory.
@@ -126,9 +136,11 @@ export class ProofJobs {
     }
   }
 
-  async #verifiedProof(engine: ProofEngine, { provingKey, publicSignals }: ProveJob, witness: Uint8Array, signal: AbortSignal) {
+  async #verifiedProof(engine: ProofEngine, { provingKey, publicSignals }: ProveJob, { witness, endTurn }: Turn, signal: AbortSignal) {
     const limit = new AwakeLimit(PROOF_SECONDS_MAX);
     try {
+      // A proof by snarkjs replaces the curve engine that a verification uses.
+      if (engine === this.#snarkjs) await this.#verifying.idle();
       await engine.load(provingKey);
       if (this.#verifyingKey?.sha256 !== provingKey.sha256) {
         this.#verifyingKey = { sha256: provingKey.sha256, key: await verifyingKeyOf(provingKey.path) };
@@ -144,8 +156,12 @@ export class ProofJobs {
       // Verifying the proof does not check that value.
       // Without re-randomisation, an attacker who made the key could choose a value that makes the proof leak the private data.
       const proof = engine === this.#snarkjs ? rerandomised(curve, key, made) : made;
-      if (!hidesWitness(curve, key, proof)) throw new Error('the proving key would not hide the data');
-      if (!(await verifyProof(key, publicSignals, proof))) throw new Error('the proof does not verify');
+      await this.#verifying(async () => {
+        if (engine !== this.#snarkjs) endTurn();
+        await pause();
+        if (!hidesWitness(curve, key, proof)) throw new Error('the proving key would not hide the data');
+        if (!(await verifyProof(key, publicSignals, proof))) throw new Error('the proof does not verify');
+      });
       this.#lastEngine = engine.name;
       return proof;
     } finally {

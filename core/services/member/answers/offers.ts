@@ -67,6 +67,8 @@ async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller:
   const { participant } = member;
   const { requestId, datasetId, columns, part, ...accepted } = asked;
   requireUpgraded(participant);
+  // The prover's process starts on another core while the offer is checked.
+  if (caller.isCommand) participant.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
   const source = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
   const choices = { ...accepted, columns: columns ?? undefined };
   const { work, positions } =
