@@ -6,6 +6,8 @@ import { english } from '../base/sentence.ts';
 import { authoritiesCommand } from './authorities/authorities-commands.ts';
 import { ceremonyCommand } from './authorities/ceremony-commands.ts';
 import { completionCommand } from './completion.ts';
+import { delegateCommand } from './delegates/delegate-commands.ts';
+import { addSourceImportCommand, feedCommand } from './feeds/feed-commands.ts';
 import { expandHomeFolder } from './home-folder.ts';
 import { serviceCommands } from './hosting/service-commands.ts';
 import { jsonFields, jsonSentences } from './json-fields.ts';
@@ -20,6 +22,8 @@ import { verifyCommand } from './network/verify-command.ts';
 import { addResult, chooseJson, fail, finishOutput, printError, warn, watchOutput } from './output.ts';
 import { catalogueCommands } from './requests/catalogue-commands.ts';
 import { consumerCommands } from './requests/consumer-commands.ts';
+import { sourceCommand } from './sources/source-commands.ts';
+import { addOrderCommands, subscriptionCommand } from './subscriptions/subscription-commands.ts';
 import { ownerCommands } from './trades/owner-commands.ts';
 
 /** Defines all commands. A command's implementation is imported only when the command runs, so help and usage errors appear quickly. */
@@ -41,7 +45,11 @@ export function commandLine(): Command {
   program.addCommand(backupCommand());
   for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])
     program.addCommand(command);
-  program.commands.find((command) => command.name() === 'identity')?.addCommand(identityRestoreCommand());
+  for (const command of [sourceCommand(), feedCommand(), subscriptionCommand(), delegateCommand()]) program.addCommand(command);
+  const group = (name: string) => program.commands.find((command) => command.name() === name) as Command;
+  group('identity').addCommand(identityRestoreCommand());
+  addOrderCommands(group('catalogue'));
+  addSourceImportCommand(group('source'));
   addFeesCommand(program);
   program.addCommand(runCommand());
   program.addCommand(completionCommand(program));

@@ -4,6 +4,12 @@
  * After a change, run `npm test -- test/unit/core/cli/command-line.test.ts -u` to update docs/commands.md.
  */
 
+import { delegateFields } from './delegates/delegate-fields.ts';
+import { feedFields } from './feeds/feed-fields.ts';
+import { listingFields } from './listings/listing-fields.ts';
+import { sourceFields } from './sources/source-fields.ts';
+import { subscriptionFields } from './subscriptions/subscription-fields.ts';
+
 /** Fields are separated by spaces. `columns(title unit)` is an object, or a list of objects, with the fields in parentheses. */
 export interface JsonFields {
   /** The fields of the printed object. A final `…` stands for further fields, which the note describes. */
@@ -21,7 +27,6 @@ const purchaseStates = 'The state is `found`, `fetched`, `bought`, `opened`, `re
 const deletion = 'datasetId state name deletedAt nodes(number url retired state until reason)';
 const trial = 'holds trial(asks column fits doubt conditions)';
 const request = 'requestId buyer price deadline exclusiveUntil checkOnDelivery requirement';
-const listing = 'datasetId title columns moreColumns rows period keywords terms';
 const backup = 'file kind savedAt bytes documents datasets received ciphertexts';
 const survey = 'threshold mayFail handOverPending members(name url account answers hasShare isOwn)';
 const proposal = 'id state words proposer signed needed until';
@@ -265,11 +270,11 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'purchase not-delivered': onlyVersion1(`${purchase} block`),
   'purchase refund': { fields: `${purchase} block` },
 
-  'catalogue list': { list: `${listing} owner` },
-  'catalogue add': { fields: listing },
-  'catalogue remove': { fields: 'datasetId removed' },
-  'catalogue show': { fields: `${listing} listed`, note: 'If `listed` is false, the fields show the entry that the dataset would get.' },
-  'catalogue sales': { fields: 'owner paid buyers atFault' },
+  ...listingFields,
+  ...sourceFields,
+  ...feedFields,
+  ...subscriptionFields,
+  ...delegateFields,
   'terms set': { fields: 'terms', note: '`terms` is the hash of the terms.' },
   'terms show': { fields: 'terms text' },
 };

@@ -45,8 +45,20 @@ export type RoleName = z.infer<typeof roleName>;
  * The window uses these fields to choose the screen that shows the item.
  */
 export const aboutView = z.strictObject({
-  kind: z.enum(['dataset', 'requirement', 'offer', 'received', 'application', 'membership', 'proposal']),
-  /** The item's id. For received data, this is the offer's id. For an application or a proposal, it is the network's id. */
+  kind: z.enum([
+    'dataset',
+    'requirement',
+    'offer',
+    'received',
+    'application',
+    'membership',
+    'proposal',
+    'listing',
+    'source',
+    'feed',
+    'subscription',
+  ]),
+  /** The item's id, or the name of a source or feed. For received data, this is the offer's id. For an application or a proposal, it is the network's id. */
   id: line(80),
   side: roleName,
 });
@@ -100,6 +112,12 @@ export const topicName = z.enum([
   'offers',
   'received',
   'catalogue',
+  'listings',
+  'orders',
+  'sources',
+  'feeds',
+  'subscriptions',
+  'delegates',
   'activity',
   'people',
   'identity',

@@ -7,15 +7,20 @@
 import type { z } from 'zod';
 import { catalogueOperations } from './catalogue.ts';
 import { datasetOperations } from './datasets.ts';
+import { delegateOperations } from './delegates.ts';
 import { deletionOperations } from './deletions.ts';
+import { feedOperations } from './feeds.ts';
 import { feeOperations } from './fees.ts';
 import { historyOperations } from './history.ts';
 import { identityOperations } from './identity.ts';
+import { listingOperations, orderOperations } from './listings.ts';
 import { networkOperations } from './network.ts';
 import { offerOperations } from './offers.ts';
 import { partOperations } from './parts.ts';
 import { purchaseOperations } from './purchases.ts';
 import { requestOperations } from './requests.ts';
+import { sourceOperations } from './sources.ts';
+import { subscriptionOperations } from './subscriptions.ts';
 import { version1Operations } from './version-1.ts';
 
 export const operations = {
@@ -26,6 +31,12 @@ export const operations = {
   ...offerOperations,
   ...purchaseOperations,
   ...catalogueOperations,
+  ...listingOperations,
+  ...orderOperations,
+  ...sourceOperations,
+  ...feedOperations,
+  ...subscriptionOperations,
+  ...delegateOperations,
   ...historyOperations,
   ...identityOperations,
   ...networkOperations,

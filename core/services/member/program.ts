@@ -32,6 +32,7 @@ import type { Participant } from './home/participant.ts';
 import type { Call, Member, MemberHost } from './member.ts';
 import { keepMembership, needsLivePseudonym, renewFirst } from './membership/upkeep.ts';
 import type { Caller } from './progress.ts';
+import { openStanding } from './standing.ts';
 import { Matcher } from './trade/matcher.ts';
 
 export interface MemberProgram {
@@ -72,9 +73,10 @@ export async function openProgram(
   };
   const watched = await openWatched(member, fault);
   const chainWatch = new ChainWatch(member, fault);
+  const standing = openStanding(member, fault);
   return {
     member,
-    call: await callOf(member, watched, chainWatch),
+    call: await callOf(member, { ...watched.answers, ...standing.answers }, watched, chainWatch),
     async begin() {
       // Opening the tables cleans up the dataset folders after a crash. That must finish before any job uses those folders.
       await participant.tables;
@@ -84,6 +86,7 @@ export async function openProgram(
       await scheduleNewKeys(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);
       keepMembership(member, fault);
       watched.begin();
+      await standing.begin();
     },
     async cancelTask(id) {
       const entry = agenda.views().find((view) => workId(participant, view.entry) === id)?.entry;
@@ -93,7 +96,7 @@ export async function openProgram(
     async close() {
       closing.abort();
       await watched.close();
-      await agenda.close();
+      await Promise.all([agenda.close(), standing.close()]);
       await chainWatch.ended();
       await participant.close();
     },
@@ -110,10 +113,12 @@ export async function prepareForCommand({ participant, host }: Member): Promise<
 /** After one of these operations, the windows reload their data, even if the operation failed. */
 const sending: readonly OperationName[] = ['requirement.close', 'requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
 
-async function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWatch): Promise<Call> {
+type PartAnswers = WatchedFiles['answers'] & ReturnType<typeof openStanding>['answers'];
+
+async function callOf(member: Member, ofParts: PartAnswers, watched: WatchedFiles, chainWatch: ChainWatch): Promise<Call> {
   const answers = await withVersion1(member, {
     ...datasetAnswers(member, watched),
-    ...watched.answers,
+    ...ofParts,
     ...deletionAnswers(member),
     ...requestAnswers(member),
     ...offerAnswers(member),

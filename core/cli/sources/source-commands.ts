@@ -1,0 +1,6 @@
+/** Defines `vouchsafe source ...`. */
+import { Command } from 'commander';
+
+export function sourceCommand(): Command {
+  return new Command('source');
+}

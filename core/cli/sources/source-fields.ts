@@ -1,0 +1,3 @@
+/** Declares the JSON of the commands on sources (../json-fields.ts). */
+
+export const sourceFields = {};

@@ -1,0 +1,124 @@
+/** A member's operations on feeds: series of one source, sold period by period (docs/spec/feeds.md). */
+
+import { z } from 'zod';
+import { takes } from '../dataset/table/cut-choice.ts';
+import { termsOfUseView } from './catalogue.ts';
+import { datasetView } from './datasets.ts';
+import { admitted, cadenceView, listingBuyerView } from './listings.ts';
+import { action, query, task } from './operation.ts';
+import { pageRequest, pageView } from './page.ts';
+import { requirementWordsView } from './requests.ts';
+import { address, errorView, id32, line, nothing, said, shortName, wei } from './shapes.ts';
+import { seriesName, sourceRef } from './sources.ts';
+
+const feedRef = z.strictObject({ name: shortName });
+
+/** A series as a column. The title defaults to the series' name, and the unit to the one that the source knows. */
+const columnChoice = z.strictObject({ series: seriesName, title: z.string().max(300).optional(), unit: z.string().max(100).optional() });
+
+/** What an owner can change later. Each change makes a new version of the listing. */
+const promises = z.strictObject({
+  price: wei,
+  description: z.string().optional(),
+  keywords: z.array(z.string()).optional(),
+  /** The text of the terms of use. */
+  terms: z.string().nullable().optional(),
+});
+
+export const feedChoice = feedRef.extend({
+  ...promises.shape,
+  source: shortName,
+  columns: z.array(columnChoice).min(1),
+  periodSeconds: z.int(),
+  zone: z.string().max(100).optional(),
+  every: z.strictObject({ ms: z.int().min(1), take: z.enum(takes) }).optional(),
+  /** A time in the first period. The default is the first whole period in the journal. */
+  fromMs: z.int().optional(),
+  between: z.array(z.strictObject({ title: z.string(), low: z.string().max(100), high: z.string().max(100) })),
+  minRows: z.int().min(1).optional(),
+  checkOnDelivery: z.boolean(),
+  graceSeconds: z.int().min(0).optional(),
+  waitSeconds: z.int().min(0).optional(),
+  keepDays: z.int().min(1).optional(),
+  admits: admitted,
+  pseudonymIndex: z.int().min(0),
+});
+export type FeedChoice = z.infer<typeof feedChoice>;
+
+export const feedPeriodView = z.strictObject({
+  startMs: z.int(),
+  endMs: z.int(),
+  /** `open`: not closed yet. `waiting`: closed, and not paid by anybody. `outside`: it misses the conditions. */
+  state: z.enum(['open', 'no-data', 'outside', 'waiting', 'sold']),
+  rows: z.int(),
+  sales: z.int(),
+  /** Readings that arrived after the period had closed. */
+  late: z.int(),
+  reason: said.nullable(),
+});
+export type FeedPeriodView = z.infer<typeof feedPeriodView>;
+
+export const feedView = z.strictObject({
+  name: line(80),
+  source: line(80),
+  state: z.enum(['running', 'paused', 'ended']),
+  listingId: id32,
+  link: line(400),
+  version: z.int(),
+  price: wei,
+  admits: admitted,
+  everyReading: z.boolean(),
+  description: line(2000),
+  terms: termsOfUseView,
+  conditions: requirementWordsView,
+  cadence: cadenceView,
+  columns: z.array(z.strictObject({ series: line(300), title: line(300), unit: line(100), kind: z.enum(['number', 'text']) })),
+  keepDays: z.int(),
+  subscribers: z.array(listingBuyerView),
+  earned: wei,
+  late: z.int(),
+  /** The latest 48 periods, oldest first. */
+  recent: z.array(feedPeriodView),
+  obstacle: errorView.nullable(),
+});
+export type FeedView = z.infer<typeof feedView>;
+
+export const feedPlanView = z.strictObject({
+  conditions: requirementWordsView,
+  /** Up to 48 past periods, oldest first. Those that would have been for sale are `waiting`. */
+  periods: z.array(feedPeriodView),
+  /** For each column, a range in round numbers that the past periods meet. */
+  suggested: feedChoice.shape.between,
+  /** The proofs of readings for one period, and the processor time that they take. */
+  proofs: z.int(),
+  proofSeconds: z.number(),
+  becomesPublic: z.array(said),
+});
+export type FeedPlanView = z.infer<typeof feedPlanView>;
+
+export const feedOperations = {
+  /** Checks a choice, and tells what the feed would do. It changes nothing. */
+  'feed.plan': query(feedChoice, feedPlanView),
+  'feed.add': task(feedChoice, feedView, false),
+  'feed.change': task(feedRef.extend({ ...promises.partial().shape, addColumns: z.array(columnChoice).optional() }), feedView, false),
+  'feed.list': query(nothing, z.array(feedView)),
+  'feed.get': query(feedRef, feedView),
+  /** The periods within the retention, newest first. */
+  'feed.periods': query(pageRequest.extend(feedRef.shape), pageView(feedPeriodView)),
+  /** A paused feed closes no period and makes no offer. */
+  'feed.pause': action(feedRef, feedView),
+  'feed.resume': action(feedRef, feedView),
+  'feed.end': task(feedRef, feedView, false),
+  'feed.approve': action(feedRef.extend({ buyer: address, approved: z.boolean() }), feedView),
+  /** Makes an ordinary dataset from a stretch of a source's journal. The default is all series. */
+  'source.import': task(
+    sourceRef.extend({
+      fromMs: z.int(),
+      toMs: z.int(),
+      columns: z.array(columnChoice).optional(),
+      datasetName: z.string().optional(),
+      pseudonymIndex: z.int().min(0),
+    }),
+    datasetView,
+  ),
+} as const;

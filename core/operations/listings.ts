@@ -1,0 +1,144 @@
+/** A member's operations on listings: datasets and feeds with a price (docs/spec/listings.md). A price of 0 means free. */
+
+import { z } from 'zod';
+import { takes } from '../dataset/table/cut-choice.ts';
+import { previewLevel } from '../dataset/table/preview-shape.ts';
+import { listingView } from './catalogue.ts';
+import { action, query, task } from './operation.ts';
+import { pageView, searchRequest } from './page.ts';
+import { previewView } from './previews.ts';
+import { requirementWordsView } from './requests.ts';
+import { address, datasetRef, done, errorView, id32, line, nothing, offerIdText, said, seconds, wei } from './shapes.ts';
+
+/** Who may buy: every member, the buyers whom the owner approves, or those who have the link. */
+export const admitted = z.enum(['all', 'approved', 'link']);
+export type Admitted = z.infer<typeof admitted>;
+
+/** A listing's id, or its link. */
+export const listingName = z.string().max(400);
+const listingRef = z.strictObject({ listingId: id32 });
+
+/** How a feed is cut into periods and rows. `zone` is set only for periods of a day that follow a named zone. */
+export const cadenceView = z.strictObject({
+  periodSeconds: z.int(),
+  zone: line(100).nullable(),
+  every: z.strictObject({ ms: z.int(), take: z.enum(takes) }).nullable(),
+  firstMs: z.int(),
+});
+export type CadenceView = z.infer<typeof cadenceView>;
+
+/** One version of a listing's price and promises. The price of a feed is for one period. */
+export const pricedView = z.strictObject({
+  listingId: id32,
+  version: z.int(),
+  link: line(400),
+  price: wei,
+  admits: admitted,
+  everyReading: z.boolean(),
+  conditions: requirementWordsView,
+  description: line(2000),
+  preview: previewLevel.nullable(),
+  feed: cadenceView.nullable(),
+  ended: z.boolean(),
+});
+export type PricedView = z.infer<typeof pricedView>;
+
+/** An entry of the catalogue. `priced` is null without a price. A feed has no dataset, and its `rows` are those of a typical period. */
+export const entryView = listingView.extend({ owner: address, datasetId: id32.nullable(), priced: pricedView.nullable() });
+export type EntryView = z.infer<typeof entryView>;
+
+export const listingBuyerView = z.strictObject({
+  buyer: address,
+  state: z.enum(['asking', 'admitted', 'refused']),
+  /** Whether the buyer has an open request for the listing. */
+  isActive: z.boolean(),
+  version: z.int(),
+  openOffers: z.int(),
+  paid: z.int(),
+  earned: wei,
+});
+export type ListingBuyerView = z.infer<typeof listingBuyerView>;
+
+export const ownListingView = entryView.extend({
+  priced: pricedView,
+  buyers: z.array(listingBuyerView),
+  earned: wei,
+  /** Why the listing is not published, or why a buyer gets no offer. */
+  obstacle: errorView.nullable(),
+});
+export type OwnListingView = z.infer<typeof ownListingView>;
+
+/** The purchase of a listed dataset. It is `waiting` until the owner's program has made its offer. */
+export const orderView = z.strictObject({
+  requestId: id32,
+  listingId: id32,
+  title: line(120),
+  owner: address,
+  price: wei,
+  state: z.enum(['waiting', 'buying', 'paid', 'refunded', 'lapsed', 'cancelled']),
+  deadline: seconds,
+  offerId: offerIdText.nullable(),
+  /** Why the purchase waits, or why an offer was not bought. */
+  reason: said.nullable(),
+  obstacle: errorView.nullable(),
+});
+export type OrderView = z.infer<typeof orderView>;
+
+const depositsView = z.strictObject({ limit: wei, locked: wei });
+
+export const listingOperations = {
+  /** The whole catalogue, with and without prices. `quantities` lists what its columns measure, for the filter. */
+  'listing.search': query(
+    searchRequest.extend({
+      quantity: z.string().max(100).optional(),
+      /** Matches the entries that have data within these days. A running feed reaches into the future. */
+      from: z.iso.date().optional(),
+      to: z.iso.date().optional(),
+      priceMax: wei.optional(),
+      kind: z.enum(['dataset', 'feed']).optional(),
+    }),
+    pageView(entryView).extend({ quantities: z.array(line(100)) }),
+  ),
+  /** The newest version of a listing. An unlisted one needs its link. */
+  'listing.get': query(z.strictObject({ listing: listingName }), entryView.extend({ priced: pricedView })),
+  'listing.preview': query(z.strictObject({ listing: listingName }), previewView.nullable()),
+  /** Suggests conditions that the dataset meets, in round numbers. `proofs` is the number of proofs that all their readings need. */
+  'listing.suggest': query(datasetRef, z.strictObject({ conditions: requirementWordsView, proofs: z.int() })),
+  /** Gives a dataset a price, or makes a new version of its listing. Records the dataset if needed. */
+  'listing.add': task(
+    datasetRef.extend({
+      title: z.string().optional(),
+      description: z.string().optional(),
+      keywords: z.array(z.string()),
+      price: wei,
+      preview: previewLevel.optional(),
+      admits: admitted,
+      checkOnDelivery: z.boolean(),
+      /** The default is what `listing.suggest` returns. */
+      conditions: requirementWordsView.optional(),
+    }),
+    ownListingView,
+  ),
+  'listing.end': action(listingRef, done),
+  /** The user's listings of datasets. Feeds have their own list. */
+  'listing.mine': query(searchRequest.extend({ datasetId: id32.optional() }), pageView(ownListingView)),
+  'listing.approve': action(listingRef.extend({ buyer: address, approved: z.boolean() }), done),
+  /** The limit of all deposits that the program locks by itself. */
+  'listing.deposits': query(nothing, depositsView),
+  'listing.limitDeposits': action(z.strictObject({ limit: wei }), depositsView),
+} as const;
+
+/** What the buyer has seen and accepts. The operation fails if the listing has another version or other terms. */
+export const acceptedListing = z.strictObject({
+  listing: listingName,
+  version: z.int().optional(),
+  terms: id32.optional(),
+  pseudonymIndex: z.int().min(0),
+});
+
+export const orderOperations = {
+  /** Asks for a listed dataset. Waits up to `waitSeconds` for the purchase to end. The program goes on with it afterwards. */
+  'order.place': task(acceptedListing.extend({ waitSeconds: z.int().min(0) }), orderView),
+  'order.list': query(searchRequest.extend({ listingId: id32.optional() }), pageView(orderView)),
+  'order.cancel': task(z.strictObject({ requestId: id32 }), orderView, false),
+} as const;

@@ -1,0 +1,78 @@
+/** A member's operations on sources, which bring a machine's readings into a journal (docs/spec/sources.md). */
+
+import { z } from 'zod';
+import { action, query } from './operation.ts';
+import { pageView, searchRequest } from './page.ts';
+import { done, errorView, line, nothing, path, said, shortName } from './shapes.ts';
+
+export const sourceRef = z.strictObject({ name: shortName });
+export const seriesName = z.string().min(1).max(300);
+
+export const sourceView = z.strictObject({
+  name: line(80),
+  kind: z.enum(['influx', 'folder']),
+  /** The source's URL or folder. */
+  address: line(4096),
+  /** `stopped`: no program keeps this home going. `full`: the journal takes no more readings. */
+  state: z.enum(['stopped', 'waiting', 'receiving', 'silent', 'full', 'failed']),
+  series: z.int(),
+  /** The readings in the journal, and the times of the first and the last of them. */
+  readings: z.int(),
+  firstMs: z.int().nullable(),
+  lastMs: z.int().nullable(),
+  lastArrivalMs: z.int().nullable(),
+  bytes: z.int(),
+  keepDays: z.int(),
+  keepBytes: z.int(),
+  /** Readings that were not taken, such as those from the future. */
+  setAside: z.array(z.strictObject({ reason: said, count: z.int() })),
+  obstacle: errorView.nullable(),
+});
+export type SourceView = z.infer<typeof sourceView>;
+
+export const sourceSeriesView = z.strictObject({
+  name: line(300),
+  kind: z.enum(['number', 'text']),
+  unit: line(100).nullable(),
+  readings: z.int(),
+  lastMs: z.int(),
+  last: line(300),
+});
+export type SourceSeriesView = z.infer<typeof sourceSeriesView>;
+
+/** Equal steps of time, with the least, mean and greatest value of each series in each step. A step without readings has null. */
+const values = z.array(z.number().nullable());
+export const recentView = z.strictObject({
+  timesMs: z.array(z.int()),
+  series: z.array(z.strictObject({ name: line(300), least: values, mean: values, greatest: values })),
+});
+export type RecentView = z.infer<typeof recentView>;
+
+/** A machine needs this token to write to a source. It gives no right to read. */
+const withToken = sourceView.extend({ token: line(200).nullable() });
+
+export const sourceOperations = {
+  /** `url` may be a folder. A listener beyond this machine needs `tls`, the files of its certificate and its key. */
+  'source.add': action(
+    sourceRef.extend({
+      url: path,
+      preset: z.string().optional(),
+      keepDays: z.int().min(1).optional(),
+      keepBytes: z.int().min(1).optional(),
+      tls: z.strictObject({ certificate: path, key: path }).optional(),
+    }),
+    withToken,
+  ),
+  'source.list': query(nothing, z.array(sourceView)),
+  'source.get': query(sourceRef, sourceView),
+  /** Replaces a source's token. Only a hash of it is stored, so it cannot be shown again. */
+  'source.renewToken': action(sourceRef, withToken),
+  'source.series': query(searchRequest.extend(sourceRef.shape), pageView(sourceSeriesView)),
+  /** The last `spanMs` before the newest reading, for a chart. */
+  'source.recent': query(
+    sourceRef.extend({ series: z.array(seriesName).max(16), spanMs: z.int().min(1000), steps: z.int().min(1).max(1000) }),
+    recentView,
+  ),
+  /** Deletes the source and its journal. Fails while a feed uses the source. */
+  'source.remove': action(sourceRef, done),
+} as const;

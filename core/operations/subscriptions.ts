@@ -1,0 +1,72 @@
+/** A member's operations on subscriptions: standing orders for a feed (docs/spec/feeds.md). */
+
+import { z } from 'zod';
+import { termsOfUseView } from './catalogue.ts';
+import { acceptedListing, cadenceView } from './listings.ts';
+import { action, query, task } from './operation.ts';
+import { pageRequest, pageView } from './page.ts';
+import { requirementWordsView } from './requests.ts';
+import { address, errorView, id32, line, nothing, offerIdText, path, said, wei } from './shapes.ts';
+
+/** A command may give the beginning of the id. */
+const subscriptionRef = z.strictObject({ subscriptionId: z.string().max(66) });
+
+export const deliveryView = z.strictObject({
+  startMs: z.int(),
+  endMs: z.int(),
+  /** `waiting`: offered or being bought. `missing`: the owner has made no offer that can be bought. `refused`: it failed its check. */
+  state: z.enum(['paid', 'waiting', 'missing', 'refused']),
+  offerId: offerIdText.nullable(),
+  reason: said.nullable(),
+  rows: z.int().nullable(),
+  /** How long after its end the period was recorded. The data existed at that time. */
+  recordedAfterSeconds: z.int().nullable(),
+});
+export type DeliveryView = z.infer<typeof deliveryView>;
+
+export const subscriptionView = z.strictObject({
+  subscriptionId: line(66),
+  listingId: id32,
+  version: z.int(),
+  title: line(120),
+  owner: address,
+  /** `paused`: a delivery failed its check, and the buyer must look at it. `used-up`: the budget allows no further period. */
+  state: z.enum(['running', 'paused', 'used-up', 'stopped', 'ended']),
+  price: wei,
+  budget: wei,
+  spent: wei,
+  fromMs: z.int(),
+  untilMs: z.int(),
+  cadence: cadenceView,
+  conditions: requirementWordsView,
+  terms: termsOfUseView,
+  /** The folder or CSV file that the deliveries go into. */
+  into: line(4096).nullable(),
+  paid: z.int(),
+  months: z.array(z.strictObject({ month: line(7), paid: z.int(), cost: wei })),
+  /** The latest 48 periods that have ended, oldest first. */
+  recent: z.array(deliveryView),
+  /** For example, that the budget or the time ends soon, or that the owner has ended the feed. */
+  warnings: z.array(said),
+  obstacle: errorView.nullable(),
+});
+export type SubscriptionView = z.infer<typeof subscriptionView>;
+
+export const subscriptionOperations = {
+  /** `fromMs` defaults to the start of the current period. A free feed needs no budget. */
+  'subscription.add': task(
+    acceptedListing.extend({ budget: wei.optional(), untilMs: z.int(), fromMs: z.int().optional(), path: path.optional() }),
+    subscriptionView,
+    false,
+  ),
+  'subscription.list': query(nothing, z.array(subscriptionView)),
+  'subscription.get': query(subscriptionRef, subscriptionView),
+  /** The periods that have ended, newest first. */
+  'subscription.periods': query(pageRequest.extend(subscriptionRef.shape), pageView(deliveryView)),
+  'subscription.change': action(subscriptionRef.extend({ budget: wei.optional(), untilMs: z.int().optional() }), subscriptionView),
+  /** Chooses where the deliveries go, and writes all of them there that are missing. */
+  'subscription.into': task(subscriptionRef.extend({ path }), subscriptionView),
+  /** Acknowledges the deliveries that failed their check, and goes on buying. */
+  'subscription.resume': action(subscriptionRef, subscriptionView),
+  'subscription.stop': task(subscriptionRef, subscriptionView, false),
+} as const;

@@ -1,0 +1,13 @@
+/** A part of a member's program that has operations of its own, and work that goes on by itself. */
+import type { Answers } from './member.ts';
+
+export interface Part<Subject extends string> {
+  readonly answers: Answers<Subject>;
+  /** Starts the background work. Without it, the part does only what its operations ask for. */
+  begin(): void | Promise<void>;
+  /** Resolves when the part's work has stopped. The member's signal `closing` has aborted before. */
+  close(): Promise<void>;
+}
+
+/** Receives the errors of background work that no view shows. */
+export type OnFault = (error: unknown) => void;

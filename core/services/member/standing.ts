@@ -1,0 +1,68 @@
+/**
+ * The standing rules of a member: listings, orders, sources, feeds, subscriptions and delegates.
+ * Each part is loaded at its first use, so that other commands start no slower.
+ */
+import { delegateOperations } from '../../operations/delegates.ts';
+import { feedOperations } from '../../operations/feeds.ts';
+import { listingOperations, orderOperations } from '../../operations/listings.ts';
+import { sourceOperations } from '../../operations/sources.ts';
+import { subscriptionOperations } from '../../operations/subscriptions.ts';
+import type { Answers, Member } from './member.ts';
+import type { OnFault, Part } from './part.ts';
+
+type Running = Pick<Part<never>, 'begin' | 'close'>;
+
+export function openStanding(
+  member: Member,
+  onFault: OnFault,
+): Part<'listing.' | 'order.' | 'source.' | 'feed.' | 'subscription.' | 'delegate.'> {
+  const all: (() => Promise<Running>)[] = [];
+  const opened: Promise<Running>[] = [];
+  const lazily = <Opened extends Running>(open: () => Promise<Opened>) => {
+    let part: Promise<Opened> | undefined;
+    const get = () => {
+      if (part === undefined) {
+        part = open();
+        opened.push(part);
+      }
+      return part;
+    };
+    all.push(get);
+    return get;
+  };
+  const selling = lazily(async () => (await import('./listings/selling.ts')).openSelling(member, onFault));
+  const orders = lazily(async () => (await import('./orders/orders.ts')).openOrders(member, onFault));
+  const sources = lazily(async () => (await import('./sources/sources.ts')).openSources(member, onFault));
+  const feeds = lazily(async () => (await import('./feeds/feeds.ts')).openFeeds(member, onFault, await sources(), await selling()));
+  const subscriptions = lazily(async () => (await import('./subscriptions/subscriptions.ts')).openSubscriptions(member, onFault));
+  const delegates = lazily(async () => (await import('./delegates/delegates.ts')).openDelegates(member, onFault));
+  return {
+    answers: {
+      ...answeredBy(listingOperations, selling),
+      ...answeredBy(orderOperations, orders),
+      ...answeredBy(sourceOperations, sources),
+      ...answeredBy(feedOperations, feeds),
+      ...answeredBy(subscriptionOperations, subscriptions),
+      ...answeredBy(delegateOperations, delegates),
+    },
+    async begin() {
+      // All parts are open before any begins, because a feed tells its source what it still needs, and supplies its listing.
+      for (const part of await Promise.allSettled(all.map((get) => get())))
+        if (part.status === 'rejected') onFault(part.reason);
+        else await Promise.resolve(part.value.begin()).catch(onFault);
+    },
+    async close() {
+      // A part that failed to open has reported that to its caller.
+      const parts = (await Promise.allSettled(opened)).flatMap((part) => (part.status === 'fulfilled' ? [part.value] : []));
+      await Promise.all(parts.map((part) => part.close().catch(onFault)));
+    },
+  };
+}
+
+function answeredBy<Name extends keyof Answers>(
+  group: Readonly<Record<Name, unknown>>,
+  part: () => Promise<{ readonly answers: NoInfer<Pick<Answers, Name>> }>,
+): Pick<Answers, Name> {
+  const forward = (name: Name) => async (request: never, context: never) => (await part()).answers[name](request, context);
+  return Object.fromEntries((Object.keys(group) as Name[]).map((name) => [name, forward(name)])) as unknown as Pick<Answers, Name>;
+}
