@@ -120,7 +120,7 @@ export async function knownSecrets({ passphrase, lock, owner, consumer, network,
     }
 
   // The owner may have sold a part, which lies beside its source.
-  const { datasetId } = await documentOf(owner.home, lock, 'sale-', z.object({ datasetId: hex }));
+  const { datasetId } = await documentOf(consumer.home, lock, 'bought-', z.object({ datasetId: hex }));
   const dataset = await documentOf(
     owner.home,
     lock,
