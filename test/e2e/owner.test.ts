@@ -371,7 +371,8 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await look('preview');
   await hands.press('Offer');
   await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
-  const offerId = window.url().split('/').at(-1) ?? '';
+  await window.waitForURL(/\/grants\/\d+/);
+  const offerId = /\/grants\/(\d+)/.exec(window.url())?.[1] ?? '';
   await hands.open('My data');
   await hands.choose(/^Plant/);
   await hands.press('See open requests');
