@@ -3,7 +3,7 @@
  * A payload uses the same format (docs/spec/proofs.md, "The payload"). To limit memory use, we write and read one block at a time.
  */
 import { promisify } from 'node:util';
-import { zstdCompress, zstdCompressSync, zstdDecompress } from 'node:zlib';
+import { zstdCompressSync, zstdDecompress } from 'node:zlib';
 import type { ByteSource } from '../../base/byte-source.ts';
 import { textsTooLong } from '../../dataset/import/refusals.ts';
 import { BLOCK_ROWS } from '../../dataset/table/constants.ts';
@@ -13,16 +13,11 @@ import { blockCount, blockRows, FRAMES_BYTES_MAX, TEXT_FRAME_BYTES_MAX } from '.
 import { type Column, MalformedTable, requireTable, type Table } from '../../dataset/table/table.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 
-const compress = promisify(zstdCompress);
 const decompress = promisify(zstdDecompress);
 const LENGTH_BYTES = 4;
 /** The uncompressed size of one number or time. */
 const INTEGER_BYTES = 8;
 const INTEGER_FRAME_BYTES_MAX = INTEGER_BYTES * BLOCK_ROWS;
-/** zlib works on one chunk of output for each turn of the event loop. With this size, most frames need one turn. */
-const CHUNK_BYTES = 128 * 1024;
-/** The bytes that other threads may be compressing. Beyond that, the caller's thread compresses, so memory stays bounded. */
-const BYTES_AWAY_MAX = 16 * 2 ** 20;
 /** Compression can make random data slightly larger. The size limit for a compressed frame is therefore higher by this factor. */
 const COMPRESSION_GROWTH = 1.01;
 
@@ -32,45 +27,17 @@ export interface TableShape {
   readonly rows: number;
 }
 
-/**
- * Appends the blocks of rows that `fill` puts. Other threads compress the frames while `fill` goes on.
- * @throws AppError `DATASET_TOO_LARGE`
- */
-export async function appendBlocks<Result>(
-  file: KeyedFile,
-  fill: (put: (block: readonly Cells[]) => void) => Promise<Result>,
-): Promise<Result> {
-  let appended = Promise.resolve();
-  let failure: { readonly error: unknown } | undefined;
-  let bytesAway = 0;
-  const compressAway = (content: Uint8Array) => {
-    bytesAway += content.length;
-    return compress(content, { chunkSize: CHUNK_BYTES }).finally(() => {
-      bytesAway -= content.length;
-    });
-  };
-  const append = (frame: Uint8Array) => {
+/** Appends a block of rows. @throws AppError `DATASET_TOO_LARGE` */
+export function appendBlock(file: KeyedFile, block: readonly Cells[]): void {
+  for (const cells of block) {
+    const content = cells instanceof BigInt64Array ? encodeIntegers(cells) : encodeTexts(cells);
+    if (content.length > TEXT_FRAME_BYTES_MAX) throw textsTooLong();
+    const frame = zstdCompressSync(content);
     const length = new Uint8Array(LENGTH_BYTES);
     new DataView(length.buffer).setUint32(0, frame.length);
     file.append(length);
     file.append(frame);
-  };
-  const put = (block: readonly Cells[]) => {
-    if (failure !== undefined) throw failure.error;
-    for (const cells of block) {
-      const content = cells instanceof BigInt64Array ? encodeIntegers(cells) : encodeTexts(cells);
-      if (content.length > TEXT_FRAME_BYTES_MAX) throw textsTooLong();
-      const frame = bytesAway + content.length > BYTES_AWAY_MAX ? zstdCompressSync(content) : compressAway(content);
-      appended = Promise.all([frame, appended])
-        .then(([bytes]) => (failure === undefined ? append(bytes) : undefined))
-        .catch((error: unknown) => {
-          failure ??= { error };
-        });
-    }
-  };
-  const result = await fill(put).finally(() => appended);
-  if (failure !== undefined) throw failure.error;
-  return result;
+  }
 }
 
 /** A table in a file. Close it when done. */
@@ -161,7 +128,7 @@ export class TableFile implements Table {
     const begin = (this.#offsets[frame] as number) + LENGTH_BYTES;
     const compressed = await readExactly(this.#file, begin, (this.#offsets[frame + 1] as number) - begin);
     try {
-      return await decompress(compressed, { maxOutputLength: bytesMax, chunkSize: Math.min(bytesMax, INTEGER_FRAME_BYTES_MAX) + 64 });
+      return await decompress(compressed, { maxOutputLength: bytesMax });
     } catch (error) {
       // Rethrow errors of this machine, such as a lack of memory. They do not mean that the table is malformed.
       if (!isFrameError(error)) throw error;

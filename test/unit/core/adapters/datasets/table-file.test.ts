@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { appendBlocks, TableFile } from '../../../../../core/adapters/datasets/table-file.ts';
+import { appendBlock, TableFile } from '../../../../../core/adapters/datasets/table-file.ts';
 import { KeyedFile } from '../../../../../core/adapters/system/keyed-file.ts';
 import { ByteSource } from '../../../../../core/base/byte-source.ts';
 import { SPREAD_MAX } from '../../../../../core/dataset/table/constants.ts';
@@ -33,9 +33,7 @@ const { key } = keyed(folder);
 async function writeTable(place: string, table: Table): Promise<Buffer> {
   rmSync(place, { force: true });
   await KeyedFile.write(place, key, async (file) => {
-    await appendBlocks(file, async (put) => {
-      for await (const block of blocksOf(table)) put(block);
-    });
+    for await (const block of blocksOf(table)) appendBlock(file, block);
   });
   return buffer(KeyedFile.pieces({ path: place, key }));
 }
