@@ -9,6 +9,8 @@ import { z } from 'zod';
 import { authoritiesMax, networkNameMax, proxiesMax } from '../core/base/limits.ts';
 import { readingAnswers } from '../core/dataset/import/answers.ts';
 import { datasetView } from '../core/operations/datasets.ts';
+import { feedChoice, feedView } from '../core/operations/feeds.ts';
+import { listingName } from '../core/operations/listings.ts';
 import { ceremonyView } from '../core/operations/network.ts';
 import { dryRunView, requirementWordsView } from '../core/operations/requests.ts';
 import {
@@ -30,6 +32,7 @@ import {
   topicName,
   wei,
 } from '../core/operations/shapes.ts';
+import { subscriptionView } from '../core/operations/subscriptions.ts';
 import { type OperationName, operations } from '../core/operations/table.ts';
 import { seriesView, statisticsView, tablePlace, tableView } from '../core/operations/tables.ts';
 import { monthPattern, noteLengthMax } from '../core/sharing/settlement.ts';
@@ -61,9 +64,10 @@ import {
 
 /**
  * The process that handles a call. `vault` is the process that holds the keys of the active profile.
+ * `delegate` runs that profile's sources, feeds and subscriptions, with keys of its own (main/delegates.ts).
  * `operator` is the process that manages a local network. The request's `networkId` selects that network.
  */
-export type Answerer = 'main' | 'vault' | 'data' | 'operator';
+export type Answerer = 'main' | 'vault' | 'delegate' | 'data' | 'operator';
 
 export interface Channel<Request extends z.ZodType = z.ZodType, Response extends z.ZodType = z.ZodType> {
   readonly answeredBy: Answerer;
@@ -88,8 +92,8 @@ const task = <Request extends z.ZodType, Response extends z.ZodType>(
 ): Channel<Request, Response> => ({ answeredBy, request, response, task: { cancellable } });
 
 /** Lets windows call these operations of the member's program. A window can call no other operation. */
-function ofMember<const Name extends OperationName>(...names: Name[]) {
-  return Object.fromEntries(names.map((name) => [name, { answeredBy: 'vault', ...operations[name] }])) as unknown as {
+function ofMember<const Name extends OperationName>(answeredBy: 'vault' | 'delegate', names: Name[]) {
+  return Object.fromEntries(names.map((name) => [name, { answeredBy, ...operations[name] }])) as unknown as {
     readonly [Each in Name]: Channel<(typeof operations)[Each]['request'], (typeof operations)[Each]['response']>;
   };
 }
@@ -100,6 +104,12 @@ function withoutPath<Name extends OperationName, Request extends z.ZodType>(
 ): Channel<Request, (typeof operations)[Name]['response']> {
   return { answeredBy: 'vault', ...operations[name], request };
 }
+
+const ofDelegate = <Request extends z.ZodType, Response extends z.ZodType>(
+  name: OperationName,
+  request: Request,
+  response: Response,
+): Channel<Request, Response> => ({ answeredBy: 'delegate', ...operations[name], request, response });
 
 const name = shortName;
 const datasetName = line(200).trim().min(1);
@@ -129,6 +139,10 @@ const authoritiesChange = z.strictObject({
   name: name.exactOptional(),
   renew: z.boolean(),
 });
+/** A delegate has one pseudonym, so the window chooses none. */
+const ownFeedChoice = feedChoice.omit({ pseudonymIndex: true });
+/** Where a subscription's deliveries go: a folder with a Delta table, or one growing CSV file. */
+const deliveredInto = z.enum(['table', 'csv']);
 const settledMonth = z.string().regex(monthPattern);
 const blockRef = z.strictObject({ networkId: localId, number: z.int().min(0) });
 
@@ -221,7 +235,7 @@ export const contract = {
   'file.inspect': task('data', z.strictObject({ file: token, more: moreFiles, answers: readingAnswers.exactOptional() }), inspectionView),
 
   // The active profile
-  ...ofMember(
+  ...ofMember('vault', [
     'dataset.list',
     'dataset.summary',
     'dataset.get',
@@ -303,7 +317,23 @@ export const contract = {
     'fees.setLimit',
     'ceremony.get',
     'ceremony.contribute',
-  ),
+    'listing.search',
+    'listing.get',
+    'listing.preview',
+    'listing.suggest',
+    'listing.add',
+    'listing.end',
+    'listing.mine',
+    'listing.approve',
+    'listing.deposits',
+    'listing.limitDeposits',
+    'order.place',
+    'order.list',
+    'order.cancel',
+    'delegate.list',
+    'delegate.change',
+    'delegate.end',
+  ]),
   // The main process adds the path to these calls. The path comes from a dialog, or from the token of a file that the user chose.
   'dataset.import': {
     ...withoutPath(
@@ -335,6 +365,57 @@ export const contract = {
       buckets: z.int().min(10).max(4000),
     }),
     seriesView,
+  ),
+
+  // The active profile's delegate. The first source or subscription creates it. Until then, the three lists are empty.
+  ...ofMember('delegate', [
+    'source.list',
+    'source.get',
+    'source.renewToken',
+    'source.series',
+    'source.recent',
+    'source.remove',
+    'feed.change',
+    'feed.list',
+    'feed.get',
+    'feed.periods',
+    'feed.pause',
+    'feed.resume',
+    'feed.end',
+    'feed.approve',
+    'subscription.list',
+    'subscription.get',
+    'subscription.periods',
+    'subscription.change',
+    'subscription.resume',
+    'subscription.stop',
+  ]),
+  /** If `url` is null, a dialog asks for a folder. The answer is null if the user cancels. */
+  'source.add': {
+    ...ofDelegate(
+      'source.add',
+      operations['source.add'].request.extend({
+        url: line(400)
+          .regex(/^(?!file:)[a-z][a-z.]+:\/\//)
+          .nullable(),
+        tls: z.strictObject({ certificate: token, key: token }).optional(),
+      }),
+      operations['source.add'].response.nullable(),
+    ),
+    task: { cancellable: false },
+  },
+  'feed.plan': ofDelegate('feed.plan', ownFeedChoice, operations['feed.plan'].response),
+  'feed.add': ofDelegate('feed.add', ownFeedChoice, feedView),
+  /** With `into`, these two channels show a dialog first. The answer is null if the user cancels. */
+  'subscription.add': ofDelegate(
+    'subscription.add',
+    operations['subscription.add'].request.omit({ path: true, pseudonymIndex: true }).extend({ into: deliveredInto.optional() }),
+    subscriptionView.nullable(),
+  ),
+  'subscription.into': ofDelegate(
+    'subscription.into',
+    operations['subscription.into'].request.omit({ path: true }).extend({ into: deliveredInto }),
+    subscriptionView.nullable(),
   ),
 
   // Operating a network
@@ -504,6 +585,8 @@ export const events = {
   'app.show': z.strictObject({ about: aboutView, profile: localId.nullable() }),
   /** The user has opened an invitation link. The window asks the user before it follows the link. */
   'app.invited': invitationView,
+  /** The user has opened a listing's link. The window asks the user before it follows the link. */
+  'app.listing': z.strictObject({ link: listingName }),
   /** The user has chosen a page in the Help menu. `page` is the page's path in the project. */
   'app.help': z.strictObject({ page: z.string().max(80) }),
   /** A menu command for the window to run. The commands from `home` to `activity` each open a screen. */
