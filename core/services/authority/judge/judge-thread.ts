@@ -6,10 +6,12 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { temporaryFolder } from '../../../adapters/datasets/keyed-folder.ts';
 import { type ExpectedTable, openTable, type TableKey } from '../../../adapters/datasets/received-table.ts';
+import { withTable } from '../../../adapters/datasets/table-folder.ts';
 import { previewOfReceived } from '../../../adapters/datasets/table-preview.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { previewHash } from '../../../dataset/table/preview.ts';
 import { FALSE_PREVIEW } from '../../../dataset/table/preview-shape.ts';
+import { type Delivery, FALSE_DELIVERY, matchesDelivery } from '../../../sharing/listings/delivery.ts';
 import type { Judgement } from '../../../sharing/trade/messages.ts';
 import type { PreviewClaim } from '../../../sharing/trade/preview-claim.ts';
 
@@ -23,12 +25,15 @@ export interface JudgedFile {
 
 export interface JudgedSale extends JudgedFile {
   readonly preview: PreviewClaim | null;
+  readonly delivery: Delivery | null;
 }
 
-async function judge({ ciphertext, folder: path, key, expected, preview }: JudgedSale): Promise<Judgement> {
+async function judge({ ciphertext, folder: path, key, expected, preview, delivery }: JudgedSale): Promise<Judgement> {
   const folder = temporaryFolder(path);
   const verdict = await openTable(ciphertext, folder, key, expected, await loadPoseidon(), {});
   if (!verdict.ok) return verdict;
+  if (delivery !== null && !(await withTable(folder, (table) => matchesDelivery(table, delivery))))
+    return { ok: false, step: 4, reason: FALSE_DELIVERY };
   if (preview === null || previewHash(await previewOfReceived(folder, preview.level)) === preview.hash) return { ok: true };
   return { ok: false, step: 4, reason: FALSE_PREVIEW };
 }

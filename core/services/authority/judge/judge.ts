@@ -22,6 +22,7 @@ import { readPublishedAnswer } from '../../../proofs/conditions/answer.ts';
 import { readPublishedRequirement } from '../../../proofs/conditions/encoding.ts';
 import { textsAsked } from '../../../proofs/conditions/texts.ts';
 import type { ChainDataRecord } from '../../../sharing/chain-reader.ts';
+import { type Delivery, deliveryIn } from '../../../sharing/listings/delivery.ts';
 import type { NetworkAuthority, NetworkProxy } from '../../../sharing/network-file.ts';
 import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
 import { identityOfDataset, type RecordPlace, readHeader } from '../../../sharing/trade/header-check.ts';
@@ -61,6 +62,7 @@ export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
 interface Promised {
   readonly asked: JudgedFile['expected']['asked'];
   readonly preview: PreviewClaim | null;
+  readonly delivery: Delivery | null;
 }
 
 export class Judge {
@@ -200,7 +202,7 @@ export class Judge {
     throw new Error(`the two checks disagree: the first failed at step ${first.step}, the second at step ${second.step}`);
   }
 
-  async #judgeOnce(offer: TradeOffer, { asked, preview }: Promised): Promise<Judgement> {
+  async #judgeOnce(offer: TradeOffer, { asked, preview, delivery }: Promised): Promise<Judgement> {
     const { access, chain, trade, network, folder } = this.#options;
     const proxies = trade.markets().find(({ address }) => address === offer.market)?.proxies ?? [];
     const record = await chain.dataRecord(offer.datasetId);
@@ -211,7 +213,7 @@ export class Judge {
       const opened = await this.#open(record, await access.saleKey(identityOfDataset(network, record), offer), place, proxies);
       if ('reason' in opened) return { ok: false, step: 1, reason: opened.reason };
       const { datasetId, datasetRoot } = record;
-      const file: JudgedSale = { ...opened, expected: { datasetId, datasetRoot, asked }, preview };
+      const file: JudgedSale = { ...opened, expected: { datasetId, datasetRoot, asked }, preview, delivery };
       return await this.#inThread<Judgement>(new URL('./judge-thread.ts', import.meta.url), file);
     } finally {
       await rm(place, { recursive: true, force: true });
@@ -241,7 +243,7 @@ export class Judge {
   }
 
   /**
-   * Reads the requirement, the positions of the offered columns and the preview from the published JSON of the request and the offer.
+   * Reads the requirement, the positions of the offered columns, the preview and the delivery from the JSON of the request and the offer.
    * `asked` is null if either JSON text does not match its hash on the chain.
    * The judge does not blame the owner for such a mismatch, because the buyer was able to see the mismatch before buying.
    */
@@ -253,7 +255,7 @@ export class Judge {
     const { words, answer } = await trade.offerWords(offerId);
     const columns = requirement === null ? null : readPublishedAnswer(words, requirement, answer, hash);
     const asked = requirement && columns && { requirement, positions: columns.columns.map(({ position }) => position) };
-    return { asked, preview: bindingClaimIn(words) };
+    return { asked, preview: bindingClaimIn(words), delivery: deliveryIn(words) };
   }
 
   async #inThread<Answer>(script: URL, data: object): Promise<Answer> {
@@ -307,9 +309,9 @@ export class Judge {
   }
 }
 
-/** Returns the cache key of a judgement. It consists of the dataset id, the text values that the request asks for, and the preview. */
-function judgedOf({ datasetId }: TradeOffer, { asked, preview }: Promised): string {
-  return JSON.stringify([datasetId, asked === null ? [] : textsAsked(asked.requirement, asked.positions), preview]);
+/** Returns the cache key of a judgement: the dataset id, the text values that the request asks for, the preview and the delivery. */
+function judgedOf({ datasetId }: TradeOffer, { asked, preview, delivery }: Promised): string {
+  return JSON.stringify([datasetId, asked === null ? [] : textsAsked(asked.requirement, asked.positions), preview, delivery]);
 }
 
 function notComparable(what: Sentence): AppError {

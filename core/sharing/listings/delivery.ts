@@ -1,0 +1,87 @@
+/**
+ * An offer for a feed's period says which period and which columns its table has (docs/spec/deliveries.md).
+ * The description's hash is on the chain, so the buyer and the judge hold the owner to the same claim. Neither needs the listing for it.
+ */
+import { sha256 } from '@noble/hashes/sha2.js';
+import { z } from 'zod';
+import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
+import { floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
+import { type Column, EMPTY, type Table } from '../../dataset/table/table.ts';
+import { hexOfLength } from '../enrolment.ts';
+import type { PeriodRange } from './periods.ts';
+
+export const DELIVERY_VERSION = 1;
+/** A judge compares a sale with a `delivery` of version 1. */
+export const DELIVERY_RULE = 'delivery:1';
+/** Why a sale fails step 4 of the judge's check. Stored purchases hold this text. */
+export const FALSE_DELIVERY = 'the table differs from the period or the columns of the offer';
+/** The room for `units`, as JSON. The rest of an offer's description needs the remaining bytes. */
+const UNITS_BYTES_MAX = 2000;
+
+export const deliverySchema = z.object({
+  version: z.literal(DELIVERY_VERSION),
+  listing: hexOfLength(32),
+  period: z.int().min(0),
+  /** Unix milliseconds. The period holds `from`, but not `to`. */
+  from: z.int(),
+  to: z.int(),
+  columns: hexOfLength(32),
+  /** The unit of each listed column. The table lacks the unit of a silent series, and the hash cannot be checked without it. */
+  units: z.array(z.string().max(100)).max(COLUMNS_MAX),
+});
+/** The field `delivery` of an offer's description. */
+export type Delivery = z.infer<typeof deliverySchema>;
+
+/** A column of a feed's listing. A column of the kind `time` is left out of the claim. */
+export type ListedColumn = Pick<Column, 'title' | 'unit'> & Partial<Pick<Column, 'kind'>>;
+
+const seriesIn = (columns: readonly ListedColumn[]) => columns.filter(({ kind }) => kind !== 'time');
+
+export function columnsHash(columns: readonly ListedColumn[]): Hex {
+  return toHex(sha256(utf8(JSON.stringify(['vouchsafe delivery columns', ...seriesIn(columns).map(({ title, unit }) => [title, unit])]))));
+}
+
+/** Whether offers have room for the claim of a feed with these columns. */
+export function fitsInOffers(columns: readonly ListedColumn[]): boolean {
+  return utf8(JSON.stringify(seriesIn(columns).map(({ unit }) => unit))).length <= UNITS_BYTES_MAX;
+}
+
+/** Returns the claim for a period. `columns` are those of the subscriber's version of the listing. */
+export function deliveryOf(listing: Hex, period: number, { fromMs, toMs }: PeriodRange, columns: readonly ListedColumn[]): Delivery {
+  const units = seriesIn(columns).map(({ unit }) => unit);
+  return { version: DELIVERY_VERSION, listing, period, from: fromMs, to: toMs, columns: columnsHash(columns), units };
+}
+
+/** Reads the claim in an offer's description. Returns null if there is none that this program can check. */
+export function deliveryIn(words: string): Delivery | null {
+  try {
+    return deliverySchema.safeParse(Object(JSON.parse(words)).delivery).data ?? null;
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}
+
+/** Whether a table is what the claim says: the time, then the listed columns, then any columns of later versions. */
+export async function matchesDelivery(table: Table, delivery: Delivery): Promise<boolean> {
+  const [time, ...series] = table.columns;
+  if (time?.kind !== 'time' || series.length < delivery.units.length) return false;
+  const listed = delivery.units.map((unit, index) => ({ title: series[index]?.title ?? '', unit }));
+  if (columnsHash(listed) !== delivery.columns) return false;
+  for (const [index, { unit }] of listed.entries()) if (series[index]?.unit !== unit && !(await isSilent(table, index + 1))) return false;
+  const [from, to, second] = [BigInt(delivery.from), BigInt(delivery.to), powerOfTen(time.decimals)];
+  const isOutside = (cell: bigint) => {
+    const ms = floorDivide(cell * 1000n, second);
+    return cell === EMPTY || ms < from || ms >= to;
+  };
+  for await (const block of table.integers(0)) if (block.some(isOutside)) return false;
+  return true;
+}
+
+/** A series without readings is a text column of empty cells, because the format has no empty number column. */
+export async function isSilent(table: Table, position: number): Promise<boolean> {
+  if (table.columns[position]?.kind !== 'text') return false;
+  for await (const block of table.texts(position)) if (block.some((text) => text !== '')) return false;
+  return true;
+}
