@@ -11,13 +11,13 @@ import { notPossible } from './refusals.ts';
 /** The number of cells buffered for one row group. */
 const GROUP_CELLS = 1 << 20;
 
-/** @throws AppError `EXPORT_NOT_POSSIBLE` */
-export async function* parquetOf(table: ExportedTable): AsyncGenerator<Uint8Array> {
+/** With `doubles`, whole numbers are doubles like all others. @throws AppError `EXPORT_NOT_POSSIBLE` */
+export async function* parquetOf(table: ExportedTable, { doubles = false } = {}): AsyncGenerator<Uint8Array> {
   const { columns, names, long } = table;
   const output = new ByteWriter();
   const schema = [
     { name: 'table', num_children: columns.length },
-    ...columns.map((column, position) => elementOf(column, names[position] ?? '', long[position] === true)),
+    ...columns.map((column, position) => elementOf(column, names[position] ?? '', long[position] === true, doubles)),
   ];
   const file = new ParquetWriter({ writer: output, schema, createdBy: 'Vouchsafe' });
   const written = () => {
@@ -37,7 +37,7 @@ export async function* parquetOf(table: ExportedTable): AsyncGenerator<Uint8Arra
   };
   for await (const block of table.blocks()) {
     for (const [position, cells] of block.entries())
-      append(kept[position] as unknown[], columns[position] as Column, cells, long[position] === true);
+      append(kept[position] as unknown[], columns[position] as Column, cells, long[position] === true, doubles);
     if ((kept[0]?.length ?? 0) * columns.length >= GROUP_CELLS) yield await writeGroup();
   }
   if ((kept[0]?.length ?? 0) > 0) yield await writeGroup();
@@ -45,14 +45,14 @@ export async function* parquetOf(table: ExportedTable): AsyncGenerator<Uint8Arra
   yield written();
 }
 
-function elementOf({ kind, decimals }: Column, name: string, isLong: boolean): SchemaElement {
+function elementOf({ kind, decimals }: Column, name: string, isLong: boolean, doubles: boolean): SchemaElement {
   const element = { name, repetition_type: 'OPTIONAL' } as const;
   if (kind === 'text') return { ...element, type: 'BYTE_ARRAY', converted_type: 'UTF8' };
   if (isLong) {
     const digits = { precision: 38, scale: Math.max(decimals, 0) };
     return { ...element, ...digits, type: 'FIXED_LEN_BYTE_ARRAY', type_length: 16, converted_type: 'DECIMAL' };
   }
-  if (kind === 'number') return { ...element, type: decimals === 0 ? 'INT64' : 'DOUBLE' };
+  if (kind === 'number') return { ...element, type: decimals === 0 && !doubles ? 'INT64' : 'DOUBLE' };
   const unit = (['MILLIS', 'MICROS', 'NANOS'] as const)[timestampDecimals(decimals) / 3 - 1] ?? 'NANOS';
   return { ...element, type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: true, unit } };
 }
@@ -62,7 +62,7 @@ function timestampDecimals(decimals: number): number {
   return Math.max(3, Math.ceil(decimals / 3) * 3);
 }
 
-function append(target: unknown[], { kind, decimals }: Column, cells: Cells, isLong: boolean): void {
+function append(target: unknown[], { kind, decimals }: Column, cells: Cells, isLong: boolean, doubles: boolean): void {
   const factor = 10n ** BigInt(timestampDecimals(decimals) - Math.max(decimals, 0));
   for (const cell of cells) target.push(exportedValue(cell));
 
@@ -70,7 +70,7 @@ function append(target: unknown[], { kind, decimals }: Column, cells: Cells, isL
     if (typeof cell === 'string') return cell === '' ? null : cell;
     if (cell === EMPTY) return null;
     if (isLong) return cell * powerOfTen(Math.max(-decimals, 0));
-    if (kind === 'number') return decimals === 0 ? cell : Number(decimalText(cell, decimals));
+    if (kind === 'number') return decimals === 0 && !doubles ? cell : Number(decimalText(cell, decimals));
     const time = cell * factor;
     if (time >= INTEGER_END || time <= -INTEGER_END) throw notPossible(say`The table has times that a Parquet file cannot hold.`);
     return time;

@@ -1,0 +1,51 @@
+/** Fits deliveries into the columns of a growing table. A column keeps its place, name and kind for ever, and new ones go at the end. */
+import { z } from 'zod';
+import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
+import { type BlockTable, blocksOf, type Cells } from '../../../dataset/table/exported.ts';
+import { floorDivide, powerOfTen } from '../../../dataset/table/integers.ts';
+import { type Column, EMPTY, type Table } from '../../../dataset/table/table.ts';
+import { isSilent } from '../../../sharing/listings/delivery.ts';
+import { tooManyColumns } from './refusals.ts';
+import { type Series, seriesShape } from './shapes.ts';
+
+/** A column after the time. `position` is its place in a delivery. */
+export const heldColumn = seriesShape.extend({ position: z.int().min(1) });
+export type HeldColumn = z.infer<typeof heldColumn>;
+
+export const TIME_NAME = 'time';
+const MICROSECONDS = 6;
+
+const keyOf = ({ position, title, unit, kind }: HeldColumn) => JSON.stringify([position, title, unit, kind]);
+const placed = (series: readonly Series[]) =>
+  series.filter(({ kind }) => kind !== 'time').map(({ title, unit, kind }, index) => ({ title, unit, kind, position: index + 1 }));
+
+/** Adds the listed columns, and those in which a delivery has values. A silent series shows neither its kind nor its unit. */
+export async function widened(held: readonly HeldColumn[], listed: readonly Series[], table: Table): Promise<HeldColumn[]> {
+  const columns = new Map([...held, ...placed(listed)].map((column) => [keyOf(column), column]));
+  for (const column of placed(table.columns))
+    if (!columns.has(keyOf(column)) && !(await isSilent(table, column.position))) columns.set(keyOf(column), column);
+  if (columns.size >= COLUMNS_MAX) throw tooManyColumns();
+  return [...columns.values()];
+}
+
+/** Returns a delivery with its time in microseconds of UTC, followed by `columns`. A column that the delivery lacks is empty. */
+export function fitted(table: Table, columns: readonly HeldColumn[]): BlockTable {
+  const delivered = new Set(placed(table.columns).map(keyOf));
+  const sources = columns.map((column) => (delivered.has(keyOf(column)) ? column.position : -1));
+  const time: Column = { kind: 'time', title: TIME_NAME, unit: 's', decimals: MICROSECONDS, rounded: false };
+  const [second, micros] = [powerOfTen(table.columns[0]?.decimals ?? 0), powerOfTen(MICROSECONDS)];
+  return {
+    rows: table.rows,
+    columns: [time, ...columns.map((column, index) => table.columns[sources[index] ?? -1] ?? { ...column, decimals: 0, rounded: false })],
+    async *blocks() {
+      for await (const block of blocksOf(table)) {
+        const times = (block[0] as BigInt64Array).map((cell) => floorDivide(cell * micros, second));
+        yield [times, ...columns.map(({ kind }, index) => block[sources[index] ?? -1] ?? emptyCells(kind, times.length))];
+      }
+    },
+  };
+}
+
+function emptyCells(kind: Column['kind'], rows: number): Cells {
+  return kind === 'text' ? new Array<string>(rows).fill('') : new BigInt64Array(rows).fill(EMPTY);
+}

@@ -1,0 +1,56 @@
+/** Writes a subscription's paid deliveries into the buyer's Delta table or CSV file (docs/spec/deliveries.md). */
+import type { PaidDelivery, Series } from '../../../adapters/export/growing/shapes.ts';
+import { assert } from '../../../base/assert.ts';
+import { type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import type { TransferOptions } from '../../../sharing/service-ports.ts';
+import { statedIn } from '../../../sharing/trade/terms-of-use.ts';
+import type { Participant } from '../home/participant.ts';
+
+export interface Deliveries {
+  readonly listingId: Hex;
+  /** The columns of the subscribed version of the listing. */
+  readonly columns: readonly Series[];
+  /** Purchases that are paid, have passed their check, and whose data is in the home. */
+  readonly paid: readonly { readonly offerId: string; readonly period: number }[];
+}
+
+/** A CSV file is copied once for each batch. */
+const BATCH = 200;
+/** Two subscriptions of one feed may share a table. */
+const inTurn = takeTurns();
+
+/**
+ * Adds the deliveries that the table at `path` lacks, oldest first. Without deliveries, it only checks that `path` can be used.
+ * Returns how many deliveries the table holds. If that is fewer than were paid, the table was deleted: call again with all of them.
+ * @throws AppError `FOLDER_HOLDS_OTHER_DATA`, `FOLDER_CHANGED`, `DISK_FULL`, `DISK_NOT_WRITABLE`
+ */
+export function writeDeliveries(
+  participant: Participant,
+  path: string,
+  { listingId, columns, paid }: Deliveries,
+  { signal, onProgress }: TransferOptions = {},
+): Promise<number> {
+  return inTurn(async () => {
+    const tables = await participant.tables;
+    const target = { path, listingId, columns: columns.map(({ title, unit, kind }) => ({ title, unit, kind })) };
+    const offers = new Map(paid.map(({ period, offerId }) => [period, offerId]));
+    const { held, missing } = await tables.deliveriesHeld(target, [...offers.keys()]);
+    const periods = missing.toSorted((left, right) => left - right);
+    for (let done = 0; done < periods.length; done += BATCH) {
+      onProgress?.(done, periods.length);
+      const batch: PaidDelivery[] = [];
+      for (const period of periods.slice(done, done + BATCH)) batch.push(await described(participant, offers.get(period) ?? '', period));
+      await tables.addDeliveries(target, batch, signal ? { signal } : {});
+    }
+    return held + periods.length;
+  });
+}
+
+async function described({ trade, chain }: Participant, offerId: string, period: number): Promise<PaidDelivery> {
+  const offer = await trade.offer(BigInt(offerId));
+  const record = offer && (await chain.dataRecord(offer.datasetId));
+  assert(record !== null, 'a paid delivery must be recorded');
+  const { terms } = statedIn((await trade.offerWords(BigInt(offerId))).words);
+  return { offerId, period, root: toHex(toBigEndian(record.datasetRoot, 32)), terms };
+}
