@@ -3,6 +3,7 @@ import { type Sentence, say, verbatim } from '../core/base/sentence.ts';
 
 const words: Readonly<Record<string, Sentence>> = {
   vault: say`vault`,
+  delegate: say`feeds and subscriptions`,
   data: say`data`,
   prover: say`prover`,
   operator: say`operator`,

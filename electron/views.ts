@@ -26,7 +26,7 @@ import { contentView } from '../core/operations/tables.ts';
 /** The content of an invitation link. The link does not contain the network file. That file must be signed by `signer`. */
 export const invitationView = z.strictObject({ signer: id32, name: line(80).nullable() });
 export type InvitationView = z.infer<typeof invitationView>;
-export const serviceKind = z.enum(['vault', 'data', 'prover', 'operator', 'validator', 'pkg', 'proxy']);
+export const serviceKind = z.enum(['vault', 'delegate', 'data', 'prover', 'operator', 'validator', 'pkg', 'proxy']);
 export type ServiceKind = z.infer<typeof serviceKind>;
 
 /**
@@ -65,6 +65,8 @@ export const profileView = z.strictObject({
   phraseUnseen: z.boolean(),
   /** Whether the profile automatically imports new files from a folder. */
   watchesFolder: z.boolean(),
+  /** The pseudonym of the profile's sources, feeds and subscriptions. Null until the profile has one of them. */
+  delegate: address.nullable(),
 });
 export type ProfileView = z.infer<typeof profileView>;
 /** The name of the network that "Try with sample data" makes. */
@@ -97,6 +99,9 @@ export const settingsView = z.strictObject({
   startNetworks: z.boolean(),
   /** Whether the app keeps proving the readings of published datasets while it is locked. These proofs do not need the profile's keys. */
   proveWhileLocked: z.boolean(),
+  /** Whether sources, feeds and subscriptions go on while the app is locked. Their own key then stays in memory. */
+  keepRunning: z.boolean(),
+  startAtLogin: z.boolean(),
 });
 export type SettingsView = z.infer<typeof settingsView>;
 export const appView = z.strictObject({

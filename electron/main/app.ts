@@ -10,6 +10,8 @@ import { AutoLock, hasLockedHint } from './auto-lock.ts';
 import { Backups } from './backups.ts';
 import { CallRouting, type RoutingPorts, unanswered } from './call-routing.ts';
 import { readLink } from './deep-links.ts';
+import { askDelegate } from './delegate-calls.ts';
+import { Delegates } from './delegates.ts';
 import { Dialogs } from './dialogs.ts';
 import { ChosenFiles } from './files.ts';
 import { Installation } from './installation.ts';
@@ -24,9 +26,10 @@ import { readNetworkText } from './network-files.ts';
 import { Networks } from './networks.ts';
 import { userPlaces } from './places.ts';
 import { Profiles } from './profiles.ts';
-import { endWithServices } from './quit.ts';
+import { endWithServices, quitIfConfirmed } from './quit.ts';
 import type { WindowCalls } from './router.ts';
 import { forgetUnfinishedSample } from './sample.ts';
+import { sampleMarket } from './sample-market.ts';
 import { SecretWindow } from './secret-window.ts';
 import { eventsOfServices } from './service-events.ts';
 import { utilityProcesses } from './service-forks.ts';
@@ -49,7 +52,8 @@ export interface RunningApp {
 /** Assembles the app and shows it in `frame`, which is a window that is already open. */
 export function startApp(frame: WindowFrame): RunningApp {
   const parts = openParts(frame);
-  const { window, words, installation, lock, log, services, show } = parts;
+  const { window, words, installation, lock, log, services, show, delegates } = parts;
+  const quit = () => void quitIfConfirmed(delegates.keepsRunning, words);
   const lockNow = () => void lock.lock().catch((error: unknown) => log(`locking failed: ${english(viewOfError(error).what)}`));
   new AutoLock({
     idleSeconds: () => powerMonitor.getSystemIdleTime(),
@@ -68,13 +72,15 @@ export function startApp(frame: WindowFrame): RunningApp {
       window.tell('app.help', { page });
     },
     lock: lockNow,
+    quit,
   });
   parts.tray.update = showTray({
     words,
     isUnlocked: () => lock.state === 'unlocked',
+    keepsRunning: () => delegates.keepsRunning,
     open: () => window.show(),
     lock: lockNow,
-    quit: () => app.quit(),
+    quit,
   });
   endWithServices(services);
   watchForUpdates(() => installation.state.settings.updates, log);
@@ -89,7 +95,8 @@ export function startApp(frame: WindowFrame): RunningApp {
         if (!answer.ok) return showWarning(answer.error, words);
         if ('about' in answer.value) return show(answer.value.about, null);
         window.show();
-        window.tell('app.invited', answer.value.invitation);
+        if ('listing' in answer.value) window.tell('app.listing', { link: answer.value.listing });
+        else window.tell('app.invited', answer.value.invitation);
       });
     },
     showWindow: () => window.show(),
@@ -112,7 +119,7 @@ function openParts(frame: WindowFrame) {
   nativeTheme.themeSource = installation.state.settings.theme;
   window.show();
 
-  const { logs, log, services, tasks } = openServices(window);
+  const { logs, log, services, tasks } = openServices(window, () => tray.update());
   const files = new ChosenFiles();
   const networkText = (token: string) => files.text(token, readNetworkText);
   const secretWindow = new SecretWindow(() => window.window, language);
@@ -128,14 +135,17 @@ function openParts(frame: WindowFrame) {
   const onEvent = eventsOfServices({
     ...{ installation, services, tasks, window, words, openNotice },
     reopen: (profile) => profiles.reopen(profile),
+    reopenDelegate: (profile) => delegates.reopen(profile),
+    isLocked: () => lock.state === 'locked',
   });
 
   const unlocked = () => {
     networks.startWanted();
     validators.startWanted();
-    void profiles.startVaults();
+    void profiles.startVaults().then(() => delegates.startAll());
   };
-  const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked });
+  const stopDelegates = () => delegates.stopAll();
+  const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked, stopDelegates });
   const key = () => lock.key();
   const networks = new Networks({
     changed: () => window.tell('app.changed', {}),
@@ -144,13 +154,15 @@ function openParts(frame: WindowFrame) {
   });
   const validators = new JoinedValidators({ services, installation, places, key, onEvent, networks, networkText });
   const warn = (error: unknown) => showWarning(viewOfError(error), words);
-  const profiles = new Profiles({ services, installation, networks, places, key, ask, onEvent, networkText, log, warn });
+  const stopDelegate = (profile: string) => delegates.stop(profile);
+  const profiles = new Profiles({ services, installation, networks, places, key, ask, onEvent, networkText, log, warn, stopDelegate });
+  const delegates: Delegates = new Delegates({ services, installation, profiles, places, key, onEvent, log });
   const dialogs = new Dialogs(window);
   const askWhereToSave = (defaultPath: string) => dialogs.askWhereToSave(defaultPath);
-  const backups = new Backups({ services, installation, networks, profiles, places, key, ask, askWhereToSave, log });
+  const backups = new Backups({ services, installation, networks, profiles, delegates, places, key, ask, askWhereToSave, log });
   return {
     ...{ window, words, tray, show, installation, places, setAside: unreadable, services, logs, log, tasks, files, networkText },
-    ...{ lock, networks, validators, profiles, backups, dialogs },
+    ...{ lock, networks, validators, profiles, delegates, backups, dialogs },
   };
 }
 type Parts = ReturnType<typeof openParts>;
@@ -165,6 +177,14 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
     requireUnlocked: () => void lock.key(),
     serviceFor: (kind) => (kind === 'vault' ? profiles.vault() : profiles.dataService()),
     operatorOf: (networkId) => networks.operatorOf(networkId),
+    askDelegate: (name, request, context) =>
+      askDelegate(
+        { ...ports, delegates: parts.delegates, vaultOf: (id) => profiles.startVault(id) },
+        profiles.activeId(),
+        { name, request },
+        context,
+      ),
+    onCall: sampleMarket(parts),
     fileOf: (token) => files.get(token),
     askWhereToSave: (defaultPath) => dialogs.askWhereToSave(defaultPath),
     askForFolder: () => dialogs.askForFolder(),
@@ -175,12 +195,13 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
 }
 
 /** Creates the logs, the task list, and the supervisor that manages the service processes. */
-function openServices(window: MainWindow) {
+function openServices(window: MainWindow, updateTray: () => void) {
   const logs = new ServiceLogs();
   const services = new Services(utilityProcesses, logs, () => {
     window.tell('services.changed', {});
     // The answer of `app.get` includes the state of each network, and that state depends on the network's services.
     window.tell('app.changed', {});
+    updateTray();
   });
   const tasks = new Tasks({
     changed: () => window.tell('tasks.changed', {}),
@@ -199,6 +220,7 @@ function newLock(parts: {
   log(line: string): void;
   changed(): void;
   unlocked(): void;
+  stopDelegates(): Promise<void>;
 }): Lock {
   const { installation, services, tasks, files, secretWindow, changed, unlocked } = parts;
   const proofs = new LockedProofs(services, parts.log);
@@ -213,13 +235,15 @@ function newLock(parts: {
     dismiss: () => secretWindow.dismiss(),
     locking: async () => {
       tasks.cancelOfMain();
+      const stopping = installation.state.settings.keepRunning ? undefined : parts.stopDelegates();
       const goesOn = installation.state.settings.proveWhileLocked && (await proofs.leave());
       await services.stopKinds(['vault', 'operator', ...(goesOn ? [] : (['data', 'prover'] as const))]);
       if (goesOn) void proofs.endWith(() => lock.state === 'locked');
+      await stopping;
       files.clear();
       tasks.forgetEnded();
     },
-    leaving: () => services.stopKinds(['proxy', 'pkg', 'validator']),
+    leaving: () => parts.stopDelegates().then(() => services.stopKinds(['proxy', 'pkg', 'validator'])),
     changed,
     wait: (ms) => setTimeout(ms),
   });

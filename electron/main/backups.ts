@@ -6,9 +6,12 @@
 import { rm } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';
 import { clearInterruptedRestores } from '../../core/adapters/home/interrupted-restores.ts';
+import { takeTurns } from '../../core/base/in-turn.ts';
 import type { Handlers } from '../../core/services/hosting/link.ts';
 import type { ResponseOf, SecretPurpose } from '../ipc-contract.ts';
 import type { CallContext } from './call-routing.ts';
+import { delegateHome, delegateKey } from './delegate-key.ts';
+import type { Delegates } from './delegates.ts';
 import type { Installation } from './installation.ts';
 import { networkOf, readNetworkText } from './network-files.ts';
 import type { Networks } from './networks.ts';
@@ -25,6 +28,7 @@ export interface BackupPorts {
   readonly installation: Installation;
   readonly networks: Networks;
   readonly profiles: Profiles;
+  readonly delegates: Delegates;
   readonly places: UserPlaces;
   key(): Uint8Array;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
@@ -34,16 +38,19 @@ export interface BackupPorts {
 
 export class Backups {
   readonly #ports: BackupPorts;
+  /** Two backups of a profile would share the file for its delegate. */
+  readonly #inTurn = takeTurns();
 
   constructor(ports: BackupPorts) {
     this.#ports = ports;
   }
 
-  /** Saves the active profile. */
+  /** Saves the active profile, with its delegate. */
   async save(context: CallContext): Promise<ResponseOf<'backup.save'>> {
-    const { installation, profiles, places } = this.#ports;
+    const { installation, profiles, delegates, places } = this.#ports;
     const id = profiles.activeId();
-    const saved = await this.#save(installation.profile(id).name, places.profile(id), context);
+    const homes = () => ({ ...this.#home(places.profile(id)), ...(delegates.has(id) && this.#delegate(id)) });
+    const saved = await this.#inTurn(() => this.#save(installation.profile(id).name, homes, context));
     if (saved.saved) installation.updateProfile(id, { lastBackupAtMs: Date.now() });
     return saved;
   }
@@ -51,16 +58,16 @@ export class Backups {
   async saveNetwork(id: string, context: CallContext): Promise<ResponseOf<'ownNetwork.saveBackup'>> {
     const { installation, networks, places } = this.#ports;
     const copyLedger = ({ folder }: { readonly folder: string }) => networks.copyLedger(id, folder);
-    const saved = await this.#save(networks.nameOf(id), places.network(id), context, { copyLedger });
+    const saved = await this.#save(networks.nameOf(id), () => this.#home(places.network(id)), context, { copyLedger });
     if (saved.saved) installation.updateNetwork(id, { lastBackupAtMs: Date.now() });
     return saved;
   }
 
-  async #save(name: string, home: string, context: CallContext, answers: Handlers = {}): Promise<ResponseOf<'backup.save'>> {
+  async #save(name: string, homes: () => object, context: CallContext, answers: Handlers = {}): Promise<ResponseOf<'backup.save'>> {
     const file = await this.#ports.askWhereToSave(`${name.replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.vouchsafe-backup`);
     const passphrase = file === null ? null : await this.#passphrase(true);
     if (file === null || passphrase === null) return { saved: false, bytes: 0 };
-    const request = { ...this.#home(home), file, passphrase };
+    const request = { ...homes(), file, passphrase };
     const { bytes } = await askOnce<{ bytes: number }>('backup', 'save', request, { ...context, log: this.#ports.log, answers });
     return { saved: true, bytes };
   }
@@ -72,7 +79,7 @@ export class Backups {
     const passphrase = await this.#passphrase(false);
     if (passphrase === null) throw new DOMException('cancelled', 'AbortError');
     const id = newLocalId();
-    const request = { ...this.#home(places.profile(id)), network: places.network(id), file, passphrase };
+    const request = { ...this.#home(places.profile(id)), ...this.#delegate(id), network: places.network(id), file, passphrase };
     type Restored = { groups: number[] | null; createdAtMs: number };
     const { groups, createdAtMs } = await askOnce<Restored>('backup', 'restore', request, { ...context, log });
     if (groups === null) return this.#takeIn(id, file);
@@ -105,6 +112,8 @@ export class Backups {
             createdAtMs: Date.now(),
             phraseUnseen: false,
             watchesFolder: false,
+            delegate: null,
+            sampleMachine: null,
             lastBackupAtMs: null,
           },
         ],
@@ -115,6 +124,7 @@ export class Backups {
       await rm(places.profile(profileId), { recursive: true, force: true });
       throw error;
     }
+    if (this.#ports.delegates.has(profileId)) await this.#ports.delegates.of(profileId);
     return { profileId };
   }
 
@@ -126,6 +136,11 @@ export class Backups {
 
   #home(home: string) {
     return { home, key: this.#ports.key(), artifactFolder: this.#ports.places.artifacts };
+  }
+
+  #delegate(profile: string) {
+    const { home, key } = this.#home(this.#ports.places.profile(profile));
+    return { delegate: { home: delegateHome(home), key: delegateKey(key, profile) } };
   }
 
   async #passphrase(fresh: boolean): Promise<string | null> {

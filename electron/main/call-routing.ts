@@ -47,12 +47,16 @@ export interface RoutingPorts {
   serviceFor(kind: 'vault' | 'data'): Promise<string>;
   /** Returns the id of a network's operator service, and starts that service if needed. @throws AppError `LOCKED`, `NETWORK_UNKNOWN` */
   operatorOf(networkId: string): Promise<string>;
+  /** Passes a call to the active profile's delegate (delegate-calls.ts). @throws AppError `NO_PROFILE` */
+  askDelegate(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown>;
   /** @throws AppError `FILE_TOKEN_UNKNOWN` */
   fileOf(token: string): FileView;
   /** Returns the chosen path, or null if the user cancels. */
   askWhereToSave(suggestion: string): Promise<string | null>;
   /** Returns the chosen path, or null if the user cancels. */
   askForFolder(): Promise<string | null>;
+  /** Hears of each valid call that the lock allows. */
+  onCall?(name: ChannelName): void;
   log(line: string): void;
 }
 
@@ -116,6 +120,7 @@ export class CallRouting {
 
   async #route(name: ChannelName, request: Record<string, unknown>): Promise<unknown> {
     if (!answeredWhileLocked(name)) this.#ports.requireUnlocked();
+    this.#ports.onCall?.(name);
     const { task } = contract[name] as { readonly task?: { readonly cancellable: boolean } };
     const work = async (context: CallContext) => {
       const answer = contract[name].response.safeParse(await this.#answer(name, request, context));
@@ -134,6 +139,7 @@ export class CallRouting {
   async #answer(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown> {
     const { answeredBy } = contract[name];
     if (answeredBy === 'main') return this.#answerHere(name, request, context);
+    if (answeredBy === 'delegate') return this.#ports.askDelegate(name, request, context);
     if (answeredBy === 'operator') {
       const service = await this.#ports.operatorOf(request.networkId as string);
       const chosen = typeof request.file === 'string' && { path: this.#ports.fileOf(request.file).path };

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
 import { type AboutView, id32, line, offerIdText, type RoleName } from '../../core/operations/shapes.ts';
+import { linkOf, listingNameIn } from '../../core/sharing/listings/link.ts';
 import type { InvitationView } from '../views.ts';
 import { linkLengthMax, linkScheme } from './link-scheme.ts';
 
@@ -21,10 +22,13 @@ const network = z.strictObject({
 export function readLink(
   link: string,
   roles: readonly RoleName[] | null,
-): { readonly about: AboutView } | { readonly invitation: InvitationView } {
+): { readonly about: AboutView } | { readonly invitation: InvitationView } | { readonly listing: string } {
   if (link.length > linkLengthMax || !URL.canParse(link)) throw invalid();
   const { protocol, host, pathname, searchParams, username, password, port, hash } = new URL(link);
   if (protocol !== `${linkScheme}:` || username !== '' || password !== '' || port !== '' || hash !== '') throw invalid();
+  const listing = listingNameIn(link);
+  if (listing !== null && roles === null) throw needsProfile();
+  if (listing !== null) return { listing: linkOf(listing) };
   const side = roles?.includes('owner') ? 'owner' : 'consumer';
   const [id, ...more] = pathname.split('/').filter((part) => part !== '');
   if (more.length > 0) throw invalid();

@@ -22,11 +22,11 @@ export class Dialogs {
   }
 
   /**
-   * Reveals a file in the system's file manager. The path must come from an earlier save dialog.
+   * Reveals a file in the system's file manager. The path must come from an earlier save dialog, or be among `known`.
    * @throws AppError `FILE_MISSING`
    */
-  showInFolder(path: string): void {
-    if (!this.#savedTo.has(path) || !existsSync(path))
+  async showInFolder(path: string, known: () => Promise<readonly (string | null)[]>): Promise<void> {
+    if (!(this.#savedTo.has(path) || (await known()).includes(path)) || !existsSync(path))
       throw new AppError('FILE_MISSING', {
         what: 'The saved file was moved or deleted.',
         consequence: 'Vouchsafe still has the data.',
@@ -44,7 +44,7 @@ export class Dialogs {
 
   /** Returns the chosen folder, or null if the user cancels. */
   async askForFolder(): Promise<string | null> {
-    const { canceled, filePaths } = await dialog.showOpenDialog(this.#parent(), { properties: ['openDirectory'] });
+    const { canceled, filePaths } = await dialog.showOpenDialog(this.#parent(), { properties: ['openDirectory', 'createDirectory'] });
     return canceled ? null : (filePaths[0] ?? null);
   }
 

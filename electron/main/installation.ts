@@ -22,8 +22,11 @@ export type KeychainRecord = z.infer<typeof keychainRecord>;
 
 const profileRecord = profileView.extend({
   lastBackupAtMs: z.int().nullable(),
-  /** Older installation files lack this field. */
+  /** Older installation files lack this field and the next two. */
   watchesFolder: z.boolean().default(false),
+  delegate: profileView.shape.delegate.default(null),
+  /** Set for the sample's owner. Her listing and her machine are `wanted` until the user first looks for them. */
+  sampleMachine: z.enum(['wanted', 'made']).nullable().default(null),
 });
 export type ProfileRecord = z.infer<typeof profileRecord>;
 const networkRecord = ownNetworkView.omit({ state: true }).extend({
@@ -58,8 +61,12 @@ const installationSchema = z.strictObject({
   validators: z.array(validatorRecord).max(100).default([]),
   /** The id of the network that "Try with sample data" is still setting up. */
   unfinishedSample: localId.nullable().default(null),
-  /** Older installation files lack `proveWhileLocked`. */
-  settings: settingsView.extend({ proveWhileLocked: z.boolean().default(true) }),
+  /** Older installation files lack these three settings. */
+  settings: settingsView.extend({
+    proveWhileLocked: z.boolean().default(true),
+    keepRunning: z.boolean().default(false),
+    startAtLogin: z.boolean().default(false),
+  }),
 });
 export type InstallationState = z.infer<typeof installationSchema>;
 
@@ -79,6 +86,8 @@ export const emptyInstallation: InstallationState = {
     updates: true,
     startNetworks: true,
     proveWhileLocked: true,
+    keepRunning: false,
+    startAtLogin: false,
   },
 };
 

@@ -8,11 +8,13 @@ import { utf8 } from '../../core/base/bytes.ts';
 import { say } from '../../core/base/sentence.ts';
 import { dataEndings } from '../../core/dataset/import/formats/file-names.ts';
 import type { WatchedFolderView } from '../../core/operations/datasets.ts';
+import type { SubscriptionView } from '../../core/operations/subscriptions.ts';
 import type { RequestOf } from '../ipc-contract.ts';
 import { chosenLanguage } from '../language.ts';
 import type { AppView, SettingsView } from '../views.ts';
 import type { Backups } from './backups.ts';
 import type { MainAnswers } from './call-routing.ts';
+import type { Delegates } from './delegates.ts';
 import { diagnosticsText, logsText } from './diagnostics.ts';
 import type { Dialogs } from './dialogs.ts';
 import type { ChosenFiles } from './files.ts';
@@ -26,6 +28,7 @@ import { sampleFile, type UserPlaces } from './places.ts';
 import { type Profiles, proverId } from './profiles.ts';
 import { trySample } from './sample.ts';
 import type { ServiceLogs } from './service-logs.ts';
+import { setStartAtLogin } from './start-at-login.ts';
 import { statementCsv, statementPage } from './statement.ts';
 import type { Services } from './supervisor.ts';
 import type { Tasks } from './tasks.ts';
@@ -44,6 +47,7 @@ interface AnsweringParts {
   readonly networks: Networks;
   readonly validators: JoinedValidators;
   readonly profiles: Profiles;
+  readonly delegates: Delegates;
   readonly backups: Backups;
   readonly dialogs: Dialogs;
   /** Reads a network file or validator file that the user chose. The window refers to a chosen file by a token instead of its path. */
@@ -89,11 +93,13 @@ function appAnswers(parts: AnsweringParts): MainAnswers {
       window.pageIsThere();
       return viewOf(parts);
     },
-    'app.settings': (change) => {
+    'app.settings': async (change) => {
+      if (change.startAtLogin !== undefined) await setStartAtLogin(change.startAtLogin);
       const settings = { ...installation.state.settings, ...definedOf(change) };
       installation.update({ settings });
       nativeTheme.themeSource = settings.theme;
       if (change.language !== undefined) languageChanged();
+      if (change.keepRunning === false && lock.state === 'locked') await parts.delegates.stopAll();
       return viewOf(parts);
     },
     'app.services': () => services.views(),
@@ -168,7 +174,11 @@ function profileAnswers(parts: AnsweringParts): MainAnswers {
 }
 
 function fileAnswers(parts: AnsweringParts): MainAnswers {
-  const { files, dialogs, networkText, services, profiles } = parts;
+  const { files, dialogs, networkText, services, profiles, delegates } = parts;
+  const deliveredInto = async (profile: string) =>
+    delegates.has(profile)
+      ? (await services.call<SubscriptionView[]>(await delegates.of(profile), 'subscription.list', {})).map(({ into }) => into)
+      : [];
   return {
     'file.choose': async ({ kind }) => {
       const paths = await dialogs.chooseFiles(filtersOf[kind], kind === 'data');
@@ -180,8 +190,10 @@ function fileAnswers(parts: AnsweringParts): MainAnswers {
       if (path !== null) await writeFileAtomically(path, utf8(format === 'csv' ? statementCsv(statement) : statementPage(statement)));
       return { path };
     },
-    'file.show': ({ path }) => {
-      dialogs.showInFolder(path);
+    'file.show': async ({ path }) => {
+      await dialogs.showInFolder(path, async () =>
+        parts.installation.state.activeProfile === null ? [] : deliveredInto(profiles.activeId()),
+      );
       return {};
     },
     'file.sample': () => files.add(sampleFile),
@@ -286,7 +298,7 @@ function viewOf({ installation, lock, networks, setAside }: AnsweringParts): App
     hasSandbox: !app.commandLine.hasSwitch('no-sandbox'),
     lock: lock.state,
     keychain: { mode: keychain.mode, backend, available },
-    profiles: known.map(({ lastBackupAtMs: _, ...profile }) => profile),
+    profiles: known.map(({ lastBackupAtMs: _, sampleMachine: __, ...profile }) => profile),
     activeProfile,
     networks: networks.views(),
     settings,

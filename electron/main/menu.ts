@@ -10,10 +10,11 @@ export interface MenuPorts {
   /** Opens a page of the documentation in the window. */
   help(page: string): void;
   lock(): void;
+  quit(): void;
 }
 
 /** Sets the menu. Returns a function that rebuilds it in the current language. */
-export function setMenu({ words, command, help, lock }: MenuPorts): () => void {
+export function setMenu({ words, command, help, lock, quit: onQuit }: MenuPorts): () => void {
   const isMac = process.platform === 'darwin';
   // Returns a built-in item with a translated label. Electron's default labels are English.
   const own = (role: NonNullable<MenuItemConstructorOptions['role']>, label: Said): MenuItemConstructorOptions => ({
@@ -29,7 +30,7 @@ export function setMenu({ words, command, help, lock }: MenuPorts): () => void {
     };
     const lockNow: MenuItemConstructorOptions = { label: words(say`Lock now`), accelerator: 'CmdOrCtrl+Shift+L', click: lock };
     const about = own('about', say`About Vouchsafe`);
-    const quit = own('quit', say`Quit`);
+    const quit = { label: words(say`Quit`), accelerator: 'CmdOrCtrl+Q', click: onQuit };
     const template: MenuItemConstructorOptions[] = [
       ...(isMac
         ? [{ label: app.name, submenu: [about, separator, settings, lockNow, separator, own('hide', say`Hide Vouchsafe`), quit] }]

@@ -48,6 +48,7 @@ export interface ProfilePorts {
    * The text is the version that the user reviewed, even if the file has changed since then.
    */
   networkText(token: string): Promise<string>;
+  stopDelegate(profile: string): Promise<void>;
   log(line: string): void;
   /** Shows the error in a message box. */
   warn(error: AppError): void;
@@ -234,6 +235,8 @@ export class Profiles {
             createdAtMs: Date.now(),
             phraseUnseen: profile.phrase === 'unseen',
             watchesFolder: false,
+            delegate: null,
+            sampleMachine: null,
             lastBackupAtMs: null,
           },
         ],
@@ -284,7 +287,7 @@ export class Profiles {
     if (profiles.some((profile) => profile.id === activeProfile && isOnIt(profile)))
       installation.update({ activeProfile: profiles.find((profile) => !isOnIt(profile))?.id ?? null });
     for (const { id } of profiles.filter(isOnIt)) {
-      await services.stop(vaultId(id));
+      await Promise.all([services.stop(vaultId(id)), this.#ports.stopDelegate(id)]);
       await whileForgetting(places.profile(id), () =>
         installation.update({ profiles: installation.state.profiles.filter((known) => known.id !== id) }),
       );

@@ -1,9 +1,24 @@
 /** Handles quitting. If the user only closes the window, the services keep running. If the user quits, the app stops the services first. */
-import { app } from 'electron';
+import { app, dialog } from 'electron';
+import { type Said, say } from '../../core/base/sentence.ts';
 import type { Services } from './supervisor.ts';
 
 /** The app exits after this time even if a service has not stopped. */
 const quitMsMax = 15_000;
+
+/** Quits at the user's request. Asks first if that would stop feeds or subscriptions. A signal or a shutdown quits without a question. */
+export async function quitIfConfirmed(keepsRunning: boolean, words: (said: Said) => string): Promise<void> {
+  const question = {
+    type: 'question' as const,
+    title: 'Vouchsafe',
+    message: words(say`Quit Vouchsafe?`),
+    detail: words(say`Your sources take no readings, and your feeds and subscriptions wait, until you start and unlock Vouchsafe again.`),
+    buttons: [words(say`Quit`), words(say`Keep running`)],
+    defaultId: 1,
+    cancelId: 1,
+  };
+  if (!keepsRunning || (await dialog.showMessageBox(question)).response === 0) app.quit();
+}
 
 /** Stops the services before the app exits. */
 export function endWithServices(services: Services): void {
@@ -14,7 +29,7 @@ export function endWithServices(services: Services): void {
     event.preventDefault();
     const force = setTimeout(() => app.exit(0), quitMsMax);
     void services
-      .stopKinds(['vault', 'operator', 'data', 'prover'])
+      .stopKinds(['vault', 'delegate', 'operator', 'data', 'prover'])
       .then(() => services.stopKinds(['proxy', 'pkg']))
       .then(() => services.stopKinds(['validator']))
       .finally(() => {

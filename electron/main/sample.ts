@@ -19,6 +19,7 @@ import { markUnfinished } from './unfinished.ts';
 
 /** The number of sample rows that the owner gets. This many rows are enough to explore the app, and they can be proved in a minute. */
 const sampleRows = 2000;
+export const sampleDatasetName = 'Machine temperature';
 
 export interface SamplePorts {
   readonly services: Services;
@@ -78,13 +79,14 @@ async function makePeople(ports: SamplePorts, network: string, context: CallCont
     'dataset.import',
     {
       path,
-      name: 'Machine temperature',
+      name: sampleDatasetName,
       columns: null,
       pseudonymIndex: 0,
     },
     context,
   );
   context.onProgress({ step: 'import', fraction: 1 });
+  installation.updateProfile(owner, { sampleMachine: 'wanted' });
   installation.update({ activeProfile: owner });
   return { owner, consumer };
 }

@@ -1,9 +1,11 @@
 /** Handles events from services: task progress, notifications and data changes. */
+import { z } from 'zod';
 import { type Said, say } from '../../core/base/sentence.ts';
-import type { AboutView } from '../../core/operations/shapes.ts';
+import { type AboutView, aboutView } from '../../core/operations/shapes.ts';
 import { events } from '../ipc-contract.ts';
+import { delegateId } from './delegate-key.ts';
 import type { Installation } from './installation.ts';
-import { showNotice } from './notifications.ts';
+import { type NoticePorts, showNotice } from './notifications.ts';
 import { vaultId } from './profiles.ts';
 import type { Services } from './supervisor.ts';
 import type { Tasks } from './tasks.ts';
@@ -20,10 +22,13 @@ interface Listeners {
   openNotice(profile: string | null, about: AboutView): void;
   /** Closes a profile's vault and opens it again. */
   reopen(profile: string): Promise<void>;
+  reopenDelegate(profile: string): Promise<void>;
+  isLocked(): boolean;
 }
 
 /** Returns the function that dispatches the events. */
-export function eventsOfServices({ installation, services, tasks, window, words, openNotice, reopen }: Listeners) {
+export function eventsOfServices(listeners: Listeners) {
+  const { installation, services, tasks, window, words, openNotice, reopen } = listeners;
   const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
   const tellOperator = (pkg: string): void => {
     const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
@@ -49,7 +54,9 @@ export function eventsOfServices({ installation, services, tasks, window, words,
   };
   return (service: string, event: string, value: unknown): void => {
     const profile = installation.state.profiles.find(({ id }) => vaultId(id) === service)?.id;
+    const delegateOf = installation.state.profiles.find(({ id }) => delegateId(id) === service)?.id;
     if (event === 'ended') tasks.forgetWork(service);
+    if (delegateOf !== undefined) return hearDelegate(listeners, notices, delegateOf, { event, value });
     if (event === 'work') tasks.noteWork(service, value, (id) => void services.call(service, 'cancelWork', { id }).catch(() => undefined)); // the vault may have stopped
     if (event === 'renewed' && profile !== undefined) void reopen(profile).catch(() => undefined); // the service's state shows the error
     if (event === 'watching' && profile !== undefined && installation.profile(profile).watchesFolder !== value)
@@ -61,4 +68,32 @@ export function eventsOfServices({ installation, services, tasks, window, words,
     const told = topicsEvent.safeParse(value).data;
     if (told !== undefined && (profile === undefined || profile === installation.state.activeProfile)) window.tell('data.changed', told);
   };
+}
+
+/** The window can open only these items of a delegate. Its datasets and offers are not among those of the profile. */
+const aboutDelegate = z.looseObject({ about: aboutView.extend({ kind: z.enum(['source', 'feed', 'subscription']) }) });
+const delegateTopics = ['sources', 'feeds', 'subscriptions'];
+
+function hearDelegate(
+  { installation, services, tasks, window, reopenDelegate, isLocked }: Listeners,
+  notices: NoticePorts,
+  profile: string,
+  { event, value }: { readonly event: string; readonly value: unknown },
+): void {
+  const service = delegateId(profile);
+  const shown = aboutDelegate.safeParse(value).data;
+  if (event === 'renewed') void reopenDelegate(profile).catch(() => undefined); // the service's state shows the error
+  if (event === 'work' && !isLocked()) {
+    const cancel = (id: string) => void services.call(service, 'cancelWork', { id }).catch(() => undefined); // it may have stopped
+    tasks.noteWork(service, shown ?? { ...(value as object), about: null }, cancel);
+  }
+  if (event === 'notice') {
+    const about = shown?.about ?? { kind: 'membership', id: profile, side: 'owner' };
+    // A locked app shows no names, prices or reasons.
+    const hidden = { title: say`A feed or subscription needs you`, body: say`Unlock Vouchsafe to see why.` };
+    showNotice(notices, profile, { ...(value as object), about, ...(isLocked() && hidden) });
+  }
+  if (event !== 'changed' || isLocked() || profile !== installation.state.activeProfile) return;
+  const topics = topicsEvent.safeParse(value).data?.topics.filter((topic) => delegateTopics.includes(topic)) ?? [];
+  if (topics.length > 0) window.tell('data.changed', { topics });
 }

@@ -7,6 +7,8 @@ export interface TrayPorts {
   /** Translates into the user's language. */
   words(said: Said): string;
   isUnlocked(): boolean;
+  /** Whether feeds or subscriptions go on, even while the app is locked. */
+  keepsRunning(): boolean;
   open(): void;
   lock(): void;
   quit(): void;
@@ -22,6 +24,7 @@ export function showTray(ports: TrayPorts): () => void {
         { label: ports.words(say`Open Vouchsafe`), click: ports.open },
         { label: ports.words(say`Lock now`), enabled: ports.isUnlocked(), click: ports.lock },
         { type: 'separator' },
+        ...(ports.keepsRunning() ? [{ label: ports.words(say`Feeds and subscriptions are running`), enabled: false }] : []),
         { label: ports.words(say`Quit`), click: ports.quit },
       ]),
     );

@@ -2,8 +2,11 @@
  * A short-lived process that saves a backup, restores a backup, or rebuilds a profile's history from the profile's recovery phrase.
  * The user can keep using a profile or network while its backup is being saved.
  */
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { z } from 'zod';
-import { kindOfBackup } from '../../core/adapters/home/backup-manifest.ts';
+import { delegateBackup, kindOfBackup } from '../../core/adapters/home/backup-manifest.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { openForBackup, readBackupManifest, rehearseBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
@@ -14,7 +17,9 @@ import { runService } from './service-process.ts';
 
 const path = z.string().min(1).max(4096);
 const homeRequest = z.strictObject({ home: path, key: z.instanceof(Uint8Array), artifactFolder: path });
-const backupRequest = homeRequest.extend({ file: path, passphrase: z.string() });
+/** The home of a profile's delegate, and its key. The delegate's backup travels as one file inside the profile's backup. */
+const delegateHome = homeRequest.pick({ home: true, key: true });
+const backupRequest = homeRequest.extend({ file: path, passphrase: z.string(), delegate: delegateHome.optional() });
 /** A profile's backup is restored into the folder `home`. A network's backup is restored into the folder `network`. */
 const restoreRequest = backupRequest.extend({ network: path });
 
@@ -33,20 +38,29 @@ function named(work: string, progress: Progress): Progress {
 runService(async (_, { main }) => ({
   handlers: {
     save: async (value: unknown, context: CallContext) => {
-      const { home, key, file, passphrase } = backupRequest.parse(value);
+      const { home, key, file, passphrase, delegate } = backupRequest.parse(value);
       const tell = tellOf(context);
       const watch = { signal: context.signal, onProgress: (progress: Progress) => tell(named('backup', progress)) };
       const opened = await openForBackup(home, { key }, (folder) => main.call<boolean>('copyLedger', { folder }));
       // A profile's backup may overwrite an existing file, because the user confirmed the overwrite in the save dialog. A network's backup
       // never overwrites a file, because the file could be another network's only backup.
       const replaces = !('homes' in opened);
-      const { bytes } = await saveBackup(opened, file, passphrase, { ...watch, replaces });
-      // Verify the backup by reading the saved file.
-      await rehearseBackup(file, passphrase, watch);
-      return { bytes };
+      const inner = join(home, delegateBackup);
+      try {
+        if (delegate !== undefined) {
+          await saveBackup(await openForBackup(delegate.home, { key: delegate.key }), inner, passphrase, { ...watch, replaces: true });
+          await rehearseBackup(inner, passphrase, watch);
+        }
+        const { bytes } = await saveBackup(opened, file, passphrase, { ...watch, replaces });
+        // Verify the backup by reading the saved file.
+        await rehearseBackup(file, passphrase, watch);
+        return { bytes };
+      } finally {
+        await rm(inner, { force: true });
+      }
     },
     restore: async (value: unknown, context: CallContext) => {
-      const { home, network, key, file, passphrase } = restoreRequest.parse(value);
+      const { home, network, key, file, passphrase, delegate } = restoreRequest.parse(value);
       const tell = tellOf(context);
       const kind = kindOfBackup(await readBackupManifest(file, passphrase));
       if (kind !== 'person' && kind !== 'network') throw ofOneService(kind);
@@ -57,7 +71,10 @@ runService(async (_, { main }) => ({
         { key },
         { signal: context.signal, onProgress: (progress) => tell(named('backup', progress)) },
       );
-      if (kind === 'person') return { groups: null, createdAtMs };
+      if (kind === 'person') {
+        await restoreDelegate(home, passphrase, delegate, context.signal);
+        return { groups: null, createdAtMs };
+      }
       const { networkShape } = await import('../../core/services/operator/founding/creation.ts');
       return { groups: (await networkShape(network)).groups, createdAtMs };
     },
@@ -74,6 +91,24 @@ runService(async (_, { main }) => ({
   },
   stop: async () => undefined,
 }));
+
+/** Restores the profile's delegate, if it has one. If that fails, the profile is removed again. */
+async function restoreDelegate(
+  home: string,
+  passphrase: string,
+  delegate: z.infer<typeof delegateHome> | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const inner = join(home, delegateBackup);
+  if (delegate === undefined || !existsSync(inner)) return;
+  try {
+    await restoreBackup(inner, passphrase, delegate.home, { key: delegate.key }, { signal });
+  } catch (error) {
+    await rm(home, { recursive: true, force: true });
+    throw error;
+  }
+  await rm(inner);
+}
 
 function ofOneService(kind: string): AppError {
   return new AppError('BACKUP_OF_ONE_SERVICE', {

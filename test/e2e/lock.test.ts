@@ -14,7 +14,7 @@ import { buy, importFewRows, offered, record, requireFewRows } from './small-tra
 const passphrase = 'correct horse battery';
 const id = `0x${'11'.repeat(32)}`;
 /** The kinds of processes that hold a user's keys or data. */
-const personal: readonly ServiceKind[] = ['vault', 'operator', 'data', 'prover'];
+const personal: readonly ServiceKind[] = ['vault', 'delegate', 'operator', 'data', 'prover'];
 /** Names that are visible only while the app is unlocked. */
 const names = ['Ada', 'Carl', 'Machine temperature', 'Sample network', 'few-rows.csv', 'Secret rows'];
 
@@ -268,6 +268,12 @@ async function blockNumber(userData: string): Promise<number> {
 const offerId = '1';
 const networkId = 'network1';
 const file = 'token001';
+const name = 'Oven';
+const approval = { buyer: `0x${'11'.repeat(20)}`, approved: true };
+const feed: RequestOf<'feed.add'> = {
+  ...{ name, source: name, price: '1', columns: [{ series: 'a' }], periodSeconds: 900 },
+  ...{ between: [], checkOnDelivery: true, admits: 'all' },
+};
 const words: RequirementWordsView = { version: 2, slots: [{ asks: 'a', kind: 'text', claims: [] }], keywords: [] };
 
 /** One request for each IPC channel that involves user data. The app must refuse all of them while it is locked. */
@@ -363,6 +369,47 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'received.export': { offerId, format: 'csv' },
   'activity.list': {},
   'activity.export': {},
+  'listing.search': {},
+  'listing.get': { listing: id },
+  'listing.preview': { listing: id },
+  'listing.suggest': { datasetId: id },
+  'listing.add': { datasetId: id, keywords: [], price: '1', admits: 'all', checkOnDelivery: true },
+  'listing.end': { listingId: id },
+  'listing.mine': {},
+  'listing.approve': { listingId: id, ...approval },
+  'listing.deposits': {},
+  'listing.limitDeposits': { limit: '1' },
+  'order.place': { listing: id, pseudonymIndex: 0, waitSeconds: 0 },
+  'order.list': {},
+  'order.cancel': { requestId: id },
+  'delegate.list': {},
+  'delegate.change': { number: 0, workingBalance: '1' },
+  'delegate.end': { number: 0 },
+  'source.add': { name, url: null },
+  'source.list': {},
+  'source.get': { name },
+  'source.renewToken': { name },
+  'source.series': { name },
+  'source.recent': { name, series: [], spanMs: 1000, steps: 1 },
+  'source.remove': { name },
+  'feed.plan': feed,
+  'feed.add': feed,
+  'feed.change': { name },
+  'feed.list': {},
+  'feed.get': { name },
+  'feed.periods': { name },
+  'feed.pause': { name },
+  'feed.resume': { name },
+  'feed.end': { name },
+  'feed.approve': { name, ...approval },
+  'subscription.add': { listing: id, untilMs: 0 },
+  'subscription.list': {},
+  'subscription.get': { subscriptionId: id },
+  'subscription.periods': { subscriptionId: id },
+  'subscription.change': { subscriptionId: id },
+  'subscription.into': { subscriptionId: id, into: 'csv' },
+  'subscription.resume': { subscriptionId: id },
+  'subscription.stop': { subscriptionId: id },
   'person.list': {},
   'person.names': {},
   'person.name': { address: `0x${'11'.repeat(20)}`, name: 'Eve' },

@@ -110,6 +110,13 @@ export const appPlaces: readonly AllowedPlace[] = [
     mustHold: true,
   },
 
+  {
+    file: /^(recorded\/ports\/main--delegate-owner\/start\/request|memory\/[^/]+\/(main|delegate-owner))$/,
+    secret: /^the lock key of the delegate$/,
+    reason: "a key derived from the sealing key opens only the delegate's home, and the main process keeps it for a restart",
+    mustHold: true,
+  },
+
   // People type their names in the main window, and the PKG's operator reads those names.
   {
     file: /^recorded\/(bridge\/call\/(profile\.create\/request|ownNetwork\.(applications|decide)\/answer)|ports\/main--(vault-(owner|consumer)\/identity\.apply\/request|operator-network\/ownNetwork\.(applications|decide)\/answer))$/,

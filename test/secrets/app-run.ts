@@ -11,11 +11,13 @@ import { fileURLToPath } from 'node:url';
 import type { Page } from '@playwright/test';
 import { z } from 'zod';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';
+import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../core/base/bytes.ts';
 import { createPhrase } from '../../core/crypto/key-derivation.ts';
 import { openDocument } from '../../core/crypto/sealed-document.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
+import { delegateKey } from '../../electron/main/delegate-key.ts';
 import { launch, type RunningApp } from '../e2e/app.ts';
 import { ask, until } from '../e2e/bridge.ts';
 import { tradeSample } from '../e2e/sample-trade.ts';
@@ -90,6 +92,8 @@ class AppRun {
     const consumer = await this.#consumerWithTypedPhrase(networkId);
     this.#onNote('two people have joined');
     await this.#import(owner.id);
+    // This starts the owner's delegate. No allowed place gives it the sealing key or a key of the owner.
+    await ask(window, 'source.add', { name: 'Planted source', url: `influx://127.0.0.1:${(await freePorts(1))[0]}` });
     const { offerId } = await tradeSample(window, { owner: owner.id, consumer: consumer.id }, rows);
     this.#onNote('the consumer has received the data');
     const homeOf = (id: string) => this.#path(join('user-data', 'profiles', id));
@@ -120,6 +124,7 @@ class AppRun {
         data: this.#path('data.csv'),
       })),
       { name: 'the sealing key', bytes: key, form: 'number' },
+      { name: 'the lock key of the delegate', bytes: delegateKey(key, owner.id), form: 'number' },
       { name: 'the control value', bytes: utf8(control), form: 'text' },
     ];
     this.#onNote(`searching for ${new Set(secrets.map(({ name }) => name)).size} secrets`);

@@ -23,6 +23,8 @@ const documentPath = 'network\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
  */
 const folderFile = '(?:dataset\\.json|original|column-(?:0|[1-9][0-9]{0,3})|table\\.json|table)';
 const ciphertextPath = 'ciphertexts/[0-9a-f]{64}';
+/** The backup of an app profile's delegate. It is a whole backup file inside the profile's backup, and has the same passphrase. */
+export const delegateBackup = 'delegate.vouchsafe-backup';
 const artifactPath = 'artifacts/[0-9a-f]{64}';
 /** Matches the home folders inside a network's folder. */
 const homeName = '(?:operator|pkg|proxy-[1-9][0-9]?|validator-[1-9][0-9]?-[1-9][0-9]?)';
@@ -36,7 +38,13 @@ const ledgerPath = 'ledger/(?:CURRENT|MANIFEST-[0-9]{6,20}|[0-9]{6,20}\\.(?:ldb|
  */
 const homeKinds = {
   person: {
-    paths: pathsOf(documentPath, `datasets/[0-9a-f]{64}/${folderFile}`, `received/(?:0|[1-9][0-9]{0,77})/${folderFile}`, ciphertextPath),
+    paths: pathsOf(
+      documentPath,
+      `datasets/[0-9a-f]{64}/${folderFile}`,
+      `received/(?:0|[1-9][0-9]{0,77})/${folderFile}`,
+      ciphertextPath,
+      delegateBackup.replace('.', '\\.'),
+    ),
     needed: ['documents/identity', 'network.json'],
   },
   operator: { paths: pathsOf(documentPath, 'genesis\\.json'), needed: ['documents/operator', 'network.json'] },

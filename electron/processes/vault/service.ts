@@ -1,38 +1,31 @@
 /**
  * The vault is the process that holds one profile's keys and runs the profile's workflows, including those in the background.
  * The vault leaves heavy work and untrusted files to another process, the data process.
- * Invariant: no answer from the vault contains a key. Only Electron's main process can ask for the recovery phrase.
- * The main process shows the phrase in a separate window for secrets.
+ * Invariant: no answer from the vault contains a key of the profile. Only Electron's main process can ask for the recovery phrase,
+ * which it shows in a separate window for secrets, or for a delegate's keys, which it passes to that delegate's process.
  */
 
 import { z } from 'zod';
-import { onSlowService } from '../../../core/adapters/http/connection/slow-services.ts';
 import { AppError } from '../../../core/base/app-error.ts';
-import { english, say } from '../../../core/base/sentence.ts';
-import { path } from '../../../core/operations/shapes.ts';
+import { say } from '../../../core/base/sentence.ts';
+import { shortName, wei } from '../../../core/operations/shapes.ts';
 import { type OperationName, operations } from '../../../core/operations/table.ts';
 import { tablePlace } from '../../../core/operations/tables.ts';
 import type { CallContext, Link } from '../../../core/services/hosting/link.ts';
 import type { Agenda } from '../../../core/services/member/agenda/agenda.ts';
 import { roleNames } from '../../../core/services/member/answers/identity.ts';
-import { warnOfAuthority } from '../../../core/services/member/answers/network.ts';
+import { importPresets } from '../../../core/services/member/datasets/import-presets.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant, openParticipant, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
-import { sealingTask } from '../../../core/services/member/home/sealing-task.ts';
-import type { Member, MemberHost } from '../../../core/services/member/member.ts';
+import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { enrolFirst } from '../../../core/services/member/membership/upkeep.ts';
-import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
-import { progressShown } from '../../../core/services/member/progress.ts';
+import type { MemberProgram } from '../../../core/services/member/program.ts';
 import { readingsUnderWay } from '../../../core/services/member/trade/readings-needed.ts';
-import { inLanguage } from '../../language.ts';
 import { serviceWords } from '../../service-words.ts';
+import { homeConfig, operationHandlers, runProgram } from '../member-service.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { remoteWorkplace } from './workplace.ts';
 
-const configShape = z.strictObject({
-  home: path,
-  key: z.custom<Uint8Array>((key) => key instanceof Uint8Array && key.length === 32, 'must be 32 bytes'),
-  artifactFolder: path,
+const configShape = homeConfig.extend({
   create: z.strictObject({ networkFile: z.string().max(1 << 20), phrase: z.string().max(1024).exactOptional() }).exactOptional(),
 });
 
@@ -41,50 +34,25 @@ const PEER_WAIT_MS = 30_000;
 
 /** Starts the vault. If `config` has the field `create`, creates the home first. */
 export async function startVault(config: unknown, surroundings: Surroundings): Promise<StartedService> {
-  const { home, key, artifactFolder, create } = configShape.parse(config);
-  const { main, log } = surroundings;
-  const host: MemberHost = { tell: (event, value) => main.tell(event, value), log, translate: inLanguage };
-  onSlowService((notice) => log(english(notice)));
-  const warnings: Member['warnings'] = new Map();
-  const logError = ({ code, text }: AppError) => log(`${code} ${text.what}`);
-  const place = {
-    home,
-    lock: { key },
-    artifactFolder,
+  const { create, ...home } = configShape.parse(config);
+  return runProgram(home, surroundings, {
     workplace: remoteWorkplace((kind) => connected(surroundings, kind)),
-    onFaultyAuthority: warnOfAuthority(warnings, host),
-    onUnreadable: logError,
-    ...sealingTask(home, host),
-  };
-  const opened = create === undefined ? await openParticipant(place) : (await createParticipant({ ...place, ...create })).participant;
-  const participant = await withLatestNetwork(opened, place, logError);
-  try {
-    return await serve(await openProgram(participant, host, warnings), surroundings);
-  } catch (error) {
-    await participant.close();
-    throw error;
-  }
+    open: async (place) => (create === undefined ? openParticipant(place) : (await createParticipant({ ...place, ...create })).participant),
+    serve: (program) => serve(program, surroundings),
+  });
 }
 
-async function serve(program: MemberProgram, surroundings: Surroundings): Promise<StartedService> {
-  const { member, call } = program;
+function serve(program: MemberProgram, surroundings: Surroundings): StartedService {
+  const { member } = program;
   const { participant, agenda } = member;
-  await program.begin();
   /** Passes a window's question about a table to the data process, with the key of that table alone. */
   const withFolder = (name: string) => async (value: unknown, context: CallContext) => {
     const request = z.looseObject({ place: tablePlace }).parse(value);
     return (await connected(surroundings, 'data')).call(name, { ...request, folder: participant.folders.filesAt(request.place) }, context);
   };
-  const names = Object.keys(operations) as OperationName[];
   return {
     handlers: {
-      ...Object.fromEntries(
-        names.map((name) => [
-          name,
-          (request: never, { signal, onProgress }: CallContext) =>
-            call(name, request, { signal, onProgress: (progress) => onProgress(progressShown(progress)) }),
-        ]),
-      ),
+      ...operationHandlers(program, Object.keys(operations) as OperationName[]),
       'table.rows': withFolder('table.rows'),
       'table.statistics': withFolder('table.statistics'),
       'table.series': withFolder('table.series'),
@@ -101,9 +69,11 @@ async function serve(program: MemberProgram, surroundings: Surroundings): Promis
         applicationId: participant.applied.applicationId,
       }),
       leaveReadings: () => leaveReadings(participant, agenda, () => connected(surroundings, 'data')),
-      cancelWork: async (value: unknown) => {
-        await program.cancelTask(z.strictObject({ id: z.string().max(40) }).parse(value).id);
-        return {};
+      presets: () => importPresets(participant.documents),
+      grantDelegate: async (value: unknown) => {
+        const { name, coins } = z.strictObject({ name: shortName, coins: wei }).parse(value);
+        const { grantDelegate } = await import('../../../core/services/member/delegates/creation.ts');
+        return grantDelegate(member, { name, coins: BigInt(coins) });
       },
     },
     stop: () => program.close(),

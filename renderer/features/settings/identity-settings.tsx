@@ -31,6 +31,7 @@ import {
 } from '../../ui/index.ts';
 import { balancePolling } from '../activity/coins.tsx';
 import { balanceOf } from '../earnings/money.ts';
+import { DelegateSettings } from './delegate-settings.tsx';
 import { FeeSettings } from './fee-settings.tsx';
 import { Rows, SettingRow } from './rows.tsx';
 
@@ -84,6 +85,7 @@ function Identity({ view }: { readonly view: IdentityView }) {
           </Rows>
         </>
       )}
+      <DelegateSettings />
       <FeeSettings />
       <ApplyDialog isOpen={applying} onClose={() => setApplying(false)} />
     </>

@@ -5,7 +5,7 @@ import { useAction } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { keychainName } from '../../model/keychain.ts';
-import { Button, ConfirmDialog, ErrorPanel, Select, toast } from '../../ui/index.ts';
+import { Button, ConfirmDialog, ErrorPanel, Select, Switch, toast } from '../../ui/index.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
 const minutes = ['0', '5', '15', '30', '60', '240'];
@@ -49,6 +49,14 @@ export function LockSettings() {
             {t('lock.now')}
           </Button>
         </SettingRow>
+      </Rows>
+      <Rows>
+        <Switch isSelected={settings.keepRunning} onChange={(keepRunning) => change.start({ keepRunning })} help={t('keep-running.help')}>
+          {t('keep-running')}
+        </Switch>
+        <Switch isSelected={settings.startAtLogin} onChange={(startAtLogin) => change.start({ startAtLogin })} help={t('at-login.help')}>
+          {t('at-login')}
+        </Switch>
       </Rows>
       <Rows>
         <SettingRow title={t('keeper')} help={t(`keeper.${keychain.mode}`, { backend: keychainName(keychain.backend) })} />

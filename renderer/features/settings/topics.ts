@@ -5,7 +5,7 @@ export const settingsTopics = {
   identity: ['identity.state', 'identity.expires', 'identity.enrol', 'withdraw.title'],
   network: [],
   backup: ['restore'],
-  lock: ['passphrase', 'auto-lock', 'keeper'],
+  lock: ['passphrase', 'auto-lock', 'keep-running', 'at-login', 'keeper'],
   services: ['logs'],
   about: ['update', 'diagnostics'],
 } as const;

@@ -24,6 +24,7 @@ function routing(
     requireUnlocked,
     serviceFor: async (kind) => `the-${kind}`,
     operatorOf: async (network) => `operator-${network}`,
+    askDelegate: async (method, value) => answer('the-delegate', method, value),
     fileOf: () => file,
     askWhereToSave: async (suggestion) => `/saved/${suggestion}`,
     askForFolder: async () => '/measured',
@@ -197,5 +198,11 @@ test('a window that sends too many calls is throttled, and other windows are not
 });
 
 test('every channel is answered by a known kind of process', () => {
-  expect([...new Set(Object.values(contract).map(({ answeredBy }) => answeredBy))].sort()).toEqual(['data', 'main', 'operator', 'vault']);
+  expect([...new Set(Object.values(contract).map(({ answeredBy }) => answeredBy))].sort()).toEqual([
+    'data',
+    'delegate',
+    'main',
+    'operator',
+    'vault',
+  ]);
 });

@@ -19,6 +19,12 @@ describe('a link', () => {
     expect(readLink(`vouchsafe://network?signer=${id}`, [])).toEqual({ invitation: { signer: id, name: null } });
   });
 
+  test('can name a listing, with the secret of an unlisted one, and then needs a profile', () => {
+    const listing = `vouchsafe://listing/${'ab'.repeat(32)}/${'cd'.repeat(32)}`;
+    expect(readLink(`${listing}/`, ['consumer'])).toEqual({ listing });
+    expect(() => readLink(listing, null)).toThrow(expect.objectContaining({ code: 'LINK_NEEDS_PROFILE' }));
+  });
+
   test('shows a placeholder for each invisible character in the network name', () => {
     expect(readLink(`vouchsafe://network?signer=${id}&name=${encodeURIComponent('Harbour\u202e')}`, [])).toEqual({
       invitation: { signer: id, name: 'Harbour\ufffd' },
@@ -29,6 +35,7 @@ describe('a link', () => {
     ['another scheme', `https://requirement/${id}`],
     ['no URL syntax', 'vouchsafe'],
     ['an unknown target type', 'vouchsafe://wallet/1'],
+    ['a listing with a short secret', `vouchsafe://listing/${'ab'.repeat(32)}/cd`],
     ['a missing id', 'vouchsafe://requirement/'],
     ['a malformed id', 'vouchsafe://requirement/0x12'],
     ['an id in capitals', `vouchsafe://requirement/${id.toUpperCase()}`],

@@ -22,6 +22,8 @@ const profile = {
   createdAtMs: 1,
   phraseUnseen: true,
   watchesFolder: false,
+  delegate: null,
+  sampleMachine: null,
   lastBackupAtMs: null,
 };
 

@@ -1,0 +1,77 @@
+/**
+ * Answers the window's calls about sources, feeds and subscriptions, which go to the active profile's delegate.
+ * This module adds the paths from dialogs, and gives the delegate the coins that a call commits it to.
+ */
+
+import { AppError } from '../../core/base/app-error.ts';
+import type { ChannelName, RequestOf } from '../ipc-contract.ts';
+import type { CallContext, RoutingPorts } from './call-routing.ts';
+import type { Delegates } from './delegates.ts';
+import type { Entered } from './working-balance.ts';
+
+export interface DelegateCallPorts extends Pick<RoutingPorts, 'ask' | 'fileOf' | 'askWhereToSave' | 'askForFolder'> {
+  readonly delegates: Pick<Delegates, 'has' | 'of' | 'funded'>;
+  /** Returns the id of a profile's vault. */
+  vaultOf(profile: string): Promise<string>;
+}
+
+type Request = Record<string, unknown>;
+
+const priceIn = ({ name, price }: Request) => (typeof price === 'string' ? { feed: String(name), price: BigInt(price) } : null);
+const budgetIn = ({ subscriptionId, budget }: Request) =>
+  typeof budget === 'string' ? { subscription: typeof subscriptionId === 'string' ? subscriptionId : null, budget: BigInt(budget) } : null;
+
+/** The calls that change how many coins the delegate needs, and the amount that the user entered for each. */
+const enteredIn: Partial<Record<ChannelName, (request: Request) => Entered | null>> = {
+  'feed.add': priceIn,
+  'feed.change': priceIn,
+  'feed.end': () => null,
+  'subscription.add': budgetIn,
+  'subscription.change': budgetIn,
+  'subscription.stop': () => null,
+};
+
+export async function askDelegate(
+  ports: DelegateCallPorts,
+  profile: string,
+  { name, request }: { readonly name: ChannelName; readonly request: Request },
+  context: CallContext,
+): Promise<unknown> {
+  const { delegates } = ports;
+  if (!delegates.has(profile) && name !== 'source.add' && name !== 'subscription.add') {
+    if (name.endsWith('.list')) return [];
+    throw noneYet();
+  }
+  const complete = await withPaths(ports, name, request);
+  if (complete === null) return null;
+  const delegate = await delegates.of(profile);
+  // A folder's files are read with the presets that the user has saved in the profile.
+  if (name === 'source.add' && request.url === null)
+    await ports.ask(delegate, 'savePresets', await ports.ask(await ports.vaultOf(profile), 'presets', {}, context), context);
+  const work = () => ports.ask(delegate, name, complete, context);
+  const entered = enteredIn[name]?.(request);
+  return entered === undefined ? work() : delegates.funded(profile, entered, work);
+}
+
+/** Returns the operation's request, or null if the user cancels a dialog. */
+async function withPaths(ports: DelegateCallPorts, name: ChannelName, request: Request): Promise<Request | null> {
+  if (name === 'source.add') {
+    const { url: given, tls, ...rest } = request as RequestOf<'source.add'>;
+    const url = given ?? (await ports.askForFolder());
+    const files = tls && { tls: { certificate: ports.fileOf(tls.certificate).path, key: ports.fileOf(tls.key).path } };
+    return url === null ? null : { ...rest, url, ...files };
+  }
+  const { into, ...rest } = request;
+  if (into === undefined) return rest;
+  const path = into === 'csv' ? await ports.askWhereToSave('deliveries.csv') : await ports.askForFolder();
+  // The name's ending selects the format, and some save dialogs do not add it.
+  return path === null ? null : { ...rest, path: into === 'csv' && !path.endsWith('.csv') ? `${path}.csv` : path };
+}
+
+function noneYet(): AppError {
+  return new AppError('NO_FEEDS_YET', {
+    what: 'This profile has no sources, feeds or subscriptions.',
+    consequence: 'Nothing was done.',
+    remedy: 'Choose another profile, or add a source or a subscription first.',
+  });
+}

@@ -1,0 +1,172 @@
+/**
+ * Manages the profiles' delegates (docs/spec/app.md). A profile's sources, feeds and subscriptions live in its delegate,
+ * which is made at first need. With "Keep running while locked", the delegate's process outlives the lock.
+ * Invariant: while the app is locked, the main process keeps no key except those that open the running delegates' homes.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { takeTurns } from '../../core/base/in-turn.ts';
+import type { OperationName, RequestOf, ResponseOf } from '../../core/operations/table.ts';
+import { viewOfError } from '../../core/services/hosting/link.ts';
+import { delegateHome, delegateId, delegateKey } from './delegate-key.ts';
+import type { Installation } from './installation.ts';
+import { sampleFile, type UserPlaces } from './places.ts';
+import type { Profiles } from './profiles.ts';
+import type { Services } from './supervisor.ts';
+import { type Entered, feeReserve, workingBalanceFor } from './working-balance.ts';
+
+export interface DelegatePorts {
+  readonly services: Pick<Services, 'start' | 'stop' | 'stopKinds' | 'call' | 'views'>;
+  readonly installation: Installation;
+  readonly profiles: Pick<Profiles, 'startVault'>;
+  readonly places: UserPlaces;
+  /** Returns a copy of the sealing key. @throws AppError `LOCKED` */
+  key(): Uint8Array;
+  onEvent(service: string, event: string, value: unknown): void;
+  log(line: string): void;
+}
+
+export class Delegates {
+  readonly #ports: DelegatePorts;
+  /** The key of each started delegate. With it, the supervisor restarts a crashed delegate while the app is locked. */
+  readonly #keys = new Map<string, Uint8Array>();
+  readonly #making = takeTurns();
+  readonly #funding = takeTurns();
+
+  constructor(ports: DelegatePorts) {
+    this.#ports = ports;
+  }
+
+  /** Whether feeds or subscriptions go on without the user. */
+  get keepsRunning(): boolean {
+    const { installation, services } = this.#ports;
+    const isRunning = services.views().some(({ kind, state }) => kind === 'delegate' && state === 'running');
+    return installation.state.settings.keepRunning && isRunning;
+  }
+
+  has(profile: string): boolean {
+    return this.#isNoted(profile) || this.#hasHome(profile);
+  }
+
+  /** Returns the id of a profile's delegate. Makes and starts the delegate if needed. @throws AppError `LOCKED` */
+  async of(profile: string): Promise<string> {
+    if (!this.#isNoted(profile)) await this.#making(() => this.#make(profile));
+    return this.#start(profile);
+  }
+
+  /** Starts the delegates that exist. Call it after each unlock. */
+  async startAll(): Promise<void> {
+    for (const { id } of this.#ports.installation.state.profiles) if (this.has(id)) await this.of(id).catch(() => undefined); // the service's state shows the error
+  }
+
+  /** Closes a running delegate's home and opens it again, for a newer network file. This also works while the app is locked. */
+  async reopen(profile: string): Promise<void> {
+    if (!this.#keys.has(profile)) return;
+    await this.#ports.services.stop(delegateId(profile));
+    await this.#start(profile);
+  }
+
+  async stop(profile: string): Promise<void> {
+    this.#forgetKey(profile);
+    await this.#ports.services.stop(delegateId(profile));
+  }
+
+  async stopAll(): Promise<void> {
+    for (const profile of [...this.#keys.keys()]) this.#forgetKey(profile);
+    await this.#ports.services.stopKinds(['delegate']);
+  }
+
+  /**
+   * Runs `work`, which adds, changes or ends a feed or a subscription. The delegate first gets the coins for what the user has `entered`.
+   * Afterwards it returns the coins that it does not need. Call this only for a user's action, because it allows further top-ups.
+   */
+  funded<Result>(profile: string, entered: Entered | null, work: () => Promise<Result>): Promise<Result> {
+    return this.#funding(async () => {
+      try {
+        if (entered !== null) await this.#balance(profile, entered);
+        return await work();
+      } finally {
+        // The caller needs the outcome of `work`. The delegate has at worst too many coins, and the next change corrects that.
+        await this.#balance(profile, null).catch((error: unknown) => this.#ports.log(`no coins returned: ${viewOfError(error).code}`));
+      }
+    });
+  }
+
+  async #balance(profile: string, entered: Entered | null): Promise<void> {
+    const { services, installation, profiles } = this.#ports;
+    const [delegate, vault] = [await this.of(profile), await profiles.startVault(profile)];
+    const own = (await this.#ask(vault, 'delegate.list', {})).find(({ address }) => address === installation.profile(profile).delegate);
+    // An ended delegate gets no coins. Its own answer tells the user why it cannot trade.
+    if (own?.state !== 'working') return;
+    const now = { feeds: await this.#ask(delegate, 'feed.list', {}), subscriptions: await this.#ask(delegate, 'subscription.list', {}) };
+    const [current, wanted] = [BigInt(own.workingBalance), workingBalanceFor(BigInt(own.workingBalance), now, entered)];
+    if (entered === null && wanted === current) return;
+    await this.#ask(vault, 'delegate.change', { number: own.number, workingBalance: String(wanted) });
+    await services.call(delegate, 'keepOnly', String(wanted));
+  }
+
+  #ask<Name extends OperationName>(service: string, name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
+    return this.#ports.services.call(service, name, request);
+  }
+
+  /** Every step is safe to repeat, and the installation file names the delegate only after the last one. */
+  async #make(profile: string): Promise<void> {
+    if (this.#isNoted(profile)) return;
+    const { services, installation, profiles } = this.#ports;
+    // A profile that is restored from its phrase has a new id. It therefore never shares a delegate with the lost computer.
+    const request = { name: `App ${profile.slice(0, 8)}`, coins: feeReserve.toString() };
+    const grant = this.#hasHome(profile) ? undefined : await services.call(await profiles.startVault(profile), 'grantDelegate', request);
+    const service = await this.#start(profile, grant);
+    installation.updateProfile(profile, { delegate: await services.call<string>(service, 'address', {}) });
+  }
+
+  #isNoted(profile: string): boolean {
+    return this.#ports.installation.profile(profile).delegate !== null;
+  }
+
+  /** A whole home that the installation file does not name came with a backup, or the app ended just after making it. */
+  #hasHome(profile: string): boolean {
+    return existsSync(join(delegateHome(this.#ports.places.profile(profile)), 'identity.sealed'));
+  }
+
+  async #start(profile: string, granted?: unknown): Promise<string> {
+    const { services, installation, places, onEvent } = this.#ports;
+    const id = delegateId(profile);
+    let grant = granted;
+    await services.start({
+      id,
+      kind: 'delegate',
+      belongsTo: profile,
+      configuration: () => {
+        const configuration = {
+          home: delegateHome(places.profile(profile)),
+          key: this.#keyOf(profile),
+          artifactFolder: places.artifacts,
+          sampleFile: installation.profile(profile).sampleMachine === null ? null : sampleFile,
+          grant,
+        };
+        grant = undefined;
+        return configuration;
+      },
+      peers: [],
+      onEvent: (event, value) => onEvent(id, event, value),
+    });
+    return id;
+  }
+
+  #keyOf(profile: string): Uint8Array {
+    const known = this.#keys.get(profile);
+    if (known !== undefined) return known;
+    const sealingKey = this.#ports.key();
+    const key = delegateKey(sealingKey, profile);
+    sealingKey.fill(0);
+    this.#keys.set(profile, key);
+    return key;
+  }
+
+  #forgetKey(profile: string): void {
+    this.#keys.get(profile)?.fill(0);
+    this.#keys.delete(profile);
+  }
+}

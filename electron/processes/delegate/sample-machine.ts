@@ -1,0 +1,118 @@
+/**
+ * The sample network's machine. It replays the sample readings with today's times, and sends them to an ordinary source
+ * through InfluxDB's write API, as Telegraf would. It runs as long as that source exists.
+ */
+
+import { readFile } from 'node:fs/promises';
+import { setTimeout as wait } from 'node:timers/promises';
+import { freePorts } from '../../../core/adapters/system/free-ports.ts';
+import { AppError } from '../../../core/base/app-error.ts';
+import { english, say } from '../../../core/base/sentence.ts';
+import { viewOfError } from '../../../core/services/hosting/link.ts';
+import type { Call } from '../../../core/services/member/member.ts';
+
+const name = 'Sample machine (replay)';
+const stepMs = 10_000;
+const periodSeconds = 900;
+/** The machine starts with this much history, so that a subscriber has closed periods to buy at once. */
+const historyMs = 4 * periodSeconds * 1000;
+
+export class SampleMachine {
+  readonly #call: Call;
+  readonly #file: string;
+  readonly #log: (line: string) => void;
+  readonly #closing = new AbortController();
+  #running: Promise<void> | undefined;
+  #hasWritten = Promise.withResolvers<void>();
+
+  constructor(call: Call, file: string, log: (line: string) => void) {
+    this.#call = call;
+    this.#file = file;
+    this.#log = log;
+  }
+
+  begin(): void {
+    this.#running ??= this.#replay()
+      .catch((error: unknown) => {
+        if (!this.#closing.signal.aborted) this.#log(`the sample machine has stopped: ${english(viewOfError(error).what)}`);
+      })
+      .finally(() => {
+        this.#running = undefined;
+        this.#hasWritten.resolve();
+      });
+  }
+
+  /** Adds the source and the feed. Safe to repeat. */
+  async setUp({ price, pseudonymIndex }: { readonly price: string; readonly pseudonymIndex: number }, signal: AbortSignal): Promise<void> {
+    if ((await this.#source()) === undefined) {
+      await this.#running;
+      await this.#call('source.add', { name, url: `influx://127.0.0.1:${(await freePorts(1))[0]}` });
+    }
+    if (this.#running === undefined) this.#hasWritten = Promise.withResolvers();
+    this.begin();
+    await this.#hasWritten.promise;
+    if ((await this.#call('feed.list', {})).some((feed) => feed.name === name)) return;
+    const choice = {
+      ...{ name, source: name, price, periodSeconds, pseudonymIndex },
+      description: 'A replay, not a live machine: real temperature readings from 2013 and 2014, sent again with today’s times.',
+      keywords: ['sample'],
+      columns: [{ series: 'machine.temperature', title: 'Temperature' }],
+      between: [{ title: 'Temperature', low: '0', high: '120' }],
+      checkOnDelivery: true,
+      graceSeconds: 2,
+      keepDays: 7,
+    };
+    await this.#call('feed.add', { ...choice, admits: 'all' }, { signal });
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#running;
+  }
+
+  async #source() {
+    return (await this.#call('source.list', {})).find((source) => source.name === name);
+  }
+
+  async #replay(): Promise<void> {
+    if ((await this.#source()) === undefined) return;
+    const { signal } = this.#closing;
+    // A source keeps only a hash of its token, so the machine takes a new token at each start.
+    const { token, address, lastMs } = await this.#call('source.renewToken', { name });
+    const rows = (await readFile(this.#file, 'utf8')).trim().split(/\r?\n/).slice(1);
+    const lineOf = (step: number) => `machine temperature=${Number(rows[step % rows.length]?.split(',')[1]).toFixed(2)} ${step * stepMs}`;
+    let sent = Math.floor((lastMs ?? 0) / stepMs);
+    for (let failures = 0; ; ) {
+      const now = Math.floor(Date.now() / stepMs);
+      const periodMs = periodSeconds * 1000;
+      const first = Math.max(sent + 1, (Math.floor((now * stepMs - historyMs) / periodMs) * periodMs) / stepMs);
+      const lines = Array.from({ length: Math.max(0, now - first + 1) }, (_, index) => lineOf(first + index));
+      const status = lines.length === 0 ? 204 : await write(address, token, lines, signal);
+      if (status === 204) {
+        [sent, failures] = [Math.max(sent, now), 0];
+        this.#hasWritten.resolve();
+      } else if (++failures > 60) throw notTaken(status);
+      await wait(status === 204 ? stepMs : 500, undefined, { signal });
+    }
+  }
+}
+
+/** Returns the status of the answer, or 0 if the source does not listen. */
+async function write(address: string, token: string | null, lines: readonly string[], signal: AbortSignal): Promise<number> {
+  const url = `${address.replace(/^influx:/, 'http:')}/api/v2/write?precision=ms`;
+  try {
+    const answer = await fetch(url, { method: 'POST', headers: { authorization: `Token ${token}` }, body: lines.join('\n'), signal });
+    await answer.arrayBuffer();
+    return answer.status;
+  } catch {
+    return 0; // The source's process may still be starting. The caller tries again.
+  }
+}
+
+function notTaken(status: number): AppError {
+  return new AppError('SAMPLE_MACHINE_STOPPED', {
+    what: say`The source does not take the readings of the sample machine (status ${status}).`,
+    consequence: 'Your saved data is safe.',
+    remedy: 'Restart Vouchsafe.',
+  });
+}

@@ -1,0 +1,79 @@
+/** What a vault and a delegate share: each opens a home, runs a member's program on it, and answers that program's operations. */
+
+import { z } from 'zod';
+import { onSlowService } from '../../core/adapters/http/connection/slow-services.ts';
+import type { AppError } from '../../core/base/app-error.ts';
+import { english } from '../../core/base/sentence.ts';
+import { path } from '../../core/operations/shapes.ts';
+import type { OperationName } from '../../core/operations/table.ts';
+import type { CallContext, Handlers } from '../../core/services/hosting/link.ts';
+import { warnOfAuthority } from '../../core/services/member/answers/network.ts';
+import type { Participant, ParticipantConfig, Workplace } from '../../core/services/member/home/participant.ts';
+import { withLatestNetwork } from '../../core/services/member/home/participant-home.ts';
+import { sealingTask } from '../../core/services/member/home/sealing-task.ts';
+import type { Member, MemberHost } from '../../core/services/member/member.ts';
+import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
+import { progressShown } from '../../core/services/member/progress.ts';
+import { inLanguage } from '../language.ts';
+import type { StartedService, Surroundings } from './service-process.ts';
+
+export const homeConfig = z.strictObject({
+  home: path,
+  key: z.custom<Uint8Array>((key) => key instanceof Uint8Array && key.length === 32, 'must be 32 bytes'),
+  artifactFolder: path,
+});
+
+interface MemberService {
+  readonly workplace?: Workplace;
+  open(place: ParticipantConfig): Promise<Participant>;
+  /** Called once the program's background work has begun. */
+  serve(program: MemberProgram): StartedService;
+}
+
+export async function runProgram(
+  { home, key, artifactFolder }: z.infer<typeof homeConfig>,
+  { main, log }: Surroundings,
+  { workplace, open, serve }: MemberService,
+): Promise<StartedService> {
+  const host: MemberHost = { tell: (event, value) => main.tell(event, value), log, translate: inLanguage };
+  onSlowService((notice) => log(english(notice)));
+  const warnings: Member['warnings'] = new Map();
+  const logError = ({ code, text }: AppError) => log(`${code} ${text.what}`);
+  const place = {
+    home,
+    lock: { key },
+    artifactFolder,
+    ...(workplace && { workplace }),
+    onFaultyAuthority: warnOfAuthority(warnings, host),
+    onUnreadable: logError,
+    ...sealingTask(home, host),
+  };
+  const participant = await withLatestNetwork(await open(place), place, logError);
+  try {
+    const program = await openProgram(participant, host, warnings);
+    await program.begin();
+    return serve(program);
+  } catch (error) {
+    await participant.close();
+    throw error;
+  }
+}
+
+/** Returns the handlers of the operations `names`, and of `cancelWork`. `complete` may add fields to a request. */
+export function operationHandlers(
+  program: MemberProgram,
+  names: readonly OperationName[],
+  complete: (name: OperationName, request: object) => object = (_, request) => request,
+): Handlers {
+  const handlerOf =
+    (name: OperationName) =>
+    (request: object, { signal, onProgress }: CallContext) =>
+      program.call(name, complete(name, request) as never, { signal, onProgress: (progress) => onProgress(progressShown(progress)) });
+  return {
+    ...Object.fromEntries(names.map((name) => [name, handlerOf(name)])),
+    cancelWork: async (value: unknown) => {
+      await program.cancelTask(z.strictObject({ id: z.string().max(40) }).parse(value).id);
+      return {};
+    },
+  };
+}

@@ -1,0 +1,66 @@
+/** The coins that the profile has set aside for feeds and subscriptions, here and on other computers. */
+import { useState } from 'react';
+import type { DelegateView } from '../../../core/operations/delegates.ts';
+import { useAction, useCall } from '../../api/client.ts';
+import { useApp } from '../../app/state.tsx';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button, ConfirmDialog, ErrorPanel, formatCoins, Text } from '../../ui/index.ts';
+import { Rows, SettingRow } from './rows.tsx';
+
+export function DelegateSettings() {
+  const { profiles, activeProfile } = useApp();
+  const here = profiles.find(({ id }) => id === activeProfile)?.delegate;
+  const list = useCall('delegate.list', {});
+  const shown = list.data?.filter(({ state }) => state !== 'ended') ?? [];
+  if (shown.length === 0) return <ErrorPanel error={list.error} />;
+  return (
+    <Rows>
+      {shown.map((delegate) => (
+        <DelegateRow key={delegate.number} delegate={delegate} isHere={delegate.address === here} onChanged={() => list.refetch()} />
+      ))}
+    </Rows>
+  );
+}
+
+interface RowProps {
+  readonly delegate: DelegateView;
+  readonly isHere: boolean;
+  readonly onChanged: () => Promise<unknown>;
+}
+
+function DelegateRow({ delegate: { number, name, balance, workingBalance, obstacle }, isHere, onChanged }: RowProps) {
+  const t = useTexts('settings');
+  const language = useLanguage();
+  const fill = useAction('delegate.change');
+  const end = useAction('delegate.end');
+  const [isEnding, setEnding] = useState(false);
+  // A failure is in `fill.error`, which the panel below shows.
+  const fillUp = () => void fill.run({ number, workingBalance }).then(onChanged, () => undefined);
+  return (
+    <div>
+      <SettingRow
+        title={isHere ? t('aside.here') : t('aside.elsewhere', { name })}
+        help={t(isHere ? 'aside.here.help' : 'aside.elsewhere.help')}
+      >
+        <Text>{t('aside.amount', { amount: formatCoins(balance, language) })}</Text>
+        {obstacle !== null && BigInt(balance) < BigInt(workingBalance) && (
+          <Button busy={fill.running} onPress={fillUp}>
+            {t('aside.fill', { amount: formatCoins(workingBalance, language) })}
+          </Button>
+        )}
+        {!isHere && <Button onPress={() => setEnding(true)}>{t('aside.end')}</Button>}
+      </SettingRow>
+      <ErrorPanel error={fill.error ?? obstacle} compact />
+      <ConfirmDialog
+        isOpen={isEnding}
+        onClose={() => setEnding(false)}
+        title={t('aside.end.title', { name })}
+        confirmLabel={t('aside.end')}
+        onConfirm={() => end.run({ number }).then(onChanged)}
+        danger
+      >
+        <p>{t('aside.end.text')}</p>
+      </ConfirmDialog>
+    </div>
+  );
+}

@@ -1,0 +1,97 @@
+/** Tests how the main process makes, starts and funds a profile's delegate, and how it passes the window's calls on. */
+import { expect, test } from 'vitest';
+import { AppError } from '../../../../core/base/app-error.ts';
+import { type ChannelName, contract } from '../../../../electron/ipc-contract.ts';
+import { askDelegate } from '../../../../electron/main/delegate-calls.ts';
+import { type DelegatePorts, Delegates } from '../../../../electron/main/delegates.ts';
+import { emptyInstallation, Installation } from '../../../../electron/main/installation.ts';
+import { userPlaces } from '../../../../electron/main/places.ts';
+import type { ServicePlan } from '../../../../electron/main/supervisor.ts';
+import { workingBalanceFor } from '../../../../electron/main/working-balance.ts';
+
+const coin = 10n ** 18n;
+const address = `0x${'11'.repeat(20)}`;
+const sealingKey = new Uint8Array(32).fill(7);
+const subscription = (budget: bigint, spent = 0n) =>
+  ({ subscriptionId: 'a', state: 'running', budget: String(budget * coin), spent: String(spent * coin) }) as const;
+
+function setUp({ chosen = '/chosen' as string | null, refuses = '' } = {}) {
+  const profile = { id: 'profile1', name: 'Ada', networkName: 'n', networkId: null, roles: [], createdAtMs: 0, phraseUnseen: false };
+  const stored = { ...emptyInstallation, profiles: [{ ...profile, lastBackupAtMs: null }] };
+  const installation = new Installation({ read: () => stored, write: () => undefined, setAside: () => '' }, () => undefined);
+  const seen = { calls: [] as [string, unknown][], plans: [] as ServicePlan[], isLocked: false, workingBalance: String(coin) };
+  const call = async (_: string, method: string, value: unknown) => {
+    seen.calls.push([method, value]);
+    if (method === refuses) throw new AppError('REFUSED', { what: 'No.', consequence: 'None.', remedy: 'None.' });
+    if (method === 'delegate.change') seen.workingBalance = (value as { workingBalance: string }).workingBalance;
+    if (method === 'delegate.list') return [{ number: 0, address, state: 'working', workingBalance: seen.workingBalance }];
+    return method === 'address' ? address : [];
+  };
+  const nothing = async () => undefined;
+  const start = async (plan: ServicePlan) => void seen.plans.push(plan);
+  const key = () => {
+    if (seen.isLocked) throw new AppError('LOCKED', { what: 'Locked.', consequence: 'None.', remedy: 'Unlock.' });
+    return sealingKey.slice();
+  };
+  const delegates = new Delegates({
+    services: { start, stop: nothing, stopKinds: nothing, views: () => [], call } as DelegatePorts['services'],
+    profiles: { startVault: async () => 'vault' },
+    ...{ installation, key, places: userPlaces('/data'), onEvent: nothing, log: nothing },
+  });
+  const ports = {
+    ...{ delegates, ask: call, vaultOf: async () => 'vault', askForFolder: async () => chosen, askWhereToSave: async () => chosen },
+    fileOf: (token: string) => ({ token, name: token, path: `/files/${token}`, bytes: 1 }),
+  };
+  const context = { signal: new AbortController().signal, onProgress: nothing };
+  const ask = (name: ChannelName, request: Record<string, unknown>) => askDelegate(ports, profile.id, { name, request }, context);
+  const valuesOf = (method: string) => seen.calls.filter(([name]) => name === method).map(([, value]) => value);
+  return { ask, seen, valuesOf, delegates };
+}
+
+test('a list or a cancelled dialog makes no delegate', async () => {
+  const { ask, seen } = setUp({ chosen: null });
+  expect(await ask('feed.list', {})).toEqual([]);
+  expect(await ask('source.add', { name: 'a', url: null })).toBeNull();
+  await expect(ask('feed.get', { name: 'a' })).rejects.toMatchObject({ code: 'NO_FEEDS_YET' });
+  expect(seen).toMatchObject({ calls: [], plans: [] });
+});
+
+test('two first calls make one delegate, and paths come only from dialogs', async () => {
+  const { ask, valuesOf } = setUp();
+  await Promise.all([ask('source.add', { name: 'a', url: null }), ask('subscription.add', { into: 'csv' })]);
+  expect(valuesOf('grantDelegate')).toHaveLength(1);
+  expect([...valuesOf('source.add'), ...valuesOf('subscription.add')]).toEqual([{ name: 'a', url: '/chosen' }, { path: '/chosen.csv' }]);
+  for (const url of ['/etc', 'file:///etc', '../x://y', 'c://data'])
+    expect(contract['source.add'].request.safeParse({ name: 'a', url }).success).toBe(false);
+});
+
+test('a delegate never gets the sealing key, and restarts while the app is locked only until it is stopped', async () => {
+  const { delegates, seen } = setUp();
+  await delegates.of('profile1');
+  const keyAtStart = () => (seen.plans[0] as { configuration(): { key: Uint8Array } }).configuration().key.slice();
+  const key = keyAtStart();
+  expect(key).not.toEqual(sealingKey);
+  seen.isLocked = true;
+  expect(keyAtStart()).toEqual(key);
+  await delegates.stopAll();
+  expect(keyAtStart).toThrow(expect.objectContaining({ code: 'LOCKED' }));
+});
+
+test('the budget of a subscription that fails returns to the profile', async () => {
+  const { ask, valuesOf } = setUp({ refuses: 'subscription.add' });
+  await expect(ask('subscription.add', { budget: String(5n * coin) })).rejects.toMatchObject({ code: 'REFUSED' });
+  expect(valuesOf('keepOnly')).toEqual([String(6n * coin), String(coin)]);
+});
+
+test('the working balance covers open budgets and deposits', () => {
+  const now = { feeds: [{ name: 'a', state: 'running', price: String(10n * coin) } as const], subscriptions: [subscription(10n, 4n)] };
+  expect(workingBalanceFor(100n * coin, now, null)).toBe(31n * coin);
+  expect(workingBalanceFor(31n * coin, now, { subscription: 'a', budget: 20n * coin })).toBe(41n * coin);
+  expect(workingBalanceFor(31n * coin, now, { subscription: null, budget: 20n * coin })).toBe(51n * coin);
+});
+
+test('a false report raises the working balance by no more than the user has entered', () => {
+  const reported = { feeds: [], subscriptions: [subscription(1000n)] };
+  expect(workingBalanceFor(3n * coin, reported, null)).toBe(3n * coin);
+  expect(workingBalanceFor(3n * coin, reported, { subscription: null, budget: 2n * coin })).toBe(5n * coin);
+});
