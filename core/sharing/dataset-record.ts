@@ -27,6 +27,8 @@ const facts = z.strictObject({
   createdAtMs: z.int(),
   /** Set if the user has put the dataset away. */
   archived: z.literal(true).exactOptional(),
+  /** Set for a period of a feed. Lists and the matcher leave such a dataset out. */
+  ofFeed: z.literal(true).exactOptional(),
 });
 const committed = facts.extend({ datasetRoot: decimal, payloadBytes: z.int().positive() });
 export type CommittedDataset = z.infer<typeof committed>;

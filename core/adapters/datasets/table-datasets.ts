@@ -14,7 +14,8 @@ import { answersForLater } from '../../dataset/import/columns/units.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
 import { fileChanged, noColumn } from '../../dataset/import/refusals.ts';
-import { fillTable, tableOf } from '../../dataset/import/rows/filled-table.ts';
+import { fillTable, type TableRoom, tableOf } from '../../dataset/import/rows/filled-table.ts';
+import { blocksOf, type MadeTable } from '../../dataset/readings/table-of-readings.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
@@ -30,8 +31,11 @@ import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { Lineage } from '../../sharing/lineage.ts';
+import { type Delivery, matchesDelivery } from '../../sharing/listings/delivery.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from '../export/export-table.ts';
+import { addDeliveries, deliveriesHeld } from '../export/growing/growing-table.ts';
+import type { GrowingTarget, Holdings, PaidDelivery } from '../export/growing/shapes.ts';
 import { hashedFiles } from '../import/file-hashes.ts';
 import { type Inputs, inputFiles, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
@@ -154,6 +158,17 @@ export class TableDatasets extends HomeFolders {
     return { ...document, report: { ...report, answers: answersForLater(reading, answers), source: origin } };
   }
 
+  /** Writes a table from memory into a temporary folder. `finishImport` completes it. */
+  async writeTable(datasetId: Hex, table: MadeTable, { signal }: TransferOptions): Promise<void> {
+    const folder = this.importedFiles(datasetId);
+    const fill = async ({ put }: TableRoom) => {
+      for (const block of blocksOf(table)) put(block);
+      return table;
+    };
+    await writeTableFolder(folder, fill, null, signal);
+    await confirmUnitsIn(folder);
+  }
+
   /** Finds the rows and columns of a part. @throws AppError `PART_INVALID`, `PART_EMPTY` */
   cutPlan(datasetId: Hex, choice: CutChoice): Promise<CutPlan> {
     return withTable(this.ownFiles(datasetId), (table) => planCut(table, choice));
@@ -237,6 +252,19 @@ export class TableDatasets extends HomeFolders {
 
   receivedPreview(offerId: string, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
     return previewOfReceived(this.receivedFiles(offerId), level, signal);
+  }
+
+  matchesDelivery(offerId: string, delivery: Delivery): Promise<boolean> {
+    return withTable(this.receivedFiles(offerId), (table) => matchesDelivery(table, delivery));
+  }
+
+  /** Tells which periods a subscription's growing table lacks. */
+  deliveriesHeld(target: GrowingTarget, periods: readonly number[]): Promise<Holdings> {
+    return deliveriesHeld(target, periods);
+  }
+
+  addDeliveries(target: GrowingTarget, deliveries: readonly PaidDelivery[], { signal }: TransferOptions): Promise<void> {
+    return addDeliveries(target, deliveries, (offerId, work) => withTable(this.receivedFiles(offerId), work), signal);
   }
 
   receivedExtent(offerId: string): Promise<Extent> {

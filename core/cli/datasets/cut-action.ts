@@ -50,7 +50,7 @@ function choiceOf({ columns, zone: zoneName }: DatasetView, options: CutOptions)
   };
 }
 
-function everyOf({ every, take }: CutOptions): CutChoice['every'] {
+export function everyOf({ every, take }: Pick<CutOptions, 'every' | 'take'>): CutChoice['every'] {
   if (every === undefined && take === undefined) return undefined;
   if (every === undefined) throw argumentInvalid('--take needs --every, such as --every 15min');
   const [, count, unit] = /^(\d{1,8}) ?(ms|s|min|h|d)$/.exec(every.trim()) ?? [];

@@ -6,14 +6,17 @@
 import { z } from 'zod';
 import { folderName } from '../../adapters/datasets/home-folders.ts';
 import type { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
+import { growingTarget, paidDeliveries, periodList } from '../../adapters/export/growing/shapes.ts';
 import { readingAnswers } from '../../dataset/import/answers.ts';
 import { cutChoice } from '../../dataset/table/cut-choice.ts';
 import { exportFormats } from '../../dataset/table/exported.ts';
+import { columnShape } from '../../dataset/table/payload.ts';
 import { previewLevel } from '../../dataset/table/preview-shape.ts';
 import { offerIdText, path } from '../../operations/shapes.ts';
 import { parseRequirement, type Requirement } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
+import { deliverySchema } from '../../sharing/listings/delivery.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
 
@@ -44,6 +47,11 @@ const keyed = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4
 const input = z.union([path, keyed]);
 const inputs = z.union([input, z.array(input).min(1).max(10_000)]);
 const proved = z.custom<ProvedStatement>((value) => provedStatementSchema.safeParse(value).success);
+const madeTable = z.object({
+  columns: z.array(columnShape).max(1024),
+  rows: z.int().positive(),
+  cells: z.array(z.union([z.instanceof(BigInt64Array), z.array(z.string())])).max(1024),
+});
 const exportFile = z.object({ path, format: z.enum(exportFormats), replaces: z.boolean() });
 /** An argument with this schema names the folder of each offer. */
 const joinedOffers = z.array(z.object({ offerId: offerIdText, seller: z.string().max(200), positions: z.array(position).max(8) })).min(1);
@@ -63,6 +71,7 @@ interface TableWork<Given extends readonly unknown[]> {
 
 export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Name>> } = {
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
+  writeTable: { takes: [id, madeTable], writes: (datasetId) => datasetId },
   finishImport: { takes: [hash], writes: (datasetId) => datasetId },
   remove: { takes: [hash], writes: (datasetId) => datasetId },
   removeReceived: { takes: [offerIdText, hash.nullable()], writes: (offerId) => offerId },
@@ -81,6 +90,9 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   preview: { takes: [facts, previewLevel] },
   cutPreview: { takes: [id, cutChoice, previewLevel] },
   receivedPreview: { takes: [offerIdText, previewLevel] },
+  matchesDelivery: { takes: [offerIdText, deliverySchema] },
+  deliveriesHeld: { takes: [growingTarget, periodList] },
+  addDeliveries: { takes: [growingTarget, paidDeliveries] },
   receivedExtent: { takes: [offerIdText] },
   recompute: { takes: [offerIdText, hash] },
   commit: { takes: [facts], writes: ({ datasetId }) => datasetId },
@@ -120,6 +132,7 @@ export function tableFoldersOf(name: TableWorkName, given: readonly unknown[]): 
   return (tableWork[name].takes as readonly z.ZodType[]).flatMap((shape, place) => {
     if (shape === offerIdText) return [folderName.received(given[place] as string)];
     if (shape === joinedOffers) return joinedOffers.parse(given[place]).map(({ offerId }) => folderName.received(offerId));
+    if (shape === paidDeliveries) return paidDeliveries.parse(given[place]).map(({ offerId }) => folderName.received(offerId));
     if (shape === facts) return [folderName.own((given[place] as z.infer<typeof facts>).datasetId)];
     return shape === id ? [folderName.own(given[place] as string)] : [];
   });

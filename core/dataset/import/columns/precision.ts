@@ -41,7 +41,7 @@ export function keptDecimals(column: ColumnRecipe): number | null {
  * Returns the highest number of decimal places with which a column can store all values from `least` to `greatest`.
  * The result is at most `needed`. Returns null if the values are too large for a number column.
  */
-function fittingDecimals(least: Decimal, greatest: Decimal, needed: number): number | null {
+export function fittingDecimals(least: Decimal, greatest: Decimal, needed: number): number | null {
   for (let decimals = Math.min(needed, DECIMALS_MOST); decimals >= DECIMALS_LEAST; decimals--) {
     const [low, high] = [toFixedPoint(least, decimals)?.integer, toFixedPoint(greatest, decimals)?.integer];
     if (low === undefined || high === undefined || low <= -INTEGER_END || high >= INTEGER_END || high - low > SPREAD_MAX) continue;

@@ -18,7 +18,7 @@ export function storedAnswers(folders: HomeFolders, documents: Documents, datase
     async 'dataset.stored'(): Promise<StoredDataset[]> {
       const all: StoredDataset[] = [];
       const sources = new Map<Hex, Hex | undefined>();
-      const works = await datasets();
+      const works = (await datasets()).filter(({ ofFeed }) => ofFeed !== true);
       for (const { datasetId } of works)
         sources.set(datasetId, (await documents.load(lineageDocument(datasetId), lineageSchema))?.part?.sourceId);
       for (const { item, depth } of underSources(works, (datasetId) => sources.get(datasetId))) {

@@ -12,8 +12,17 @@ import type { Participant } from '../home/participant.ts';
 /** How many datasets are read from the disk at a time. */
 export const READS_AT_ONCE = 16;
 
-export function datasets(participant: Participant): Promise<DatasetWork[]> {
-  return participant.records(datasetDocument('0x'), datasetWorkSchema);
+const lastListed = new WeakMap<Participant, { readonly all: DatasetWork[]; readonly own: DatasetWork[] }>();
+
+/** Lists the datasets, without the periods of feeds. Returns the same array until one of these datasets changes. */
+export async function datasets(participant: Participant): Promise<DatasetWork[]> {
+  const all = await participant.records(datasetDocument('0x'), datasetWorkSchema);
+  const last = lastListed.get(participant);
+  if (last?.all === all) return last.own;
+  const found = all.filter(({ ofFeed }) => ofFeed !== true);
+  const own = last?.own.length === found.length && found.every((work, place) => work === last.own[place]) ? last.own : found;
+  lastListed.set(participant, { all, own });
+  return own;
 }
 
 interface Overview {

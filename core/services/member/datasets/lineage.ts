@@ -44,6 +44,11 @@ export async function lineageOf(participant: Participant, datasetId: Hex): Promi
   return lineage;
 }
 
+/** Frees the memory of a deleted dataset whose lineage is not kept. */
+export function forgetLineage(participant: Participant, datasetId: Hex): void {
+  derived.get(participant)?.delete(datasetId);
+}
+
 /** Stores the lineage of a dataset that has none yet. Call this function before the dataset's table is deleted. */
 export async function keepLineage(participant: Participant, datasetId: Hex): Promise<void> {
   const lineage = (await lineages(participant)).get(datasetId);

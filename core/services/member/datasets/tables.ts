@@ -66,7 +66,12 @@ export async function importWithReport(
 }
 
 /** Draws the id and the seed of a new dataset. Stores nothing. @throws AppError `DATASET_NAME_TOO_LONG` */
-export function newDataset({ keysOf, random, clock }: Participant, pseudonymIndex: number, name: string): DatasetWork {
+export function newDataset(
+  { keysOf, random, clock }: Participant,
+  pseudonymIndex: number,
+  name: string,
+  salt = toHex(random.bytes(32)),
+): DatasetWork {
   if (name.length > DATASET_NAME_LENGTH_MAX)
     throw new AppError('DATASET_NAME_TOO_LONG', {
       what: say`The name of the dataset has ${name.length} characters.`,
@@ -74,7 +79,6 @@ export function newDataset({ keysOf, random, clock }: Participant, pseudonymInde
       remedy: say`Choose a name of at most ${DATASET_NAME_LENGTH_MAX} characters.`,
     });
   const owner = keysOf(pseudonymIndex).account.address;
-  const salt = toHex(random.bytes(32));
   return {
     version: 2,
     state: 'imported',

@@ -14,7 +14,7 @@ import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import type { Outcome } from '../agenda/schedule.ts';
 import { withdrawEntry } from '../catalogue/catalogue.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
-import { keepLineage } from '../datasets/lineage.ts';
+import { forgetLineage, keepLineage } from '../datasets/lineage.ts';
 import type { Participant } from '../home/participant.ts';
 import { type Member, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
@@ -45,6 +45,18 @@ export async function beginDeletion(participant: Participant, datasetId: Hex): P
   // A buyer's exclusive right outlasts the dataset, and a watched folder must recognise its file.
   await keepLineage(participant, datasetId);
   await saveDeletion(documents, newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null }));
+}
+
+/** Begins to delete the dataset of a feed's period, if it exists. It has no entry in the catalogue, and no exclusive sale. */
+export async function deletePeriodDataset({ participant, agenda }: Member, datasetId: Hex): Promise<void> {
+  const { documents, clock } = participant;
+  const work = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  if (work === undefined || (await deletionOf(documents, datasetId)) !== undefined) return;
+  const { name, pseudonymIndex } = work;
+  const deletion = newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null });
+  await saveDeletion(documents, { ...deletion, isUnlisted: true, ofFeed: true });
+  forgetLineage(participant, datasetId);
+  agenda.takeUp([{ kind: 'deletion', id: datasetId }]);
 }
 
 /** Advances a deletion as far as possible. */

@@ -25,6 +25,8 @@ export const deletionSchema = z.strictObject({
   isUnlisted: z.boolean(),
   /** Whether to ask the nodes that have confirmed too. A node may have been restored from its own backup since. */
   asksAll: z.boolean(),
+  /** Set if a feed's retention deletes one of its periods. Lists leave such a deletion out, and no record stays when it is finished. */
+  ofFeed: z.literal(true).exactOptional(),
   nodes: z.array(nodeDeletionView.extend({ signingKey: hexOfLength(32) })),
 });
 export type Deletion = z.infer<typeof deletionSchema>;
@@ -44,7 +46,7 @@ export async function deletionOf(documents: Documents, datasetId: Hex): Promise<
 /** A crash can leave both documents. The unfinished one counts then. */
 export async function saveDeletion(documents: Documents, deletion: Deletion): Promise<Deletion> {
   const { state, datasetId } = deletion;
-  await documents.save(deletionDocument(state, datasetId), deletionSchema, deletion);
+  if (state === 'deleting' || !deletion.ofFeed) await documents.save(deletionDocument(state, datasetId), deletionSchema, deletion);
   if (state === 'deleted') await documents.remove(deletionDocument('deleting', datasetId));
   return deletion;
 }
@@ -75,7 +77,7 @@ export async function listDeletions(
   obstacleOf: (datasetId: Hex) => DeletionView['obstacle'] = () => null,
 ): Promise<ResponseOf<'deletion.list'>> {
   const found = (await allDeletions(home, asked.unfinished)).filter(
-    ({ datasetId, name }) => datasetId === (asked.datasetId ?? datasetId) && matches(asked.search, name),
+    ({ datasetId, name, ofFeed }) => !ofFeed && datasetId === (asked.datasetId ?? datasetId) && matches(asked.search, name),
   );
   const { items, total } = pageOf(found, asked);
   return { items: items.map((deletion) => viewOfDeletion(deletion, obstacleOf(deletion.datasetId))), total };

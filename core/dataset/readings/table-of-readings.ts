@@ -1,0 +1,176 @@
+/**
+ * Makes a table from the readings of some series (docs/spec/feeds.md). The time comes first, then one column for each series.
+ * All arithmetic is exact. A value is rounded only if the format cannot hold it, and its column then says so.
+ */
+import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { type Decimal, decimalPlaces, toFixedPoint } from '../decimal.ts';
+import { fittingDecimals } from '../import/columns/precision.ts';
+import { BLOCK_ROWS, SPREAD_MAX } from '../table/constants.ts';
+import { recordedUnit } from '../table/conversion.ts';
+import type { Take } from '../table/cut-choice.ts';
+import type { Cells } from '../table/exported.ts';
+import { floorDivide, greater, lesser, powerOfTen, roundDivide } from '../table/integers.ts';
+import { type Column, decimalsOf, EMPTY, type Table } from '../table/table.ts';
+import { decimalOfReading, NS_PER_MS, type ReadingValue, type SeriesKind, type SeriesReadings, textOfReading } from './readings.ts';
+
+export const TIME_TITLE = 'time';
+/** The whole table is in memory while it is made. */
+export const CELLS_MAX = 20_000_000;
+/** A mean keeps at most this many more decimal places than its readings. */
+const MEAN_PLACES = 3;
+/** Finer digits are beyond every column. */
+const PLACES_MAX = 40;
+const NS_DECIMALS = 9;
+
+/** The column that a series should become. */
+export interface SeriesColumn {
+  readonly title: string;
+  readonly unit: string;
+  readonly kind: SeriesKind;
+}
+
+/** A table in memory, as plain data. `cells` has all cells of each column. */
+export interface MadeTable extends Pick<Table, 'columns' | 'rows'> {
+  readonly cells: readonly Cells[];
+}
+
+export interface RowRule {
+  /** The intervals of `every` count from this time. */
+  readonly fromMs: number;
+  readonly every: { readonly ms: number; readonly take: Take } | null;
+  readonly zone: string | null;
+}
+
+/** The readings of one series, in groups that each become one cell. A group ends before the reading at its place in `ends`. */
+interface Grouped {
+  readonly timesNs: BigInt64Array;
+  readonly ends: readonly number[];
+}
+
+/**
+ * Returns null if there is no reading. `readings` has one entry for each of `wanted`.
+ * A series without readings becomes an empty text column.
+ * @throws AppError `READINGS_TOO_MANY`, `READINGS_TOO_LARGE`
+ */
+export function tableOfReadings(wanted: readonly SeriesColumn[], readings: readonly SeriesReadings[], rule: RowRule): MadeTable | null {
+  const groups = readings.map(({ timesNs }) => grouped(timesNs, rule));
+  const times = allTimes(groups);
+  const rows = times.length;
+  if (rows === 0) return null;
+  if (rows * (wanted.length + 1) > CELLS_MAX)
+    throw new AppError('READINGS_TOO_MANY', {
+      what: say`The readings make ${rows} rows, and one table can have at most ${CELLS_MAX} cells.`,
+      consequence: 'No dataset was made. The source keeps the readings.',
+      remedy: 'Choose a shorter time, fewer series, or one row for each interval.',
+    });
+  const series = wanted.map((column, position) => {
+    const [{ values }, { timesNs, ends }] = [readings[position] as SeriesReadings, groups[position] as Grouped];
+    const rowOf = rowsOf(timesNs, times);
+    if (column.kind === 'text' || values.length === 0) {
+      const cells = new Array<string>(rows).fill('');
+      for (const [group, end] of ends.entries()) cells[rowOf[group] as number] = textOfReading(values[end - 1] as ReadingValue);
+      return { column: { kind: 'text', title: column.title, unit: '', decimals: 0, rounded: false } as const, cells };
+    }
+    const { integers, ...stored } = numbersOf(column, values as readonly (number | Decimal)[], ends, rule.every?.take ?? 'last');
+    const cells = new BigInt64Array(rows).fill(EMPTY);
+    for (const [group, integer] of integers.entries()) cells[rowOf[group] as number] = integer;
+    return { column: { kind: 'number', title: column.title, unit: column.unit, ...stored } as const, cells };
+  });
+  const all = [timeColumn(times, rule.zone), ...series];
+  return { rows, columns: all.map(({ column }) => column), cells: all.map(({ cells }) => cells) };
+}
+
+/** Yields the blocks of a table, each with the cells of all columns. */
+export function* blocksOf({ rows, cells }: MadeTable): Generator<Cells[]> {
+  for (let row = 0; row < rows; row += BLOCK_ROWS) yield cells.map((column) => column.slice(row, row + BLOCK_ROWS));
+}
+
+export function readableTable({ columns, rows, cells }: MadeTable): Table {
+  const read = async function* <Block extends Cells>(position: number): AsyncGenerator<Block> {
+    for (const [block] of blocksOf({ columns, rows, cells: cells.slice(position, position + 1) })) yield block as Block;
+  };
+  return { columns, rows, integers: read<BigInt64Array>, texts: read<readonly string[]> };
+}
+
+function grouped(timesNs: BigInt64Array, { every, fromMs }: RowRule): Grouped {
+  if (every === null) return { timesNs, ends: Array.from(timesNs, (_, place) => place + 1) };
+  const [origin, step] = [BigInt(fromMs) * NS_PER_MS, BigInt(every.ms) * NS_PER_MS];
+  const [starts, ends]: [bigint[], number[]] = [[], []];
+  for (const [place, time] of timesNs.entries()) {
+    const start = origin + floorDivide(time - origin, step) * step;
+    if (start !== starts.at(-1)) starts.push(start);
+    ends[starts.length - 1] = place + 1;
+  }
+  return { timesNs: BigInt64Array.from(starts), ends };
+}
+
+/** Returns each time once, in ascending order. */
+function allTimes(groups: readonly Grouped[]): BigInt64Array {
+  const all = new BigInt64Array(groups.reduce((sum, { timesNs }) => sum + timesNs.length, 0));
+  let filled = 0;
+  for (const { timesNs } of groups) {
+    all.set(timesNs, filled);
+    filled += timesNs.length;
+  }
+  return all.sort().filter((time, place) => time !== all[place - 1]);
+}
+
+function rowsOf(timesNs: BigInt64Array, all: BigInt64Array): number[] {
+  let row = 0;
+  return Array.from(timesNs, (time) => {
+    while (all[row] !== time) row++;
+    return row;
+  });
+}
+
+/** Times that are too fine for their longest gap are rounded down, so that they stay in their period. */
+function timeColumn(timesNs: BigInt64Array, zone: string | null): { column: Column; cells: BigInt64Array } {
+  const gap = timesNs.reduce((most, time, row) => greater(most, time - (timesNs[row - 1] ?? time)), 0n);
+  let [decimals, step] = [0, powerOfTen(NS_DECIMALS)];
+  const isRounded = () => timesNs.some((time) => time % step !== 0n);
+  while (isRounded() && gap / (step / 10n) < SPREAD_MAX) [decimals, step] = [decimals + 1, step / 10n];
+  return {
+    column: { kind: 'time', title: TIME_TITLE, unit: 's', decimals, rounded: isRounded(), ...(zone !== null && { zone }) },
+    cells: timesNs.map((time) => floorDivide(time, step)),
+  };
+}
+
+/** Returns one stored integer for each group of values. */
+function numbersOf(column: SeriesColumn, values: readonly (number | Decimal)[], ends: readonly number[], take: Take) {
+  const exact = values.map(decimalOfReading);
+  const needed = exact.reduce((most, value) => Math.max(most, decimalPlaces(value)), 0);
+  const places = Math.min(needed, PLACES_MAX);
+  const scaled = exact.map((value) => toFixedPoint(value, places)?.integer ?? tooLarge(column));
+  // Each cell is the fraction top / bottom, in steps of 10^-places.
+  const cells = ends.map((end, group) => {
+    const taken = scaled.slice(take === 'last' ? end - 1 : (ends[group - 1] ?? 0), end);
+    if (take === 'mean') return { top: taken.reduce((sum, value) => sum + value), bottom: BigInt(taken.length) };
+    return { top: taken.reduce((kept, value) => (take === 'min' ? lesser : greater)(kept, value)), bottom: 1n };
+  });
+  const at = (decimals: number) => {
+    const [factor, divisor] = [powerOfTen(Math.max(0, decimals - places)), powerOfTen(Math.max(0, places - decimals))];
+    const integers = cells.map(({ top, bottom }) => roundDivide(top * factor, bottom * divisor));
+    const rounded = needed > places || cells.some(({ top, bottom }) => (top * factor) % (bottom * divisor) !== 0n);
+    return { integers, decimals, rounded };
+  };
+  let stored = at(places);
+  while (take === 'mean' && stored.rounded && stored.decimals < places + MEAN_PLACES) stored = at(stored.decimals + 1);
+  for (;;) {
+    const { integers, decimals } = stored;
+    const [least, greatest] = [integers.reduce((a, b) => lesser(a, b)), integers.reduce((a, b) => greater(a, b))];
+    const fitting = fittingDecimals({ digits: least, exponent: -decimals }, { digits: greatest, exponent: -decimals }, decimals);
+    // The unit is part of the promise, so it must not change to a form that proofs do not convert.
+    if (fitting === decimals && recordedUnit({ unit: column.unit, decimals }, least, greatest) === column.unit) return stored;
+    if (fitting === null || decimals === decimalsOf.number[0]) return tooLarge(column);
+    stored = at(Math.min(fitting, decimals - 1));
+  }
+}
+
+function tooLarge({ title }: SeriesColumn): never {
+  throw new AppError('READINGS_TOO_LARGE', {
+    what: say`A reading of "${title}" is too large for a table.`,
+    consequence: 'No dataset was made. The source keeps the readings.',
+    remedy: 'Check the sensor, or leave this series out.',
+  });
+}
