@@ -106,7 +106,9 @@ function metaDataOf({ tableId, createdTime, columns }: State) {
     ...columns.map(({ kind, title, unit }) => ({ type: kind === 'text' ? 'string' : 'double', metadata: { title, unit } })),
   ].map((field, position) => ({ name: names[position], nullable: true, ...field }));
   const schemaString = JSON.stringify({ type: 'struct', fields });
-  return { id: tableId, format: { provider: 'parquet', options: {} }, schemaString, partitionColumns: [], configuration: {}, createdTime };
+  // Only the time has statistics. Unless the table says so, `deltalake` finds no rows for a filter on another column.
+  const configuration = { 'delta.dataSkippingNumIndexedCols': '1' };
+  return { id: tableId, format: { provider: 'parquet', options: {} }, schemaString, partitionColumns: [], configuration, createdTime };
 }
 
 /** With the range of its times, a reader skips the files that a query does not need. The range is in whole milliseconds. */

@@ -3,12 +3,10 @@ import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
 
-const consequence = 'Nothing was written there. The deliveries are kept in Vouchsafe.';
-
 export function holdsOtherData(path: string): AppError {
   return new AppError('FOLDER_HOLDS_OTHER_DATA', {
     what: say`${path} already holds something other than the deliveries of this feed.`,
-    consequence,
+    consequence: 'Nothing was written there. The deliveries are kept in Vouchsafe.',
     remedy: 'Choose an empty folder, or a CSV file that does not exist yet.',
   });
 }
@@ -16,7 +14,7 @@ export function holdsOtherData(path: string): AppError {
 export function changedByOthers(path: string): AppError {
   return new AppError('FOLDER_CHANGED', {
     what: say`Another program has changed ${path}.`,
-    consequence,
+    consequence: 'Nothing was written there. The deliveries are kept in Vouchsafe.',
     remedy: 'Move it away or delete it. Vouchsafe then writes all deliveries again.',
   });
 }
