@@ -54,6 +54,16 @@ export type MethodCall<Name extends ContractName> = {
 /** A call to a contract. `address` chooses among several deployments of the contract, and defaults to the newest one. */
 export type ContractCall = { [Name in ContractName]: { readonly contract: Name; readonly address?: Hex } & MethodCall<Name> }[ContractName];
 
+/** A payment of coins to an account. */
+export interface CoinTransfer {
+  readonly method: 'transfer';
+  readonly to: Hex;
+  readonly value: bigint;
+}
+
+/** What a transaction does. */
+export type ChainCall = ContractCall | CoinTransfer;
+
 export interface FinalTransaction {
   readonly hash: Hex;
   readonly blockNumber: number;
@@ -92,9 +102,9 @@ export interface TransactionSender {
    * Simulates the call on the latest state, then signs a transaction for the call. Sends nothing.
    * @throws AppError `CHAIN_TRANSACTION_REJECTED` with the contract's reason, if the call would revert
    */
-  prepare(call: ContractCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction>;
+  prepare(call: ChainCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction>;
   /** Returns whether the transaction encodes this call. */
-  carries(transaction: SignedTransaction, call: ContractCall): boolean;
+  carries(transaction: SignedTransaction, call: ChainCall): boolean;
   /**
    * Sends the transaction and waits for its final outcome. Sending it twice is harmless.
    * @throws AppError `CHAIN_FEE_TOO_HIGH` if the fee is too low and cannot be raised. The transaction may still become final.

@@ -11,7 +11,7 @@ import { takeTurnsByKey } from '../base/in-turn.ts';
 import { say } from '../base/sentence.ts';
 import {
   accountInUse,
-  type ContractCall,
+  type ChainCall,
   type FinalTransaction,
   type SignedTransaction,
   type TransactionFate,
@@ -43,6 +43,13 @@ interface Account {
   readonly privateKey: Uint8Array;
 }
 
+/**
+ * Decides whether an automatic step may be signed. It throws if the rules forbid the step, and otherwise returns the nonce to sign with.
+ * The rules must have seen every transaction of the account below that nonce. The signed bytes then take effect only if the account
+ * has done nothing since, also on another computer. So they are safe to send again at any later time.
+ */
+export type Guard = () => Promise<number>;
+
 /** Each home directory has one outbox. For each account, the outbox sends one transaction at a time. */
 export class Outbox {
   readonly #documents: Documents;
@@ -66,10 +73,11 @@ export class Outbox {
 
   /**
    * Sends the transaction of step `name` and returns it once it is final. Repeating a pending or recently finished step sends nothing new.
+   * @param guard is asked before each signature with a new nonce
    * @throws AppError `CHAIN_TRANSACTION_REJECTED` if the contract refuses it
    */
-  perform(name: string, account: Account, call: ContractCall, signal?: AbortSignal): Promise<FinalTransaction> {
-    return this.#inTurn(account.address, () => this.#perform(name, account, call, 'once', signal));
+  perform(name: string, account: Account, call: ChainCall, signal?: AbortSignal, guard?: Guard): Promise<FinalTransaction> {
+    return this.#inTurn(account.address, () => this.#perform(name, account, call, 'once', signal, guard));
   }
 
   /**
@@ -77,7 +85,7 @@ export class Outbox {
    * If the step still has a pending transaction, this method completes that transaction first.
    * If the pending transaction makes the same contract call as `call`, this method sends no new transaction.
    */
-  performAgain(name: string, account: Account, call: ContractCall): Promise<FinalTransaction> {
+  performAgain(name: string, account: Account, call: ChainCall): Promise<FinalTransaction> {
     return this.#inTurn(account.address, () => this.#perform(name, account, call, 'again'));
   }
 
@@ -116,9 +124,10 @@ export class Outbox {
   async #perform(
     name: string,
     account: Account,
-    call: ContractCall,
+    call: ChainCall,
     times: 'once' | 'again',
     signal?: AbortSignal,
+    guard?: Guard,
   ): Promise<FinalTransaction> {
     await this.#clearEnded();
     for (let attempt = 0; attempt <= REPLACEMENTS_MAX; attempt++) {
@@ -126,9 +135,10 @@ export class Outbox {
       if (!transaction) {
         const done = times === 'once' ? (await this.finished()).find((step) => step.name === name) : undefined;
         if (done !== undefined) return { hash: done.hash, blockNumber: done.blockNumber, gasUsed: BigInt(done.gasUsed) };
-        const nonce = await this.#sender.nextNonce(account.address);
-        await this.#finishBelow(nonce, account, signal);
-        transaction = await this.#sender.prepare(call, account.privateKey, nonce);
+        const next = await this.#sender.nextNonce(account.address);
+        // A guard must see the effects of everything that this home has signed.
+        await this.#finishBelow(guard === undefined ? next : Number.POSITIVE_INFINITY, account, signal);
+        transaction = await this.#sender.prepare(call, account.privateKey, guard === undefined ? next : await guard());
         // A stored transaction is always sent, so this is the last moment to cancel.
         signal?.throwIfAborted();
         await this.#store(name, transaction);

@@ -90,7 +90,7 @@ test('tells an owner once about a new request that its data meets, and not about
   ids.mild = await published(atMost('Mild', '30'), 5);
   const perform = net.buyer.outbox.perform.bind(net.buyer.outbox);
   vi.spyOn(net.buyer.outbox, 'perform').mockImplementationOnce((name, account, call, ...rest) => {
-    const forged = [...call.arguments.slice(0, -1), JSON.stringify(atMost('Forged', '99'))];
+    const forged = [...('to' in call ? [] : call.arguments.slice(0, -1)), JSON.stringify(atMost('Forged', '99'))];
     return perform(name, account, { ...call, arguments: forged } as never, ...rest);
   });
   ids.forged = await published(atMost('Honest', '31'), 2);

@@ -8,8 +8,8 @@ import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { say, sentenceOf, verbatim } from '../../base/sentence.ts';
 import {
   addressOf,
+  type ChainCall,
   type ContractAddresses,
-  type ContractCall,
   type Replacing,
   type SignedTransaction,
   type TransactionFate,
@@ -73,13 +73,15 @@ export class EthersTransactionSender implements TransactionSender {
     }
   }
 
-  carries(transaction: SignedTransaction, call: ContractCall): boolean {
+  carries(transaction: SignedTransaction, call: ChainCall): boolean {
     const { to, data, value } = Transaction.from(transaction.raw);
     const asked = this.#encoded(call);
     return to?.toLowerCase() === asked.to && data === asked.data && value === asked.value;
   }
 
-  #encoded({ contract, address, method, arguments: values, value = 0n }: ContractCall) {
+  #encoded(call: ChainCall) {
+    if ('to' in call) return { to: call.to.toLowerCase(), data: '0x', value: call.value };
+    const { contract, address, method, arguments: values, value = 0n } = call;
     return {
       to: address ?? addressOf(this.#addresses, contract),
       data: abiOf(contract).encodeFunctionData(method, values),
@@ -87,7 +89,7 @@ export class EthersTransactionSender implements TransactionSender {
     };
   }
 
-  async prepare(call: ContractCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction> {
+  async prepare(call: ChainCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction> {
     const wallet = new Wallet(toHex(privateKey));
     const { to, data, value } = this.#encoded(call);
     try {

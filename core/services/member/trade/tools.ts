@@ -4,7 +4,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
-import type { ContractCall } from '../../../sharing/chain.ts';
+import type { ChainCall } from '../../../sharing/chain.ts';
 import type { TradeTools } from '../../../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../../../sharing/watch.ts';
 import type { Participant } from '../home/participant.ts';
@@ -25,8 +25,8 @@ export function tradeTools(participant: Participant, watch: Watch = {}, address 
   const transfer = transferOf(participant, watch);
   const trade = participant.trade.at(market.address);
   const proxies: TradeTools['proxies'] = (keys) => participant.proxies(keys, market.proxies);
-  const here = async (call: ContractCall): Promise<ContractCall> => {
-    if (call.contract !== 'tradeMarket') return call;
+  const here = async (call: ChainCall): Promise<ChainCall> => {
+    if ('to' in call || call.contract !== 'tradeMarket') return call;
     if (needCheckedKeys.includes(call.method)) await participant.checkKeys(keysWatch(watch), market);
     return { ...call, address: market.address };
   };

@@ -7,7 +7,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { type Hex, toBigEndian, toHex } from '../../../../core/base/bytes.ts';
-import type { ContractCall, SignedTransaction, TransactionFate, TransactionSender } from '../../../../core/sharing/chain.ts';
+import type { ChainCall, ContractCall, SignedTransaction, TransactionFate, TransactionSender } from '../../../../core/sharing/chain.ts';
 import { Outbox } from '../../../../core/sharing/outbox.ts';
 import { freshPseudonym, MemoryDocuments } from '../../../kit/services-scene.ts';
 
@@ -20,7 +20,7 @@ const powerLoss = new Error('power loss');
 let documents: MemoryDocuments;
 let nonce: number;
 /** Maps the hash of each signed transaction to its contract call. */
-let calls: Map<Hex, ContractCall>;
+let calls: Map<Hex, ChainCall>;
 let delivered: Hex[];
 /** Has one entry each time a transaction is signed or sent. The entry includes the nonce. */
 let log: string[];
@@ -216,4 +216,25 @@ test("clears a released version's ended transactions, and remembers the latest s
     'new',
   ]);
   expect([await documents.list(''), calls.size]).toEqual([['finished-steps'], 1]);
+});
+
+test('asks the guard for the nonce before each signature, and signs nothing after its refusal', async () => {
+  const refusal = new Error('the budget is used up');
+  const guard = vi.fn().mockResolvedValueOnce(7).mockRejectedValueOnce(refusal);
+  onDelivery = () => ({ kind: 'replaced' });
+  await expect(outbox().perform('buy-1', account, step, undefined, guard)).rejects.toBe(refusal);
+  expect(log).toEqual(['sign claim 7', 'send 7']);
+  expect(await outbox().pending()).toEqual([]);
+});
+
+test('finishes an unsent transaction before it asks a guard, and never signs a guarded one again by itself', async () => {
+  onDelivery = () => {
+    throw powerLoss;
+  };
+  await expect(outbox().perform('buy-1', account, step, undefined, async () => 0)).rejects.toBe(powerLoss);
+  onDelivery = (transaction) => (transaction.nonce === 0 ? { kind: 'replaced' } : final(transaction));
+  log = [];
+  await outbox().perform('buy-2', account, call('expire'), undefined, async () => log.push('guard'));
+  await outbox().finish();
+  expect(log).toEqual(['send 0', 'guard', 'sign expire 2', 'send 2']);
 });

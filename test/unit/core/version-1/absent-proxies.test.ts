@@ -140,7 +140,7 @@ function execute({ method, arguments: values }: ContractCall): void {
 
 const sender: TransactionSender = {
   nextNonce: async () => 0,
-  prepare: async (call) => {
+  prepare: async (call: ContractCall) => {
     execute(call);
     return { raw: '0x00', hash: transactionHash, from: owner.account.address, nonce: 0 };
   },

@@ -89,7 +89,7 @@ const serviceError = (code: string) => new AppError(code, { what: code, conseque
 function outbox(): Outbox {
   const sender: TransactionSender = {
     nextNonce: async () => chain.sent.length,
-    prepare: async (call, _, nonce) => {
+    prepare: async (call: ContractCall, _, nonce) => {
       chain.onSend(call);
       chain.sent.push(call);
       return { raw: '0x00', hash: `0x${'01'.repeat(32)}`, from: keys.account.address, nonce };

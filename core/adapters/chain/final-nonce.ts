@@ -1,0 +1,26 @@
+/** Reads an account's nonce for a transaction whose rules are checked on the index (core/sharing/outbox.ts, `Guard`). */
+import type { Hex } from '../../base/bytes.ts';
+import { poll } from '../system/polling.ts';
+import { asking } from './contract-events.ts';
+import { finalStateTag } from './finality.ts';
+import type { ChainIndex } from './index/chain-index.ts';
+import { receiptPace } from './transaction-delivery.ts';
+
+/**
+ * Returns the account's next nonce, once the index holds every transaction with a lower one.
+ * The index may hold later transactions of the account too. One of them has then used the nonce, so nothing signed with it takes effect.
+ * @throws AppError `CHAIN_UNREACHABLE`
+ */
+export async function finalNonce(index: ChainIndex, account: Hex, signal?: AbortSignal): Promise<number> {
+  const { provider, network } = index;
+  const read = asking(async () => {
+    const tag = await finalStateTag(provider, network.chain.confirmations);
+    if (tag !== 'latest') return { nonce: await provider.getTransactionCount(account, tag), block: tag };
+    // Our validators serve only the latest state. If the nonce is the same before and after the block's number, it is that block's.
+    const nonce = await provider.getTransactionCount(account, tag);
+    const block = await provider.getBlockNumber();
+    return nonce === (await provider.getTransactionCount(account, tag)) ? { nonce, block } : undefined;
+  });
+  const { nonce, block } = await poll(read, { ...receiptPace, signal });
+  return poll(async () => ((await index.catchUp()).number >= block ? nonce : undefined), { ...receiptPace, signal });
+}
