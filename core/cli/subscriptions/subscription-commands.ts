@@ -1,8 +1,51 @@
-/** Defines `vouchsafe subscription ...`. */
+/** Defines `vouchsafe subscription ...` and `vouchsafe catalogue buy|orders|cancel`. */
 import { Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
 
-export function subscriptionCommand(): Command {
-  return new Command('subscription');
+const actions = () => import('./subscription-actions.ts');
+const orderActions = () => import('./order-actions.ts');
+
+/** Adds the argument and the options by which a buyer names and accepts a listing. */
+function accepting(command: Command): Command {
+  return command
+    .argument('<listing>', 'id or link of the listing')
+    .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the listing has any')
+    .option('--price <coins>', 'the price that you have seen; nothing is bought if the listing has another')
+    .option('--pseudonym <index>', 'index of the pseudonym that buys', '0');
 }
 
-export function addOrderCommands(_catalogue: Command): void {}
+export function subscriptionCommand(): Command {
+  const subscription = new Command('subscription').description('buy each period of a feed automatically, within a budget');
+  const about = (name: string, description: string) =>
+    homeCommand(subscription, name, description).argument('<id>', 'id of the subscription, or its beginning');
+  accepting(homeCommand(subscription, 'add', 'subscribe to a feed; `vouchsafe run` then buys, checks and pays each period'))
+    .option('--budget <coins>', 'the most that all periods together may cost; a free feed needs none')
+    .requiredOption('--until <time>', 'buy the periods that have ended by this date or time')
+    .option('--from <time>', 'begin with the period that holds this time (default: the current period)')
+    .option('--into <folder>', 'keep all deliveries in one Delta table, or in one CSV file if the name ends in .csv')
+    .action(async (listing, options) => (await actions()).add(listing, options));
+  homeCommand(subscription, 'list', 'list your subscriptions').action(async (options) => (await actions()).list(options));
+  about('show', 'show the cost and the periods of a subscription').action(async (id, options) => (await actions()).show(id, options));
+  about('change', 'change the budget, the end or the folder of a subscription')
+    .option('--budget <coins>', 'the most that all periods together may cost, those that are paid included')
+    .option('--until <time>', 'buy the periods that have ended by this date or time')
+    .option('--into <folder>', 'write all deliveries there that are missing, and all later ones')
+    .action(async (id, options) => (await actions()).change(id, options));
+  about('resume', 'go on buying after a delivery has failed its check').action(async (id, options) =>
+    (await actions()).act('resume', id, options),
+  );
+  about('stop', 'stop a subscription for good; deliveries that are bought still finish').action(async (id, options) =>
+    (await actions()).act('stop', id, options),
+  );
+  return subscription;
+}
+
+export function addOrderCommands(catalogue: Command): void {
+  accepting(homeCommand(catalogue, 'buy', 'buy a listed dataset, receive it, check it and pay'))
+    .option('--wait <seconds>', "how long to wait for the owner's offer; the order stays open afterwards", '120')
+    .action(async (listing, options) => (await orderActions()).buy(listing, options));
+  homeCommand(catalogue, 'orders', 'list your orders of listed datasets').action(async (options) => (await orderActions()).list(options));
+  homeCommand(catalogue, 'cancel', 'cancel an order that is not bought yet')
+    .argument('<request>', "id of the order's request")
+    .action(async (requestId, options) => (await orderActions()).cancel(requestId, options));
+}

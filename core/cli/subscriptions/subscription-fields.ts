@@ -1,3 +1,26 @@
-/** Declares the JSON of the commands on subscriptions (../json-fields.ts). */
+/** Declares the JSON of the commands on subscriptions and orders (../json-fields.ts). */
 
-export const subscriptionFields = {};
+const summary =
+  'subscriptionId listingId version title owner state price budget spent paid from until into months(month paid cost) warnings obstacle';
+const states = 'The state is `running`, `paused`, `used-up`, `stopped` or `ended`.';
+const subscription = {
+  fields: `${summary} periods(start end state offerId reason rows recordedAfterSeconds)`,
+  note: `${states} \`periods\` has the latest 10,000 that have ended, oldest first. Their state is \`paid\`, \`waiting\`, \`missing\` or \`refused\`.`,
+};
+const order = 'requestId listingId title owner price state deadline offerId reason obstacle';
+const orderStates = 'The state is `waiting`, `buying`, `paid`, `refunded`, `lapsed` or `cancelled`.';
+
+export const subscriptionFields = {
+  'subscription add': subscription,
+  'subscription list': { list: summary, note: states },
+  'subscription show': subscription,
+  'subscription change': subscription,
+  'subscription resume': subscription,
+  'subscription stop': subscription,
+  'catalogue buy': {
+    fields: 'offerId state requestId datasetId outcome reason listingId price order',
+    note: 'The first six fields are those of `purchase confirm`. Until an offer is bought, `state` is `waiting` and `offerId` is null. `order` is the state in `catalogue orders`.',
+  },
+  'catalogue orders': { list: order, note: orderStates },
+  'catalogue cancel': { fields: order, note: orderStates },
+};

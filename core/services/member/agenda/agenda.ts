@@ -1,12 +1,14 @@
 /**
  * The agenda holds a member's unfinished work on datasets, requests, offers and purchases. Its jobs survive a restart or an outage.
  * A run is one attempt to advance a job. Invariants: a job has at most one run at a time, and only decisions of the user reach a run.
+ * A standing rule buys only while it attends the job. That permission is never stored, so a job that resumes buys nothing.
  */
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
 import type { Clock } from '../../../base/ports.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import type { Caller, Progress } from '../progress.ts';
+import type { BuyingRule } from '../trade/buying.ts';
 import { isCancelled, isDue, type JobState, type Outcome, type Rest, type RunEnd, verdictOf } from './schedule.ts';
 import { type Job, type JobName, jobDocument, loadJobs, saveJob, splitJobList } from './stored-jobs.ts';
 
@@ -27,11 +29,14 @@ export interface JobView {
   readonly attended: boolean;
 }
 
+/** A caller. An order or a subscription brings the rule by which it buys. */
+export type Attendant = Caller & { readonly rule?: BuyingRule | undefined };
+
 export interface AgendaPorts {
   readonly documents: Documents;
   readonly clock: Clock;
   /** Advances a job as far as possible. */
-  readonly run: (job: Job, caller: Caller) => Promise<Outcome>;
+  readonly run: (job: Job, caller: Attendant) => Promise<Outcome>;
   /** Whether the job must come to its end, because money is locked in its trade or because it is a deletion. */
   readonly isUnderWay: (name: JobName) => Promise<boolean>;
   /** `view` is null if the job was removed. */
@@ -58,6 +63,7 @@ interface Item {
 export class Agenda {
   readonly #ports: AgendaPorts;
   readonly #items = new Map<string, Item>();
+  readonly #expected = new Set<string>();
   readonly #storing = takeTurns();
   #phase: 'open' | 'begun' | 'closed' = 'open';
 
@@ -83,7 +89,13 @@ export class Agenda {
   /** Whether any job can go on without the user. A deletion that waits for the storage nodes does not count, because that takes weeks. */
   get hasWork(): boolean {
     const items = [...this.#items.values()].filter(({ job, rest }) => job.kind !== 'deletion' || rest.state !== 'waiting-for-other');
-    return items.some(({ job, rest }) => !job.paused && (rest.state !== 'failed' || rest.againMs !== null));
+    return this.#expected.size > 0 || items.some(({ job, rest }) => !job.paused && (rest.state !== 'failed' || rest.againMs !== null));
+  }
+
+  /** Notes whether an order or a subscription expects an offer now. That counts as work, so the chain is polled more often. */
+  expect(id: string, isExpected: boolean): void {
+    if (isExpected) this.#expected.add(id);
+    else this.#expected.delete(id);
   }
 
   view(name: JobName): JobView | undefined {
@@ -114,7 +126,7 @@ export class Agenda {
    * A window does not get network errors, because the job waits for the network. Its decisions are added to the earlier ones.
    * A command gets all errors, and its decisions replace the earlier ones.
    */
-  async attend(name: JobName, caller: Caller, decided: Partial<Job['decided']> = {}): Promise<void> {
+  async attend(name: JobName, caller: Attendant, decided: Partial<Job['decided']> = {}): Promise<void> {
     const { signal, isCommand = false } = caller;
     signal.throwIfAborted();
     const item = this.#put(name, (earlier) => {
@@ -136,7 +148,7 @@ export class Agenda {
       while (item.run !== undefined) await item.run.ended;
       if (signal.aborted || item.job.paused) throw cancelled();
       isRunning = true;
-      end = await this.#start(item);
+      end = await this.#start(item, caller.rule);
     } catch (error) {
       end = { kind: 'error', error };
     }
@@ -224,7 +236,7 @@ export class Agenda {
       if (item.isWanted && !item.job.paused && item.run === undefined && runs[item.job.kind]++ < RUNS_MAX) void this.#start(item);
   }
 
-  #start(item: Item): Promise<RunEnd> {
+  #start(item: Item, rule?: BuyingRule): Promise<RunEnd> {
     const controller = new AbortController();
     if (this.#phase === 'closed') controller.abort(cancelled());
     const { job } = item;
@@ -237,7 +249,7 @@ export class Agenda {
     const work = async (): Promise<RunEnd> => {
       try {
         controller.signal.throwIfAborted();
-        return await this.#ports.run(job, { signal: controller.signal, onProgress, isCommand });
+        return await this.#ports.run(job, { signal: controller.signal, onProgress, isCommand, rule });
       } catch (error) {
         if (!isAppError(error) && !isCancelled(error) && !isCommand) this.#ports.onFault(error);
         return { kind: 'error', error };

@@ -14,13 +14,14 @@ import { type Caller, type CallerWatch, watchFor } from '../progress.ts';
 import { advanceBuying, publishRequest } from '../trade/buying.ts';
 import { advanceSale } from '../trade/selling.ts';
 import { requireUpgraded } from '../trade/tools.ts';
+import type { Attendant } from './agenda.ts';
 import type { Outcome } from './schedule.ts';
 import type { Job } from './stored-jobs.ts';
 
 const done: Outcome = { kind: 'done' };
 
 /** Advances a job as far as possible. */
-export async function goOn(member: Member, job: Job, caller: Caller): Promise<Outcome> {
+export async function goOn(member: Member, job: Job, caller: Attendant): Promise<Outcome> {
   const { kind, id, decided } = job;
   // A deletion needs no live pseudonym, and must not wait for the network before it removes the files.
   if (kind === 'deletion') return advanceDeletion(member, id as Hex, caller);
@@ -48,7 +49,7 @@ export async function goOn(member: Member, job: Job, caller: Caller): Promise<Ou
   const { state } =
     kind === 'offer'
       ? await advanceSale(participant, id, watch)
-      : await advanceBuying(participant, BigInt(id), { buy: decided.accept, confirm: decided.confirm }, watch);
+      : await advanceBuying(participant, BigInt(id), { buy: decided.accept, confirm: decided.confirm, rule: caller.rule }, watch);
   return state === 'ended' || state === 'fetched' ? done : waits();
 }
 

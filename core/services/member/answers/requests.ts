@@ -7,6 +7,7 @@ import { matches, pageOf } from '../../../operations/page.ts';
 import { type RequirementView, type RequirementWordsView, requestTexts, requirementWordsView } from '../../../operations/requests.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
+import { orderIn } from '../../../sharing/listings/order.ts';
 import { isPast } from '../../../sharing/terms.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../../sharing/trade/request-workflow.ts';
@@ -67,14 +68,17 @@ export async function ownRequests(member: Member, asked: RequestOf<'requirement.
       const offers = new Map<Hex, number>();
       if (counted)
         for (const { requestId } of (await index.requests(filter)).items) offers.set(requestId, await offerCount(member, requestId));
-      const rows = works.map((work): OwnRow => {
-        const isOpen = counted ? offers.has(work.requestId) : !isPast(work.terms.deadline, now);
-        return {
-          work,
-          state: work.state !== 'published' ? work.state : isOpen ? 'open' : 'closed',
-          offers: offers.get(work.requestId) ?? 0,
-        };
-      });
+      // Orders and subscriptions have their own lists.
+      const rows = works
+        .filter(({ words }) => orderIn(words) === null)
+        .map((work): OwnRow => {
+          const isOpen = counted ? offers.has(work.requestId) : !isPast(work.terms.deadline, now);
+          return {
+            work,
+            state: work.state !== 'published' ? work.state : isOpen ? 'open' : 'closed',
+            offers: offers.get(work.requestId) ?? 0,
+          };
+        });
       rows.sort((left, right) => stateOrder[left.state] - stateOrder[right.state] || right.work.terms.deadline - left.work.terms.deadline);
       return { rows, open: rows.filter(({ state }) => state === 'open').length };
     },

@@ -15,6 +15,8 @@ import { tradeBinding } from '../../../proofs/conditions/identifiers.ts';
 import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
 import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
+import { FALSE_DELIVERY } from '../../../sharing/listings/delivery.ts';
+import type { Guard } from '../../../sharing/outbox.ts';
 import type { Offered } from '../../../sharing/trade/as-requested.ts';
 import type { TradeOffer } from '../../../sharing/trade/market.ts';
 import { requireFreeElsewhere } from '../../../sharing/trade/markets.ts';
@@ -33,10 +35,12 @@ import {
   type StoredTerms,
 } from '../../../sharing/trade/request-workflow.ts';
 import { type Stated, statedIn } from '../../../sharing/trade/terms-of-use.ts';
+import type { TradeTools } from '../../../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../../../sharing/watch.ts';
 import { advance } from '../../../sharing/workflow.ts';
 import { requireAgreed } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
+import { isAsDelivered } from './deliveries.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { keepOrigin, provedPositions } from './origin.ts';
 import { isAsPreviewed } from './previews.ts';
@@ -77,6 +81,12 @@ export async function askFor(
 export async function publishRequest(participant: Participant, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
   const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
   if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
+  return publishDraft(participant, work, watch);
+}
+
+/** With a `guard`, only the published request is stored. So nothing can resume the draft without the guard. */
+export async function publishDraft(participant: Participant, work: RequestWork, watch: Watch, guard?: Guard): Promise<RequestWork> {
+  const { requestId } = work;
   // The request's id is derived from the market's address.
   // So publish the request on the market that was current when the request was drafted.
   const tools = tradeTools(participant, watch, marketOfRequest(participant, work));
@@ -88,10 +98,20 @@ export async function publishRequest(participant: Participant, requestId: Hex, w
     const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
     return proveStatement(participant.prover, 'requirement', statement, { signal: watch.signal, key: provingKeyOf(tools, 'requirement') });
   };
-  return advance(requestMachine(tools, prove), work, {
-    onState: ({ state }) => watch.onState?.(state),
-  });
+  const machine = requestMachine(guarded(tools, 'publish', guard), prove);
+  const save = async (next: RequestWork) => (guard === undefined || next.state === 'published' ? machine.save(next) : undefined);
+  return advance({ ...machine, save }, work, { onState: ({ state }) => watch.onState?.(state) });
 }
+
+/** Returns tools whose outbox asks `guard` before it signs a call of `method`. */
+function guarded(tools: TradeTools, method: 'publish' | 'buy', guard: Guard | undefined): TradeTools {
+  const perform: TradeTools['outbox']['perform'] = (name, account, call, signal) =>
+    tools.outbox.perform(name, account, call, signal, call.method === method ? guard : undefined);
+  return { ...tools, outbox: { ...tools.outbox, perform } };
+}
+
+/** A standing rule that buys in the user's place: the {@link Guard} of a purchase whose description has the hash `described`. */
+export type BuyingRule = (described: Hex) => ReturnType<Guard>;
 
 /**
  * Whether the request is on a market that was deployed before the PKG was split into authorities.
@@ -164,13 +184,13 @@ export function boughtOffers(participant: Participant): Promise<BoughtWork[]> {
 
 /**
  * Advances a purchase through its steps: fetch, buy, decrypt, check and confirm.
- * Unless `decided.buy` is set, a new purchase stops after the encrypted data is fetched.
+ * Without `decided.buy` or a rule, a new purchase stops after the encrypted data is fetched.
  * @throws AppError `OFFER_WORDS_WRONG`, and the errors of the steps
  */
 export async function advanceBuying(
   participant: Participant,
   offerId: bigint,
-  decided: { readonly buy: boolean; readonly confirm: boolean },
+  { rule, ...decided }: { readonly buy: boolean; readonly confirm: boolean; readonly rule?: BuyingRule | undefined },
   watch: Watch = {},
 ): Promise<BoughtWork> {
   const work = await beginBuying(participant, offerId);
@@ -187,13 +207,15 @@ export async function advanceBuying(
       remedy: 'Do not buy this offer.',
     });
   const asked = answer === null ? null : { requirement, positions: answer.columns.map(({ position }) => position) };
-  const machine = boughtMachine(tradeTools(participant, watch, request.market), {
-    decided,
+  const described = describedHash(proved, words);
+  const machine = boughtMachine(guarded(tradeTools(participant, watch, request.market), 'buy', rule && (() => rule(described))), {
+    decided: { ...decided, buy: decided.buy || rule !== undefined },
     onFaultyProxy: watch.onFaultyProxy,
     requireAgreed: async () => {
       await requireFreeElsewhere(participant.trade, request, work.datasetId);
+      // A rule compares the description with the terms that the user has accepted.
+      if (rule !== undefined) return described;
       await requireAgreed(participant, work.offerId, words);
-      const described = describedHash(proved, words);
       await requireOfferAsRead(participant, work.offerId, described);
       return described;
     },
@@ -202,19 +224,20 @@ export async function advanceBuying(
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
       const { words: sold } = await participant.trade.offerWords(offerId);
       const origin = { owner, requestId, datasetId, stated: statedIn(sold) };
-      const checkPreview = async () => {
+      const checkClaims = async () => {
+        if (!(await isAsDelivered(participant, id, sold))) return FALSE_DELIVERY;
         if (await isAsPreviewed(participant, id, sold, watch.signal)) return null;
         await keepOrigin(participant, id, { ...origin, hasFalsePreview: true });
         return FALSE_PREVIEW;
       };
       // `tables.receive` creates a folder at this path only after it has unpacked and checked the data.
-      // So if the folder exists, only the preview is left to check.
-      if (existsSync(tables.receivedFolder(id))) return checkPreview();
+      // So if the folder exists, only the offer's claims are left to check.
+      if (existsSync(tables.receivedFolder(id))) return checkClaims();
       await keepOrigin(participant, id, origin);
       await provedPositions(participant, id, requirement);
       const expected = { datasetId, datasetRoot, ciphertextHash, asked };
       const verdict = await tables.receive(id, datasetId, key, label, expected, transferOf(participant, watch));
-      return verdict.ok ? checkPreview() : verdict.reason;
+      return verdict.ok ? checkClaims() : verdict.reason;
     },
   });
   const { signal, onState } = watch;

@@ -1,0 +1,48 @@
+/** What the commands that buy a listing have in common. */
+import { isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { english } from '../../base/sentence.ts';
+import type { ErrorView } from '../../operations/shapes.ts';
+import type { Call } from '../../services/member/member.ts';
+import { formatCoins, hexArgument, parseCoins } from '../arguments.ts';
+import { ownPseudonym } from '../member/person-actions.ts';
+import { tell } from '../output.ts';
+import { termsWords } from '../requests/catalogue-actions.ts';
+import type { HomeOptions } from '../unlock.ts';
+
+export interface AcceptingOptions extends HomeOptions {
+  readonly terms?: string;
+  readonly price?: string;
+  readonly pseudonym: string;
+}
+
+/** Shows the listing's price, and returns what the buyer accepts: that price, or the one that the buyer has typed. */
+export async function accepted(call: Call, listing: string, { terms, price, pseudonym }: AcceptingOptions) {
+  const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), pseudonym);
+  const { title, priced } = await call('listing.get', { listing });
+  tell(`${title}: ${priced.price === '0' ? 'free' : `${coins(priced.price)} coins${priced.feed === null ? '' : ' for each period'}`}`);
+  return {
+    ...{ listing, pseudonymIndex, version: priced.version },
+    ...(terms !== undefined && { terms: hexArgument(terms, 32, 'the hash of terms of use') }),
+    price: price === undefined ? priced.price : String(parseCoins(price, '--price')),
+  };
+}
+
+/** Says how to agree to terms of use, if that is what the error is about. */
+export function explainTerms(error: unknown, home: string): never {
+  if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
+    tell(termsWords(error.data.terms as Hex, home), `To agree to them, add: --terms ${error.data.terms}`);
+  throw error;
+}
+
+export const coins = (wei: string) => formatCoins(BigInt(wei));
+
+export function obstacleJson(obstacle: ErrorView | null) {
+  if (obstacle === null) return null;
+  return {
+    code: obstacle.code,
+    what: english(obstacle.what),
+    consequence: english(obstacle.consequence),
+    remedy: english(obstacle.remedy),
+  };
+}

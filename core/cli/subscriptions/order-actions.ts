@@ -1,0 +1,73 @@
+/** Implements `vouchsafe catalogue buy|orders|cancel`. */
+import { AppError } from '../../base/app-error.ts';
+import { english } from '../../base/sentence.ts';
+import type { OrderView } from '../../operations/listings.ts';
+import { id32, wholeNumber } from '../arguments.ts';
+import { isoTime, purchaseView } from '../json-views.ts';
+import { addEntries, addResult, print, warn } from '../output.ts';
+import { tellProgress } from '../progress.ts';
+import { tellBeforeFirstTrade } from '../trades/trust-words.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { type AcceptingOptions, accepted, coins, explainTerms, obstacleJson } from './accepting.ts';
+
+function orderJson({ price, deadline, reason, obstacle, ...order }: OrderView) {
+  return {
+    ...order,
+    price: coins(price),
+    deadline: isoTime(deadline),
+    reason: reason && english(reason),
+    obstacle: obstacleJson(obstacle),
+  };
+}
+
+function printOrder({ requestId, state, title, price, offerId, reason, obstacle }: OrderView, home: string): void {
+  print(`${requestId}  ${state}  ${price === '0' ? 'free' : `${coins(price)} coins`}  ${title}`);
+  for (const said of [reason, obstacle?.what]) if (said) print(`  ${english(said)}`);
+  if (state === 'paid') print(`  Write the data into a file with: ${command(`purchase export ${offerId} FILE.csv`, home)}`);
+}
+
+export function buy(listing: string, options: AcceptingOptions & { readonly wait: string }): Promise<void> {
+  const { home } = options;
+  const waitSeconds = wholeNumber(options.wait, '--wait');
+  return withMember(options, async (call) => {
+    const asked = { ...(await accepted(call, listing, options)), waitSeconds };
+    await tellBeforeFirstTrade(call);
+    const order = await call('order.place', asked, { onProgress: tellProgress }).catch((error: unknown) => explainTerms(error, home));
+    const { offerId, requestId, listingId, price, state, reason } = orderJson(order);
+    const purchase = offerId === null ? null : await call('offer.get', { offerId, side: 'consumer' });
+    const waiting = { offerId, state, requestId, datasetId: null, outcome: null, reason };
+    addResult({ ...(purchase === null ? waiting : purchaseView(purchase)), listingId, price, order: state });
+    printOrder(order, home);
+    if (state === 'refunded' || (state === 'buying' && reason !== null))
+      throw new AppError('PURCHASE_NOT_AS_RECORDED', {
+        what: 'The data failed its check, or was not checked in time.',
+        consequence: state === 'refunded' ? 'You have the price back.' : 'The price stays locked until the judges have checked the data.',
+        remedy: `See the purchase with: ${command('purchase list', home)}`,
+      });
+    if (state === 'waiting' || state === 'buying')
+      warn(
+        `The order stays open. Repeat this command to go on, or let this do it: ${command('run', home)}`,
+        `To cancel the order: ${command(`catalogue cancel ${requestId}`, home)}`,
+      );
+  });
+}
+
+export function list(options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    const { items } = await call('order.list', {});
+    if (items.length === 0) print(`No order yet. See what is on sale with: ${command('catalogue list', options.home)}`);
+    for (const order of items) printOrder(order, options.home);
+    addEntries(items.map(orderJson));
+  });
+}
+
+export function cancel(request: string, options: HomeOptions): Promise<void> {
+  const requestId = id32(request, 'request');
+  return withMember(options, async (call) => {
+    const order = await call('order.cancel', { requestId });
+    addResult(orderJson(order));
+    printOrder(order, options.home);
+    if (order.offerId !== null) warn('The offer was bought before the order could be cancelled.');
+  });
+}

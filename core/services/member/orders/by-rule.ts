@@ -1,0 +1,53 @@
+/** The steps of a purchase that an order or a subscription takes by itself. Each runs as a job of the agenda. */
+import { finalNonce } from '../../../adapters/chain/final-nonce.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { Said } from '../../../base/sentence.ts';
+import type { Guard } from '../../../sharing/outbox.ts';
+import { isServed } from '../../../sharing/trade/market.ts';
+import { type BoughtWork, boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
+import type { Member } from '../member.ts';
+import type { Caller } from '../progress.ts';
+import { type BuyingRule, boughtNamed } from '../trade/buying.ts';
+
+/** B9: returns a guard that asks `objection` only after the index holds every transaction below the nonce. */
+export function guardOf({ participant }: Member, account: Hex, signal: AbortSignal, objection: () => Promise<Said | null>): Guard {
+  return async () => {
+    const nonce = await finalNonce(participant.index, account, signal);
+    const what = await objection();
+    if (what === null) return nonce;
+    throw new AppError('RULE_OBJECTS', { what, consequence: 'Nothing was sent.', remedy: 'You need not do anything.' });
+  };
+}
+
+/** An objection of a guard is no failure: the chain has moved on, and the next round decides again. */
+export function unlessObjected(error: unknown): void {
+  if (!isAppError(error, 'RULE_OBJECTS')) throw error;
+}
+
+/** Receives and checks a purchase, and confirms it if it passes. Buys only with a `rule`. */
+export function takeOn({ agenda }: Member, offerId: string, caller: Caller, rule?: BuyingRule): Promise<void> {
+  // As for a command, every error comes back, and a failed job is dropped unless money is locked.
+  return agenda.attend({ kind: 'purchase', id: offerId }, { ...caller, isCommand: true, rule }, { confirm: true });
+}
+
+export function hasPassed(work: BoughtWork | undefined): boolean {
+  return work?.state === 'received' || (work?.state === 'ended' && work.received);
+}
+
+/**
+ * Receives a paid purchase that this home lacks: another computer bought it, or the judges have overruled the check here (B12).
+ * Returns whether it has passed its check.
+ */
+export async function collect(member: Member, offerId: string, caller: Caller): Promise<boolean> {
+  const { participant } = member;
+  const stored = () => boughtNamed(participant, offerId);
+  if (hasPassed(await stored())) return true;
+  const offer = await participant.trade.offer(BigInt(offerId));
+  if (offer === null || !isServed(offer, await participant.trade.timeSeconds())) return false;
+  if ((await stored())?.state === 'refused') await takeOn(member, offerId, caller);
+  const work = await stored();
+  if (work?.state === 'ended' && !work.received) await participant.documents.remove(boughtDocument(offerId));
+  await takeOn(member, offerId, caller);
+  return hasPassed(await stored());
+}

@@ -1,0 +1,148 @@
+/**
+ * An order of a listed dataset: one request, and a rule that buys one offer for it (docs/spec/subscriptions.md).
+ * Its state is read from the chain, so a restored backup buys nothing twice.
+ */
+import { z } from 'zod';
+import type { Hex } from '../../../base/bytes.ts';
+import { type Said, say } from '../../../base/sentence.ts';
+import type { OrderView } from '../../../operations/listings.ts';
+import type { IndexedOffer } from '../../../sharing/chain-index.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { objectionToOrdered, offerReplaced } from '../../../sharing/listings/buyer-rules.ts';
+import { describedHash } from '../../../sharing/trade/messages.ts';
+import { requestDocument, requestWorkSchema } from '../../../sharing/trade/request-workflow.ts';
+import type { Member } from '../member.ts';
+import type { OnFault } from '../part.ts';
+import type { Caller } from '../progress.ts';
+import { boughtNamed, publishRequest } from '../trade/buying.ts';
+import { closeRequest } from '../trade/request-closing.ts';
+import { acceptedShape } from './accepted.ts';
+import { collect, guardOf, hasPassed, takeOn, unlessObjected } from './by-rule.ts';
+import { Rounds } from './rounds.ts';
+
+export const orderRecordSchema = z.strictObject({
+  version: z.literal(1),
+  ...acceptedShape,
+  requestId: hexOfLength(32),
+  deadline: z.int(),
+  isCancelled: z.boolean(),
+});
+export type OrderRecord = z.infer<typeof orderRecordSchema>;
+export const orderDocument = (requestId: Hex) => `order-${requestId.slice(2)}`;
+
+const LOOK_MS = 10 * 60_000;
+
+export class Order {
+  record: OrderRecord;
+  readonly rounds: Rounds;
+  readonly #member: Member;
+  #isCollected = false;
+
+  constructor(member: Member, record: OrderRecord, onFault: OnFault) {
+    this.#member = member;
+    this.record = record;
+    this.rounds = new Rounds(member, {
+      round: (caller) => this.round(caller),
+      onObstacle: (obstacle, isTrouble) => {
+        member.changed('orders');
+        if (obstacle !== null && isTrouble) this.#tell(say`A purchase cannot go on`, obstacle.what);
+      },
+      onFault,
+    });
+  }
+
+  async view(): Promise<OrderView> {
+    const { requestId, listing, owner, deadline } = this.record;
+    const { state, bought, open } = await this.#read();
+    const isRefused =
+      bought?.state === 'sold' && (await boughtNamed(this.#member.participant, String(bought.offerId)))?.state === 'refused';
+    const waiting = listing.admits === 'approved' ? say`The owner must approve you, and must be online.` : say`The owner must be online.`;
+    const objections = open.filter((offer) => offer.owner === owner).map((offer) => objectionToOrdered(offer, this.record));
+    return {
+      ...{ requestId, listingId: listing.listingId, title: listing.title, owner, price: listing.price, state, deadline },
+      offerId: bought === undefined ? null : String(bought.offerId),
+      reason: isRefused ? failedCheck : state === 'waiting' ? (objections.find((said) => said !== null) ?? waiting) : null,
+      obstacle: this.rounds.obstacle,
+    };
+  }
+
+  /** Stores the user's wish first, so that nothing is bought even if the request cannot be closed now. */
+  async cancel(): Promise<void> {
+    this.record = { ...this.record, isCancelled: true };
+    await this.#member.participant.documents.save(orderDocument(this.record.requestId), orderRecordSchema, this.record);
+  }
+
+  /** Publishes the request, unless it is on the chain. */
+  async publish({ signal, onProgress }: Caller): Promise<void> {
+    const { participant } = this.#member;
+    const { requestId } = this.record;
+    const isOnChain = (await participant.trade.request(requestId)) !== null;
+    // A backup may hold the draft of a request that was published later.
+    if (isOnChain && !(await participant.outbox.has(`publish-${requestId.slice(2)}`))) return;
+    await publishRequest(participant, requestId, { signal, onState: (step) => onProgress({ step, fraction: null }) });
+  }
+
+  /** Takes the next steps. Returns null if the order has come to its end. */
+  async round(caller: Caller): Promise<number | null> {
+    const member = this.#member;
+    const { participant, agenda, changed } = member;
+    const before = await this.#read();
+    if (before.state === 'waiting' && !before.isOpen) await this.publish(caller);
+    if (before.bought === undefined && before.wanted !== undefined) await this.#buy(before.wanted, caller);
+    const work = before.bought && (await boughtNamed(participant, String(before.bought.offerId)));
+    if (before.bought?.state === 'sold' && work?.state !== 'refused') await takeOn(member, String(before.bought.offerId), caller);
+    const { state, bought, isOpen } = await this.#read();
+    if (bought?.state === 'paid' && !this.#isCollected) await collect(member, String(bought.offerId), caller);
+    this.#isCollected = bought?.state === 'paid';
+    if (state !== before.state) changed('orders', 'received');
+    if (state === 'paid' && before.state !== 'paid' && bought && hasPassed(await boughtNamed(participant, String(bought.offerId))))
+      this.#tell(say`Your data has arrived`, say`"${this.record.listing.title}" is checked and paid.`, String(bought.offerId));
+    const isRunning = state === 'waiting' || state === 'buying';
+    agenda.expect(this.record.requestId, isRunning);
+    if (isRunning) return LOOK_MS;
+    // An open request would keep getting offers, which lock their owners' deposits.
+    const request = isOpen && (await participant.documents.load(requestDocument(this.record.requestId), requestWorkSchema));
+    if (request) await closeRequest(participant, request);
+    return null;
+  }
+
+  async #buy(offer: IndexedOffer, caller: Caller): Promise<void> {
+    const objection = async (described: Hex) => {
+      const { bought, wanted } = await this.#read();
+      if (bought !== undefined) return say`An offer for this order is bought already.`;
+      return wanted?.offerId === offer.offerId && describedHash(wanted.answer, wanted.words) === described ? null : offerReplaced;
+    };
+    const rule = (described: Hex) => guardOf(this.#member, offer.buyer, caller.signal, () => objection(described))();
+    await takeOn(this.#member, String(offer.offerId), caller, rule).catch(unlessObjected);
+  }
+
+  /** Reads the order's request and offers from one block. */
+  #read() {
+    const { index, clock } = this.#member.participant;
+    return index.read((tables, cursor) => {
+      const { requestId, deadline, isCancelled } = this.record;
+      const request = tables.request(requestId);
+      const offers = tables.offers({ requestId }).items;
+      const isClosed = tables.named('Closed', requestId).length > 0;
+      const isPast = Math.max(cursor.seconds, clock.nowMs() / 1000) > deadline;
+      const isOpen = request !== undefined && !isClosed && !isPast;
+      const bought = offers.findLast(({ state }) => state !== 'open' && state !== 'unsold');
+      const open = isOpen && !isCancelled ? offers.filter(({ state }) => state === 'open') : [];
+      const wanted = open.find((offer) => objectionToOrdered(offer, this.record) === null);
+      const unbought = isClosed || isCancelled ? 'cancelled' : isPast ? 'lapsed' : wanted === undefined ? 'waiting' : 'buying';
+      const state: OrderView['state'] = bought === undefined ? unbought : (boughtStates[bought.state] ?? 'refunded');
+      return { state, isOpen, bought, open, wanted };
+    });
+  }
+
+  #tell(title: Said, body: Said, offerId?: string): void {
+    const about =
+      offerId === undefined
+        ? ({ kind: 'listing', id: this.record.listing.listingId } as const)
+        : { kind: 'received' as const, id: offerId };
+    this.#member.host.tell('notice', { about: { ...about, side: 'consumer' }, title, body });
+  }
+}
+
+const boughtStates: Partial<Record<IndexedOffer['state'], OrderView['state']>> = { sold: 'buying', paid: 'paid' };
+export const failedCheck = say`The data failed its check. The judges decide whether you get the price back.`;

@@ -1,0 +1,119 @@
+/** Answers the operations on orders of listed datasets, and keeps the orders going. */
+import { existsSync } from 'node:fs';
+import { poll } from '../../../adapters/system/polling.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import { say } from '../../../base/sentence.ts';
+import type { OrderView } from '../../../operations/listings.ts';
+import { matches, pageOf } from '../../../operations/page.ts';
+import type { RequestOf } from '../../../operations/table.ts';
+import { requestTimes } from '../../../sharing/listings/buyer-rules.ts';
+import { orderWords } from '../../../sharing/listings/order.ts';
+import { agreeToTerms } from '../catalogue/terms-of-use.ts';
+import type { Member } from '../member.ts';
+import type { OnFault, Part } from '../part.ts';
+import type { Caller } from '../progress.ts';
+import { askFor } from '../trade/buying.ts';
+import { notPossible, readAccepted, termsFor } from './accepted.ts';
+import { failedCheck, Order, type OrderRecord, orderDocument, orderRecordSchema } from './order.ts';
+
+/** While a user waits, the chain is asked at this pace. */
+const waitingPace = { everyMs: 250, mostMs: 2000 };
+
+export async function openOrders(member: Member, onFault: OnFault): Promise<Part<'order.'>> {
+  const { participant } = member;
+  const orders = new Map<string, Order>();
+  const placing = takeTurns();
+  let hasBegun = false;
+  const take = (record: OrderRecord) => {
+    const order = new Order(member, record, onFault);
+    orders.set(record.requestId, order);
+    return order;
+  };
+  for (const record of await participant.records(orderDocument('0x'), orderRecordSchema)) take(record);
+  return {
+    answers: {
+      'order.place': async (asked, caller) => {
+        const order = await placing(() => orderFor(member, asked, [...orders.values()], take, caller));
+        member.changed('orders');
+        return place(order, asked.waitSeconds, caller).finally(() => hasBegun && order.rounds.begin());
+      },
+      'order.list': async (asked) => {
+        const found = [...orders.values()]
+          .filter(({ record: { listing } }) => listing.listingId === (asked.listingId ?? listing.listingId))
+          .filter(({ record }) => matches(asked.search, record.listing.title, record.owner, record.requestId))
+          .sort((left, right) => right.record.deadline - left.record.deadline);
+        const { items, total } = pageOf(found, asked);
+        return { items: await Promise.all(items.map((order) => order.view())), total };
+      },
+      'order.cancel': async ({ requestId }, caller) => {
+        const order = orders.get(requestId);
+        if (order === undefined)
+          throw notPossible('ORDER_UNKNOWN', say`You have no such order.`, say`Look up the id in the list, and try again.`);
+        await order.cancel();
+        member.changed('orders');
+        await order.rounds.inTurn(() => order.round(caller)).finally(() => order.rounds.wake());
+        return order.view();
+      },
+    },
+    begin() {
+      hasBegun = true;
+      participant.index.onChange(({ everything, requests }) => {
+        for (const order of everything ? orders.values() : [...requests].map((id) => orders.get(id))) order?.rounds.wake();
+      });
+      for (const order of orders.values()) order.rounds.begin();
+    },
+    close: async () => void (await Promise.all([...orders.values()].map(({ rounds }) => rounds.close()))),
+  };
+}
+
+/** Returns the order that runs or has brought the data, so that a repeated command does not pay twice. Otherwise stores a new one. */
+async function orderFor(
+  member: Member,
+  asked: RequestOf<'order.place'>,
+  orders: readonly Order[],
+  take: (record: OrderRecord) => Order,
+  { signal }: Caller,
+): Promise<Order> {
+  const { participant } = member;
+  const known = await readAccepted(member, asked, signal);
+  const { listing } = known;
+  if (listing.feed !== null) throw notPossible('LISTING_IS_FEED', say`This listing is a feed.`, say`Subscribe to it instead.`);
+  for (const order of orders.filter(({ record }) => record.listing.listingId === listing.listingId)) {
+    const { state, offerId } = await order.view();
+    const isSame = order.record.listing.version === listing.version;
+    if (state === 'buying' || (state === 'waiting' && isSame)) return order;
+    if (state === 'paid' && offerId !== null && existsSync(participant.receivedFolder(offerId))) return order;
+    if (state !== 'waiting') continue;
+    await order.cancel();
+    order.rounds.wake();
+  }
+  const { pseudonymIndex } = asked;
+  const deadline = Number(await participant.trade.timeSeconds()) + requestTimes.life;
+  const words = orderWords(known, participant.keysOf(pseudonymIndex).account.address);
+  if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
+  const { requestId } = await askFor(participant, words, termsFor(listing, deadline), pseudonymIndex);
+  const record = { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false } as const;
+  await participant.documents.save(orderDocument(requestId), orderRecordSchema, record);
+  return take(record);
+}
+
+/** Publishes the order, and takes its steps while the user waits. */
+async function place(order: Order, waitSeconds: number, caller: Caller): Promise<OrderView> {
+  const { rounds } = order;
+  // A user who sees the order fail may buy elsewhere. A purchase that is bought already still finishes.
+  const giveUp = async (error: unknown): Promise<never> => {
+    await order.cancel();
+    throw error;
+  };
+  await rounds.inTurn(() => order.publish(caller)).catch(giveUp);
+  const look = async () => {
+    const isOver = (await rounds.inTurn(() => order.round(caller))) === null;
+    return isOver || (await order.view()).reason === failedCheck ? true : undefined;
+  };
+  if (waitSeconds > 0)
+    await poll(look, { ...waitingPace, forMs: 1000 * waitSeconds, signal: caller.signal }).catch(async (error: unknown) => {
+      // For a window, the background work tries again, and the order shows the obstacle.
+      if (caller.isCommand) await giveUp(error);
+    });
+  return order.view();
+}

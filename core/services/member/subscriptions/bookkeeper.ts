@@ -1,0 +1,87 @@
+/** Keeps the books of one pseudonym and one feed in step with the index. After the first reading, it reads only what new blocks name. */
+import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { ChainAccount } from '../../../crypto/key-derivation.ts';
+import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';
+import { deliveryIn } from '../../../sharing/listings/delivery.ts';
+import { FeedBooks, type FeedOffer } from '../../../sharing/listings/feed-books.ts';
+import { limitsIn } from '../../../sharing/listings/limits.ts';
+import { orderIn } from '../../../sharing/listings/order.ts';
+import { describedHash } from '../../../sharing/trade/messages.ts';
+import { statedIn } from '../../../sharing/trade/terms-of-use.ts';
+import type { Participant } from '../home/participant.ts';
+
+export function feedOffer(offer: IndexedOffer, subscriptionId: Hex): FeedOffer {
+  const { offerId, market, state, owner, price, dueAt, answer, words } = offer;
+  return {
+    ...{ offerId: String(offerId), subscriptionId, market, state, owner, price, dueAt: Number(dueAt) },
+    described: describedHash(answer, words),
+    terms: statedIn(words).terms,
+    delivery: deliveryIn(words),
+  };
+}
+
+export class Bookkeeper {
+  /** Stops following the index. */
+  readonly close: () => void;
+  readonly #index: Participant['index'];
+  readonly #account: ChainAccount;
+  readonly #listingId: Hex;
+  readonly #changed = { requests: new Set<Hex>(), offers: new Set<bigint>() };
+  /** Undefined if everything must be read again. */
+  #books: FeedBooks | undefined;
+
+  /** `onChange` is called when a block may have changed the books. */
+  constructor({ index }: Participant, account: ChainAccount, listingId: Hex, onChange: () => void) {
+    this.#index = index;
+    this.#account = account;
+    this.#listingId = listingId;
+    this.close = index.onChange(({ everything, accounts, requests, offers }) => {
+      if (everything) this.#books = undefined;
+      else if (!accounts.has(account.address)) return;
+      for (const requestId of requests) this.#changed.requests.add(requestId);
+      for (const offerId of offers) this.#changed.offers.add(offerId);
+      onChange();
+    });
+  }
+
+  /** Returns the books at the newest final block. @throws AppError `CHAIN_UNREACHABLE` */
+  read(): Promise<{ readonly books: FeedBooks; readonly blockSeconds: number }> {
+    return this.#index.read((tables, { seconds }) => {
+      const known = this.#books;
+      // A reading that fails halfway must not leave half of a block in the books.
+      this.#books = undefined;
+      const books = known ?? new FeedBooks();
+      const { requests, offers } = this.#changed;
+      if (known === undefined) {
+        for (const request of tables.requests({ buyers: [this.#account.address] }).items.reverse())
+          this.#noteRequest(books, tables, request);
+        for (const requestId of books.requests.keys())
+          for (const offer of tables.offers({ requestId }).items.reverse()) noteOffer(books, offer);
+      } else {
+        for (const requestId of requests) this.#noteRequest(books, tables, tables.request(requestId));
+        for (const offerId of offers) noteOffer(books, tables.offer(offerId));
+      }
+      requests.clear();
+      offers.clear();
+      this.#books = books;
+      return { books, blockSeconds: seconds };
+    });
+  }
+
+  #noteRequest(books: FeedBooks, tables: IndexTables, request: IndexedRequest | undefined): void {
+    const order = request?.buyer === this.#account.address ? orderIn(request.words) : null;
+    if (request === undefined || order?.listing !== this.#listingId || order.subscription === undefined) return;
+    const { requestId, market, words, atSeconds, deadline } = request;
+    books.noteRequest({
+      ...{ requestId, subscriptionId: order.subscription.id, market, publishedAt: atSeconds, deadline: Number(deadline) },
+      isClosed: tables.named('Closed', requestId).length > 0,
+      limits: limitsIn(words, this.#account.privateKey, order.subscription.last),
+    });
+  }
+}
+
+function noteOffer(books: FeedBooks, offer: IndexedOffer | undefined): void {
+  const request = offer && books.requests.get(offer.requestId);
+  if (offer !== undefined && request !== undefined) books.noteOffer(feedOffer(offer, request.subscriptionId));
+}

@@ -1,0 +1,40 @@
+/** A subscription as its home stores it. What was bought and paid is not in it, because the chain says that. */
+import { z } from 'zod';
+import { assert } from '../../../base/assert.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { wei } from '../../../operations/shapes.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import type { Subscribed } from '../../../sharing/listings/buyer-rules.ts';
+import { periodNumber } from '../../../sharing/listings/listing.ts';
+import { chainPrice } from '../../../sharing/listings/order.ts';
+import { acceptedShape } from '../orders/accepted.ts';
+
+export const recordSchema = z.strictObject({
+  version: z.literal(1),
+  subscriptionId: hexOfLength(32),
+  ...acceptedShape,
+  sinceMs: z.int(),
+  first: periodNumber,
+  limits: z.strictObject({ revision: z.int().min(1), last: periodNumber, budget: wei.nullable() }),
+  isStopped: z.boolean(),
+  into: z.string().nullable(),
+  /** The offers whose failed deliveries the buyer has looked at. */
+  acknowledged: z.array(z.string()),
+  /** The latest warnings of which the user has had a notice. */
+  told: z.array(z.string()),
+});
+export type SubscriptionRecord = z.infer<typeof recordSchema>;
+
+export const recordDocument = (subscriptionId: Hex) => `subscription-${subscriptionId.slice(2)}`;
+
+export function subscribedIn({ subscriptionId, listing, owner, first, limits, isStopped }: SubscriptionRecord): Subscribed {
+  const { listingId, terms, price, feed } = listing;
+  assert(feed !== null, 'a subscription is for a feed');
+  return {
+    ...{ subscriptionId, listingId, owner, terms, first, isStopped },
+    price: chainPrice(price),
+    cadence: feed.cadence,
+    columns: feed.columns,
+    limits: { ...limits, budget: limits.budget === null ? null : BigInt(limits.budget) },
+  };
+}

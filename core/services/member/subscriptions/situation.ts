@@ -1,0 +1,81 @@
+/** Says which state a subscription is in, and what its buyer should know. */
+import { type Sentence, say } from '../../../base/sentence.ts';
+import type { SubscriptionView } from '../../../operations/subscriptions.ts';
+import {
+  doubtsOf,
+  endSeconds,
+  isOver,
+  isRefused,
+  isStoppedOnChain,
+  limitsOf,
+  objectionTo,
+  openOffers,
+  periodsLeft,
+  type Standing,
+} from '../../../sharing/listings/buyer-rules.ts';
+import type { FeedOffer } from '../../../sharing/listings/feed-books.ts';
+import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
+
+export interface Situation extends Standing {
+  /** The sold offers whose data has failed its check in this home. */
+  readonly refused: ReadonlySet<string>;
+  readonly isOwnerRevoked: boolean;
+  readonly isFeedEnded: boolean;
+}
+
+/** A warning comes when this share of the budget or of the time is left. */
+const WARNING_SHARE = 0.1;
+const WARNING_SECONDS_MAX = 7 * 86_400;
+
+/** The deliveries that the buyer must look at before the subscription goes on. */
+export function failedDeliveries(situation: Situation): FeedOffer[] {
+  return doubtsOf(situation).filter(({ offerId, state }) => state !== 'sold' || situation.refused.has(offerId));
+}
+
+export function stateOf(situation: Situation): SubscriptionView['state'] {
+  const { subscribed, books } = situation;
+  if (subscribed.isStopped) return 'stopped';
+  const isBuying =
+    books.unpaidOf(subscribed.subscriptionId).some(({ state, offerId }) => state === 'sold' && !situation.refused.has(offerId)) ||
+    openOffers(situation).some((offer) => objectionTo(offer, situation) === null);
+  // The owner offers the oldest period first, so little follows the last one.
+  const isDone = isOver(situation) || (books.paidFor(limitsOf(situation).last) !== undefined && !isBuying);
+  if (isDone || situation.isOwnerRevoked) return 'ended';
+  if (isStoppedOnChain(situation)) return 'stopped';
+  if (failedDeliveries(situation).length > 0) return 'paused';
+  return periodsLeft(situation) === 0 && !isBuying ? 'used-up' : 'running';
+}
+
+/** Returns the last period of the subscription that has ended. It is below `first` if none has. */
+export function lastEnded(standing: Standing): number {
+  return Math.min(limitsOf(standing).last, periodAt(standing.subscribed.cadence, 1000 * standing.nowSeconds) - 1);
+}
+
+/** Returns the warnings by a key that stays the same until the user has changed something. */
+export function warningsOf(situation: Situation): Map<string, Sentence> {
+  const { subscribed, books, nowSeconds } = situation;
+  const { revision, last, budget } = limitsOf(situation);
+  const [state, left, end] = [stateOf(situation), periodsLeft(situation), endSeconds(situation)];
+  const warnings = new Map<string, Sentence>();
+  if (state === 'stopped') return warnings;
+  if (situation.isOwnerRevoked) return warnings.set('revoked', say`The owner of this feed is no member any more. No deliveries follow.`);
+  if (situation.isFeedEnded && state !== 'ended') warnings.set('ended', say`The owner has ended this feed.`);
+  if (state === 'paused')
+    warnings.set(
+      `paused ${failedDeliveries(situation)[0]?.offerId}`,
+      say`A delivery failed its check. Nothing is bought until you resume.`,
+    );
+  if (state === 'used-up') warnings.set(`used-up ${revision}`, say`The budget is used up. Raise it to get further periods.`);
+  if (state !== 'running') return warnings;
+  const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
+  if (newest !== undefined && isRefused(newest))
+    warnings.set(`clock ${revision}`, say`The clock of this computer was days ahead, so the owner makes no offers. Set the clock right.`);
+  const toCome = last - subscribed.first + 1 - Number(books.chargedWei(subscribed.subscriptionId) / subscribed.price);
+  const affordable = Number((budget ?? 0n) / subscribed.price);
+  if (left > 0 && left < Math.min(toCome, affordable) && left <= Math.ceil(WARNING_SHARE * affordable))
+    warnings.set(`budget ${revision}`, say`The budget is almost used up. Periods that it still pays for: ${left}.`);
+  const length = end - periodRange(subscribed.cadence, subscribed.first).fromMs / 1000;
+  if (nowSeconds < end && end - nowSeconds <= Math.min(WARNING_SHARE * length, WARNING_SECONDS_MAX))
+    warnings.set(`time ${last}`, say`The subscription ends soon: ${new Date(1000 * end)}.`);
+  return warnings;
+}

@@ -1,0 +1,250 @@
+/**
+ * One subscription at work (docs/spec/subscriptions.md). A round tends its requests, buys at most one period, and fills its folder.
+ * Invariant: it publishes and buys only through a guard, which reads the rules again at the moment of signing.
+ */
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import { type Said, say } from '../../../base/sentence.ts';
+import type { ChainAccount } from '../../../crypto/key-derivation.ts';
+import {
+  isStoppedOnChain,
+  limitsOf,
+  nextDeadline,
+  objection,
+  objectionTo,
+  offerReplaced,
+  openOffers,
+  requestStep,
+} from '../../../sharing/listings/buyer-rules.ts';
+import type { FeedOffer } from '../../../sharing/listings/feed-books.ts';
+import { limitsField } from '../../../sharing/listings/limits.ts';
+import { linkOf } from '../../../sharing/listings/link.ts';
+import { orderWords } from '../../../sharing/listings/order.ts';
+import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
+import { passingErrors } from '../../../sharing/service-ports.ts';
+import { draftRequest } from '../../../sharing/trade/request-workflow.ts';
+import { readListing } from '../listings/reading.ts';
+import type { Member } from '../member.ts';
+import { renewFirst } from '../membership/upkeep.ts';
+import { isRevoked, termsFor } from '../orders/accepted.ts';
+import { guardOf, hasPassed, takeOn, unlessObjected } from '../orders/by-rule.ts';
+import { Rounds } from '../orders/rounds.ts';
+import type { OnFault } from '../part.ts';
+import type { Caller } from '../progress.ts';
+import { boughtNamed, publishDraft } from '../trade/buying.ts';
+import { judgesKnowDeliveries } from '../trade/deliveries.ts';
+import { tradeTools } from '../trade/tools.ts';
+import { Bookkeeper } from './bookkeeper.ts';
+import { Collector } from './collector.ts';
+import { recordDocument, recordSchema, type SubscriptionRecord, subscribedIn } from './record.ts';
+import { lastEnded, type Situation, stateOf, warningsOf } from './situation.ts';
+
+/** The pauses between two rounds: at rest, and while an offer waits for something that no event announces. */
+const PAUSE_MS = { rest: 10 * 60_000, waiting: 15_000 };
+/** How often the listing is read while a delivery is overdue. */
+const LISTING_MS = 3_600_000;
+const TOLD_MAX = 20;
+
+export class Subscription {
+  record: SubscriptionRecord;
+  readonly rounds: Rounds;
+  readonly collector: Collector;
+  /** The open offers whose purchase failed through their own fault. They wait, so that they do not hold up the others. */
+  readonly setAside = new Map<string, { readonly reason: Said; readonly atMs: number }>();
+  readonly #member: Member;
+  readonly #account: ChainAccount;
+  readonly #bookkeeper: Bookkeeper;
+  readonly #saving = takeTurns();
+  #listing = { isEnded: false, readAtMs: 0 };
+
+  constructor(member: Member, record: SubscriptionRecord, onFault: OnFault) {
+    this.#member = member;
+    this.record = record;
+    this.#account = member.participant.keysOf(record.pseudonymIndex).account;
+    this.collector = new Collector(member);
+    this.rounds = new Rounds(member, {
+      round: (caller) => this.#round(caller),
+      onObstacle: (obstacle, isTrouble) => {
+        member.changed('subscriptions');
+        if (obstacle !== null && isTrouble) this.#tell(obstacle.what);
+      },
+      onFault,
+    });
+    this.#bookkeeper = new Bookkeeper(member.participant, this.#account, record.listing.listingId, () => {
+      member.changed('subscriptions');
+      this.rounds.wake();
+    });
+  }
+
+  save(change: Partial<SubscriptionRecord>): Promise<void> {
+    return this.#saving(async () => {
+      const record = { ...this.record, ...change };
+      await this.#member.participant.documents.save(recordDocument(record.subscriptionId), recordSchema, record);
+      this.record = record;
+      this.#member.changed('subscriptions');
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.rounds.close();
+    this.#bookkeeper.close();
+  }
+
+  /** Reads the chain and the home. The books in the result follow later readings. @throws AppError `CHAIN_UNREACHABLE` */
+  situation(): Promise<Situation> {
+    const { participant } = this.#member;
+    return participant.index.reading(async () => {
+      const isOwnerRevoked = await isRevoked(this.#member, this.record.owner);
+      const { books, blockSeconds } = await this.#bookkeeper.read();
+      const [cleared, refused] = [new Set(this.record.acknowledged), new Set<string>()];
+      for (const { offerId, state } of books.unpaidOf(this.record.subscriptionId)) {
+        const work = state === 'open' ? undefined : await boughtNamed(participant, offerId);
+        if (hasPassed(work)) cleared.add(offerId);
+        else if (work?.state === 'refused') refused.add(offerId);
+      }
+      return {
+        ...{ subscribed: subscribedIn(this.record), books, cleared, refused, blockSeconds, isOwnerRevoked },
+        market: participant.network.contracts.tradeMarket as Hex,
+        nowSeconds: Math.max(blockSeconds, Math.floor(participant.clock.nowMs() / 1000)),
+        isFeedEnded: this.#listing.isEnded,
+      };
+    });
+  }
+
+  /** Publishes the next request if it is due, and closes those of a stopped subscription. Run it in the turn of {@link rounds}. */
+  async tendRequests(caller: Caller): Promise<void> {
+    const { participant } = this.#member;
+    for (let hasPublished = false; ; ) {
+      const situation = await this.situation();
+      const step = requestStep(situation);
+      if (step === null || (step.kind === 'publish' && (hasPublished || situation.isOwnerRevoked))) return;
+      hasPublished ||= step.kind === 'publish';
+      if (step.kind === 'publish') await this.#publish(situation, caller).catch(unlessObjected);
+      else {
+        const { requestId, market } = step.request;
+        const call = { contract: 'tradeMarket', method: 'close', arguments: [requestId] } as const;
+        await tradeTools(participant, {}, market).outbox.performAgain(`close-${requestId.slice(2)}`, this.#account, call);
+      }
+    }
+  }
+
+  /** Fetches the paid periods that the home lacks, and writes them into the folder. Run it in the turn of {@link rounds}. */
+  async fillFolder(caller: Caller, isThorough = false): Promise<void> {
+    const situation = await this.situation();
+    const { record, collector } = this;
+    await collector.collect(situation, record.isStopped || isStoppedOnChain(situation), caller);
+    if (record.into !== null) await collector.write(situation, record, record.into, caller, isThorough);
+  }
+
+  async #publish(situation: Situation, caller: Caller): Promise<void> {
+    const { participant } = this.#member;
+    const { subscriptionId: id, first, listing, pseudonymIndex } = this.record;
+    const { address, privateKey } = this.#account;
+    const { signal, onProgress } = caller;
+    const limits = limitsOf(situation);
+    await renewFirst(this.#member, signal);
+    await participant.membership.requireLive(pseudonymIndex, 'consumer');
+    const order = orderWords(this.record, address, { id, first, last: limits.last });
+    const words = { ...order, limits: limitsField(participant.random, privateKey, limits) };
+    const terms = termsFor(listing, nextDeadline(situation));
+    const draft = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), words, terms);
+    const guard = guardOf(this.#member, address, signal, async () => {
+      const now = await this.situation();
+      const isDue = requestStep(now)?.kind === 'publish' && limitsOf(now).revision === limits.revision;
+      return isDue ? null : say`The subscription has changed.`;
+    });
+    await publishDraft(participant, draft, { signal, onState: (step) => onProgress({ step, fraction: null }) }, guard);
+  }
+
+  /** Each step runs even if another fails: a folder that cannot be written must not let a request lapse. */
+  async #round(caller: Caller): Promise<number | null> {
+    const failures: unknown[] = [];
+    const attempt = <Result>(step: Promise<Result>) => step.catch((error: unknown) => void failures.push(error));
+    await attempt(this.tendRequests(caller));
+    const hasTried = await attempt(this.#buyNext(caller));
+    await attempt(this.fillFolder(caller));
+    const pauseMs = await attempt(this.#rest());
+    if (failures.length > 0) throw failures[0];
+    return hasTried ? 0 : (pauseMs ?? null);
+  }
+
+  /** Finishes what is sold, and then buys the oldest period that the rules allow. Returns whether there was one. */
+  async #buyNext(caller: Caller): Promise<boolean> {
+    const { participant } = this.#member;
+    let situation = await this.situation();
+    for (const { offerId, state } of situation.books.unpaidOf(this.record.subscriptionId))
+      if (state === 'sold' && !situation.refused.has(offerId)) {
+        await takeOn(this.#member, offerId, caller);
+        situation = await this.situation();
+      }
+    for (const [offerId, { atMs }] of this.setAside)
+      if (Math.abs(participant.clock.nowMs() - atMs) >= PAUSE_MS.rest) this.setAside.delete(offerId);
+    const offer = openOffers(situation).find((open) => !this.setAside.has(open.offerId) && objectionTo(open, situation) === null);
+    if (offer === undefined || situation.isOwnerRevoked) return false;
+    const judgesKnow = await judgesKnowDeliveries(participant, offer.market);
+    const what = objection({ offer, described: offer.described, judgesKnow }, situation);
+    if (what !== null && !judgesKnow)
+      throw new AppError('JUDGES_CANNOT_CHECK', {
+        what,
+        consequence: 'Nothing was paid.',
+        remedy: 'The subscription goes on by itself afterwards.',
+      });
+    await this.#buy(offer, judgesKnow, caller);
+    return true;
+  }
+
+  async #buy({ offerId }: FeedOffer, judgesKnow: boolean, caller: Caller): Promise<void> {
+    const rule = (described: Hex) =>
+      guardOf(this.#member, this.#account.address, caller.signal, async () => {
+        const situation = await this.situation();
+        const offer = openOffers(situation).find((open) => open.offerId === offerId);
+        return offer === undefined ? offerReplaced : objection({ offer, described, judgesKnow }, situation);
+      })();
+    try {
+      await takeOn(this.#member, offerId, caller, rule);
+    } catch (error) {
+      if (!isAppError(error) || passingErrors.includes(error.code) || !/^(OFFER|HEADER|DOWNLOAD)_/.test(error.code))
+        return unlessObjected(error);
+      this.setAside.set(offerId, { reason: error.sentences.what, atMs: this.#member.participant.clock.nowMs() });
+    }
+  }
+
+  /** Tells the user what is new, and returns the pause before the next round. */
+  async #rest(): Promise<number | null> {
+    const { agenda, participant } = this.#member;
+    const situation = await this.situation();
+    const { subscribed, books } = situation;
+    const [state, period, nowMs] = [stateOf(situation), lastEnded(situation), participant.clock.nowMs()];
+    const isOverdue = state === 'running' && period >= subscribed.first && books.paidFor(period) === undefined;
+    agenda.expect(subscribed.subscriptionId, isOverdue && !this.#listing.isEnded);
+    if (isOverdue && Math.abs(nowMs - this.#listing.readAtMs) >= LISTING_MS) await this.#readListing(nowMs);
+    const warnings = warningsOf({ ...situation, isFeedEnded: this.#listing.isEnded });
+    const fresh = [...warnings].filter(([key]) => !this.record.told.includes(key));
+    if (fresh.length > 0) await this.save({ told: [...new Set([...this.record.told, ...warnings.keys()])].slice(-TOLD_MAX) });
+    for (const [, warning] of fresh) this.#tell(warning);
+    if (state === 'stopped') return null;
+    const isEarly = ({ delivery }: FeedOffer) => delivery !== null && delivery.to > 1000 * situation.blockSeconds && delivery.to <= nowMs;
+    if (openOffers(situation).some(isEarly)) return PAUSE_MS.waiting;
+    const { toMs } = periodRange(subscribed.cadence, periodAt(subscribed.cadence, nowMs));
+    return Math.min(PAUSE_MS.rest, toMs - nowMs + 1000);
+  }
+
+  async #readListing(nowMs: number): Promise<void> {
+    const { listing, secret } = this.record;
+    this.#listing = { ...this.#listing, readAtMs: nowMs };
+    try {
+      const known = await readListing(this.#member.participant, linkOf({ listingId: listing.listingId, secret }));
+      this.#listing = { isEnded: known.listing.ended, readAtMs: nowMs };
+    } catch (error) {
+      // The listing serves only a warning. Deliveries do not depend on it.
+      if (!isAppError(error)) throw error;
+    }
+  }
+
+  #tell(body: Said): void {
+    const { subscriptionId: id, listing } = this.record;
+    const title = say`Subscription "${listing.title}"`;
+    this.#member.host.tell('notice', { about: { kind: 'subscription', id, side: 'consumer' }, title, body });
+  }
+}

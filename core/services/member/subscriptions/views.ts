@@ -1,0 +1,133 @@
+/** Builds the views of a subscription and of its periods. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { say } from '../../../base/sentence.ts';
+import type { Page, PageRequest } from '../../../operations/page.ts';
+import type { DeliveryView, SubscriptionView } from '../../../operations/subscriptions.ts';
+import { limitsOf, objectionTo, openOffers, purchaseRules } from '../../../sharing/listings/buyer-rules.ts';
+import type { FeedOffer } from '../../../sharing/listings/feed-books.ts';
+import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
+import { licenceOf, statedIn } from '../../../sharing/trade/terms-of-use.ts';
+import type { Member } from '../member.ts';
+import { failedCheck } from '../orders/order.ts';
+import { boughtNamed } from '../trade/buying.ts';
+import { failedDeliveries, lastEnded, type Situation, stateOf, warningsOf } from './situation.ts';
+import type { Subscription } from './subscription.ts';
+
+const RECENT = 48;
+const PAGE_MAX = 10_000;
+const WRITING_MS = 3000;
+
+/** Gives a delivery that has just been paid a moment to reach the folder. A script that sees "paid" then finds its rows. */
+async function settled(subscription: Subscription): Promise<Situation> {
+  const situation = await subscription.situation();
+  const { rounds, collector, record } = subscription;
+  if (record.into !== null && rounds.hasBegun && rounds.obstacle === null && collector.isBehind(situation.books, record.into))
+    await Promise.race([rounds.inTurn.idle(), delay(WRITING_MS, undefined, { ref: false })]);
+  return situation;
+}
+
+export function viewOf(member: Member, subscription: Subscription): Promise<SubscriptionView> {
+  return member.participant.index.reading(async () => {
+    const situation = await settled(subscription);
+    const { subscribed, books } = situation;
+    const { subscriptionId, cadence, first } = subscribed;
+    const { listing, owner, into } = subscription.record;
+    const { listingId, version, title, price, conditions, terms, feed } = listing;
+    const [{ budget, last }, state] = [limitsOf(situation), stateOf(situation)];
+    const payments = books.payments.filter((paid) => paid.subscriptionId === subscriptionId);
+    // The number of a period counts days or hours on the feed's own calendar, so this is the month in its zone.
+    const months = Map.groupBy(payments, ({ period }) => monthOf(1000 * period * cadence.periodSeconds));
+    const needsRun = state === 'running' && !subscription.rounds.hasBegun;
+    return {
+      ...{ subscriptionId, listingId, version, title, owner, state, price, conditions, into },
+      budget: String(budget ?? 0n),
+      spent: price === '0' ? '0' : String(books.paidWei(subscriptionId)),
+      fromMs: periodRange(cadence, first).fromMs,
+      untilMs: periodRange(cadence, last).toMs,
+      cadence: { ...cadence, firstMs: periodRange(cadence, feed?.firstPeriod ?? first).fromMs },
+      terms: terms && { hash: terms, licence: licenceOf(terms) },
+      paid: payments.length,
+      months: [...months]
+        .map(([month, { length }]) => ({ month, paid: length, cost: String(BigInt(length) * BigInt(price)) }))
+        .sort((left, right) => left.month.localeCompare(right.month)),
+      warnings: [...warningsOf(situation).values(), ...(needsRun ? [say`Deliveries arrive only while "vouchsafe run" is running.`] : [])],
+      obstacle: subscription.rounds.obstacle,
+      recent: (await pageIn(member, subscription, situation, { limit: RECENT })).items.reverse(),
+    };
+  });
+}
+
+/** An offer that was bought by hand can name a period beyond the calendar. */
+function monthOf(ms: number): string {
+  return new Date(Math.min(ms, Date.UTC(9999, 0))).toISOString().slice(0, 7);
+}
+
+/** Returns the periods that have ended, newest first. */
+export async function periodsOf(member: Member, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
+  return pageIn(member, subscription, await settled(subscription), page);
+}
+
+async function pageIn(member: Member, subscription: Subscription, situation: Situation, page: PageRequest): Promise<Page<DeliveryView>> {
+  const { offset = 0, limit = PAGE_MAX } = page;
+  const { subscribed, books } = situation;
+  const newest = Math.min(lastEnded(situation), stoppedIn(situation));
+  const total = Math.max(0, newest - subscribed.first + 1);
+  const bought = books.unpaidOf(subscribed.subscriptionId).filter(({ state }) => state !== 'open');
+  // Of several offers for one period, the view shows the last in this list.
+  const offers = [...openOffers(situation).filter(({ owner }) => owner === subscribed.owner), ...bought];
+  const byPeriod = new Map(offers.map((offer) => [offer.delivery?.period, offer]));
+  const items: DeliveryView[] = [];
+  for (let place = offset; place < Math.min(total, offset + Math.min(limit, PAGE_MAX)); place++) {
+    const period = newest - place;
+    const { fromMs: startMs, toMs: endMs } = periodRange(subscribed.cadence, period);
+    const [paid, offer] = [books.paidFor(period), byPeriod.get(period)];
+    const offerId = paid?.offerId ?? offer?.offerId ?? null;
+    const outcome =
+      paid === undefined ? unpaidOutcome(subscription, situation, offer) : await paidOutcome(member, subscription, paid.offerId);
+    items.push({ startMs, endMs, offerId, ...outcome, ...(await factsOf(member, offerId, endMs)) });
+  }
+  return { items, total };
+}
+
+/** Periods after a stop are not missing. */
+function stoppedIn({ subscribed, books }: Situation): number {
+  const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
+  return newest?.isClosed ? periodAt(subscribed.cadence, 1000 * newest.deadline) - 1 : Number.POSITIVE_INFINITY;
+}
+
+type Outcome = Pick<DeliveryView, 'state' | 'reason'>;
+
+async function paidOutcome({ participant }: Member, { collector }: Subscription, offerId: string): Promise<Outcome> {
+  const work = await boughtNamed(participant, offerId);
+  if (work?.state === 'ended' && work.received) return { state: 'paid', reason: null };
+  if (work?.state === 'ended') return { state: 'paid', reason: say`The judges found the data correct, but it fails its check here.` };
+  const absent = say`The data is not on this computer.`;
+  return { state: 'paid', reason: work?.state === 'received' ? null : (collector.failures.get(offerId) ?? absent) };
+}
+
+function unpaidOutcome({ setAside }: Subscription, situation: Situation, offer: FeedOffer | undefined): Outcome {
+  if (offer === undefined) return { state: 'missing', reason: say`The owner has not offered this period.` };
+  if (offer.state === 'at-fault')
+    return { state: 'refused', reason: say`The data was faulty. You have the price back, and the owner's deposit.` };
+  if (offer.state === 'no-verdict') return { state: 'refused', reason: say`Nobody checked the data in time. You have the price back.` };
+  if (offer.state === 'sold')
+    return situation.refused.has(offer.offerId) ? { state: 'refused', reason: failedCheck } : { state: 'waiting', reason: null };
+  const { B1, B4, B5, B13 } = purchaseRules;
+  const lasting = objectionTo(offer, situation, { B1, B4, B5, B13 }) ?? setAside.get(offer.offerId)?.reason ?? null;
+  if (lasting !== null) return { state: 'missing', reason: lasting };
+  // While another period is being bought, B7 objects without anything being wrong.
+  const { B7: _, ...others } = purchaseRules;
+  return { state: 'waiting', reason: objectionTo(offer, situation, failedDeliveries(situation).length > 0 ? purchaseRules : others) };
+}
+
+async function factsOf({ participant }: Member, offerId: string | null, endMs: number) {
+  if (offerId === null) return { rows: null, recordedAfterSeconds: null };
+  return participant.index.read((tables) => {
+    const offer = tables.offer(BigInt(offerId));
+    const recordedAt = offer && tables.named('DataRecorded', offer.datasetId)[0]?.block.seconds;
+    return {
+      rows: (offer && statedIn(offer.words).extent?.rows) ?? null,
+      recordedAfterSeconds: recordedAt === undefined ? null : Math.round(recordedAt - endMs / 1000),
+    };
+  });
+}

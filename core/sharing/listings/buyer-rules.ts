@@ -1,0 +1,199 @@
+/**
+ * The rules B1 to B14, by which a buyer's program buys without asking (docs/spec/subscriptions.md). Times are in Unix seconds.
+ * B9 is the outbox's guard, B10 is feed-books.ts, and B14 is the check in delivery.ts.
+ * The functions take the rules as a parameter, so that a test can show what happens without one of them.
+ */
+import type { Hex } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { claimIn } from '../trade/preview-claim.ts';
+import { statedIn } from '../trade/terms-of-use.ts';
+import type { FeedBooks, FeedOffer, FeedRequest, Limits } from './feed-books.ts';
+import type { ListedFeed, Listing } from './listing.ts';
+import { ORDER_SECONDS_MAX } from './order.ts';
+import { periodRange } from './periods.ts';
+
+/** A subscription as the buyer's home has it. */
+export interface Subscribed extends Pick<ListedFeed, 'cadence' | 'columns'> {
+  readonly subscriptionId: Hex;
+  readonly listingId: Hex;
+  readonly owner: Hex;
+  readonly terms: Hex | null;
+  /** The price of a period on the chain. */
+  readonly price: bigint;
+  readonly first: number;
+  readonly limits: Limits;
+  readonly isStopped: boolean;
+}
+
+/** All that the rules look at. */
+export interface Standing {
+  readonly subscribed: Subscribed;
+  readonly books: FeedBooks;
+  /** The purchases that have passed their check in this home, or that the buyer has acknowledged. */
+  readonly cleared: { has(offerId: string): boolean };
+  /** The newest market. */
+  readonly market: Hex;
+  /** The time of the newest final block. A wrong clock of this computer cannot move it. */
+  readonly blockSeconds: number;
+  readonly nowSeconds: number;
+}
+
+/** An offer at the moment of its purchase. */
+export interface Purchase {
+  readonly offer: FeedOffer;
+  /** The hash that the transaction carries. */
+  readonly described: Hex;
+  readonly judgesKnow: boolean;
+}
+
+/** Returns the limits with the highest revision. The chain wins a tie, so that all computers agree. */
+export function limitsOf({ subscribed, books }: Pick<Standing, 'subscribed' | 'books'>): Limits {
+  const published = books.requestsOf(subscribed.subscriptionId).flatMap(({ limits }) => limits ?? []);
+  return published.reduce((best, limits) => (limits.revision >= best.revision ? limits : best), subscribed.limits);
+}
+
+/** B13: whether the chain says that a subscription has stopped. A later subscription of the same feed stops it too. */
+export function isStoppedOnChain({ subscribed, books }: Standing): boolean {
+  const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
+  return newest !== undefined && (newest.isClosed || newest !== [...books.requests.values()].at(-1));
+}
+
+/** B7, B12: the purchases that hold up the next one. A paid purchase never does, whatever its check here said. */
+export function doubtsOf({ subscribed, books, cleared }: Standing): FeedOffer[] {
+  return books.unpaidOf(subscribed.subscriptionId).filter(({ offerId, state }) => state !== 'open' && !cleared.has(offerId));
+}
+
+/** Returns how many more periods the budget pays for. */
+export function periodsLeft(standing: Standing): number {
+  const { subscriptionId, price } = standing.subscribed;
+  const { budget } = limitsOf(standing);
+  return budget === null ? Number.POSITIVE_INFINITY : Math.max(0, Number((budget - standing.books.chargedWei(subscriptionId)) / price));
+}
+
+/** A rule returns its objection, or null. */
+export type PurchaseRules = Readonly<Record<string, (purchase: Purchase, standing: Standing) => Sentence | null>>;
+
+const unless = (holds: boolean, objection: Sentence) => (holds ? null : objection);
+const otherOwner = say`The offer is not from the owner of the listing.`;
+const otherTerms = say`The offer has other terms of use than those that you accepted.`;
+export const offerReplaced = say`The owner has changed the offer.`;
+
+export const purchaseRules = {
+  B1: ({ offer }, { subscribed }) =>
+    unless(offer.owner === subscribed.owner, otherOwner) ??
+    unless(offer.delivery?.listing === subscribed.listingId, say`The offer is not a delivery of this feed.`),
+  B4: ({ offer: { delivery } }, { subscribed }) => {
+    const range = delivery && periodRange(subscribed.cadence, delivery.period);
+    const holds = delivery?.columns === subscribed.columns && delivery.from === range?.fromMs && delivery.to === range.toMs;
+    return unless(holds, say`The offer names other times or columns than this period of the feed has.`);
+  },
+  B5: ({ offer }, { subscribed }) => unless(offer.terms === subscribed.terms, otherTerms),
+  B2: ({ offer }, standing) => {
+    const { subscribed, blockSeconds } = standing;
+    const period = offer.delivery?.period ?? -1;
+    if (period < subscribed.first || period > limitsOf(standing).last) return say`The period is outside the subscription.`;
+    return unless(periodRange(subscribed.cadence, period).toMs <= 1000 * blockSeconds, say`The period has not ended yet.`);
+  },
+  B3: ({ offer }, { books }) => unless(!books.isCharged(offer.delivery?.period ?? -1), say`You have bought this period already.`),
+  B13: (_, standing) => unless(!standing.subscribed.isStopped && !isStoppedOnChain(standing), say`The subscription has stopped.`),
+  B6: ({ offer }, standing) => {
+    const { budget } = limitsOf(standing);
+    const charged = standing.books.chargedWei(standing.subscribed.subscriptionId);
+    return unless(budget === null || charged + offer.price <= budget, say`The budget is used up.`);
+  },
+  B7: (_, standing) => unless(doubtsOf(standing).length === 0, say`An earlier delivery has not passed its check.`),
+  B8: ({ offer, described }) => unless(offer.described === described, offerReplaced),
+  B11: ({ judgesKnow }) => unless(judgesKnow, say`Too few judges answer and can check deliveries. Ask the operator to update the network.`),
+} as const satisfies PurchaseRules;
+
+/** Returns why an offer must not be bought, or null. */
+export function objection(purchase: Purchase, standing: Standing, rules: PurchaseRules = purchaseRules): Sentence | null {
+  for (const rule of Object.values(rules)) {
+    const said = rule(purchase, standing);
+    if (said !== null) return said;
+  }
+  return null;
+}
+
+/** The same, for an offer whose purchase has not begun. The judges are asked later. */
+export function objectionTo(offer: FeedOffer, standing: Standing, rules: PurchaseRules = purchaseRules): Sentence | null {
+  return objection({ offer, described: offer.described, judgesKnow: true }, standing, rules);
+}
+
+/** Returns the subscription's offers that the market would still sell, oldest period first. */
+export function openOffers({ subscribed, books, nowSeconds }: Standing): FeedOffer[] {
+  const open = books.unpaidOf(subscribed.subscriptionId).filter(({ state, dueAt }) => state === 'open' && nowSeconds <= dueAt);
+  return open.sort((left, right) => (left.delivery?.period ?? 0) - (right.delivery?.period ?? 0));
+}
+
+export interface RequestTimes {
+  /** How long a request lasts. The owner accepts `longest`, and the difference is a margin for the clocks. */
+  readonly life: number;
+  readonly longest: number;
+  /** How long before its deadline a request gets its successor. */
+  readonly ahead: number;
+  /** How long after the last period the owner can still deliver. */
+  readonly late: number;
+}
+const DAY = 86_400;
+export const requestTimes: RequestTimes = { life: 28 * DAY, longest: ORDER_SECONDS_MAX, ahead: 3 * DAY, late: 7 * DAY };
+
+export function endSeconds(standing: Standing): number {
+  return periodRange(standing.subscribed.cadence, limitsOf(standing).last).toMs / 1000;
+}
+
+export function nextDeadline(standing: Standing, { life, late }: RequestTimes = requestTimes): number {
+  const { nowSeconds } = standing;
+  return Math.min(nowSeconds + life, Math.max(nowSeconds, endSeconds(standing)) + late);
+}
+
+/** Whether no request is open or will follow. A buyer who was away at the end asks once more for the missing periods. */
+export function isOver(standing: Standing, { late }: RequestTimes = requestTimes): boolean {
+  const { subscribed, books, nowSeconds } = standing;
+  const [newest, limits, end] = [books.requestsOf(subscribed.subscriptionId).at(-1), limitsOf(standing), endSeconds(standing)];
+  if (newest?.limits?.revision !== limits.revision || nowSeconds <= newest.deadline || newest.deadline < end + late) return false;
+  return newest.publishedAt >= end || books.paidFor(limits.last) !== undefined;
+}
+
+/** Whether a clock that was ahead has made a request so long that the owner refuses it (O7). */
+export function isRefused({ deadline, publishedAt }: FeedRequest, { longest }: RequestTimes = requestTimes): boolean {
+  return deadline > publishedAt + longest;
+}
+
+export type RequestStep = { readonly kind: 'publish' } | { readonly kind: 'close'; readonly request: FeedRequest };
+
+/** Returns what a subscription must do about its requests now, or null. */
+export function requestStep(standing: Standing, times: RequestTimes = requestTimes): RequestStep | null {
+  const { subscribed, books, market, nowSeconds } = standing;
+  const requests = books.requestsOf(subscribed.subscriptionId);
+  const newest = requests.at(-1);
+  const publishIf = (isDue: boolean) => (isDue ? ({ kind: 'publish' } as const) : null);
+  if (subscribed.isStopped || isStoppedOnChain(standing)) {
+    const request = requests.findLast(({ isClosed, deadline }) => !isClosed && nowSeconds <= deadline);
+    if (request !== undefined) return { kind: 'close', request };
+    // A request that has lapsed cannot be closed. Without a closed one, a backup would not know of the stop.
+    return publishIf(newest !== undefined && !isStoppedOnChain(standing) && !isOver(standing, times));
+  }
+  if (newest === undefined) return { kind: 'publish' };
+  if (newest.limits?.revision !== limitsOf(standing).revision) return { kind: 'publish' };
+  if (isOver(standing, times) || periodsLeft(standing) === 0) return null;
+  const isLast = newest.deadline >= endSeconds(standing) + times.late;
+  // The clock has been set right since.
+  const isTooLong = isRefused(newest, times) && newest.deadline > nowSeconds + times.life;
+  return publishIf(newest.market !== market || isTooLong || nowSeconds > newest.deadline - (isLast ? 0 : times.ahead));
+}
+
+/** Returns why an offer for an ordered dataset must not be bought, or null. */
+export function objectionToOrdered(
+  offer: { readonly owner: Hex; readonly datasetId: Hex; readonly words: string },
+  { owner, listing }: { readonly owner: Hex; readonly listing: Pick<Listing, 'datasetId' | 'terms' | 'preview'> },
+): Sentence | null {
+  const [claim, listed] = [claimIn(offer.words), listing.preview];
+  const isAsPreviewed = claim !== 'unknown' && claim?.hash === listed?.hash && claim?.level === listed?.level;
+  return (
+    unless(offer.owner === owner, otherOwner) ??
+    unless(offer.datasetId === listing.datasetId, say`The offer is for another dataset than the listing.`) ??
+    unless(statedIn(offer.words).terms === listing.terms, otherTerms) ??
+    unless(isAsPreviewed, say`The offer has another preview than the listing.`)
+  );
+}

@@ -1,0 +1,106 @@
+/**
+ * What the chain says about one buyer's subscriptions of one feed (docs/spec/subscriptions.md). The buyer's rules read nothing else about
+ * money, so a restored backup and a second computer decide alike (B10). Noting an offer costs the same after any number of deliveries.
+ */
+import type { Hex } from '../../base/bytes.ts';
+import type { SaleState } from '../trade/market.ts';
+import type { Delivery } from './delivery.ts';
+
+/** What a buyer can change in a subscription. Each change raises `revision`. */
+export interface Limits {
+  readonly revision: number;
+  /** The last period. */
+  readonly last: number;
+  /** In wei. Null for a free feed. */
+  readonly budget: bigint | null;
+}
+
+/** Times are in Unix seconds. */
+export interface FeedRequest {
+  readonly requestId: Hex;
+  readonly subscriptionId: Hex;
+  readonly market: Hex;
+  readonly publishedAt: number;
+  readonly deadline: number;
+  readonly isClosed: boolean;
+  /** Null if this program cannot read them. */
+  readonly limits: Limits | null;
+}
+
+export interface FeedOffer {
+  readonly offerId: string;
+  readonly subscriptionId: Hex;
+  readonly market: Hex;
+  readonly state: SaleState;
+  readonly owner: Hex;
+  readonly price: bigint;
+  readonly dueAt: number;
+  /** The hash of the description from which `terms` and `delivery` were read. */
+  readonly described: Hex;
+  readonly terms: Hex | null;
+  readonly delivery: Delivery | null;
+}
+
+export interface PaidPeriod {
+  readonly offerId: string;
+  readonly subscriptionId: Hex;
+  readonly period: number;
+}
+
+export class FeedBooks {
+  /** The requests in the order of their publication. */
+  readonly requests = new Map<Hex, FeedRequest>();
+  /** The offers that are open or sold, and those that were bought and refunded. */
+  readonly unpaid = new Map<string, FeedOffer>();
+  /** The paid periods in the order in which they were noted. */
+  readonly payments: PaidPeriod[] = [];
+  readonly #byPeriod = new Map<number, PaidPeriod>();
+  readonly #paidOffers = new Set<string>();
+  readonly #paidWei = new Map<Hex, bigint>();
+
+  noteRequest(request: FeedRequest): void {
+    this.requests.set(request.requestId, request);
+  }
+
+  /** Notes an offer's present state. Noting it twice changes nothing. */
+  noteOffer(offer: FeedOffer): void {
+    const { offerId, subscriptionId, state, price, delivery } = offer;
+    if (state === 'paid' || state === 'unsold') this.unpaid.delete(offerId);
+    else this.unpaid.set(offerId, offer);
+    if (state !== 'paid' || this.#paidOffers.has(offerId)) return;
+    this.#paidOffers.add(offerId);
+    this.#paidWei.set(subscriptionId, this.paidWei(subscriptionId) + price);
+    if (delivery === null || this.#byPeriod.has(delivery.period)) return;
+    const paid = { offerId, subscriptionId, period: delivery.period };
+    this.#byPeriod.set(paid.period, paid);
+    this.payments.push(paid);
+  }
+
+  requestsOf(subscriptionId: Hex): FeedRequest[] {
+    return [...this.requests.values()].filter((request) => request.subscriptionId === subscriptionId);
+  }
+
+  unpaidOf(subscriptionId: Hex): FeedOffer[] {
+    return [...this.unpaid.values()].filter((offer) => offer.subscriptionId === subscriptionId);
+  }
+
+  paidFor(period: number): PaidPeriod | undefined {
+    return this.#byPeriod.get(period);
+  }
+
+  paidWei(subscriptionId: Hex): bigint {
+    return this.#paidWei.get(subscriptionId) ?? 0n;
+  }
+
+  /** Whether an offer for this period is sold or paid, under any subscription. */
+  isCharged(period: number): boolean {
+    const isSold = ({ state, delivery }: FeedOffer) => state === 'sold' && delivery?.period === period;
+    return this.#byPeriod.has(period) || [...this.unpaid.values()].some(isSold);
+  }
+
+  /** The prices that are sold or paid. */
+  chargedWei(subscriptionId: Hex): bigint {
+    const sold = this.unpaidOf(subscriptionId).filter(({ state }) => state === 'sold');
+    return sold.reduce((sum, { price }) => sum + price, this.paidWei(subscriptionId));
+  }
+}
