@@ -25,7 +25,7 @@ import { type RequestKey, requestKeyFrom } from './request-key.ts';
 const keyIndexMax = 0x7fff_ffff;
 
 /** The 64-byte BIP-39 seed from which a person's keys are derived. It must be kept as secret as the phrase. */
-type PersonSeed = Uint8Array & { readonly __brand: 'PersonSeed' };
+export type PersonSeed = Uint8Array & { readonly __brand: 'PersonSeed' };
 
 /** A secp256k1 key and its chain address in lower case. */
 export interface ChainAccount {
@@ -122,6 +122,21 @@ export function pseudonymKeys(seed: PersonSeed, index: number): PseudonymKeys {
     requestKey: requestKeyFrom(labelledKey(seed, `request-key:${index}`)),
     messageKey: messageKeyFrom(labelledKey(seed, `message-key:${index}`)),
   };
+}
+
+/**
+ * Derives the seed of delegate `number`. The delegate's only pseudonym is pseudonym 0 of that seed.
+ * HKDF is one-way. A BIP-32 child key would not do, because it reveals its siblings to anybody who has the parent's extended public key.
+ */
+export function delegateSeed(seed: PersonSeed, number: number): PersonSeed {
+  assert(Number.isInteger(number) && number >= 0 && number <= keyIndexMax, 'the number of a delegate must be a key index');
+  return hkdf(sha256, seed, undefined, utf8(`vouchsafe:1:delegate-seed:${number}`), 64) as PersonSeed;
+}
+
+/** Accepts the stored bytes of a {@link delegateSeed}. */
+export function storedSeed(bytes: Uint8Array): PersonSeed {
+  assert(bytes.length === 64, 'a seed must have 64 bytes');
+  return bytes as PersonSeed;
 }
 
 /**

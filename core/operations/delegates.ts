@@ -16,6 +16,8 @@ export const delegateView = z.strictObject({
   /** The member's program tops the delegate up to this amount. The delegate passes on what it has above it. */
   workingBalance: wei,
   toppedUp: wei,
+  /** The most that the member's program still sends without being asked. */
+  topUpsLeft: wei,
   payout: address,
   earned: wei,
   spent: wei,
@@ -26,9 +28,18 @@ export const delegateView = z.strictObject({
 });
 export type DelegateView = z.infer<typeof delegateView>;
 
-/** Creating a delegate hands out keys, so it is not an operation. */
+/** No operation returns a delegate's keys. */
 export const delegateOperations = {
   'delegate.list': query(nothing, z.array(delegateView)),
+  /** Reserves a number, and sends nothing. Returns the delegate of this name if there is one that has not been ended. */
+  'delegate.add': task(
+    z.strictObject({ name: line(80).min(1), workingBalance: wei, pseudonymIndex: z.int().min(0).optional(), payout: address.optional() }),
+    delegateView,
+    false,
+  ),
+  /** Starts a reserved delegate, fills its balance, and renews its limit of top-ups. Only a user's action may call this. */
   'delegate.change': task(delegateRef.extend({ workingBalance: wei }), delegateView, false),
+  /** Renews each delegate whose enrolment is due. */
+  'delegate.renew': task(nothing, z.array(delegateView), false),
   'delegate.end': task(delegateRef, delegateView, false),
 } as const;

@@ -45,7 +45,13 @@ export const identityOperations = {
   /** What the home itself knows. `roles` is a bit mask. This query needs no network. */
   'identity.stored': query(
     nothing,
-    z.strictObject({ applicationId: applicationIdText.nullable(), roles: z.int(), pseudonyms: z.array(pseudonymView).readonly() }),
+    z.strictObject({
+      applicationId: applicationIdText.nullable(),
+      roles: z.int(),
+      pseudonyms: z.array(pseudonymView).readonly(),
+      /** Set if the home is a delegate. */
+      delegate: z.strictObject({ number: z.int(), name: line(80), payout: address, workingBalance: wei }).exactOptional(),
+    }),
   ),
   'identity.application': query(nothing, admissionView),
   'identity.apply': task(

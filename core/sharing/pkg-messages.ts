@@ -104,6 +104,14 @@ export const enrolmentsRequestSchema = z.strictObject({
   expiry: z.int().positive().optional(),
 });
 
+/** `POST /v3/own-revocations`, signed by the applicant's key. `possession` is the proof of an enrolment request. */
+export const ownRevocationRequestSchema = z.strictObject({
+  version,
+  applicationId: hexOfLength(16),
+  pseudonym: pseudonymSchema.extend({ possession: hexOfLength(65) }),
+});
+export const ownRevocationAnswerSchema = z.strictObject({ version, signature: hexOfLength(65) });
+
 export const enrolmentsAnswerSchema = z.strictObject({ version, enrolments: z.array(signedEnrolmentSchema).max(enrolmentBatchMax) });
 
 /** `GET /v1/revocations`, for the operator: signed revocations to submit to the chain. */

@@ -32,3 +32,45 @@ groups:
         for: 10m
         annotations:
           summary: "{{ $labels.home }} keeps failing requests. Read its log."
+  - name: vouchsafe-run
+    rules:
+      - alert: VouchsafeSourceSilent
+        expr: time() - vouchsafe_member_source_last_arrival_timestamp_seconds > 3600
+        for: 5m
+        annotations:
+          summary: "The source {{ $labels.source }} has received nothing for an hour. Check the machine and its connection."
+      - alert: VouchsafeSourceBlocked
+        expr: vouchsafe_member_source_blocked == 1
+        for: 5m
+        annotations:
+          summary: "The source {{ $labels.source }} takes no readings. Run `vouchsafe source show`."
+      - alert: VouchsafeFeedBlocked
+        expr: vouchsafe_member_feed_blocked == 1
+        for: 30m
+        annotations:
+          summary: "The feed {{ $labels.feed }} is held up. Run `vouchsafe feed show`."
+      - alert: VouchsafeSubscriptionBlocked
+        expr: vouchsafe_member_subscription_blocked == 1
+        for: 30m
+        annotations:
+          summary: "The subscription {{ $labels.subscription }} buys nothing. Run `vouchsafe subscription show`."
+      - alert: VouchsafeBalanceLow
+        expr: vouchsafe_member_balance_coins < 1
+        for: 30m
+        annotations:
+          summary: "{{ $labels.home }} has less than 1 coin for deposits, prices and fees. Send it coins."
+      - alert: VouchsafeEnrolmentEnds
+        expr: vouchsafe_member_expiry_timestamp_seconds - time() < 40 * 86400
+        for: 1h
+        annotations:
+          summary: "The enrolment of {{ $labels.home }} ends within 40 days, or was revoked. Run `vouchsafe identity show`."
+      - alert: VouchsafeDelegateBlocked
+        expr: vouchsafe_member_delegate_blocked == 1
+        for: 10m
+        annotations:
+          summary: "Delegate {{ $labels.delegate }} of {{ $labels.home }} needs you. Run `vouchsafe delegate list`."
+      - alert: VouchsafeMemberUnreadable
+        expr: vouchsafe_member_unreadable == 1
+        for: 15m
+        annotations:
+          summary: "{{ $labels.home }} cannot read its {{ $labels.part }}. Run `vouchsafe status`, and read its log."

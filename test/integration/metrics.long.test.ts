@@ -41,10 +41,11 @@ test('promtool accepts the alerts and the metrics page, and the page has every m
       await ready(child, 'network', 14);
       const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
       promtool(['check', 'metrics'], page);
+      // delegates.long.test.ts checks the metrics of a member.
       for (const [name] of [alerts, 'docs/operate/monitor.md']
         .map(readProjectFile)
         .join()
-        .matchAll(/vouchsafe_\w+/g))
+        .matchAll(/vouchsafe_(?!member_)\w+/g))
         expect(page).toContain(`# TYPE ${name} `);
       expect(page).toContain('vouchsafe_stored_bytes{home="proxy-1"} 0');
       expect(page).toContain('vouchsafe_home_bytes{home="pkg"}');

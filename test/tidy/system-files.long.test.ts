@@ -20,7 +20,7 @@ function printedBy(program: keyof typeof sources, ...args: string[]): string {
   return stdout + stderr;
 }
 
-describe.each(['validator@', 'pkg', 'proxy@'])('the unit vouchsafe-%s', (name) => {
+describe.each(['validator@', 'pkg', 'proxy@', 'run@'])('the unit vouchsafe-%s', (name) => {
   const unit = join(projectRoot, 'scripts/package/linux/systemd', `vouchsafe-${name}.service`);
 
   test('has only settings that systemd knows', () => {

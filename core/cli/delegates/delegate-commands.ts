@@ -1,6 +1,32 @@
 /** Defines `vouchsafe delegate ...`. */
 import { Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
+
+const actions = () => import('./delegate-actions.ts');
+const which = ['<delegate>', 'its name, number or address'] as const;
 
 export function delegateCommand(): Command {
-  return new Command('delegate');
+  const delegate = new Command('delegate').description('homes for unattended computers, with one pseudonym and no recovery phrase');
+  homeCommand(delegate, 'create', "make a delegate's home, enrol its pseudonym and send it coins")
+    .argument('<folder>', 'folder for the new home')
+    .requiredOption('--coins <amount>', 'its working balance; top-ups add at most the same amount again')
+    .option('--name <name>', 'a name that only you see (default: the name of the folder)')
+    .option('--pseudonym <index>', 'your pseudonym that pays for it (default: the one with the most coins)')
+    .option('--payout <address>', 'the address that receives its earnings (default: the pseudonym that pays)')
+    .option('--delegate-passphrase-fd <number>', "read the delegate's passphrase from here (default: the next line of --passphrase-fd)")
+    .action(async (folder, options) => (await actions()).create(folder, options));
+  homeCommand(delegate, 'list', 'list your delegates with their coins and trades').action(async (options) =>
+    (await actions()).list(options),
+  );
+  homeCommand(delegate, 'change', "set a delegate's working balance, fill it, and allow top-ups of that amount again")
+    .argument(...which)
+    .requiredOption('--coins <amount>', 'its working balance')
+    .action(async (name, options) => (await actions()).change(name, options));
+  homeCommand(delegate, 'renew', 'renew the enrolments that are due; `run` also does this').action(async (options) =>
+    (await actions()).renew(options),
+  );
+  homeCommand(delegate, 'end', 'revoke a delegate for good and collect its coins, even if its computer is lost')
+    .argument(...which)
+    .action(async (name, options) => (await actions()).end(name, options));
+  return delegate;
 }

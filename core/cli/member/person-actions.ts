@@ -8,6 +8,7 @@ import { english, say } from '../../base/sentence.ts';
 import type { AdmissionView, IdentityView } from '../../operations/identity.ts';
 import { type RoleName, roleName } from '../../operations/shapes.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
+import { delegateCannot } from '../../services/member/home/delegation.ts';
 import { identityDocument, identitySchema } from '../../services/member/home/person-home.ts';
 import type { Call } from '../../services/member/member.ts';
 import { applicantSchema } from '../../sharing/pkg-messages.ts';
@@ -59,6 +60,7 @@ export async function applyAgain(options: HomeOptions & ApplicantOptions): Promi
 export async function showPhrase(options: HomeOptions): Promise<void> {
   const identity = await withDocuments(options, (documents) => documents.load(identityDocument, identitySchema));
   assert(identity !== undefined, 'an open home must have an identity');
+  if (identity.phrase === null) throw delegateCannot();
   addResult({ phrase: identity.phrase });
   print(identity.phrase);
 }
@@ -122,6 +124,12 @@ export async function withdraw(options: HomeOptions & { readonly to: string; rea
 /** Prints the person's identity, with its status from the PKG and the chain. */
 async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
   const stored = await call('identity.stored', {});
+  if (stored.delegate !== undefined) {
+    const { name, payout } = stored.delegate;
+    addResult({ applicationId: null, state: 'delegate', roles: namesOfRoles(stored.roles), reason: null });
+    printFields({ delegate: name, roles: rolesText(stored.roles), 'pays out to': payout });
+    return printPseudonyms(await call('identity.get', {}), home);
+  }
   const application = () => call('identity.application', {});
   // The error of a user who has not applied must end the command, and `ask` would catch it.
   const status = stored.applicationId === null ? await application() : await ask(application);

@@ -1,13 +1,19 @@
 /** Implements `vouchsafe run`. */
 import { resolve } from 'node:path';
+import type { Call } from '../../services/member/member.ts';
 import { runMember } from '../../services/member/running/server.ts';
+import type { MetricsOptions } from '../hosting/metrics-option.ts';
 import { printEvent, printLog } from '../output.ts';
 import { stopSignals } from '../stop-signals.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
 
 /** Runs a member's program until a signal arrives. */
-export async function run(options: HomeOptions): Promise<void> {
+export async function run(options: HomeOptions & MetricsOptions): Promise<void> {
   const lock = await lockOf(options);
+  const home = resolve(options.home);
+  const started = Promise.withResolvers<Call>();
+  // The port is taken first, so that a wrong one stops the command before any work begins.
+  const metrics = options.metrics && (await serveMetrics(options.metrics, home, started.promise));
   const ended = Promise.withResolvers<void>();
   const failures: unknown[] = [];
   const stop = () => ended.resolve();
@@ -15,16 +21,26 @@ export async function run(options: HomeOptions): Promise<void> {
   for (const signal of stopSignals) process.on(signal, stop);
   printLog();
   try {
-    const running = await runMember({ home: resolve(options.home), lock }, printEvent, (error) => {
+    const running = await runMember({ home, lock }, printEvent, (error) => {
       failures.push(error);
       stop();
     });
+    started.resolve(running.call);
+    if (metrics !== undefined) printEvent('metrics', { url: metrics.url }, `metrics at ${metrics.url}`);
     if (failures.length === 0) printEvent('ready', { service: 'member', url: running.address }, `ready: member at ${running.address}`);
     await ended.promise;
     await running.stop();
     if (failures.length > 0) throw failures[0];
     printEvent('stopped', {});
   } finally {
+    metrics?.page.close();
     for (const signal of stopSignals) process.off(signal, stop);
   }
+}
+
+async function serveMetrics({ host, port }: NonNullable<MetricsOptions['metrics']>, home: string, call: Promise<Call>) {
+  const { MetricsPage } = await import('../../services/hosting/metrics-page.ts');
+  const { memberMetrics } = await import('../../services/member/running/metrics.ts');
+  const page = new MetricsPage(async () => memberMetrics(home, await call));
+  return { page, url: await page.listen(host, port) };
 }

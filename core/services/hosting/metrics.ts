@@ -1,17 +1,15 @@
 /** Serves Prometheus metrics for the services in this process (docs/operate/monitor.md). Metrics contain no names or ids of members. */
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { once } from 'node:events';
 import { lstat, readdir, realpath, statfs } from 'node:fs/promises';
-import { createServer, type Server, type ServerResponse } from 'node:http';
+import type { Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, join, resolve } from 'node:path';
 import { Counter, Gauge, Registry } from '@prometheus-io/client';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import type { OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
-import { AppError } from '../../base/app-error.ts';
-import { say } from '../../base/sentence.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
+import { MetricsPage } from './metrics-page.ts';
 import { type Running, readServiceDescription } from './service-home.ts';
 
 const answersChannel = 'http.server.response.finish';
@@ -44,11 +42,7 @@ export class Metrics {
   readonly #services = new Map<string, Running & { readonly port: number }>();
   readonly #requests = this.#counter('requests', 'Answered HTTP requests.', 'status');
   readonly #events = this.#counter('log_events', 'Number of log lines.', 'event');
-  readonly #server = createServer(
-    ({ url }, response) => void (url === '/metrics' ? this.#answer(response) : response.writeHead(404).end()),
-  );
-  /** The metrics page that is being computed. Concurrent requests share it, so the disk is scanned only once. */
-  #page: Promise<string> | undefined;
+  readonly #page = new MetricsPage(() => this.#registry.metrics());
 
   constructor() {
     const services = this.#services;
@@ -69,20 +63,9 @@ export class Metrics {
 
   /** Returns the URL of the metrics page. @throws AppError `METRICS_NOT_SERVED` */
   async listen(host: string, port: number): Promise<string> {
-    this.#server.maxConnections = 32;
-    await once(this.#server.listen(port, host), 'listening').catch((cause: NodeJS.ErrnoException) => {
-      throw new AppError(
-        'METRICS_NOT_SERVED',
-        {
-          what: say`Metrics cannot be served at ${[host, port].join(':')} (${String(cause.code)}).`,
-          consequence: 'Nothing was started and nothing was changed.',
-          remedy: 'Pass a free port of this machine to --metrics.',
-        },
-        { cause },
-      );
-    });
+    const url = await this.#page.listen(host, port);
     subscribe(answersChannel, this.#countAnswer);
-    return `http://${host}:${portOf(this.#server)}/metrics`;
+    return url;
   }
 
   async add(home: string, service: Running): Promise<void> {
@@ -102,7 +85,7 @@ export class Metrics {
 
   close(): void {
     unsubscribe(answersChannel, this.#countAnswer);
-    this.#server.close().closeAllConnections();
+    this.#page.close();
   }
 
   readonly #countAnswer = (message: unknown): void => {
@@ -114,16 +97,6 @@ export class Metrics {
 
   #counter(name: string, help: string, label: string): Counter<string> {
     return new Counter({ name: `vouchsafe_${name}_total`, help, labelNames: ['home', label], registers: [this.#registry] });
-  }
-
-  async #answer(response: ServerResponse): Promise<void> {
-    this.#page ??= this.#registry.metrics();
-    try {
-      response.setHeader('content-type', this.#registry.contentType).end(await this.#page);
-    } catch (error) {
-      response.writeHead(500).end(String(error));
-    }
-    this.#page = undefined;
   }
 }
 

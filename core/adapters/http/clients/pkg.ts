@@ -15,7 +15,15 @@ import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algeb
 import { decodeIdentityKey } from '../../../crypto/scheme-encodings.ts';
 import { signerOf } from '../../../sharing/authorities/calls.ts';
 import { type KeyPartAnswer, type KeyPartRequest, keyPartAnswerSchema } from '../../../sharing/authorities/key-part-messages.ts';
-import { contractDomain, enrolmentTypes, type Pseudonym, possessionTypes, type SignedEnrolment } from '../../../sharing/enrolment.ts';
+import { entityRolesAll } from '../../../sharing/chain-reader.ts';
+import {
+  contractDomain,
+  enrolmentTypes,
+  type Pseudonym,
+  possessionTypes,
+  revocationTypes,
+  type SignedEnrolment,
+} from '../../../sharing/enrolment.ts';
 import {
   type Applicant,
   type ApplicationList,
@@ -27,6 +35,7 @@ import {
   enrolmentsAnswerSchema,
   identityKeyAnswerSchema,
   identityKeyLabel,
+  ownRevocationAnswerSchema,
   type PkgInfo,
   type PseudonymList,
   pkgInfoSchema,
@@ -170,26 +179,7 @@ export class PkgClient {
     pseudonyms: readonly { readonly keys: PseudonymKeys; readonly roles: number }[],
     { expiry, signal }: { readonly expiry?: number | undefined; readonly signal?: AbortSignal } = {},
   ): Promise<SignedEnrolment[]> {
-    const applicantKey = toHex(applicant.key.publicKey);
-    const { chainId, entityRegistry } = this.#network;
-    const wanted: (Pseudonym & { possession: Hex })[] = [];
-    for (const { keys, roles } of pseudonyms) {
-      const pseudonym: Pseudonym = {
-        pseudonym: keys.account.address,
-        requestKey: toHex(keys.requestKey.publicKey),
-        messageKey: toHex(keys.messageKey.publicKey),
-        roles,
-      };
-      const possession = await new Wallet(toHex(keys.account.privateKey)).signTypedData(
-        contractDomain(chainId, entityRegistry),
-        possessionTypes,
-        {
-          ...pseudonym,
-          applicant: applicantKey,
-        },
-      );
-      wanted.push({ ...pseudonym, possession: possession as Hex });
-    }
+    const wanted = await Promise.all(pseudonyms.map(({ keys, roles }) => this.#proven(applicant, keys, roles)));
     const { enrolments } = await this.#connection.requestJson(
       {
         method: 'POST',
@@ -207,6 +197,47 @@ export class PkgClient {
       consequence: 'It was not used and not sent to the chain.',
       remedy: 'Check that the network file belongs to this PKG. If it does, tell the operator of the network.',
     });
+  }
+
+  /**
+   * Returns this authority's signature of the revocation of one of the applicant's pseudonyms.
+   * @throws AppError `PKG_CANNOT_REVOKE`, `PKG_REVOCATION_INVALID`, `PKG_*`
+   */
+  async revocation(applicant: RequestSigner, applicationId: Hex, keys: PseudonymKeys, signal?: AbortSignal): Promise<Hex> {
+    const { chainId, entityRegistry, enrolmentAddress } = this.#network;
+    const value = { version: pkgMessagesVersion, applicationId, pseudonym: await this.#proven(applicant, keys, entityRolesAll) };
+    const request = { method: 'POST', path: '/v3/own-revocations', value, signer: applicant, signal };
+    const { signature } = await this.#connection.requestJson(request, ownRevocationAnswerSchema).catch((error: unknown) => {
+      if (!isAppError(error, 'NOT_FOUND')) throw error;
+      throw new AppError('PKG_CANNOT_REVOKE', {
+        what: 'The PKG runs an older version of Vouchsafe, which cannot revoke a single pseudonym.',
+        consequence: 'The pseudonym gets no more coins from you, but it stays enrolled until it expires.',
+        remedy: "Ask the PKG's operator to update Vouchsafe, then repeat the step.",
+      });
+    });
+    const digest = TypedDataEncoder.hash(contractDomain(chainId, entityRegistry), revocationTypes, { pseudonym: keys.account.address });
+    if (signerOf(digest as Hex, signature) === enrolmentAddress) return signature;
+    throw new AppError('PKG_REVOCATION_INVALID', {
+      what: 'The PKG sent a revocation with an invalid signature.',
+      consequence: 'It was not used and not sent to the chain.',
+      remedy: 'Check that the network file belongs to this PKG. If it does, tell the operator of the network.',
+    });
+  }
+
+  /** Returns a pseudonym with the proof that the applicant holds the private key of its account. */
+  async #proven(applicant: RequestSigner, keys: PseudonymKeys, roles: number): Promise<Pseudonym & { possession: Hex }> {
+    const pseudonym: Pseudonym = {
+      pseudonym: keys.account.address,
+      requestKey: toHex(keys.requestKey.publicKey),
+      messageKey: toHex(keys.messageKey.publicKey),
+      roles,
+    };
+    const possession = await new Wallet(toHex(keys.account.privateKey)).signTypedData(
+      contractDomain(this.#network.chainId, this.#network.entityRegistry),
+      possessionTypes,
+      { ...pseudonym, applicant: toHex(applicant.key.publicKey) },
+    );
+    return { ...pseudonym, possession: possession as Hex };
   }
 
   #isEnrolmentOf(entry: SignedEnrolment, wanted: Pseudonym | undefined): boolean {

@@ -28,6 +28,7 @@ import {
   applicationRequestSchema,
   decisionRequestSchema,
   enrolmentsRequestSchema,
+  ownRevocationRequestSchema,
   type PseudonymList,
   pkgMessagesVersion,
   type RevocationList,
@@ -93,6 +94,7 @@ export class PkgEnrolments {
     });
     app.post<ApplicationRoute>('/v1/applications/:id/decision', async (request) => this.#decide(request, request.params.id));
     app.post('/v1/enrolments', { bodyLimit: enrolmentBatchMax * 1024 }, async (request) => this.#enrol(request));
+    app.post('/v3/own-revocations', async (request) => this.#revokeOwn(request));
     app.get('/v2/pseudonyms', async (request): Promise<PseudonymList> => {
       await this.#options.requireOperator(request);
       const listed = ({ applicationId, enrolments }: Application) => [
@@ -258,6 +260,29 @@ export class PkgEnrolments {
       log({ event: 'pseudonyms-enrolled', data: { count: answer.length } });
       return { version: pkgMessagesVersion, enrolments: answer };
     });
+  }
+
+  /**
+   * Signs the revocation of one pseudonym at its member's request. The membership stays as it is, and the chain keeps the revocation.
+   * An authority that missed the enrolment relies on the proof of possession, as it would for an enrolment.
+   */
+  async #revokeOwn(request: FastifyRequest): Promise<{ version: 1; signature: Hex }> {
+    const { applications, account, domain, log } = this.#options;
+    const applicantKey = await this.#applicant(request);
+    const { applicationId, pseudonym: proven } = readJsonBody(bodyBytes(request), ownRevocationRequestSchema);
+    const { possession, ...pseudonym } = proven;
+    const application = this.#ownApplication(applicationId, applicantKey);
+    const holder = applications.byPseudonym(pseudonym.pseudonym);
+    if (holder === undefined ? application.state !== 'approved' : holder.applicationId !== applicationId)
+      throw new AppError('PKG_PSEUDONYM_NOT_YOURS', {
+        what: say`The pseudonym ${pseudonym.pseudonym} is not known here as yours.`,
+        consequence: 'It was not revoked.',
+        remedy: "Ask the PKG's operator.",
+      });
+    this.#requirePossession(pseudonym, possession, applicantKey);
+    const signature = (await account.signTypedData(domain, revocationTypes, { pseudonym: pseudonym.pseudonym })) as Hex;
+    log({ event: 'own-revocation-signed', data: {} });
+    return { version: pkgMessagesVersion, signature };
   }
 
   #requirePossession(pseudonym: Pseudonym, possession: Hex, applicantKey: Hex): void {

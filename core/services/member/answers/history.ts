@@ -10,8 +10,9 @@ import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { EventFilter, IndexedEvent } from '../../../sharing/chain-index.ts';
 import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
+import { ownAddresses } from '../delegates/records.ts';
 import { deletionOf } from '../deletion/records.ts';
-import { type Answers, isOwn, type Member } from '../member.ts';
+import type { Answers, Member } from '../member.ts';
 import { pricedOffer } from '../trade/own-trades.ts';
 import { orStored } from '../trade/requests-seen.ts';
 import { activityCsv } from './activity-csv.ts';
@@ -32,9 +33,9 @@ const eventsOf: Readonly<Record<Exclude<ActivityKind, 'trade'>, readonly string[
 
 type Trade = Pick<OfferView, 'side' | 'owner' | 'consumer' | 'price' | 'deposit' | 'words'>;
 
-function filterOf({ participant }: Member, { kind, offerId, datasetId }: RequestOf<'activity.list'>): EventFilter {
+async function filterOf({ participant }: Member, { kind, offerId, datasetId }: RequestOf<'activity.list'>): Promise<EventFilter> {
   const subject = offerId === undefined ? (datasetId as Hex | undefined) : BigInt(offerId);
-  const about = subject === undefined ? participant.pseudonyms.map(({ address }) => address) : [subject];
+  const about = subject === undefined ? await ownAddresses(participant) : [subject];
   if (kind === undefined) return { about, except: [...eventsOf.money, ...eventsOf.identity] };
   if (kind === 'trade') return { about, except: Object.values(eventsOf).flat() };
   return { about, names: kind === 'money' ? ['Withdrawn', ...movingEvents] : eventsOf[kind] };
@@ -44,7 +45,7 @@ async function activityList(member: Member, asked: RequestOf<'activity.list'>): 
   const { search, kind, labels = {}, offset, limit } = asked;
   // The index cannot tell which events match a search, or which ones moved this member's coins.
   const needsAll = Boolean(search) || kind === 'money';
-  const { items, total } = await member.participant.index.events(filterOf(member, asked), needsAll ? {} : { offset, limit });
+  const { items, total } = await member.participant.index.events(await filterOf(member, asked), needsAll ? {} : { offset, limit });
   const hasOlder = items.some(({ contract }) => contract === 'sharingMarket');
   const older = (hasOlder && (await (await member.participant.version1)?.views.trades())) || [];
   const views = await mapInTurns(items, 1, (event) => activityView(member, eventView(event), older));
@@ -99,9 +100,10 @@ async function activityView(member: Member, event: EventView, older: readonly Of
 
 async function tradeOf(member: Member, offerId: string): Promise<Trade | undefined> {
   const offer = await pricedOffer(member.participant, BigInt(offerId));
-  if (offer === null || !(isOwn(member, offer.owner) || isOwn(member, offer.buyer))) return undefined;
+  const own = await ownAddresses(member.participant);
+  if (offer === null || !(own.includes(offer.owner) || own.includes(offer.buyer))) return undefined;
   return {
-    side: isOwn(member, offer.owner) ? 'owner' : 'consumer',
+    side: own.includes(offer.owner) ? 'owner' : 'consumer',
     owner: offer.owner,
     consumer: offer.buyer,
     price: String(offer.price),
@@ -127,7 +129,7 @@ export function historyAnswers(member: Member): Answers<'activity.' | 'person.' 
     // An export never uses old data, because the file would not say so.
     'activity.export': async ({ path }) => {
       const { name, chain } = participant.network;
-      const { items } = await participant.index.events(filterOf(member, {}));
+      const { items } = await participant.index.events(await filterOf(member, {}));
       await writeFileAtomically(path, utf8(activityCsv({ name, chainId: chain.chainId }, items.map(eventView))));
       return { path };
     },

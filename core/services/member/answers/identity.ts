@@ -8,6 +8,7 @@ import { entityRoles } from '../../../sharing/chain-reader.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import type { Answers, Member } from '../member.ts';
 import { whileOnline } from '../member.ts';
+import { delegateWarning } from '../membership/errors.ts';
 import type { Caller } from '../progress.ts';
 
 const statusDocument = 'identity-status';
@@ -33,6 +34,7 @@ async function identityGet(member: Member, { isCommand }: Caller): Promise<Ident
   const status = applied.applicationId === null || isCommand ? stored : await applicationStatus(member, stored, isRevoked);
   const state = isRevoked || status?.state === 'revoked' ? 'revoked' : isEnrolled ? 'enrolled' : (status?.state ?? 'not-applied');
   const coins = await ask(() => participant.balances(participant.pseudonyms.map(({ address }) => address)), []);
+  const problem = participant.delegate === undefined ? membership.problem?.error : delegateWarning(terms, participant.clock.nowMs());
   return {
     state,
     reason: status?.reason ?? '',
@@ -46,7 +48,7 @@ async function identityGet(member: Member, { isCommand }: Caller): Promise<Ident
     }),
     isRestorable: !isEnrolled && (await ask(() => chain.entity(participant.keysOf(0).account.address), null)) !== null,
     isRenewalDue: (await ask(() => membership.due(), [])).length > 0,
-    problem: membership.problem === undefined ? null : viewOfError(membership.problem.error),
+    problem: problem === undefined ? null : viewOfError(problem),
   };
 }
 
@@ -78,7 +80,10 @@ export function identityAnswers(member: Member): Answers<'identity.'> {
   const { membership } = participant;
   return {
     'identity.get': (_, context) => identityGet(member, context),
-    'identity.stored': () => ({ ...participant.applied, pseudonyms: participant.pseudonyms }),
+    'identity.stored': () => {
+      const { applied, pseudonyms, delegate } = participant;
+      return { ...applied, pseudonyms, ...(delegate && { delegate }) };
+    },
     'identity.application': () => membership.application(),
     'identity.apply': async ({ realName, contact, roles }) => {
       const admission = await membership.apply({

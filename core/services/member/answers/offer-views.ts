@@ -10,6 +10,7 @@ import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-rec
 import { depositOf, marketOutcomes } from '../../../sharing/trade/market.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { type Turn, turnOf } from '../../../sharing/trade/turn.ts';
+import { delegatesIn } from '../delegates/records.ts';
 import { deletionOf } from '../deletion/records.ts';
 import { type Member, obstacleOf, secondsView, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
@@ -126,12 +127,19 @@ export async function findTrade(
     consumer: await boughtNamed(participant, offerId),
   };
   const sides = [...(['owner', 'consumer'] as const).filter((side) => works[side]), ...(offer ? sidesIn(participant, offer) : [])];
+  const delegates = sides.length > 0 ? [] : (await delegatesIn(participant.documents)).map(({ address }) => address);
+  const delegated = (['owner', 'consumer'] as const).filter(
+    (side) => offer && delegates.includes(side === 'owner' ? offer.owner : offer.buyer),
+  );
+  sides.push(...delegated);
   const side = sides.find((each) => each === asked) ?? sides[0] ?? (everybody ? 'consumer' : undefined);
   const subject = side && (works[side] ?? offer);
   if (!side || !subject) return undefined;
   const trade = { offerId, side, requestId: subject.requestId, datasetId: subject.datasetId, offer, work: works[side] };
   const view = await listedView(member, briefView(member, trade, now, isReceived(member, offerId)));
-  return { view: { ...view, answer: columnsView(seen) }, seen };
+  // Only a delegate acts in its trades. Its member looks on.
+  const watching = delegated.length > 0 && { possibleSteps: [], waitsFor: view.waitsFor === 'me' ? side : view.waitsFor };
+  return { view: { ...view, ...watching, answer: columnsView(seen) }, seen };
 }
 
 export function columnsView(seen: OfferSeen | null): OfferView['answer'] {

@@ -1,12 +1,15 @@
 /** Lists and sums the member's paid trades. The parameter `older` takes the payments from an earlier market. */
 
+import type { Hex } from '../../../base/bytes.ts';
 import { monthOf } from '../../../operations/offer-states.ts';
 import type { PaymentView } from '../../../operations/offers.ts';
 import { pageOf } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import { delegatesIn } from '../delegates/records.ts';
 import type { Member } from '../member.ts';
 import { ownTrades } from '../trade/own-trades.ts';
 import { completeViews, type Listed, olderListed, searched, sortedTrades, sumOf } from './offer-list.ts';
+import { briefView } from './offer-views.ts';
 
 interface Payment extends Listed {
   readonly atSeconds: number;
@@ -22,10 +25,26 @@ async function payments(member: Member, older: readonly PaymentView[]): Promise<
   const paid =
     paidAmong.get(ended) ?? ended.flatMap((entry) => (entry.view.sale?.state === 'paid' ? paidAt(entry, entry.view.sale.atSeconds) : []));
   paidAmong.set(ended, paid);
-  if (older.length === 0) return paid;
-  return [...paid, ...older.map(({ offer, atSeconds }) => paidAt(olderListed(offer), atSeconds))].sort(
+  const delegated = await delegatedPayments(member);
+  if (older.length === 0 && delegated.length === 0) return paid;
+  return [...paid, ...delegated, ...older.map(({ offer, atSeconds }) => paidAt(olderListed(offer), atSeconds))].sort(
     (left, right) => right.atSeconds - left.atSeconds,
   );
+}
+
+/** The payments of the member's delegates. Those of one delegate stay in memory until an event concerns it. */
+async function delegatedPayments(member: Member): Promise<Payment[]> {
+  const { index, documents } = member.participant;
+  const paymentsOf = async (address: Hex) =>
+    (await index.offers({ parties: [address], states: ['paid'] })).items.flatMap(({ words: _, ...offer }) => {
+      const trade = { offerId: String(offer.offerId), requestId: offer.requestId, datasetId: offer.datasetId, offer, work: undefined };
+      const sides = (['owner', 'consumer'] as const).filter((side) => (side === 'owner' ? offer.owner : offer.buyer) === address);
+      return sides.map((side) =>
+        paidAt({ view: briefView(member, { ...trade, side }, 0n, false), price: offer.price }, Number(offer.dueAt)),
+      );
+    });
+  const all = (await delegatesIn(documents)).map(({ address }) => index.remembered(address, 'paid', () => paymentsOf(address)));
+  return (await Promise.all(all)).flat();
 }
 
 export async function listPayments(

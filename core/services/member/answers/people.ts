@@ -6,7 +6,8 @@ import type { PersonView } from '../../../operations/history.ts';
 import { matches, pageOf } from '../../../operations/page.ts';
 import type { RoleName } from '../../../operations/shapes.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
-import { type Answers, isOwn, type Member, whileOnline } from '../member.ts';
+import { ownAddresses } from '../delegates/records.ts';
+import { type Answers, type Member, whileOnline } from '../member.ts';
 import { orStored } from '../trade/requests-seen.ts';
 import { roleNames } from './identity.ts';
 
@@ -24,6 +25,7 @@ export async function namesOf({ participant }: Member): Promise<Map<Hex, string>
 async function everybody(member: Member): Promise<PersonView[]> {
   const { participant } = member;
   const names = await namesOf(member);
+  const own = await ownAddresses(participant);
   const meetings: Meeting[] = [
     ...participant.pseudonyms.flatMap(({ address }) => roleNames(participant.applied.roles).map((role): Meeting => [address, role, 0])),
     ...[...names.keys()].map((address): Meeting => [address, null, 0]),
@@ -32,7 +34,7 @@ async function everybody(member: Member): Promise<PersonView[]> {
   const people = [...Map.groupBy(meetings, ([address]) => address as Hex)].map(([address, met]) => ({
     address,
     name: names.get(address) ?? null,
-    mine: isOwn(member, address),
+    mine: own.includes(address),
     roles: [...new Set(met.flatMap(([, role]) => role ?? []))].sort(),
     trades: met.reduce((sum, [, , trades]) => sum + trades, 0),
   }));
@@ -85,8 +87,9 @@ export function peopleAnswers(member: Member): Answers<'person.'> {
     },
     'person.names': async () => {
       const names = await namesOf(member);
-      const addresses = new Set([...participant.pseudonyms.map(({ address }) => address), ...names.keys()]);
-      return [...addresses].map((address) => ({ address, name: names.get(address) ?? null, mine: isOwn(member, address) }));
+      const own = await ownAddresses(participant);
+      const addresses = new Set([...own, ...names.keys()]);
+      return [...addresses].map((address) => ({ address, name: names.get(address) ?? null, mine: own.includes(address) }));
     },
     'person.name': ({ address, name }) =>
       inTurn(async () => {

@@ -21,6 +21,9 @@ export function awaitedSteps(documents: Documents): IsAwaited {
     }
   };
   return async (name) => {
+    const [, series, count] = /^(payments-.+)-(\d+)$/.exec(name) ?? [];
+    // A series of payments counts a payment only after it is final (../delegates/payments.ts).
+    if (series !== undefined) return isIn(`paying-${count}`, series);
     const [, step, id] = /^(publish|record)-([0-9a-f]{64})$/.exec(name) ?? [];
     if (step === undefined) return false;
     if (step === 'record') return isIn('uploaded', datasetDocument(`0x${id}`));

@@ -9,6 +9,7 @@ import { collectEnrolments } from '../../../adapters/http/clients/enrolment-coll
 import { KeyCollector, type OnFaultyAuthority } from '../../../adapters/http/clients/key-collector.ts';
 import { PanelClient } from '../../../adapters/http/clients/panel.ts';
 import type { PkgClient } from '../../../adapters/http/clients/pkg.ts';
+import { collectRevocation } from '../../../adapters/http/clients/revocation-collector.ts';
 import type { RequestSigner } from '../../../adapters/http/request-signature.ts';
 import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -113,22 +114,35 @@ export class MemberAuthorities implements TradePkg {
     });
   }
 
+  /** Returns the revocation of one of the member's pseudonyms, signed by a majority of the authorities. */
+  revocation(applicationId: Hex, keys: PseudonymKeys): Promise<Hex> {
+    const statusAt = this.#statusRequest(applicationId);
+    const idAt = async (client: PkgClient, signal: AbortSignal) => (await statusAt(client, signal)).applicationId;
+    return this.#withCurrent((authorities) => collectRevocation(authorities, this.#options.applicant, idAt, keys));
+  }
+
   /**
    * Sends the member's first `count` pseudonyms to each authority that has not confirmed all of them yet.
-   * If the request to an authority fails, a later call of this method repeats the request.
+   * If the request to an authority fails, a later call of this method repeats the request. `document` keeps the progress.
    */
-  async report(applicationId: Hex, count: number, keysOf: (index: number) => PseudonymKeys, nowMs: number): Promise<void> {
+  async report(
+    applicationId: Hex,
+    count: number,
+    keysOf: (index: number) => PseudonymKeys,
+    nowMs: number,
+    document = reportedDocument,
+  ): Promise<void> {
     const { applicant, documents } = this.#options;
     const authorities = this.listed();
     if (authorities.panel.size === 1) return;
     const {
       counts,
       triedAtMs,
-    }: Omit<z.infer<typeof reportedSchema>, 'version'> = (await documents.load(reportedDocument, reportedSchema)) ?? {
+    }: Omit<z.infer<typeof reportedSchema>, 'version'> = (await documents.load(document, reportedSchema)) ?? {
       counts: {},
       triedAtMs: 0,
     };
-    const isComplete = authorities.panel.members.every(({ account }) => counts[account] === count);
+    const isComplete = authorities.panel.members.every(({ account }) => (counts[account] ?? 0) >= count);
     if (isComplete || Math.abs(nowMs - triedAtMs) < REPORT_INTERVAL_MS) return;
     const statusAt = this.#statusRequest(applicationId);
     const signal = AbortSignal.timeout(REPORT_MS);
@@ -144,7 +158,7 @@ export class MemberAuthorities implements TradePkg {
     };
     for (const result of await Promise.allSettled(authorities.panel.members.map(reportTo)))
       if (result.status === 'rejected' && !isAppError(result.reason) && result.reason !== signal.reason) throw result.reason;
-    await ifWritable(() => documents.save(reportedDocument, reportedSchema, { version: 1, triedAtMs: nowMs, counts }));
+    await ifWritable(() => documents.save(document, reportedSchema, { version: 1, triedAtMs: nowMs, counts }));
   }
 
   #statusRequest(applicationId: Hex): StatusRequest {

@@ -10,7 +10,7 @@ import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { fromHex, toHex, utf8 } from '../../../base/bytes.ts';
-import { createPhrase, parsePhrase, seedOfPhrase } from '../../../crypto/key-derivation.ts';
+import { createPhrase, parsePhrase, seedOfPhrase, storedSeed } from '../../../crypto/key-derivation.ts';
 import { createMclEngine } from '../../../crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../../../crypto/scheme-encodings.ts';
 import { publicParametersHash } from '../../../crypto/scheme-hashes.ts';
@@ -122,6 +122,6 @@ async function assemble(config: ParticipantConfig, store: HomeStore): Promise<Pa
     network,
     engine,
     parameters,
-    seed: await seedOfPhrase(identity.phrase),
+    seed: identity.phrase === null ? storedSeed(fromHex(identity.delegate.seed)) : await seedOfPhrase(identity.phrase),
   });
 }

@@ -34,10 +34,11 @@ import { takeTurns } from '../../../base/in-turn.ts';
 import {
   applicantKey,
   type ChainAccount,
+  delegateSeed,
+  type PersonSeed,
   type PseudonymKeys,
   parsePhrase,
   pseudonymKeys,
-  type seedOfPhrase,
 } from '../../../crypto/key-derivation.ts';
 import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
@@ -60,6 +61,7 @@ import { proxyClients } from '../../network/proxy-clients.ts';
 import { renewNetworkFile } from '../../network/renewal.ts';
 import { Membership } from '../membership/membership.ts';
 import { awaitedSteps } from './awaited-steps.ts';
+import { type Delegation, delegateCannot } from './delegation.ts';
 import { feeLimitOf } from './fee-limit.ts';
 import { MemberAuthorities } from './member-authorities.ts';
 import { datasetIdsIn, type Identity, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
@@ -98,7 +100,7 @@ interface Parts {
   readonly network: Network;
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
-  readonly seed: Awaited<ReturnType<typeof seedOfPhrase>>;
+  readonly seed: PersonSeed;
 }
 
 const RENEWAL_MS = 3000;
@@ -208,6 +210,7 @@ export class Participant {
    */
   isOf({ networkFile, phrase }: { readonly networkFile: string; readonly phrase?: string }): boolean {
     const { applicationId, networkSigner } = this.membership.identity;
+    if (this.delegate !== undefined) return false;
     const isSamePerson = phrase === undefined || parsePhrase(phrase) === this.phrase;
     return applicationId === null && networkSigner === readNetworkFile(networkFile).signer && isSamePerson;
   }
@@ -342,10 +345,26 @@ export class Participant {
     return this.membership.identity.pseudonyms;
   }
 
-  /** The recovery phrase. */
+  /** The recovery phrase. @throws AppError `DELEGATE_CANNOT` */
   get phrase(): string {
-    return this.membership.identity.phrase;
+    const { phrase } = this.membership.identity;
+    if (phrase === null) throw delegateCannot();
+    return phrase;
   }
+
+  /** Set if this home is a delegate. */
+  get delegate(): Omit<Delegation, 'seed'> | undefined {
+    const { delegate } = this.membership.identity;
+    if (delegate === undefined) return undefined;
+    const { seed: _, ...open } = delegate;
+    return open;
+  }
+
+  /** Returns the keys of one of the member's delegates. @throws AppError `DELEGATE_CANNOT` */
+  readonly delegateKeys = (number: number): PseudonymKeys => {
+    if (this.delegate !== undefined) throw delegateCannot();
+    return pseudonymKeys(delegateSeed(this.#seed, number), 0);
+  };
 
   /** Returns the coins and the market balance of each account. One call to the chain covers many accounts. */
   balances(accounts: readonly Hex[]): Promise<AccountBalances[]> {

@@ -15,13 +15,13 @@ import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { type Network, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+import { delegationSchema } from './delegation.ts';
 
 export const networkFileName = 'network.json';
 export const identityDocument = 'identity';
 
-export const identitySchema = z.strictObject({
+const holderSchema = z.strictObject({
   version: z.literal(1),
-  phrase: z.string(),
   /**
    * The Ed25519 public key of the network file's signer, at the time when the user joined.
    * The home accepts a network file from another signer only if {@link pinNetworkFiles} has stored the hash of that file.
@@ -32,6 +32,11 @@ export const identitySchema = z.strictObject({
   /** Pseudonyms whose enrolment is final on chain. */
   pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })),
 });
+/** A home holds either a member's recovery phrase or a delegate's seed. */
+export const identitySchema = z.union([
+  holderSchema.extend({ phrase: z.string(), delegate: z.never().exactOptional() }),
+  holderSchema.extend({ phrase: z.null(), delegate: delegationSchema }),
+]);
 export type Identity = z.infer<typeof identitySchema>;
 
 const pinsDocument = 'network-pins';

@@ -70,6 +70,29 @@ export function membershipRevoked(): AppError {
   });
 }
 
+/** `expires` is the last valid second of the enrolment. */
+export function delegateExpiring(expires: number): AppError {
+  const day = new Date(1000 * expires).toISOString().slice(0, 10);
+  return new AppError('DELEGATE_EXPIRING', {
+    what: say`The last day of this delegate's enrolment is ${day}, and its member has not renewed it.`,
+    consequence: 'After that day, its feeds, listings and subscriptions stop trading.',
+    remedy: "Open the member's profile in the app, or run `vouchsafe delegate renew` on the member's home.",
+  });
+}
+
+const DELEGATE_WARNING_SECONDS = 60 * 86_400;
+
+/** Returns the warning for a delegate whose only enrolment was revoked, or ends soon. */
+export function delegateWarning([term]: readonly { expires: number; isRevoked: boolean }[], nowMs: number): AppError | undefined {
+  if (term?.isRevoked)
+    return new AppError('DELEGATE_REVOKED', {
+      what: 'This delegate was ended by its member, or revoked by the operator.',
+      consequence: 'It cannot start trades. The data in its home stays readable.',
+      remedy: 'Create a new delegate.',
+    });
+  return term !== undefined && term.expires - nowMs / 1000 < DELEGATE_WARNING_SECONDS ? delegateExpiring(term.expires) : undefined;
+}
+
 export function clocksDiffer(): AppError {
   return new AppError('PKG_ENROLMENT_INVALID', {
     what: 'The PKG gave no later date. Its clock differs from the clock of this computer or of the chain.',

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import { type AppError, isAppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
 import type { Clock } from '../../../base/ports.ts';
@@ -18,11 +19,13 @@ import { isDamage } from '../../../sharing/finished-steps.ts';
 import type { Outbox } from '../../../sharing/outbox.ts';
 import type { Applicant } from '../../../sharing/pkg-messages.ts';
 import { bring } from '../../../sharing/workflow.ts';
+import { delegateCannot } from '../home/delegation.ts';
 import type { MemberAuthorities } from '../home/member-authorities.ts';
 import { type Identity, identityDocument, identitySchema } from '../home/person-home.ts';
 import {
   batchInvalid,
   clocksDiffer,
+  delegateExpiring,
   enrolmentUnfunded,
   membershipRevoked,
   notApplied,
@@ -82,8 +85,16 @@ export class Membership {
     return this.#enrolling(() => this.#add(found));
   }
 
+  /** Stores the amount that this delegate keeps when it passes on coins. */
+  setWorkingBalance(wei: bigint): Promise<void> {
+    const identity = this.#identity;
+    assert(identity.phrase === null, 'only a delegate has a working balance');
+    return this.#saveIdentity({ ...identity, delegate: { ...identity.delegate, workingBalance: String(wei) } });
+  }
+
   /** Applies for membership under a real name, which only the authorities' operators see. Safe to repeat. */
   async apply(person: Applicant): Promise<Admission> {
+    if (this.#identity.phrase === null) throw delegateCannot();
     const status = await this.#parts.pkg.apply(person);
     await this.#saveIdentity({ ...this.#identity, applicationId: status.applicationId, roles: person.roles });
     return status;
@@ -94,7 +105,7 @@ export class Membership {
    * An enrolled member counts as approved even if the application is still pending at authorities that joined later.
    */
   async application(): Promise<Admission> {
-    const admission = await this.#parts.pkg.admission(this.#applicationId());
+    const admission = await this.#parts.pkg.admission(this.applicationId());
     const isMember = this.#identity.pseudonyms.length > 0 && admission.companies.every(({ state }) => state !== 'revoked');
     return admission.state === 'pending' && isMember ? { ...admission, state: 'approved' } : admission;
   }
@@ -129,7 +140,7 @@ export class Membership {
     if (count < 1 || count > enrolmentBatchMax) throw batchInvalid(count);
     const first = (this.#identity.pseudonyms.at(-1)?.index ?? -1) + 1;
     const keys = Array.from({ length: count }, (_, offset) => this.#parts.keysOf(first + offset));
-    const enrolments = await this.#parts.pkg.enrol(this.#applicationId(), keys);
+    const enrolments = await this.#parts.pkg.enrol(this.applicationId(), keys);
     for (const [position, pseudonym] of keys.entries()) {
       try {
         await this.#record(pseudonym, enrolments[position] as SignedEnrolment);
@@ -180,6 +191,8 @@ export class Membership {
 
   /** Returns the enrolments whose time for a renewal has come. Before the first of these times, the chain is not asked again. */
   async due(): Promise<Term[]> {
+    // A delegate's member renews it.
+    if (this.#identity.phrase === null) return [];
     const { clock, documents, keysOf } = this.#parts;
     const [nowSeconds, count] = [clock.nowMs() / 1000, this.#identity.pseudonyms.length];
     const next = await documents.load(nextDocument, nextSchema).catch((error: unknown) => {
@@ -204,6 +217,7 @@ export class Membership {
    */
   renew(indices?: readonly number[]): Promise<number[]> {
     return this.#enrolling(async () => {
+      if (this.#identity.phrase === null) throw delegateCannot();
       const terms = indices === undefined ? await this.due() : (await this.terms()).filter(({ index }) => indices.includes(index));
       const live = terms.filter(({ isRevoked }) => !isRevoked);
       const isAsked = ({ index }: Term) => live.some((term) => term.index === index);
@@ -230,7 +244,7 @@ export class Membership {
     for (let first = 0; first < terms.length; first += enrolmentBatchMax) {
       const batch = terms.slice(first, first + enrolmentBatchMax).map((term) => ({ ...term, keys: this.#parts.keysOf(term.index) }));
       const enrolments = await this.#parts.pkg.enrol(
-        this.#applicationId(),
+        this.applicationId(),
         batch.map(({ keys }) => keys),
       );
       for (const [position, { keys, index, address, expires }] of batch.entries()) {
@@ -260,6 +274,7 @@ export class Membership {
     const entity = await chain.entity(address);
     if (entity === null || entity.revoked || (entity.roles & entityRoles[role]) === 0) throw notLive(address, role);
     if (entity.expiry >= (await trade.timeSeconds())) return;
+    if (this.#identity.phrase === null) throw notLive(address, role, delegateExpiring(Number(entity.expiry)));
     const renewed = await this.renew([pseudonymIndex]).catch((error: unknown) => {
       throw isAppError(error, 'IDENTITY_NOT_RENEWED') ? notLive(address, role, error) : error;
     });
@@ -271,10 +286,11 @@ export class Membership {
     return this.#saveIdentity({ ...this.#identity, pseudonyms: [...byIndex.values()].sort((left, right) => left.index - right.index) });
   }
 
-  #applicationId(): Hex {
+  /** @throws AppError `IDENTITY_NOT_APPLIED`, `DELEGATE_CANNOT` */
+  applicationId(): Hex {
     const { applicationId } = this.#identity;
     if (applicationId !== null) return applicationId;
-    throw notApplied();
+    throw this.#identity.phrase === null ? delegateCannot() : notApplied();
   }
 
   async #saveIdentity(identity: Identity): Promise<void> {

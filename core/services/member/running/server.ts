@@ -14,7 +14,7 @@ import { type CallContext, faultText } from '../../hosting/link.ts';
 import { warnOfAuthority } from '../answers/network.ts';
 import { isRenewed } from '../home/participant-home.ts';
 import { sealingTask } from '../home/sealing-task.ts';
-import type { Member } from '../member.ts';
+import type { Call, Member } from '../member.ts';
 import { prepareForCommand } from '../program.ts';
 import { KeptProgram } from './kept-program.ts';
 import { type Log, loggingHost } from './log.ts';
@@ -30,7 +30,7 @@ export async function runMember(
   { home, lock }: { readonly home: string; readonly lock: DocumentLock },
   log: Log,
   onFailure: (error: unknown) => void,
-): Promise<{ readonly address: string; stop(): Promise<void> }> {
+): Promise<{ readonly address: string; readonly call: Call; stop(): Promise<void> }> {
   /** The command for which the current code works. Background work may outlive the call that started it. */
   const callers = new AsyncLocalStorage<{ warn: Warn | undefined }>();
   const logWarning: Warn = (warning) =>
@@ -73,7 +73,8 @@ export async function runMember(
     throw error;
   });
   await kept.open();
-  return { address: socket.address, stop: () => kept.stop(socket.close).finally(() => store.close()) };
+  const call: Call = (...asked) => kept.use((program) => program.call(...asked));
+  return { address: socket.address, call, stop: () => kept.stop(socket.close).finally(() => store.close()) };
 }
 
 type Step = (value: never, context: CallContext) => Promise<unknown>;

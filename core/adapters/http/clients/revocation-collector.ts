@@ -1,0 +1,23 @@
+/** Collects the revocation of one pseudonym from a majority of the authorities, in the format that `EntityRegistry` accepts. */
+import type { Hex } from '../../../base/bytes.ts';
+import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
+import { noMajority } from '../../../sharing/authorities/panel.ts';
+import type { RequestSigner } from '../request-signature.ts';
+import type { PanelClient } from './panel.ts';
+import type { PkgClient } from './pkg.ts';
+
+/** @param applicationAt Returns the id of the member's application at the given authority. */
+export async function collectRevocation(
+  authorities: PanelClient,
+  applicant: RequestSigner,
+  applicationAt: (client: PkgClient, signal: AbortSignal) => Promise<Hex>,
+  keys: PseudonymKeys,
+): Promise<Hex> {
+  const { panel } = authorities;
+  const answers = await authorities.ask(async (client, _, signal) =>
+    client.revocation(applicant, await applicationAt(client, signal), keys, signal),
+  );
+  if (answers.values.size < panel.threshold) throw noMajority(panel, answers);
+  const sorted = [...answers.values].slice(0, panel.threshold).sort(([left], [right]) => (left.account < right.account ? -1 : 1));
+  return `0x${sorted.map(([, signature]) => signature.slice(2)).join('')}`;
+}

@@ -1,0 +1,141 @@
+/** Implements `vouchsafe delegate ...`. */
+import { basename, resolve } from 'node:path';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { readNewPassphrase } from '../../adapters/home/passphrase-input.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { english } from '../../base/sentence.ts';
+import { type DocumentLock, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
+import type { DelegateView } from '../../operations/delegates.ts';
+import { createDelegateHome, grantOf } from '../../services/member/delegates/grant.ts';
+import type { Call } from '../../services/member/member.ts';
+import { addressArgument, argumentInvalid, formatCoins, parseCoins } from '../arguments.ts';
+import { isoTime } from '../json-views.ts';
+import { ownPseudonym } from '../member/person-actions.ts';
+import { addEntries, addResult, formatSeconds, print, printFields, tell } from '../output.ts';
+import { type HomeOptions, lockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
+
+interface CreateOptions extends HomeOptions {
+  readonly coins: string;
+  readonly name?: string;
+  readonly pseudonym?: string;
+  readonly payout?: string;
+  readonly delegatePassphraseFd?: string;
+}
+
+const isLive = ({ state }: DelegateView) => state === 'starting' || state === 'working';
+const coins = (wei: string) => formatCoins(BigInt(wei));
+
+/** The home is made before the enrolment and the payment, so a wrong folder costs nothing. */
+export async function create(folder: string, options: CreateOptions): Promise<void> {
+  const home = resolve(folder);
+  const name = options.name ?? basename(home);
+  if (!/^(?!\d+$|0x)[^\p{C}/\\]{1,80}$/u.test(name))
+    throw argumentInvalid('--name takes up to 80 characters without a slash, and neither a number nor an address');
+  const workingBalance = String(parseCoins(options.coins, '--coins'));
+  const payout = options.payout === undefined ? undefined : addressArgument(options.payout);
+  const lock = await delegateLock(options);
+  const reserved = await withMember(options, async (call) => {
+    const pseudonymIndex = options.pseudonym === undefined ? undefined : ownPseudonym(await call('identity.stored', {}), options.pseudonym);
+    return call('delegate.add', { name, workingBalance, pseudonymIndex, payout });
+  });
+  // Two homes with one delegate's keys would take each other's nonces.
+  const isElsewhere = reserved.state !== 'starting' && !(await HomeStore.exists(home));
+  if (isElsewhere || reserved.workingBalance !== workingBalance || reserved.payout !== (payout ?? reserved.payout))
+    throw argumentInvalid(`the delegate ${name} exists with another folder or other settings; choose another --name, or end it first`);
+  const { number } = reserved;
+  await createDelegateHome({ home, lock }, await withDocuments(options, (documents) => grantOf({ home: options.home, documents }, number)));
+  const started =
+    reserved.state === 'starting' ? await withMember(options, (call) => call('delegate.change', { number, workingBalance })) : reserved;
+  addResult({ home });
+  show(started);
+  tell(`Move ${folder} to the computer that will use it, and start \`vouchsafe run\` on it there. Keep no second copy running.`);
+}
+
+/** An unattended computer keeps its passphrase in a file, so that passphrase must not open the member's home or backups. */
+async function delegateLock(options: CreateOptions): Promise<DocumentLock> {
+  const own = await lockOf(options);
+  const from = secretFrom(
+    options.delegatePassphraseFd ?? options.passphraseFd,
+    '--delegate-passphrase-fd',
+    'Passphrase for the delegate: ',
+  );
+  const passphrase = await readNewPassphrase(from).catch((error: unknown) => {
+    if (!isAppError(error, 'PASSPHRASE_EMPTY')) throw error;
+    throw argumentInvalid(
+      'the delegate needs a passphrase of its own, as the second line of --passphrase-fd or in --delegate-passphrase-fd',
+    );
+  });
+  requireAcceptablePassphrase(passphrase);
+  if ('passphrase' in own && own.passphrase.normalize('NFKC') === passphrase.normalize('NFKC'))
+    throw argumentInvalid("the delegate's passphrase must differ from yours, because a thief of its computer may find it");
+  return { passphrase };
+}
+
+export async function list(options: HomeOptions): Promise<void> {
+  showAll(await withMember(options, (call) => call('delegate.list', {})));
+}
+
+export async function renew(options: HomeOptions): Promise<void> {
+  showAll(await withMember(options, (call) => call('delegate.renew', {})));
+}
+
+export async function change(which: string, options: HomeOptions & { readonly coins: string }): Promise<void> {
+  const workingBalance = String(parseCoins(options.coins, '--coins'));
+  show(await withMember(options, async (call) => call('delegate.change', { number: await numberOf(call, which), workingBalance })));
+}
+
+export async function end(which: string, options: HomeOptions): Promise<void> {
+  const ended = await withMember(options, async (call) => call('delegate.end', { number: await numberOf(call, which) }));
+  show(ended);
+  if (ended.state === 'ending')
+    tell('Some of its trades are still running. Repeat this command later to collect their coins, or keep `vouchsafe run` going.');
+}
+
+/** A name means the delegate that has not been ended, or otherwise the newest one. */
+async function numberOf(call: Call, which: string): Promise<number> {
+  if (/^\d{1,9}$/.test(which)) return Number(which);
+  const named = (await call('delegate.list', {})).filter(({ name, address }) => name === which || address === which.toLowerCase());
+  const found = named.find(isLive) ?? named.at(-1);
+  if (found === undefined) throw argumentInvalid(`this home has no delegate ${which}; \`vouchsafe delegate list\` shows the names`);
+  return found.number;
+}
+
+function jsonOf(view: DelegateView) {
+  const { number, name, address, state, payout, sales, purchases, expires, obstacle } = view;
+  return {
+    ...{ number, name, address, state, payout, sales, purchases },
+    ...{ balance: coins(view.balance), workingBalance: coins(view.workingBalance), earned: coins(view.earned), spent: coins(view.spent) },
+    ...{ toppedUp: coins(view.toppedUp), topUpsLeft: coins(view.topUpsLeft) },
+    expires: expires === null ? null : isoTime(expires),
+    obstacle: obstacle && { code: obstacle.code, what: english(obstacle.what), remedy: english(obstacle.remedy) },
+  };
+}
+
+function show(view: DelegateView): void {
+  addResult(jsonOf(view));
+  printDelegate(view);
+}
+
+function showAll(views: readonly DelegateView[]): void {
+  addEntries(views.map(jsonOf));
+  if (views.length === 0) print('This home has no delegates.');
+  for (const [position, view] of views.entries()) {
+    if (position > 0) print('');
+    printDelegate(view);
+  }
+}
+
+function printDelegate(view: DelegateView): void {
+  const { number, name, state, address, payout, expires, obstacle } = view;
+  printFields({
+    delegate: `${number}  ${name}  ${state}`,
+    pseudonym: address,
+    balance: `${coins(view.balance)} coins (working balance ${coins(view.workingBalance)})`,
+    'top-ups': `${coins(view.toppedUp)} coins sent, at most ${coins(view.topUpsLeft)} more without asking you`,
+    earned: `${coins(view.earned)} coins (sales: ${view.sales})`,
+    spent: `${coins(view.spent)} coins (purchases: ${view.purchases})`,
+    'pays out to': payout,
+    ...(expires !== null && { expires: formatSeconds(BigInt(expires)) }),
+  });
+  if (obstacle !== null) print(english(obstacle.what), english(obstacle.remedy));
+}

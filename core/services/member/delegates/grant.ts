@@ -1,0 +1,55 @@
+/** Hands a delegate its keys, and makes its home. This file loads none of the modules for the chain. */
+import { join } from 'node:path';
+import { z } from 'zod';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import { HomeStore, homeExists } from '../../../adapters/home/home-store.ts';
+import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
+import { textFile } from '../../../adapters/system/text-file.ts';
+import { assert } from '../../../base/assert.ts';
+import { toHex, utf8 } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { delegateSeed, seedOfPhrase } from '../../../crypto/key-derivation.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { readNetworkFile } from '../../../sharing/network-file.ts';
+import { delegateCannot, delegationSchema } from '../home/delegation.ts';
+import { identityDocument, identitySchema, networkFileName } from '../home/person-home.ts';
+import { delegateNumbered } from './records.ts';
+
+/** All that a delegate learns of its member. It is secret, because it holds the delegate's seed. */
+export const delegateGrantSchema = delegationSchema.extend({ address: hexOfLength(20), roles: z.int(), networkFile: z.string() });
+export type DelegateGrant = z.infer<typeof delegateGrantSchema>;
+
+/** Returns the grant of a delegate that the member's home lists. The home must be open, which has checked its network file. */
+export async function grantOf({ home, documents }: { home: string; documents: Documents }, number: number): Promise<DelegateGrant> {
+  const identity = await documents.load(identityDocument, identitySchema);
+  assert(identity !== undefined, 'an open home must have an identity');
+  if (identity.phrase === null) throw delegateCannot();
+  const { name, address, payout, workingBalance } = await delegateNumbered(documents, number);
+  const seed = toHex(delegateSeed(await seedOfPhrase(identity.phrase), number));
+  const networkFile = await textFile(join(home, networkFileName), say`the network file in this home`);
+  return { seed, number, name, payout, workingBalance, address, roles: identity.roles, networkFile };
+}
+
+/**
+ * Makes a delegate's home, and closes it. Does nothing if the folder holds this delegate already.
+ * @throws AppError `HOME_EXISTS`, `HOME_FOLDER_OCCUPIED`
+ */
+export async function createDelegateHome(config: { readonly home: string; readonly lock: DocumentLock }, grant: DelegateGrant) {
+  const { address, roles, networkFile, ...delegate } = delegateGrantSchema.parse(grant);
+  const { signer } = readNetworkFile(networkFile);
+  const store = await HomeStore.openOrCreate(config.home, config.lock);
+  try {
+    const documents = homeDocuments(store);
+    if ((await documents.load(identityDocument, identitySchema))?.delegate?.seed === delegate.seed) return;
+    if ((await store.list()).length > 0) throw homeExists(config.home);
+    await writeFileAtomically(join(config.home, networkFileName), utf8(networkFile));
+    await documents.save(identityDocument, identitySchema, {
+      ...{ version: 1, phrase: null, delegate, networkSigner: signer },
+      ...{ applicationId: null, roles, pseudonyms: [{ index: 0, address }] },
+    });
+  } finally {
+    await store.close();
+  }
+}

@@ -1,0 +1,112 @@
+/** The metrics of `vouchsafe run` (docs/operate/monitor.md). They are read through the operations, and only when somebody asks. */
+import { statfs } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { Gauge, Registry } from '@prometheus-io/client';
+import { isAppError } from '../../../base/app-error.ts';
+import type { Call } from '../member.ts';
+
+const helps = {
+  member_unreadable: 'Whether the metrics of this part could not be read.',
+  member_balance_coins: 'Coins of all pseudonyms, with their balance on the markets.',
+  member_expiry_timestamp_seconds: 'The end of the first enrolment that ends, or 0 if all are revoked.',
+  member_source_readings: 'Readings in the journal.',
+  member_source_last_reading_timestamp_seconds: 'The time of the newest reading.',
+  member_source_last_arrival_timestamp_seconds: 'When the last reading arrived.',
+  member_source_set_aside: 'Readings that were not taken.',
+  member_source_blocked: 'Whether the source has failed or its journal is full.',
+  member_feed_periods: 'The latest 48 periods, by state.',
+  member_feed_deliveries: 'Paid deliveries of the feed.',
+  member_feed_earned_coins: 'Earnings of the feed.',
+  member_feed_blocked: 'Whether an error holds up the feed.',
+  member_subscription_periods: 'The latest 48 periods, by state.',
+  member_subscription_deliveries: 'Paid deliveries of the subscription.',
+  member_subscription_budget_left_coins: 'The part of the budget that is not spent.',
+  member_subscription_blocked: 'Whether the subscription is paused, has used its budget, or is held up by an error.',
+  member_delegate_balance_coins: 'Coins of the delegate, with its balance on the markets.',
+  member_delegate_blocked: 'Whether the delegate needs a decision, or an error holds up its top-ups, renewal or end.',
+  disk_free_bytes: 'Free space on the disk that holds the home folder.',
+};
+
+type Put = (name: keyof typeof helps, value: number | boolean, labels?: Readonly<Record<string, string>>) => void;
+
+const coins = (wei: string | bigint) => Number(wei) / 1e18;
+
+const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> = {
+  async identity(call, put) {
+    const { pseudonyms } = await call('identity.get', {});
+    // Without the chain, these values are unknown. A zero would raise a false alarm.
+    if (pseudonyms.some(({ balance, expires }) => balance === null || expires === null))
+      return put('member_unreadable', true, { part: 'identity' });
+    put(
+      'member_balance_coins',
+      coins(pseudonyms.reduce((sum, { balance, credit }) => sum + BigInt(balance ?? 0) + BigInt(credit ?? 0), 0n)),
+    );
+    const ends = pseudonyms.flatMap(({ expires, isRevoked }) => (isRevoked ? [] : (expires ?? [])));
+    put('member_expiry_timestamp_seconds', ends.length === 0 ? 0 : Math.min(...ends));
+  },
+  async sources(call, put) {
+    for (const { name: source, state, readings, lastMs, lastArrivalMs, setAside } of await call('source.list', {})) {
+      put('member_source_readings', readings, { source });
+      if (lastMs !== null) put('member_source_last_reading_timestamp_seconds', lastMs / 1000, { source });
+      if (lastArrivalMs !== null) put('member_source_last_arrival_timestamp_seconds', lastArrivalMs / 1000, { source });
+      put(
+        'member_source_set_aside',
+        setAside.reduce((sum, { count }) => sum + count, 0),
+        { source },
+      );
+      put('member_source_blocked', state === 'full' || state === 'failed', { source });
+    }
+  },
+  async feeds(call, put) {
+    for (const { name: feed, state, recent, subscribers, earned, obstacle } of await call('feed.list', {})) {
+      if (state === 'ended') continue;
+      for (const state of ['open', 'no-data', 'outside', 'waiting', 'sold'])
+        put('member_feed_periods', recent.filter((period) => period.state === state).length, { feed, state });
+      put(
+        'member_feed_deliveries',
+        subscribers.reduce((sum, { paid }) => sum + paid, 0),
+        { feed },
+      );
+      put('member_feed_earned_coins', coins(earned), { feed });
+      put('member_feed_blocked', obstacle !== null, { feed });
+    }
+  },
+  async subscriptions(call, put) {
+    for (const { subscriptionId, state, recent, paid, budget, spent, obstacle } of await call('subscription.list', {})) {
+      if (state === 'stopped' || state === 'ended') continue;
+      const subscription = subscriptionId.slice(0, 10);
+      for (const state of ['paid', 'waiting', 'missing', 'refused'])
+        put('member_subscription_periods', recent.filter((period) => period.state === state).length, { subscription, state });
+      put('member_subscription_deliveries', paid, { subscription });
+      put('member_subscription_budget_left_coins', coins(BigInt(budget) - BigInt(spent)), { subscription });
+      put('member_subscription_blocked', state !== 'running' || obstacle !== null, { subscription });
+    }
+  },
+  async delegates(call, put) {
+    for (const { number, state, balance, obstacle } of await call('delegate.list', {})) {
+      if (state === 'ended') continue;
+      put('member_delegate_balance_coins', coins(balance), { delegate: String(number) });
+      put('member_delegate_blocked', obstacle !== null, { delegate: String(number) });
+    }
+  },
+};
+
+/** Returns the page. A part that cannot be read is marked, and does not hide the others. */
+export async function memberMetrics(home: string, call: Call): Promise<string> {
+  const registry = new Registry();
+  const labelNames = ['home', 'part', 'source', 'feed', 'subscription', 'delegate', 'state'];
+  const gauges = new Map(
+    Object.entries(helps).map(([name, help]) => [name, new Gauge({ name: `vouchsafe_${name}`, help, labelNames, registers: [registry] })]),
+  );
+  const put: Put = (name, value, labels) => gauges.get(name)?.set({ home: basename(home), ...labels }, Number(value));
+  for (const [part, read] of Object.entries(parts)) {
+    put('member_unreadable', false, { part });
+    await read(call, put).catch((error: unknown) => {
+      if (!isAppError(error)) throw error;
+      put('member_unreadable', true, { part });
+    });
+  }
+  const { bavail, bsize } = await statfs(home);
+  put('disk_free_bytes', bavail * bsize);
+  return registry.metrics();
+}
