@@ -7,7 +7,7 @@ import { useLocation } from 'wouter';
 import type { InvitationView } from '../../electron/views.ts';
 import { useEvent } from '../api/client.ts';
 import { ConfirmDialog } from '../ui/index.ts';
-import { routeOf } from './places.ts';
+import { listingRoute, routeOf } from './places.ts';
 import { screenOf } from './routes.tsx';
 import { useTexts } from './texts.ts';
 
@@ -48,6 +48,7 @@ export function Links({
     navigate(next.route);
   }, [next, activeProfile, navigate]);
   useEvent('app.invited', (network) => setAsked({ route: '/welcome', invitation: network }));
+  useEvent('app.listing', ({ link }) => setAsked({ route: listingRoute(link), invitation: null }));
   const follow = () => {
     if (asked === null) return;
     if (asked.invitation !== null) setInvitation(asked.invitation);

@@ -1,5 +1,11 @@
 /** Maps datasets, requests, offers and other items to routes. Code outside the renderer does not know the routes. */
 import type { AboutView } from '../../core/operations/shapes.ts';
+import { routePart } from '../model/route-part.ts';
+
+/** Returns the route at which a buyer sees a listing, given its id or its link. */
+export const listingRoute = (listing: string) => `/catalogue/${routePart(listing)}`;
+export const sourceRoute = (name: string) => `/feeds/sources/${routePart(name)}`;
+export const feedRoute = (name: string) => `/feeds/feed/${routePart(name)}`;
 
 /** Returns the route of the screen that shows an item. Owners and buyers have different screens. */
 export function routeOf({ kind, id, side }: AboutView): string {
@@ -19,5 +25,13 @@ export function routeOf({ kind, id, side }: AboutView): string {
       return '/';
     case 'received':
       return `/received/${id}`;
+    case 'listing':
+      return side === 'owner' ? `/feeds/listing/${id}` : listingRoute(id);
+    case 'source':
+      return sourceRoute(id);
+    case 'feed':
+      return feedRoute(id);
+    case 'subscription':
+      return `/subscriptions/${id}`;
   }
 }

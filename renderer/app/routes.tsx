@@ -3,6 +3,7 @@
  * A trader is a profile that sells or buys. The profile's roles determine which screens it has. The operator has separate screens.
  */
 import {
+  Activity,
   BadgeCheck,
   BookOpen,
   Coins,
@@ -17,6 +18,7 @@ import {
   type LucideIcon,
   Network,
   PackageOpen,
+  Repeat,
   Scale,
   Server,
   Settings,
@@ -53,11 +55,13 @@ function screen(name: string, group: RouteGroup, icon: LucideIcon, path = `/${na
 export const screens: readonly Screen[] = [
   screen('home', 'top', House, '/'),
   screen('datasets', 'own', Database),
+  screen('feeds', 'own', Activity),
   screen('open-requests', 'own', ListChecks, '/open-requirements'),
   screen('my-offers', 'own', KeyRound, '/grants'),
   screen('earnings', 'own', Coins),
   screen('catalogue', 'need', BookOpen),
   screen('my-requests', 'need', FileSearch, '/requirements'),
+  screen('subscriptions', 'need', Repeat),
   screen('received', 'need', PackageOpen),
   screen('activity', 'need', History),
   screen('people', 'unlisted', Users),

@@ -57,7 +57,9 @@ test('an owner attaches terms of use to a dataset, and adds the dataset to the c
   await hands.agree('List in the catalogue');
   await sees('Listed as');
   await look('listed');
-  expect((await ask(running.window, 'catalogue.list', {})).items).toMatchObject([{ rows: 600, period: ['2013-12-02', '2013-12-04'] }]);
+  expect((await ask(running.window, 'catalogue.list', { search: 'hydraulic' })).items).toMatchObject([
+    { rows: 600, period: ['2013-12-02', '2013-12-04'] },
+  ]);
 });
 
 test('the app fills in the request form from an example file, and says whether that file would meet the request', async () => {
@@ -224,8 +226,9 @@ test('a catalogue entry disappears when the owner takes it back', async () => {
   await sees('Not listed.');
   await hands.become('Carl');
   await hands.open('Catalogue');
-  await sees('No dataset is listed yet');
-  expect((await ask(running.window, 'catalogue.list', {})).items).toEqual([]);
+  await running.window.getByRole('searchbox', { name: 'Search the catalogue' }).fill('hydraulic');
+  await sees('Nothing found');
+  expect((await ask(running.window, 'catalogue.list', { search: 'hydraulic' })).items).toEqual([]);
 });
 
 test(

@@ -7,6 +7,7 @@ import { call, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import { Button, ConfirmDialog, Menu, Query, Text, TextField } from '../../ui/index.ts';
+import { useOwnListing } from '../listings/dataset-price.tsx';
 import styles from './catalogue.module.css';
 import { DecisionDialog } from './decision-dialog.tsx';
 import { ListingFacts } from './listing-facts.tsx';
@@ -17,6 +18,8 @@ export function DatasetListing({ dataset: { datasetId, state } }: { readonly dat
   const own = useCall('catalogue.own', { datasetId }, { enabled: state === 'ready' });
   const { data: terms } = useCall('terms.attached', { datasetId });
   const listed = own.data ?? null;
+  const hasPrice = useOwnListing(datasetId).listed !== null;
+  if (hasPrice && listed === null) return null;
   const close = () => setOpen(null);
   const status = state !== 'ready' ? 'unrecorded' : own.status === 'success' && listed === null ? 'unlisted' : own.status;
   return (

@@ -1,87 +1,152 @@
-/** The catalogue screen. Buyers browse the datasets that owners have listed, and can create a request based on a catalogue entry. */
+/** The catalogue screen. Buyers browse datasets and feeds. They buy or subscribe to those with a price, and ask for the others. */
 import { BookOpen } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
-import type { ListedView } from '../../../core/operations/catalogue.ts';
+import type { EntryView } from '../../../core/operations/listings.ts';
 import { useCall } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
+import { textOfPart } from '../../model/route-part.ts';
 import {
-  Count,
   type DataColumn,
   DataTable,
   DetailPane,
   EmptyState,
   ErrorPanel,
-  KeyValueList,
   LinkButton,
   ListHeader,
   ListPane,
   type PagerProps,
   PersonName,
   Query,
+  Row,
   SplitView,
-  Stack,
   Text,
   TitleCell,
   usePage,
 } from '../../ui/index.ts';
+import { usePriceText } from '../listings/facts.tsx';
+import { Orders } from '../listings/orders.tsx';
+import { SampleStart } from '../listings/sample-start.tsx';
 import { listedFilter, listedKey } from '../my-requests/draft-sources.ts';
-import { ListingFacts, Period } from './listing-facts.tsx';
-import { PastTrades } from './past-trades.tsx';
+import styles from './catalogue.module.css';
+import { EntryWithoutPrice, EntryWithPrice } from './entry.tsx';
+import { Filters, filtersOf, noFilters, OpenLink } from './filters.tsx';
+import { Period } from './listing-facts.tsx';
 
 /** The catalogue is polled, because storage nodes do not announce changes. */
 const REFRESH_MS = 60_000;
 const COLUMNS_SHOWN = 6;
+const kinds = ['all', 'dataset', 'feed'] as const;
 
-/** Routes: `/catalogue` and `/catalogue/:key`. */
+const keyOf = ({ priced, owner, datasetId }: EntryView) => priced?.listingId ?? listedKey({ owner, datasetId: datasetId ?? '' });
+
+/** Routes: `/catalogue`, `/catalogue/orders` and `/catalogue/:key`. The key of an entry with a price is its id or its link. */
 export default function Catalogue() {
+  const key = textOfPart(useRoute('/catalogue/:key')[1]?.key);
+  return key === 'orders' ? <Orders /> : <Browser selected={key} />;
+}
+
+function Browser({ selected }: { readonly selected: string | null }) {
   const t = useTexts('catalogue');
+  const ofListings = useTexts('listings');
   const [, navigate] = useLocation();
-  const [, params] = useRoute('/catalogue/:key');
-  const [query, setQuery] = useState('');
-  const { result: catalogue, pager } = usePage('catalogue.list', { search: query }, { everyMs: REFRESH_MS });
-  const onPage = catalogue.data?.items.find((entry) => listedKey(entry) === params?.key);
-  const filter = onPage === undefined && catalogue.data !== undefined ? listedFilter(params?.key ?? '') : null;
-  const elsewhere = useCall('catalogue.list', filter ?? {}, { enabled: filter !== null });
-  const selected = onPage ?? elsewhere.data?.items[0];
+  const [search, setSearch] = useState('');
+  const [kind, setKind] = useState<(typeof kinds)[number]>('all');
+  const [typed, setTyped] = useState(noFilters);
+  const filters = { ...filtersOf(typed, useLanguage()), ...(kind !== 'all' && { kind }) };
+  const { result, pager } = usePage('listing.search', { search, ...filters }, { everyMs: REFRESH_MS });
+  const hasOrders = (useCall('order.list', { limit: 0 }).data?.total ?? 0) > 0;
   const close = () => navigate('/catalogue');
+  const header = (
+    <>
+      <ListHeader
+        title={t('title')}
+        action={
+          <Row gap={1} wrap>
+            {hasOrders && (
+              <LinkButton to="/catalogue/orders" kind="quiet">
+                {ofListings('orders')}
+              </LinkButton>
+            )}
+            <OpenLink />
+          </Row>
+        }
+        search={{ label: t('search'), value: search, onChange: setSearch }}
+        filter={{
+          label: ofListings('kind'),
+          value: kind,
+          onChange: setKind,
+          options: kinds.map((id) => ({ id, label: ofListings(`kind.${id}`) })),
+        }}
+      />
+      <Filters typed={typed} quantities={result.data?.quantities ?? []} onChange={setTyped} />
+      <SampleStart />
+    </>
+  );
+  const isSearched = search !== '' || Object.keys(filters).length > 0;
+  const onPage = result.data?.items.find((entry) => keyOf(entry) === selected);
   return (
     <SplitView
       list={
-        <ListPane
-          header={<ListHeader title={t('title')} lead={t('lead')} search={{ label: t('search'), value: query, onChange: setQuery }} />}
-        >
-          {catalogue.isRefetchError && <ErrorPanel error={catalogue.error} compact />}
-          <Query result={catalogue}>
-            {({ items }) => <Entries items={items} pager={pager} isSearched={query !== ''} selected={params?.key ?? null} />}
+        <ListPane header={header}>
+          {result.isRefetchError && <ErrorPanel error={result.error} compact />}
+          <Query result={result}>
+            {({ items }) => <Entries items={items} pager={pager} isSearched={isSearched} selected={selected} />}
           </Query>
         </ListPane>
       }
-      detail={selected && <Entry entry={selected} onClose={close} />}
+      detail={selected !== null && <Selected key={selected} name={selected} onPage={onPage} onClose={close} />}
       detailLabel={t('entry')}
       onClose={close}
     />
   );
 }
 
-function Entries({
-  items,
-  pager,
-  isSearched,
-  selected,
+function Selected({
+  name,
+  onPage,
+  onClose,
 }: {
-  readonly items: readonly ListedView[];
+  readonly name: string;
+  readonly onPage: EntryView | undefined;
+  readonly onClose: () => void;
+}) {
+  const t = useTexts('catalogue');
+  const plain = listedFilter(name);
+  const elsewhere = useCall('catalogue.list', plain ?? {}, { enabled: plain !== null && onPage === undefined });
+  if (plain === null)
+    return <EntryWithPrice listing={name} known={onPage?.priced ? { ...onPage, priced: onPage.priced } : undefined} onClose={onClose} />;
+  const entry = onPage ?? elsewhere.data?.items[0];
+  if (entry !== undefined) return <EntryWithoutPrice entry={{ ...entry, ...plain }} onClose={onClose} />;
+  return (
+    <DetailPane title={t('entry')} onClose={onClose}>
+      <Query result={elsewhere}>{() => <Text tone="quiet">{t('noMatchTitle')}</Text>}</Query>
+    </DetailPane>
+  );
+}
+
+interface EntriesProps {
+  readonly items: readonly EntryView[];
   readonly pager: PagerProps;
   readonly isSearched: boolean;
   readonly selected: string | null;
-}) {
+}
+
+function Entries({ items, pager, isSearched, selected }: EntriesProps) {
   const t = useTexts('catalogue');
+  const ofListings = useTexts('listings');
   const [, navigate] = useLocation();
-  const firstColumns = ({ columns }: ListedView) =>
+  const priceOf = usePriceText();
+  const firstColumns = ({ columns }: EntryView) =>
     [...columns.slice(0, COLUMNS_SHOWN).map(columnName), ...(columns.length > COLUMNS_SHOWN ? ['…'] : [])].join(', ');
-  const columns: DataColumn<ListedView>[] = [
-    { id: 'title', header: t('dataset'), width: '2fr', cell: (entry) => <TitleCell title={entry.title}>{firstColumns(entry)}</TitleCell> },
+  const columns: DataColumn<EntryView>[] = [
+    {
+      id: 'title',
+      header: ofListings('data'),
+      width: '2fr',
+      cell: (entry) => <TitleCell title={entry.title}>{firstColumns(entry)}</TitleCell>,
+    },
     {
       id: 'owner',
       header: t('owner'),
@@ -89,8 +154,22 @@ function Entries({
       secondary: true,
       cell: ({ owner }) => <PersonName address={owner} side="owner" plain />,
     },
-    { id: 'period', header: t('period'), width: '12rem', secondary: true, cell: ({ period }) => <Period period={period} /> },
-    { id: 'rows', header: t('rows'), width: '6rem', align: 'end', secondary: true, cell: ({ rows }) => <Count value={rows} /> },
+    {
+      id: 'period',
+      header: t('period'),
+      width: '11rem',
+      secondary: true,
+      cell: ({ period, priced }) => <Period period={period} feed={priced?.feed ?? null} />,
+    },
+    {
+      id: 'price',
+      header: ofListings('price'),
+      width: '6.5rem',
+      align: 'end',
+      cell: ({ priced }) => (
+        <span className={styles.price}>{priced === null ? ofListings('price.ask') : priceOf(priced.price, priced.feed)}</span>
+      ),
+    },
   ];
   return (
     <DataTable
@@ -98,9 +177,9 @@ function Entries({
       columns={columns}
       rows={items}
       pager={pager}
-      rowKey={listedKey}
+      rowKey={keyOf}
       selected={selected}
-      onOpen={(entry) => navigate(`/catalogue/${listedKey(entry)}`)}
+      onOpen={(entry) => navigate(`/catalogue/${keyOf(entry)}`)}
       empty={
         <EmptyState
           icon={<BookOpen />}
@@ -114,31 +193,5 @@ function Entries({
         />
       }
     />
-  );
-}
-
-function Entry({ entry, onClose }: { readonly entry: ListedView; readonly onClose: () => void }) {
-  const t = useTexts('catalogue');
-  return (
-    <DetailPane
-      title={entry.title}
-      onClose={onClose}
-      actions={
-        <LinkButton to={`/requirements/new/catalogue/${listedKey(entry)}`} kind="primary">
-          {t('ask')}
-        </LinkButton>
-      }
-    >
-      <Stack gap={5}>
-        <ListingFacts listing={entry} />
-        <KeyValueList
-          items={[
-            { label: t('owner'), value: <PersonName address={entry.owner} side="owner" /> },
-            { label: t('past.title'), value: <PastTrades owner={entry.owner} />, help: t('past.help') },
-          ]}
-        />
-        <Text tone="quiet">{t('unproved')}</Text>
-      </Stack>
-    </DetailPane>
   );
 }

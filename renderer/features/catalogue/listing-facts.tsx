@@ -2,20 +2,41 @@
 
 import type { Extent } from '../../../core/dataset/table/extent.ts';
 import type { ListingView } from '../../../core/operations/catalogue.ts';
+import type { CadenceView } from '../../../core/operations/listings.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { Count, KeyValueList } from '../../ui/index.ts';
+import { useFacts } from '../listings/facts.tsx';
 import { TermsName } from './terms-of-use.tsx';
 
-export function Period({ period }: Pick<Extent, 'period'>) {
+interface OfFeed {
+  /** Set if the entry is a feed. */
+  readonly feed?: CadenceView | null;
+}
+
+export function Period({ period, feed = null }: Pick<Extent, 'period'> & OfFeed) {
   const t = useTexts('catalogue');
   const days = new Intl.DateTimeFormat(localeOf[useLanguage()], { dateStyle: 'medium', timeZone: 'UTC' });
+  if (feed !== null) return <span>{t('since', { day: days.format(feed.firstMs) })}</span>;
   return <span>{period === null ? t('noPeriod') : days.formatRange(new Date(period[0]), new Date(period[1]))}</span>;
 }
 
-export function ListingFacts({ listing: { columns, moreColumns, period, rows, keywords, terms } }: { readonly listing: ListingView }) {
+export function ListingFacts({ listing, feed = null }: { readonly listing: ListingView } & OfFeed) {
   const t = useTexts('catalogue');
+  const facts = useFacts();
+  const { columns, moreColumns, period, rows, keywords, terms } = listing;
+  const extent =
+    feed === null
+      ? [
+          { label: t('period'), value: <Period period={period} /> },
+          { label: t('rows'), value: <Count value={rows} /> },
+        ]
+      : [
+          { label: t('feed'), value: <Period period={period} feed={feed} /> },
+          ...facts.cadence(feed),
+          { label: t('typicalRows'), value: <Count value={rows} /> },
+        ];
   return (
     <KeyValueList
       items={[
@@ -24,8 +45,7 @@ export function ListingFacts({ listing: { columns, moreColumns, period, rows, ke
           value: columns.map(columnName).join(', '),
           ...(moreColumns === 0 ? {} : { help: t('moreColumns', { count: moreColumns }) }),
         },
-        { label: t('period'), value: <Period period={period} /> },
-        { label: t('rows'), value: <Count value={rows} /> },
+        ...extent,
         ...(keywords.length === 0 ? [] : [{ label: t('keywords'), value: keywords.join(', ') }]),
         { label: t('terms.title'), value: <TermsName terms={terms} /> },
       ]}

@@ -20,6 +20,8 @@ import {
   Text,
 } from '../../ui/index.ts';
 import { DatasetSale } from '../catalogue/dataset-sale.tsx';
+import { AskingBuyers } from '../listings/buyers.tsx';
+import { useOwnListing } from '../listings/dataset-price.tsx';
 import { MakePart } from '../parts/make-part.tsx';
 import { SourceLink } from '../parts/part-names.tsx';
 import { DatasetData } from './dataset-data.tsx';
@@ -56,6 +58,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   const pause = useAction('dataset.pause');
   const [tab, setTab] = useState('overview');
   const next = nextAction(dataset);
+  const buyers = useOwnListing(datasetId).listed?.buyers ?? [];
   const offers = useCall('offer.list', { side: 'owner', datasetId, limit: 0 }).data?.total ?? dataset.offers;
   return (
     <DetailPane
@@ -89,6 +92,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
         {state === 'ready' ? <ErrorPanel error={dataset.obstacle} compact /> : <Progress dataset={dataset} publish={publish} />}
         <ErrorPanel error={pause.error} />
         <MisreadUnits dataset={dataset} />
+        {tab !== 'terms' && <AskingBuyers buyers={buyers} onShow={() => setTab('terms')} />}
         <Tabs
           label={t('detail')}
           selected={tab}

@@ -23,7 +23,7 @@ export interface Start {
 }
 
 /** Returns the key that identifies a catalogue entry in a route. */
-export function listedKey({ owner, datasetId }: ListedView): string {
+export function listedKey({ owner, datasetId }: Pick<ListedView, 'owner' | 'datasetId'>): string {
   return `${owner}-${datasetId}`;
 }
 

@@ -1,0 +1,92 @@
+/** The dialog that adds a source. */
+import { useState } from 'react';
+import type { ResponseOf } from '../../../electron/ipc-contract.ts';
+import type { FileView } from '../../../electron/views.ts';
+import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, KeyValueList, RadioCards, Row, Select, TaskProgress, Text, TextField, toastError } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { isLoopback } from './telegraf.ts';
+
+export type AddedSource = NonNullable<ResponseOf<'source.add'>>;
+const kinds = ['influx', 'folder'] as const;
+
+export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: AddedSource) => void; readonly onClose: () => void }) {
+  const t = useTexts('feeds');
+  const adding = useTask('source.add');
+  const presets = useCall('preset.list', {}).data ?? [];
+  const [name, setName] = useState('');
+  const [kind, setKind] = useState<(typeof kinds)[number]>('influx');
+  const [typedAddress, setAddress] = useState('127.0.0.1:8086');
+  const [preset, setPreset] = useState<string | null>(null);
+  const [certificate, setCertificate] = useState<FileView>();
+  const [key, setKey] = useState<FileView>();
+  const address = typedAddress.trim().replace(/^\w+:\/\//, '');
+  const needsTls = kind === 'influx' && address !== '' && !isLoopback(address);
+  const tls = needsTls && certificate && key && { certificate: certificate.token, key: key.token };
+  const add = async () => {
+    const where =
+      kind === 'folder' ? { url: null, ...(preset !== null && { preset }) } : { url: `influx://${address}`, ...(tls && { tls }) };
+    const added = await adding.run({ name, ...where });
+    if (added !== null) onAdded(added);
+  };
+  const isComplete = name.trim() !== '' && (kind === 'folder' || (address !== '' && tls !== undefined));
+  return (
+    <DecisionDialog title={t('source.add')} confirmLabel={t(`source.add.${kind}`)} onConfirm={isComplete ? add : null} onClose={onClose}>
+      {adding.running && <TaskProgress task={adding} />}
+      <TextField label={t('name')} value={name} onChange={setName} maxLength={80} placeholder={t('source.example')} autoFocus />
+      <RadioCards
+        label={t('source.kind')}
+        columns={2}
+        value={kind}
+        onChange={setKind}
+        options={kinds.map((id) => ({ id, title: t(`source.${id}`), detail: t(`source.${id}.help`) }))}
+      />
+      {kind === 'influx' && (
+        <TextField
+          label={t('address')}
+          value={typedAddress}
+          onChange={setAddress}
+          maxLength={300}
+          help={t(needsTls ? 'address.tls' : 'address.local')}
+        />
+      )}
+      {needsTls && (
+        <KeyValueList
+          items={[
+            {
+              label: t('tls.certificate'),
+              value: <PemFile label={t('tls.certificate.choose')} file={certificate} onChange={setCertificate} />,
+            },
+            { label: t('tls.key'), value: <PemFile label={t('tls.key.choose')} file={key} onChange={setKey} /> },
+          ]}
+        />
+      )}
+      {kind === 'folder' &&
+        (presets.length === 0 ? (
+          <Text tone="quiet">{t('preset.help')}</Text>
+        ) : (
+          <Select label={t('preset')} value={preset} onChange={setPreset} options={presets.map(({ name: id }) => ({ id, label: id }))} />
+        ))}
+    </DecisionDialog>
+  );
+}
+
+interface PemProps {
+  readonly label: string;
+  readonly file: FileView | undefined;
+  readonly onChange: (file: FileView) => void;
+}
+
+function PemFile({ label, file, onChange }: PemProps) {
+  const choosing = useAction('file.choose');
+  const choose = () => choosing.run({ kind: 'pem' }).then(([chosen]) => chosen && onChange(chosen), toastError);
+  return (
+    <Row wrap>
+      {file?.name}
+      <Button size="small" busy={choosing.running} onPress={() => void choose()}>
+        {label}
+      </Button>
+    </Row>
+  );
+}

@@ -1,0 +1,190 @@
+/** The detail pane of a feed: its newest readings, its periods, its subscribers and its earnings. */
+import { Play } from 'lucide-react';
+import { useState } from 'react';
+import { Link } from 'wouter';
+import type { FeedView } from '../../../core/operations/feeds.ts';
+import { call, useAction } from '../../api/client.ts';
+import { sourceRoute } from '../../app/places.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
+import { localDuration } from '../../model/figures.ts';
+import {
+  Amount,
+  Button,
+  ConfirmDialog,
+  Count,
+  DetailPane,
+  ErrorPanel,
+  Figures,
+  formatCount,
+  KeyValueList,
+  Menu,
+  Query,
+  Stack,
+  StateBadge,
+  Tabs,
+  Text,
+  toastError,
+  usePage,
+} from '../../ui/index.ts';
+import { TermsName } from '../catalogue/terms-of-use.tsx';
+import { AskingBuyers, Buyers } from '../listings/buyers.tsx';
+import { ListingLink } from '../listings/dataset-price.tsx';
+import { useFacts, usePriceText } from '../listings/facts.tsx';
+import { KeepRunning } from '../listings/keep-running.tsx';
+import { PeriodList, PeriodStrip } from '../listings/period-strip.tsx';
+import { AddSeries, ChangeFeed } from './change-feed.tsx';
+import { LiveChart } from './live-chart.tsx';
+import { shownPeriod } from './periods.ts';
+
+interface Shown {
+  readonly feed: FeedView;
+}
+
+/** The chart covers this many periods, up to a day. */
+const PERIODS_DRAWN = 4;
+
+export function activeSubscribers({ subscribers }: FeedView): number {
+  return subscribers.filter(({ state, isActive }) => state === 'admitted' && isActive).length;
+}
+
+export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => void }) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const [tab, setTab] = useState('overview');
+  const { name, state, subscribers, admits } = feed;
+  const buyers =
+    subscribers.length === 0 ? (
+      <Text tone="quiet">{t('subscribers.none')}</Text>
+    ) : (
+      <Buyers buyers={subscribers} admits={admits} onDecide={(decision) => call('feed.approve', { name, ...decision })} />
+    );
+  return (
+    <DetailPane title={name} badge={<StateBadge state={state} />} onClose={onClose} actions={state !== 'ended' && <Actions feed={feed} />}>
+      <Stack gap={4}>
+        <ErrorPanel error={feed.obstacle} compact />
+        {tab !== 'subscribers' && <AskingBuyers buyers={subscribers} onShow={() => setTab('subscribers')} />}
+        <Tabs
+          label={t('feed')}
+          selected={tab}
+          onSelect={setTab}
+          tabs={[
+            { id: 'overview', label: ofListings('overview'), content: <Overview feed={feed} /> },
+            { id: 'subscribers', label: t('subscribers'), content: buyers },
+            { id: 'periods', label: ofListings('periods'), content: <Periods feed={feed} /> },
+          ]}
+        />
+      </Stack>
+    </DetailPane>
+  );
+}
+
+function Actions({ feed }: Shown) {
+  const t = useTexts('feeds');
+  const [open, setOpen] = useState<'change' | 'extend' | 'end' | null>(null);
+  const resuming = useAction('feed.resume');
+  const { name, state } = feed;
+  const close = () => setOpen(null);
+  const pause = {
+    id: 'pause',
+    label: t('pause'),
+    detail: t('pause.help'),
+    onAction: () => void call('feed.pause', { name }).catch(toastError),
+  };
+  return (
+    <>
+      {state === 'paused' && (
+        <Button kind="primary" icon={<Play />} busy={resuming.running} onPress={() => void resuming.run({ name }).catch(toastError)}>
+          {t('resume')}
+        </Button>
+      )}
+      <Menu
+        label={t('more')}
+        items={[
+          { id: 'change', label: t('change'), onAction: () => setOpen('change') },
+          { id: 'extend', label: t('extend'), onAction: () => setOpen('extend') },
+          ...(state === 'running' ? [pause] : []),
+          { id: 'end', label: t('end'), danger: true, onAction: () => setOpen('end') },
+        ]}
+      />
+      {open === 'change' && <ChangeFeed feed={feed} onClose={close} />}
+      {open === 'extend' && <AddSeries feed={feed} onClose={close} />}
+      <ConfirmDialog
+        isOpen={open === 'end'}
+        onClose={close}
+        title={t('end.title')}
+        confirmLabel={t('end')}
+        danger
+        onConfirm={() => call('feed.end', { name })}
+      >
+        {t('end.text')}
+      </ConfirmDialog>
+    </>
+  );
+}
+
+function Overview({ feed }: Shown) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const ofCatalogue = useTexts('catalogue');
+  const language = useLanguage();
+  const [priceOf, facts] = [usePriceText(), useFacts()];
+  const { source, cadence, columns, late, state } = feed;
+  const sold = feed.subscribers.reduce((sum, { paid }) => sum + paid, 0);
+  const spanMs = Math.min(86_400, PERIODS_DRAWN * cadence.periodSeconds) * 1000;
+  return (
+    <Stack gap={5}>
+      <Figures
+        small
+        label={ofListings('overview')}
+        items={[
+          { label: t('subscribers'), value: <Count value={activeSubscribers(feed)} /> },
+          { label: t('deliveries'), value: <Count value={sold} /> },
+          { label: ofListings('earned'), value: <Amount wei={feed.earned} /> },
+        ]}
+      />
+      <PeriodStrip periods={feed.recent.map(shownPeriod)} />
+      {state !== 'ended' && <LiveChart source={source} columns={columns.filter(({ kind }) => kind === 'number')} spanMs={spanMs} />}
+      {state !== 'ended' && <KeepRunning />}
+      <KeyValueList
+        items={[
+          { label: ofListings('price'), value: priceOf(feed.price, cadence) },
+          { label: ofListings('admits'), value: ofListings(`admits.${feed.admits}`) },
+          { label: ofListings('link'), value: <ListingLink link={feed.link} /> },
+          { label: t('source'), value: <Link to={sourceRoute(source)}>{source}</Link> },
+          { label: ofCatalogue('columns'), value: columns.map(columnName).join(', ') },
+          ...facts.cadence(cadence),
+          facts.promises(feed.conditions),
+          facts.check(feed),
+          { label: ofCatalogue('terms.title'), value: <TermsName terms={feed.terms} /> },
+          { label: t('kept'), value: localDuration(feed.keepDays * 86_400_000, language) },
+          ...(late === 0 ? [] : [{ label: t('late'), value: <Count value={late} />, help: t('late.help') }]),
+        ]}
+      />
+    </Stack>
+  );
+}
+
+function Periods({ feed: { name } }: Shown) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  const { result, pager } = usePage('feed.periods', { name }, { limit: 24 });
+  return (
+    <Query result={result}>
+      {({ items }) => (
+        <PeriodList
+          pager={pager}
+          periods={items.map((period) => ({
+            ...shownPeriod(period),
+            facts: [
+              period.rows > 0 && ofListings('rows.count', { count: period.rows, rows: formatCount(period.rows, language) }),
+              period.sales > 0 && t('sales', { count: period.sales }),
+              period.late > 0 && t('late.count', { count: period.late, readings: formatCount(period.late, language) }),
+            ],
+          }))}
+        />
+      )}
+    </Query>
+  );
+}

@@ -1,0 +1,82 @@
+/** The form of a new feed, and how it becomes a choice for `feed.plan` and `feed.add`. */
+import type { Take } from '../../../core/dataset/table/cut-choice.ts';
+import { readNumber } from '../../../core/dataset/typed/numbers.ts';
+import type { FeedChoice } from '../../../core/operations/feeds.ts';
+import type { Admitted } from '../../../core/operations/listings.ts';
+import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
+import { localZone, weiOf } from '../listings/typed.ts';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
+
+export interface ColumnDraft {
+  readonly series: string;
+  readonly kind: 'number' | 'text';
+  readonly title: string;
+  readonly unit: string;
+  readonly low: string;
+  readonly high: string;
+}
+
+export interface FeedDraft {
+  readonly name: string;
+  readonly source: string;
+  readonly columns: readonly ColumnDraft[];
+  readonly periodSeconds: number;
+  /** 0 keeps the readings as they came. */
+  readonly everyMs: number;
+  readonly take: Take;
+  /** Null sells all that the source still holds. */
+  readonly fromMs: number | null;
+  readonly price: string;
+  readonly admits: Admitted;
+  readonly checkOnDelivery: boolean;
+  readonly chart: boolean;
+  readonly description: string;
+  readonly terms: string | null;
+}
+
+export function emptyFeed(source: string): FeedDraft {
+  return {
+    ...{ name: source, source, columns: [], periodSeconds: 3600, everyMs: 0, take: 'mean', fromMs: null },
+    ...{ price: '', admits: 'all', checkOnDelivery: true, chart: true, description: '', terms: null },
+  };
+}
+
+const titleOf = ({ series, title }: ColumnDraft) => title.trim() || series;
+
+export function columnChoiceOf(column: ColumnDraft): FeedChoice['columns'][number] {
+  const unit = column.unit.trim();
+  return { series: column.series, title: titleOf(column), ...(unit !== '' && { unit }) };
+}
+
+/** Returns what the plan depends on. Returns null while the form is incomplete, or if a range is half filled or unclear. */
+export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoice, 'pseudonymIndex'> | null {
+  const { source, columns, periodSeconds, everyMs, take, fromMs, admits, checkOnDelivery, chart } = draft;
+  const name = draft.name.trim();
+  if (name === '' || columns.length === 0) return null;
+  const between: FeedChoice['between'] = [];
+  for (const column of columns.filter(({ low, high }) => `${low}${high}`.trim() !== '')) {
+    const [low, high] = [column.low, column.high].map((typed) => readNumber(typed, decimalMarkOf(language)));
+    if (!low?.ok || !high?.ok) return null;
+    between.push({ title: titleOf(column), low: low.value, high: high.value });
+  }
+  return {
+    ...{ name, source, periodSeconds, between, admits, checkOnDelivery, chart, price: weiOf(draft.price, language) ?? '0' },
+    columns: columns.map(columnChoiceOf),
+    ...(periodSeconds === 86_400 && { zone: localZone() }),
+    ...(everyMs > 0 && { every: { ms: everyMs, take } }),
+    ...(fromMs !== null && { fromMs }),
+  };
+}
+
+/** Fills the suggested ranges into the columns that have none, as far as the conditions have room. The time takes one place. */
+export function withRanges(columns: readonly ColumnDraft[], suggested: FeedChoice['between'], language: string): ColumnDraft[] {
+  const typed = (number: string) => number.replace('.', decimalMarkOf(language));
+  const isBlank = ({ low, high }: ColumnDraft) => `${low}${high}`.trim() === '';
+  let room = SLOTS_MAX - 1 - columns.filter((column) => !isBlank(column)).length;
+  return columns.map((column) => {
+    const range = suggested.find(({ title }) => title === titleOf(column));
+    if (range === undefined || !isBlank(column) || room <= 0) return column;
+    room -= 1;
+    return { ...column, low: typed(range.low), high: typed(range.high) };
+  });
+}

@@ -1,0 +1,212 @@
+/** The page that starts a feed. Before the start, it shows which past periods would have sold, and what becomes public. */
+import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
+import { useEffect, useState } from 'react';
+import { useLocation } from 'wouter';
+import { takes } from '../../../core/dataset/table/cut-choice.ts';
+import type { FeedPlanView } from '../../../core/operations/feeds.ts';
+import { call, useTask } from '../../api/client.ts';
+import { feedRoute } from '../../app/places.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
+import { localDuration } from '../../model/figures.ts';
+import { roughDuration } from '../../model/rough-duration.ts';
+import {
+  Button,
+  Card,
+  Checkbox,
+  ErrorPanel,
+  KeyValueList,
+  Page,
+  PageHeader,
+  Row,
+  Section,
+  Select,
+  Skeleton,
+  Stack,
+  TaskProgress,
+  Text,
+  TextField,
+  useSettled,
+} from '../../ui/index.ts';
+import { Lines, useFacts } from '../listings/facts.tsx';
+import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from '../listings/fields.tsx';
+import { PeriodStrip } from '../listings/period-strip.tsx';
+import { localZone, weiOf } from '../listings/typed.ts';
+import { emptyFeed, type FeedDraft, plannedChoice, withRanges } from './feed-draft.ts';
+import { shownPeriod } from './periods.ts';
+import { SeriesPicker } from './series-picker.tsx';
+import { TermsField } from './terms-field.tsx';
+
+const periodsSeconds = [900, 1800, 3600, 21_600, 86_400];
+/** Each of these divides every period above. */
+const rowsMs = [1000, 10_000, 60_000, 300_000];
+
+interface Editing {
+  readonly draft: FeedDraft;
+  readonly change: (change: Partial<FeedDraft>) => void;
+}
+
+export function NewFeed({ sources, first }: { readonly sources: readonly string[]; readonly first: string }) {
+  const t = useTexts('feeds');
+  const [draft, setDraft] = useState(() => emptyFeed(first));
+  const change = (changed: Partial<FeedDraft>) => setDraft((before) => ({ ...before, ...changed }));
+  const { name, source, columns } = draft;
+  return (
+    <Page width="narrow">
+      <PageHeader title={t('new')} back={{ to: '/feeds', label: t('title') }} />
+      <Stack gap={8}>
+        <Fields>
+          <TextField label={t('name')} value={name} onChange={(typed) => change({ name: typed })} maxLength={80} help={t('name.help')} />
+          <Select
+            label={t('source')}
+            value={source}
+            onChange={(id) => id !== source && change({ source: id, columns: [], ...(name === source && { name: id }) })}
+            options={sources.map((id) => ({ id, label: id }))}
+          />
+        </Fields>
+        <Section title={t('series')} lead={t('series.lead')}>
+          <SeriesPicker key={source} source={source} columns={columns} onChange={(next) => change({ columns: next })} />
+        </Section>
+        <Rhythm draft={draft} change={change} />
+        <Sale draft={draft} change={change} />
+        <Start draft={draft} change={change} />
+      </Stack>
+    </Page>
+  );
+}
+
+function Rhythm({ draft: { periodSeconds, everyMs, take, fromMs }, change }: Editing) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  return (
+    <Section title={t('deliveries')}>
+      <Fields>
+        <Select
+          label={ofListings('period')}
+          value={String(periodSeconds)}
+          onChange={(id) => change({ periodSeconds: Number(id) })}
+          options={periodsSeconds.map((seconds) => ({ id: String(seconds), label: localDuration(seconds * 1000, language) }))}
+          help={periodSeconds === 86_400 ? ofListings('zone', { zone: localZone() }) : undefined}
+        />
+        <Select
+          label={t('from')}
+          value={fromMs === null ? 'stored' : 'now'}
+          onChange={(id) => change({ fromMs: id === 'now' ? Date.now() : null })}
+          options={['stored', 'now'].map((id) => ({ id, label: t(`from.${id}`) }))}
+        />
+        <Select
+          label={ofListings('rows')}
+          value={String(everyMs)}
+          onChange={(id) => change({ everyMs: Number(id) })}
+          options={[
+            { id: '0', label: ofListings('rows.all') },
+            ...rowsMs.map((ms) => ({ id: String(ms), label: t('rows.every', { every: localDuration(ms, language) }) })),
+          ]}
+        />
+        {everyMs > 0 && (
+          <Select
+            label={t('take')}
+            value={take}
+            onChange={(id) => change({ take: takes.find((each) => each === id) ?? take })}
+            options={takes.map((id) => ({ id, label: ofListings(`take.${id}`) }))}
+          />
+        )}
+      </Fields>
+    </Section>
+  );
+}
+
+function Sale({ draft, change }: Editing) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  return (
+    <Section title={t('sale')}>
+      <Stack gap={3}>
+        <Fields>
+          <CoinsField label={t('price')} value={draft.price} onChange={(price) => change({ price })} help={ofListings('price.help')} />
+          <AdmitsField value={draft.admits} onChange={(admits) => change({ admits })} />
+        </Fields>
+        <DescriptionField value={draft.description} onChange={(description) => change({ description })} />
+        <Checkbox isSelected={draft.chart} onChange={(chart) => change({ chart })} help={t('chart.help')}>
+          {t('chart')}
+        </Checkbox>
+        <CheckField value={draft.checkOnDelivery} onChange={(checkOnDelivery) => change({ checkOnDelivery })} />
+        <TermsField value={draft.terms} onChange={(terms) => change({ terms })} />
+      </Stack>
+    </Section>
+  );
+}
+
+function Start({ draft, change }: Editing) {
+  const t = useTexts('feeds');
+  const language = useLanguage();
+  const [, navigate] = useLocation();
+  const queries = useQueryClient();
+  const adding = useTask('feed.add');
+  const choice = plannedChoice(draft, language);
+  const settled = useSettled(choice);
+  const plan = useQuery({
+    queryKey: ['feed.plan', settled],
+    queryFn: () => settled && call('feed.plan', settled),
+    placeholderData: keepPreviousData,
+  });
+  // The owner starts only the feed whose plan is on the screen.
+  const isPlanned = plan.isSuccess && !plan.isPlaceholderData && JSON.stringify(settled) === JSON.stringify(choice);
+  const { description, terms, columns } = draft;
+  const missing =
+    choice === null
+      ? 'plan.incomplete'
+      : weiOf(draft.price, language) === null
+        ? 'plan.noPrice'
+        : terms?.trim() === ''
+          ? 'plan.noTerms'
+          : null;
+  const ranged = withRanges(columns, plan.data?.suggested ?? [], language);
+  const { value: added } = adding;
+  useEffect(() => {
+    if (added !== undefined) void queries.invalidateQueries({ queryKey: ['feed.list'] }).then(() => navigate(feedRoute(added.name)));
+  }, [added, queries, navigate]);
+  return (
+    <Card title={t('plan')}>
+      <Stack gap={4}>
+        {choice !== null && <ErrorPanel error={plan.error} compact />}
+        {choice !== null && plan.error === null && (plan.data ? <Plan plan={plan.data} /> : <Skeleton lines={4} />)}
+        <TaskProgress task={adding} />
+        {missing !== null && <Text tone="quiet">{t(missing)}</Text>}
+        <Row justify="end" wrap>
+          {ranged.some((column, place) => column !== columns[place]) && (
+            <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
+          )}
+          <Button
+            kind="primary"
+            busy={adding.running}
+            isDisabled={missing !== null || !isPlanned || added !== undefined}
+            onPress={() => choice && adding.start({ ...choice, description, terms })}
+          >
+            {t('start')}
+          </Button>
+        </Row>
+      </Stack>
+    </Card>
+  );
+}
+
+function Plan({ plan: { periods, conditions, proofs, proofSeconds, becomesPublic } }: { readonly plan: FeedPlanView }) {
+  const t = useTexts('feeds');
+  const language = useLanguage();
+  const inWords = useSaid();
+  const facts = useFacts();
+  const time = roughDuration(Math.max(1, proofSeconds), language);
+  return (
+    <>
+      <PeriodStrip periods={periods.map(shownPeriod)} />
+      <KeyValueList
+        items={[
+          facts.promises(conditions),
+          ...(proofs === 0 ? [] : [{ label: t('plan.proofs'), value: t('plan.proofs.time', { time }) }]),
+          { label: t('plan.public'), value: <Lines lines={becomesPublic.map(inWords)} /> },
+        ]}
+      />
+    </>
+  );
+}

@@ -1,0 +1,113 @@
+/** Lets an owner tick the series of a feed, name them, and promise a range for each. */
+import { useState } from 'react';
+import { readNumber } from '../../../core/dataset/typed/numbers.ts';
+import type { SourceSeriesView } from '../../../core/operations/sources.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Checkbox, Pager, Query, SearchField, Stack, Text, TextField, usePage } from '../../ui/index.ts';
+import { Fields, useProblem } from '../listings/fields.tsx';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
+import type { ColumnDraft } from './feed-draft.ts';
+import styles from './feeds.module.css';
+import { lastValueText } from './source-detail.tsx';
+
+const SERIES_SHOWN = 8;
+
+interface PickerProps {
+  readonly source: string;
+  readonly columns: readonly ColumnDraft[];
+  readonly onChange: (columns: readonly ColumnDraft[]) => void;
+  /** The series that a running feed has already. A column that is added later gets no range. */
+  readonly taken?: readonly string[];
+}
+
+const draftOf = ({ name, kind, unit }: SourceSeriesView): ColumnDraft => ({
+  series: name,
+  kind,
+  title: name,
+  unit: unit ?? '',
+  low: '',
+  high: '',
+});
+
+export function SeriesPicker({ source, columns, onChange, taken }: PickerProps) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  const [search, setSearch] = useState('');
+  const { result, pager } = usePage('source.series', { name: source, search }, { limit: SERIES_SHOWN });
+  const row = (blank: ColumnDraft, help?: string) => {
+    const { series } = blank;
+    const column = columns.find((each) => each.series === series);
+    const isTaken = taken?.includes(series) === true;
+    return (
+      <fieldset key={series} aria-label={series} className={styles.series}>
+        <Checkbox
+          isSelected={isTaken || column !== undefined}
+          isDisabled={isTaken}
+          onChange={(isTicked) => onChange(isTicked ? [...columns, blank] : columns.filter((each) => each !== column))}
+          help={help}
+        >
+          {series}
+        </Checkbox>
+        {column !== undefined && (
+          <ColumnFields
+            column={column}
+            hasRange={taken === undefined}
+            onChange={(next) => onChange(columns.map((each) => (each === column ? next : each)))}
+          />
+        )}
+      </fieldset>
+    );
+  };
+  return (
+    <Stack gap={2}>
+      {(search !== '' || pager.total > SERIES_SHOWN) && <SearchField label={t('series.search')} value={search} onChange={setSearch} />}
+      <Query result={result}>
+        {({ items }) => (
+          <div>
+            {columns.filter(({ series }) => !items.some(({ name }) => name === series)).map((column) => row(column))}
+            {items.map((series) => row(draftOf(series), t('series.last', { value: lastValueText(series, language) })))}
+            {items.length === 0 && <Text tone="quiet">{search === '' ? t('chart.none') : ofListings('noMatch')}</Text>}
+          </div>
+        )}
+      </Query>
+      <Pager {...pager} />
+    </Stack>
+  );
+}
+
+interface ColumnProps {
+  readonly column: ColumnDraft;
+  readonly hasRange: boolean;
+  readonly onChange: (column: ColumnDraft) => void;
+}
+
+function ColumnFields({ column, hasRange, onChange }: ColumnProps) {
+  const t = useTexts('feeds');
+  const mark = decimalMarkOf(useLanguage());
+  const problemOf = useProblem();
+  const field = (name: 'title' | 'unit' | 'low' | 'high') => ({
+    label: t(`column.${name}`),
+    value: column[name],
+    maxLength: name === 'title' ? 300 : 100,
+    onChange: (value: string) => onChange({ ...column, [name]: value }),
+  });
+  const isHalf = (column.low.trim() === '') !== (column.high.trim() === '');
+  const bound = (name: 'low' | 'high') => (
+    <TextField
+      {...field(name)}
+      problem={isHalf && column[name].trim() === '' ? t('column.both') : problemOf(readNumber(column[name], mark), 'number')}
+    />
+  );
+  const isNumber = column.kind === 'number';
+  return (
+    <div className={styles.column}>
+      <Fields narrow>
+        <TextField {...field('title')} />
+        {isNumber && <TextField {...field('unit')} />}
+        {isNumber && hasRange && bound('low')}
+        {isNumber && hasRange && bound('high')}
+      </Fields>
+    </div>
+  );
+}

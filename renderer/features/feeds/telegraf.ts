@@ -1,0 +1,19 @@
+/** Tells a machine how to reach a source that listens for InfluxDB's write API. */
+
+/** Returns whether a host and port, such as `127.0.0.1:8086`, can be reached only from this computer. */
+export function isLoopback(address: string): boolean {
+  return /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?\/?$/i.test(address);
+}
+
+/** A listener on all interfaces has no one name, so `host` stands for it. */
+export function telegrafConfiguration(sourceUrl: string, token: string, host: string): string {
+  const [, scheme = '', address = sourceUrl] = /^(\w+):\/\/(.*)$/.exec(sourceUrl) ?? [];
+  const isPlain = isLoopback(address) && !scheme.endsWith('s');
+  return [
+    '[[outputs.influxdb_v2]]',
+    `  urls = ["${isPlain ? 'http' : 'https'}://${address.replace(/^(?:0\.0\.0\.0|\[::\])/, host)}"]`,
+    `  token = "${token}"`,
+    '  organization = "vouchsafe"',
+    '  bucket = "vouchsafe"',
+  ].join('\n');
+}

@@ -1,0 +1,62 @@
+/** The buyers of a listing or a feed. The owner approves or refuses those who ask. */
+import { useMutation } from '@tanstack/react-query';
+import type { Admitted, ListingBuyerView } from '../../../core/operations/listings.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Badge, Button, ErrorPanel, formatCoins, Notice, PersonName, Stack, Text } from '../../ui/index.ts';
+import styles from './listings.module.css';
+
+interface BuyersProps {
+  readonly buyers: readonly ListingBuyerView[];
+  readonly admits: Admitted;
+  readonly onDecide: (decision: { readonly buyer: string; readonly approved: boolean }) => Promise<unknown>;
+}
+
+export function Buyers({ buyers, admits, onDecide }: BuyersProps) {
+  const t = useTexts('listings');
+  const language = useLanguage();
+  const deciding = useMutation({ mutationFn: onDecide });
+  const decision = (buyer: string, approved: boolean) => (
+    <Button size="small" isDisabled={deciding.isPending} onPress={() => deciding.mutate({ buyer, approved })}>
+      {t(approved ? 'buyer.approve' : 'buyer.refuse')}
+    </Button>
+  );
+  const askingFirst = buyers.toSorted((left, right) => Number(right.state === 'asking') - Number(left.state === 'asking'));
+  return (
+    <Stack gap={2}>
+      <ErrorPanel error={deciding.error} compact />
+      <ul aria-label={t('buyers')} className={styles.entries}>
+        {askingFirst.map(({ buyer, state, isActive, paid, earned }) => (
+          <li key={buyer}>
+            <div>
+              <PersonName address={buyer} side="consumer" />
+              <Text size="small" tone="quiet">
+                {t('buyer.paid', { count: paid, earned: formatCoins(earned, language) })}
+              </Text>
+            </div>
+            {state !== 'admitted' && <Badge tone={state === 'asking' ? 'warning' : 'neutral'}>{t(`buyer.${state}`)}</Badge>}
+            {state === 'admitted' && isActive && <Badge tone="success">{t('buyer.active')}</Badge>}
+            {state !== 'admitted' && decision(buyer, true)}
+            {state !== 'refused' && admits === 'approved' && decision(buyer, false)}
+          </li>
+        ))}
+      </ul>
+    </Stack>
+  );
+}
+
+/** Points to the buyers who wait for the owner's decision. */
+export function AskingBuyers({ buyers, onShow }: Pick<BuyersProps, 'buyers'> & { readonly onShow: () => void }) {
+  const t = useTexts('listings');
+  const count = buyers.filter(({ state }) => state === 'asking').length;
+  if (count === 0) return null;
+  const action = (
+    <Button size="small" onPress={onShow}>
+      {t('buyers.show')}
+    </Button>
+  );
+  return (
+    <Notice kind="warning" action={action}>
+      {t('buyers.asking', { count })}
+    </Notice>
+  );
+}

@@ -1,0 +1,115 @@
+/** A dataset's price, as its owner sees it: the listing, its link, its buyers and the limit of deposits. */
+import { useState } from 'react';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+import type { OwnListingView } from '../../../core/operations/listings.ts';
+import { call, useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Amount, Button, ConfirmDialog, Copyable, ErrorPanel, formatCoins, KeyValueList, Menu, Row, Stack, Text } from '../../ui/index.ts';
+import styles from '../catalogue/catalogue.module.css';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { Buyers } from './buyers.tsx';
+import { useFacts, usePriceText } from './facts.tsx';
+import { CoinsField } from './fields.tsx';
+import { PriceForm } from './price-form.tsx';
+import { typedCoins, weiOf } from './typed.ts';
+
+/** `listed` is the dataset's listing that has not ended, or null. */
+export function useOwnListing(datasetId: string) {
+  const result = useCall('listing.mine', { datasetId });
+  return { result, listed: result.data?.items.find(({ priced }) => !priced.ended) ?? null };
+}
+
+export function DatasetPrice({ dataset }: { readonly dataset: DatasetView }) {
+  const t = useTexts('listings');
+  const ofCatalogue = useTexts('catalogue');
+  const priceOf = usePriceText();
+  const [open, setOpen] = useState<'form' | 'end' | null>(null);
+  const { result, listed } = useOwnListing(dataset.datasetId);
+  const { data: terms } = useCall('terms.attached', { datasetId: dataset.datasetId });
+  const close = () => setOpen(null);
+  return (
+    <Stack gap={3}>
+      <div className={styles.setting}>
+        <div>
+          <Text strong>{t('price')}</Text>
+          {result.isSuccess && <Text tone="quiet">{listed === null ? t('price.none') : priceOf(listed.priced.price)}</Text>}
+          {listed !== null && terms !== undefined && listed.terms?.hash !== terms?.hash && (
+            <Text tone="warning">{ofCatalogue('own.otherTerms')}</Text>
+          )}
+        </div>
+        {result.isSuccess && <Button onPress={() => setOpen('form')}>{t(listed === null ? 'price.set' : 'price.change')}</Button>}
+        {listed !== null && <Menu label={t('price.more')} items={[{ id: 'end', label: t('end'), onAction: () => setOpen('end') }]} />}
+      </div>
+      <ErrorPanel error={result.error ?? listed?.obstacle} compact />
+      {listed !== null && <Listed listed={listed} />}
+      {open === 'form' && <PriceForm dataset={dataset} listed={listed} onClose={close} />}
+      <ConfirmDialog
+        isOpen={open === 'end'}
+        onClose={close}
+        title={t('end.title')}
+        confirmLabel={t('end')}
+        onConfirm={() => listed && call('listing.end', { listingId: listed.priced.listingId })}
+      >
+        {t('end.text')}
+      </ConfirmDialog>
+    </Stack>
+  );
+}
+
+function Listed({ listed: { priced, buyers, earned } }: { readonly listed: OwnListingView }) {
+  const t = useTexts('listings');
+  const facts = useFacts();
+  const { listingId, admits, link } = priced;
+  return (
+    <>
+      <KeyValueList
+        items={[
+          { label: t('admits'), value: t(`admits.${admits}`) },
+          { label: t('link'), value: <ListingLink link={link} /> },
+          facts.promises(priced.conditions),
+          { label: t('earned'), value: <Amount wei={earned} /> },
+          { label: t('deposits'), value: <Deposits /> },
+        ]}
+      />
+      {buyers.length > 0 && (
+        <Buyers buyers={buyers} admits={admits} onDecide={(decision) => call('listing.approve', { listingId, ...decision })} />
+      )}
+    </>
+  );
+}
+
+export function ListingLink({ link }: { readonly link: string }) {
+  const t = useTexts('listings');
+  return (
+    <Copyable text={link} label={t('link')}>
+      <span>vouchsafe://listing/…</span>
+    </Copyable>
+  );
+}
+
+function Deposits() {
+  const t = useTexts('listings');
+  const language = useLanguage();
+  const { data, error } = useCall('listing.deposits', {});
+  const [typed, setTyped] = useState<string | null>(null);
+  if (data === undefined) return <ErrorPanel error={error} compact />;
+  const limit = weiOf(typed ?? '', language);
+  return (
+    <Row wrap>
+      {t('deposits.locked', { locked: formatCoins(data.locked, language), limit: formatCoins(data.limit, language) })}
+      <Button size="small" onPress={() => setTyped(typedCoins(data.limit, language))}>
+        {t('deposits.change')}
+      </Button>
+      {typed !== null && (
+        <DecisionDialog
+          title={t('deposits.change')}
+          confirmLabel={t('save')}
+          onConfirm={limit === null ? null : () => call('listing.limitDeposits', { limit })}
+          onClose={() => setTyped(null)}
+        >
+          <CoinsField label={t('deposits.limit')} value={typed} onChange={setTyped} help={t('deposits.help')} autoFocus />
+        </DecisionDialog>
+      )}
+    </Row>
+  );
+}

@@ -1,0 +1,70 @@
+/** The fields that the forms of listings, feeds and subscriptions share. */
+import type { ReactNode } from 'react';
+import { readCoins } from '../../../core/dataset/typed/numbers.ts';
+import type { Typed } from '../../../core/dataset/typed/typed.ts';
+import { type Admitted, admitted } from '../../../core/operations/listings.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { classNames, Select, TextField, type TextFieldProps } from '../../ui/index.ts';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
+import styles from './listings.module.css';
+
+/** Puts fields side by side, as far as there is room. */
+export function Fields({ children, narrow = false }: { readonly children: ReactNode; readonly narrow?: boolean }) {
+  return <div className={classNames(styles.fields, narrow && styles.narrow)}>{children}</div>;
+}
+
+/** Returns a function that says why a typed text is refused. An empty field has no problem yet. */
+export function useProblem(): (read: Typed<unknown>, kind: 'amount' | 'number' | 'day') => string | null {
+  const t = useTexts('listings');
+  const language = useLanguage();
+  return (read, kind) => {
+    if (read.ok || read.problem === 'empty') return null;
+    const spellings = new Intl.ListFormat(language, { type: 'disjunction' }).format(read.suggestions);
+    return spellings === '' ? t(`typed.${kind}`) : t('typed.advice', { spellings });
+  };
+}
+
+export function CoinsField({ problem = null, ...field }: TextFieldProps) {
+  const t = useTexts('ui');
+  const read = readCoins(field.value, decimalMarkOf(useLanguage()));
+  return <TextField {...field} suffix={t('coins')} problem={useProblem()(read, 'amount') ?? problem} />;
+}
+
+interface Choice<Value> {
+  readonly value: Value;
+  readonly onChange: (value: Value) => void;
+}
+
+export function AdmitsField({ value, onChange }: Choice<Admitted>) {
+  const t = useTexts('listings');
+  return (
+    <Select
+      label={t('admits')}
+      value={value}
+      onChange={(id) => onChange(admitted.parse(id))}
+      options={admitted.options.map((id) => ({ id, label: t(`admits.${id}`) }))}
+      help={t(`admits.${value}.help`)}
+    />
+  );
+}
+
+/** The value says whether the readings are checked on delivery. */
+export function CheckField({ value, onChange }: Choice<boolean>) {
+  const t = useTexts('listings');
+  const ofRequests = useTexts('my-requests');
+  const chosen = value ? 'delivery' : 'proofs';
+  return (
+    <Select
+      label={ofRequests('check')}
+      value={chosen}
+      onChange={(id) => onChange(id === 'delivery')}
+      options={['proofs', 'delivery'].map((id) => ({ id, label: ofRequests(`check.${id}`) }))}
+      help={t(`check.${chosen}.help`)}
+    />
+  );
+}
+
+export function DescriptionField(choice: Choice<string>) {
+  const t = useTexts('listings');
+  return <TextField label={t('description')} multiline maxLength={2000} placeholder={t('description.example')} {...choice} />;
+}

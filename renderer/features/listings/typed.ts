@@ -1,0 +1,34 @@
+/** Reads the amounts and days that users type into the forms of listings, feeds and subscriptions. */
+import { formatCoins } from '../../../core/base/coins.ts';
+import { Zone } from '../../../core/dataset/import/time/zones.ts';
+import { readCoins } from '../../../core/dataset/typed/numbers.ts';
+import { readTime } from '../../../core/dataset/typed/times.ts';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
+
+/** Returns an amount as the user would type it. */
+export function typedCoins(wei: string | bigint, language: string): string {
+  return formatCoins(BigInt(wei)).replace('.', decimalMarkOf(language));
+}
+
+/** Returns null if the text is not clearly an amount. */
+export function weiOf(typed: string, language: string): string | null {
+  const read = readCoins(typed, decimalMarkOf(language));
+  return read.ok ? String(read.value) : null;
+}
+
+export const localZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/** Returns the day of `ms` in this computer's zone, as the user would type it. */
+export function typedDay(ms: number): string {
+  return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
+}
+
+/** Reads an end in this computer's zone. A day ends at its last midnight. */
+export function readEnd(typed: string) {
+  return readTime(typed, 'end', Zone.named(localZone()) ?? undefined);
+}
+
+export function endOf(typed: string): number | null {
+  const read = readEnd(typed);
+  return read.ok ? read.value.atMs + (read.value.isDay ? 1 : 0) : null;
+}

@@ -1,0 +1,15 @@
+/** Works out what a subscription can cost. */
+import type { CadenceView } from '../../../core/operations/listings.ts';
+import { periodAt } from '../../../core/sharing/listings/periods.ts';
+
+/** Counts the feed's periods from the one that holds `fromMs` to the last one that ends by `untilMs`. */
+export function periodsBetween(cadence: CadenceView, fromMs: number, untilMs: number): number {
+  return Math.max(0, periodAt(cadence, untilMs) - periodAt(cadence, Math.max(fromMs, cadence.firstMs)));
+}
+
+/** Suggests the price of all periods, but of no more than half the balance can pay. It covers at least one period. */
+export function suggestedBudget(price: bigint, periods: number, balance: bigint | null): bigint {
+  if (price === 0n) return 0n;
+  const affordable = balance === null ? periods : Number(balance / 2n / price);
+  return price * BigInt(Math.max(1, Math.min(periods, affordable)));
+}

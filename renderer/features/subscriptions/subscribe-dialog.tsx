@@ -1,0 +1,152 @@
+/** The dialogs that start a subscription and that change its budget or its end. */
+import { useState } from 'react';
+import { useLocation } from 'wouter';
+import type { CadenceView } from '../../../core/operations/listings.ts';
+import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
+import { sampleNetworkName } from '../../../electron/views.ts';
+import { call, useCall, useTask } from '../../api/client.ts';
+import { useProfile } from '../../app/state.tsx';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import {
+  formatCoins,
+  formatCount,
+  formatTime,
+  KeyValueList,
+  Notice,
+  Select,
+  TaskProgress,
+  Text,
+  TextField,
+  usePersonName,
+} from '../../ui/index.ts';
+import { BeforeTrade } from '../authorities/trust.tsx';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { acceptedOf, type PricedEntry } from '../listings/accepted.ts';
+import { Agreement } from '../listings/agreement.tsx';
+import { useFacts, usePriceText } from '../listings/facts.tsx';
+import { CoinsField, Fields, useProblem } from '../listings/fields.tsx';
+import { endOf, readEnd, typedCoins, typedDay, weiOf } from '../listings/typed.ts';
+import { periodsBetween, suggestedBudget } from './budget.ts';
+
+const DAY_MS = 86_400_000;
+/** How far each choice of a start reaches back. */
+const starts = { now: 0, hour: 3_600_000, day: DAY_MS, beginning: Number.POSITIVE_INFINITY };
+type Start = keyof typeof starts;
+
+interface SubscribeProps {
+  readonly entry: PricedEntry;
+  readonly cadence: CadenceView;
+  readonly onClose: () => void;
+}
+
+export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
+  const t = useTexts('subscriptions');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  const [, navigate] = useLocation();
+  const [nameOf, priceOf, facts] = [usePersonName(), usePriceText(), useFacts()];
+  const adding = useTask('subscription.add');
+  const balance = useCall('identity.get', {}).data?.pseudonyms[0]?.balance ?? null;
+  // A newcomer should not wait for the current period to end.
+  const isSample = useProfile()?.networkName === sampleNetworkName;
+  const [nowMs] = useState(Date.now);
+  const [start, setStart] = useState<Start>(isSample ? 'hour' : 'now');
+  const [until, setUntil] = useState(typedDay(nowMs + (isSample ? 1 : 30) * DAY_MS));
+  const [typedBudget, setBudget] = useState<string>();
+  const [isAgreed, setAgreed] = useState(entry.terms === null);
+  const { price, conditions, admits } = entry.priced;
+  const isFree = price === '0';
+  const [fromMs, untilMs] = [Math.max(cadence.firstMs, nowMs - starts[start]), endOf(until)];
+  const periods = untilMs === null ? 0 : periodsBetween(cadence, fromMs, untilMs);
+  const shownBudget =
+    typedBudget ?? typedCoins(suggestedBudget(BigInt(price), periods, balance === null ? null : BigInt(balance)), language);
+  const budget = weiOf(shownBudget, language);
+  const covered = isFree ? periods : Math.min(periods, Number(BigInt(budget ?? 0) / BigInt(price)));
+  const subscribe = async (end: number, most: string) => {
+    const added = await adding.run({ ...acceptedOf(entry), fromMs, untilMs: end, ...(!isFree && { budget: most }) });
+    if (added !== null) navigate(`/subscriptions/${added.subscriptionId}`);
+  };
+  const onConfirm = isAgreed && untilMs !== null && budget !== null && covered > 0 ? () => subscribe(untilMs, budget) : null;
+  const paying = { budget: formatCoins(budget ?? '0', language), owner: nameOf(entry.owner, 'owner') };
+  return (
+    <DecisionDialog title={t('subscribe.title')} confirmLabel={t('subscribe')} onConfirm={onConfirm} onClose={onClose}>
+      {adding.running && <TaskProgress task={adding} />}
+      <KeyValueList
+        items={[
+          { label: t('feed'), value: entry.title },
+          { label: ofListings('price'), value: priceOf(price, cadence) },
+          facts.promises(conditions),
+        ]}
+      />
+      <Fields narrow>
+        <Select
+          label={t('from')}
+          value={start}
+          onChange={(id) => setStart(id as Start)}
+          options={Object.keys(starts).map((id) => ({ id, label: t(`from.${id}`) }))}
+        />
+        <UntilField value={until} onChange={setUntil} isTooEarly={periods === 0} />
+        {!isFree && (
+          <CoinsField
+            label={t('budget')}
+            value={shownBudget}
+            onChange={setBudget}
+            help={t('budget.covers', { count: periods, covered: formatCount(covered, language), all: formatCount(periods, language) })}
+          />
+        )}
+      </Fields>
+      <div>
+        <Text strong>{t(isFree ? 'subscribe.free' : 'subscribe.pay', paying)}</Text>
+        {!isFree && <Text>{t('subscribe.consequence')}</Text>}
+      </div>
+      {admits === 'approved' && <Notice>{ofListings('needsApproval')}</Notice>}
+      <BeforeTrade />
+      <Agreement terms={entry.terms} isAgreed={isAgreed} onChange={setAgreed} />
+    </DecisionDialog>
+  );
+}
+
+interface UntilProps {
+  readonly value: string;
+  readonly onChange: (value: string) => void;
+  readonly isTooEarly: boolean;
+}
+
+function UntilField({ isTooEarly, ...field }: UntilProps) {
+  const t = useTexts('subscriptions');
+  const language = useLanguage();
+  const read = readEnd(field.value);
+  const problem = useProblem()(read, 'day') ?? (read.ok && isTooEarly ? t('until.early') : null);
+  return <TextField label={t('until')} {...field} problem={problem} help={read.ok ? formatTime(read.value.atMs, language) : undefined} />;
+}
+
+export function ChangeDialog({ subscription, onClose }: { readonly subscription: SubscriptionView; readonly onClose: () => void }) {
+  const t = useTexts('subscriptions');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  const { subscriptionId, price, spent, cadence, fromMs } = subscription;
+  const [typedBudget, setBudget] = useState(typedCoins(subscription.budget, language));
+  const [until, setUntil] = useState<string>();
+  const budget = weiOf(typedBudget, language);
+  const untilMs = until === undefined ? subscription.untilMs : endOf(until);
+  const isTooEarly = untilMs !== null && periodsBetween(cadence, fromMs, untilMs) === 0;
+  const save =
+    budget === null || untilMs === null || isTooEarly
+      ? null
+      : () => call('subscription.change', { subscriptionId, ...(price !== '0' && { budget }), ...(until !== undefined && { untilMs }) });
+  return (
+    <DecisionDialog title={t('change')} confirmLabel={ofListings('save')} onConfirm={save} onClose={onClose}>
+      <Fields>
+        {price !== '0' && (
+          <CoinsField
+            label={t('budget')}
+            value={typedBudget}
+            onChange={setBudget}
+            help={t('budget.includes', { spent: formatCoins(spent, language) })}
+          />
+        )}
+        <UntilField value={until ?? typedDay(subscription.untilMs - 1)} onChange={setUntil} isTooEarly={isTooEarly} />
+      </Fields>
+    </DecisionDialog>
+  );
+}

@@ -1,0 +1,73 @@
+/** Tests what the screens of feeds and subscriptions work out from the user's input. */
+import { describe, expect, test } from 'vitest';
+import { type ColumnDraft, emptyFeed, plannedChoice, withRanges } from '../../../../renderer/features/feeds/feed-draft.ts';
+import { withoutShortGaps } from '../../../../renderer/features/feeds/short-gaps.ts';
+import { telegrafConfiguration } from '../../../../renderer/features/feeds/telegraf.ts';
+import { endOf, typedCoins, typedDay, weiOf } from '../../../../renderer/features/listings/typed.ts';
+import { periodsBetween, suggestedBudget } from '../../../../renderer/features/subscriptions/budget.ts';
+import { routePart, textOfPart } from '../../../../renderer/model/route-part.ts';
+
+const HOUR_MS = 3_600_000;
+const column = (series: string, low = '', high = ''): ColumnDraft => ({ series, kind: 'number', title: '', unit: '', low, high });
+
+describe('the form of a feed', () => {
+  const choiceOf = (oil: ColumnDraft, language: string) => plannedChoice({ ...emptyFeed('Press'), columns: [oil] }, language);
+
+  test('reads a range in the user’s language', () => {
+    expect(choiceOf(column('oil', '-1,5', '80'), 'de')?.between).toEqual([{ title: 'oil', low: '-1.5', high: '80' }]);
+  });
+
+  test('gives no choice while a range is half filled or unclear', () => {
+    expect([choiceOf(column('oil', '5'), 'en'), choiceOf(column('oil', '0', '1,000'), 'en')]).toEqual([null, null]);
+  });
+
+  test('suggestions keep typed ranges, and fill seven columns at most', () => {
+    const columns = [column('typed', '1', '2'), ...[...'abcdefgh'].map((name) => column(name))];
+    const suggested = columns.map(({ series }) => ({ title: series, low: '0.5', high: '9' }));
+    expect(withRanges(columns, suggested, 'de').map(({ low }) => low)).toEqual(['1', ...Array(6).fill('0,5'), '', '']);
+  });
+});
+
+describe('the form of a subscription', () => {
+  const cadence = { periodSeconds: 3600, zone: null, every: null, firstMs: 10 * HOUR_MS };
+
+  test('counts only periods that the feed has and that end in time', () => {
+    expect(periodsBetween(cadence, 0, 12.5 * HOUR_MS)).toBe(2);
+    expect(periodsBetween(cadence, 11.5 * HOUR_MS, 13 * HOUR_MS)).toBe(2);
+    expect(periodsBetween(cadence, 11.5 * HOUR_MS, 0)).toBe(0);
+  });
+
+  test('suggests a budget of at most half the balance, and of at least one period', () => {
+    expect([1000n, 100n, 1n, null].map((balance) => suggestedBudget(3n, 24, balance))).toEqual([72n, 48n, 3n, 72n]);
+  });
+
+  test('an end includes its whole day, and is shown as that day again', () => {
+    expect(endOf('2027-03-28')).toBe(new Date(2027, 2, 29).getTime());
+    expect(typedDay(new Date(2027, 2, 29).getTime() - 1)).toBe('2027-03-28');
+  });
+
+  test.each(['en', 'de'])('a prefilled amount is read back unchanged in %s', (language) => {
+    const amounts = ['0', '1', '1125000000000000000', '2500000000000000000000'];
+    expect(amounts.map((wei) => weiOf(typedCoins(wei, language), language))).toEqual(amounts);
+  });
+});
+
+test('the live chart joins the readings of a slow machine, and keeps a real gap', () => {
+  const mean = [1, null, 2, null, 3, ...Array(8).fill(null), 4];
+  expect(withoutShortGaps([...mean.keys()], { name: 'oil', least: mean, mean, greatest: mean }).mean).toEqual([1, 2, 3, null, 4]);
+});
+
+test.each([
+  ['influx://127.0.0.1:8086', 'http://127.0.0.1:8086'],
+  ['influx://0.0.0.0:8086', 'https://HOST:8086'],
+  ['influx://localhost.example:8086', 'https://localhost.example:8086'],
+])('Telegraf reaches %s at %s', (source, url) => {
+  expect(telegrafConfiguration(source, 'secret', 'HOST')).toContain(`urls = ["${url}"]`);
+});
+
+test('any name or link fits into one segment of a route', () => {
+  const texts = ['Öl 100% ~ a/b?c', 'vouchsafe://listing/0x12#key'];
+  expect(texts.map(routePart).filter((part) => /[/%?#]/.test(part))).toEqual([]);
+  expect(texts.map((text) => textOfPart(routePart(text)))).toEqual(texts);
+  expect(textOfPart('~E0')).toBeNull();
+});
