@@ -6,6 +6,7 @@ import type { OwnNetworkView } from '../../electron/views.ts';
 import { call } from '../api/client.ts';
 import { useUnderWay } from '../features/home/under-way.ts';
 import { waitingItems } from '../features/home/waiting.ts';
+import { useDecisionsDue } from '../features/listings/attention.ts';
 import { classNames } from '../ui/index.ts';
 import { type RouteGroup, type Screen, screenOf } from './routes.tsx';
 import styles from './shell.module.css';
@@ -19,12 +20,13 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
   const trader = useTrader();
   const { forMe } = waitingItems(useUnderWay().world);
   const { applications, proposals } = usePendingDecisions();
+  const due = useDecisionsDue(trader);
   const countOf = ({ name, group }: Screen) => {
     if (name === 'members') return applications;
     if (name === 'authorities') return proposals;
     return group === 'bottom' || group === 'operate'
       ? 0
-      : forMe.reduce((sum, { to, count = 1 }) => sum + (screenOf(to)?.name === name ? count : 0), 0);
+      : forMe.reduce((sum, { to, count = 1 }) => sum + (screenOf(to)?.name === name ? count : 0), due[name] ?? 0);
   };
   const list = (...groups: RouteGroup[]) => (
     <ul>

@@ -172,7 +172,7 @@ function Start({ draft, change }: Editing) {
         {choice !== null && <ErrorPanel error={plan.error} compact />}
         {choice !== null && plan.error === null && (plan.data ? <Plan plan={plan.data} /> : <Skeleton lines={4} />)}
         <TaskProgress task={adding} />
-        {missing !== null && <Text tone="quiet">{t(missing)}</Text>}
+        <Text tone="quiet">{t(missing ?? 'plan.consequence')}</Text>
         <Row justify="end" wrap>
           {ranged.some((column, place) => column !== columns[place]) && (
             <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
