@@ -1,0 +1,50 @@
+/** Plays subscriptions at random against the real rules of buyers and owners. Without any one rule, an invariant must break. */
+import { expect, test } from 'vitest';
+import { purchaseRules } from '../../core/sharing/listings/buyer-rules.ts';
+import { requestRules } from '../../core/sharing/listings/owner-rules.ts';
+import { play } from './subscriptions/game.ts';
+import { type Invariant, invariants } from './subscriptions/scene.ts';
+
+const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
+
+/** B9, B10, O4 and O5 are no entries of a table of rules. The players leave them out themselves. */
+const needed: readonly [rule: string, invariant: Invariant][] = [
+  ['B1', 'outside'],
+  ['B2', 'outside'],
+  ['B3', 'twice'],
+  ['B4', 'outside'],
+  ['B5', 'outside'],
+  ['B6', 'budget'],
+  ['B7', 'locked'],
+  ['B8', 'outside'],
+  ['B9', 'twice'],
+  ['B9', 'budget'],
+  ['B10', 'twice'],
+  ['B11', 'outside'],
+  ['B13', 'stopped'],
+  ['O1', 'deposits'],
+  ['O2', 'leak'],
+  ['O3', 'leak'],
+  ['O4', 'deposits'],
+  ['O5', 'stuck'],
+  ['O6', 'leak'],
+  ['O7', 'pinned'],
+];
+
+test('no invariant breaks with all rules', { timeout: 120_000 }, () => {
+  const games = seeds(200).map((seed) => ({ seed, ...play(seed) }));
+  expect(games.filter(({ broken }) => broken.length > 0)).toEqual([]);
+  expect(games.reduce((sum, { paid }) => sum + paid, 0)).toBeGreaterThan(500);
+});
+
+test.for(needed.map(([rule, invariant]) => [rule, invariants[invariant], invariant] as const))(
+  'without %s, %s',
+  { timeout: 120_000 },
+  ([rule, , invariant]) => {
+    expect(seeds(3000).some((seed) => play(seed, rule).broken.includes(invariant))).toBe(true);
+  },
+);
+
+test('each rule in a table is left out once', () => {
+  expect(needed.map(([rule]) => rule)).toEqual(expect.arrayContaining(Object.keys({ ...purchaseRules, ...requestRules })));
+});

@@ -1,0 +1,97 @@
+/** What the players of one game share. Ada owns the feed, Carl subscribes, and Eve is a third owner. */
+import type { Hex } from '../../../core/base/bytes.ts';
+import { DELIVERY_VERSION, type Delivery } from '../../../core/sharing/listings/delivery.ts';
+import { orderMac } from '../../../core/sharing/listings/order.ts';
+import { periodRange } from '../../../core/sharing/listings/periods.ts';
+import { type Asked, hex, Market, PERIOD, type Table, TICK_SECONDS } from './market.ts';
+
+/** Faults end at the tick CALM. A request lasts LIFE ticks. OPEN_MAX stands for the limit of 24 open offers. */
+export const [PERIODS, FIRST, LAST, CALM, LIFE, OPEN_MAX] = [18, 1, 15, 110, 45, 3];
+export const [ADA, CARL, EVE] = [hex('ada'), hex('ca'), hex('eve')];
+export const [LISTING, SECRET, SUBSCRIPTION, COLUMNS] = [hex('feed'), hex('5ec2'), hex('subscription'), hex('columns')];
+export const cadence = { periodSeconds: PERIOD * TICK_SECONDS, zone: null, every: null };
+export const [firstVersion, secondVersion] = [
+  { price: 10n, terms: hex('first') },
+  { price: 20n, terms: hex('second') },
+];
+const carlsMac = orderMac(SECRET, LISTING, CARL);
+
+export const invariants = {
+  twice: 'a period is paid twice',
+  budget: 'spending passes the budget',
+  outside: 'data outside the rule is paid',
+  stuck: 'an honest pair never trades a good period',
+  deposits: "the owner's deposits pass their bound",
+  locked: 'a second bad delivery is bought unseen',
+  stopped: 'a stopped subscription buys',
+  leak: 'a stranger or a probe gets an offer',
+  pinned: 'a request makes the nodes keep data too long',
+};
+export type Invariant = keyof typeof invariants;
+
+export function deliveryFor(period: number, columns = COLUMNS): Delivery {
+  const { fromMs: from, toMs: to } = periodRange(cadence, period);
+  return { version: DELIVERY_VERSION, listing: LISTING, period, from, to, columns, units: [] };
+}
+
+export class Scene {
+  readonly market = new Market();
+  readonly broken = new Set<Invariant>();
+  /** The rule that this game leaves out. */
+  readonly without: string | undefined;
+  readonly isHonest: boolean;
+  /** Whether each period meets the conditions. */
+  readonly meets: readonly boolean[];
+  /** Whether each judge checks deliveries. */
+  readonly judges: boolean[];
+  #state: number;
+  #tables = 0;
+
+  constructor(seed: number, without?: string) {
+    this.#state = Math.imul(seed, 0x9e3779b1);
+    this.without = without;
+    this.isHonest = this.chance(0.4);
+    this.meets = Array.from({ length: PERIODS }, () => this.chance(0.85));
+    this.judges = [0, 1, 2].map(() => this.chance(0.75));
+  }
+
+  /** The generator is Mulberry32. */
+  below(end: number): number {
+    this.#state = (this.#state + 0x6d2b79f5) | 0;
+    let mixed = Math.imul(this.#state ^ (this.#state >>> 15), this.#state | 1);
+    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
+    return Math.floor((((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32) * end);
+  }
+
+  chance(odds: number): boolean {
+    return this.below(1000) < 1000 * odds;
+  }
+
+  fault(odds: number): boolean {
+    return this.market.now < CALM && this.chance(odds);
+  }
+
+  pick<Item>(list: readonly Item[]): Item | undefined {
+    return list[this.below(list.length)];
+  }
+
+  /** Returns the tick of something that happens in some games only. */
+  sometime(odds: number): number {
+    return this.chance(odds) ? 10 + this.below(CALM - 10) : Number.POSITIVE_INFINITY;
+  }
+
+  /** Returns a table of rules, less the one that is left out. */
+  rulesOf<Rule>(all: Readonly<Record<string, Rule>>): Record<string, Rule> {
+    return Object.fromEntries(Object.entries(all).filter(([name]) => name !== this.without));
+  }
+
+  table(owner: Hex, period: number, more: Partial<Table> = {}): Table {
+    return { id: String(this.#tables++), owner, period, columns: COLUMNS, isSound: true, ...more };
+  }
+
+  asking(buyer: Hex, more: Partial<Asked> = {}, hasLink = true): Asked {
+    const mac = buyer === CARL || !hasLink ? carlsMac : orderMac(SECRET, LISTING, buyer);
+    const order = { listing: LISTING, version: 1, mac, subscription: { id: SUBSCRIPTION, first: FIRST, last: LAST } };
+    return { buyer, price: firstVersion.price, requirementHash: 1n, order, limits: null, deadline: this.market.now + LIFE, ...more };
+  }
+}

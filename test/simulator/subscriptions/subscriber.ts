@@ -1,0 +1,213 @@
+/** The subscriber in the games: one or two computers with one phrase, which follow buyer-rules.ts, crash, sleep and restore backups. */
+import type { Hex } from '../../../core/base/bytes.ts';
+import {
+  doubtsOf,
+  limitsOf,
+  nextDeadline,
+  objection,
+  objectionTo,
+  openOffers,
+  type PurchaseRules,
+  purchaseRules,
+  requestStep,
+  type Standing,
+} from '../../../core/sharing/listings/buyer-rules.ts';
+import { FeedBooks, type Limits } from '../../../core/sharing/listings/feed-books.ts';
+import { isCharged, type Offer, passes, type Request, TICK_SECONDS } from './market.ts';
+import { ADA, CARL, COLUMNS, cadence, FIRST, firstVersion, LAST, LIFE, LISTING, type Scene, SUBSCRIPTION } from './scene.ts';
+
+const times = { life: LIFE * TICK_SECONDS, longest: LIFE * TICK_SECONDS, ahead: 10 * TICK_SECONDS, late: 1000 * TICK_SECONDS };
+
+interface Transaction {
+  readonly call: () => void;
+  readonly nonce: number;
+  isReplaced?: boolean;
+}
+
+/** What is on a computer's disk. */
+interface Home {
+  /** Only a game without B10 reads this. */
+  readonly requests: Request[];
+  readonly checked: Set<string>;
+  readonly cleared: Set<string>;
+  limits: Limits;
+  isStopped: boolean;
+  outbox: Transaction | null;
+}
+
+interface Computer {
+  home: Home;
+  backup: Home;
+  books: FeedBooks;
+  eventsRead: number;
+  /** A purchase takes three ticks: choosing the offer, reading its description, and signing after the download. */
+  plan: { readonly offer: Offer; described?: Hex } | null;
+  wakesAt: number;
+}
+
+const copyOf = (home: Home): Home => ({
+  ...home,
+  requests: [...home.requests],
+  checked: new Set(home.checked),
+  cleared: new Set(home.cleared),
+});
+
+export class Subscriber {
+  /** How many failed deliveries the buyer has acknowledged. */
+  looks = 0;
+  /** Whether the budget and the buyer's patience allow every period. */
+  readonly wantsAll: boolean;
+  readonly #scene: Scene;
+  readonly #rules: PurchaseRules;
+  readonly #computers: Computer[];
+  readonly #stopAt: number;
+  readonly #lowerAt: number;
+  /** The limits of the latest change that has reached the chain. */
+  #limits: Limits;
+  #hasStopped = false;
+  #nonce = 0;
+  #pending: Transaction[] = [];
+
+  constructor(scene: Scene) {
+    this.#scene = scene;
+    this.#rules = scene.rulesOf(purchaseRules);
+    const limits = { revision: 1, last: LAST, budget: scene.chance(0.6) ? 1000n : BigInt(10 * (2 + scene.below(5))) };
+    [this.#limits, this.#stopAt, this.#lowerAt] = [limits, scene.sometime(0.15), scene.sometime(0.15)];
+    this.wantsAll = limits.budget === 1000n && Math.min(this.#stopAt, this.#lowerAt) === Number.POSITIVE_INFINITY;
+    const requests = [scene.market.publish(scene.asking(CARL, { limits }))];
+    const home = { requests, checked: new Set<string>(), cleared: new Set<string>(), limits, isStopped: false, outbox: null };
+    this.#computers = Array.from({ length: 1 + scene.below(2) }, () => ({
+      ...{ home: copyOf(home), backup: copyOf(home) },
+      ...{ books: new FeedBooks(), eventsRead: 0, plan: null, wakesAt: 0 },
+    }));
+  }
+
+  act(): void {
+    const [scene, user] = [this.#scene, this.#computers[0] as Computer];
+    const { now } = scene.market;
+    if (now === this.#stopAt) user.home.isStopped = true;
+    if (now === this.#lowerAt) user.home.limits = { revision: 2, last: LAST, budget: BigInt(10 * (2 + scene.below(8))) };
+    for (const computer of this.#computers) {
+      if (scene.fault(0.04)) computer.backup = copyOf(computer.home);
+      if (scene.fault(0.02)) Object.assign(computer, { home: copyOf(computer.backup), plan: null, books: new FeedBooks(), eventsRead: 0 });
+      if (scene.fault(0.02)) Object.assign(computer, { plan: null, wakesAt: now + (scene.pick([1, 3, 35, 60]) ?? 0) });
+      const { outbox } = computer.home;
+      if (now < computer.wakesAt || (outbox !== null && this.#pending.includes(outbox))) continue;
+      if (scene.without === 'B9' && outbox?.isReplaced) this.#send(computer, outbox.call);
+      else if (computer.plan === null) this.#decide(computer);
+      else this.#goOnBuying(computer, computer.plan);
+    }
+  }
+
+  /** Puts at most one transaction into a block. Others with its nonce are replaced. */
+  mine(): void {
+    const next = this.#scene.pick(this.#pending.filter(({ nonce }) => nonce === this.#nonce));
+    if (next === undefined || this.#scene.fault(0.4)) return;
+    next.call();
+    this.#nonce++;
+    for (const pending of this.#pending) pending.isReplaced = pending !== next && pending.nonce < this.#nonce;
+    this.#pending = this.#pending.filter(({ nonce }) => nonce >= this.#nonce);
+  }
+
+  /** B9: the nonce is that of the block that the rules have read. Without B9, it counts the pending transactions. */
+  #send({ home }: Computer, call: () => void): void {
+    const next = Math.max(this.#nonce, ...this.#pending.map(({ nonce }) => nonce + 1));
+    home.outbox = { call, nonce: this.#scene.without === 'B9' ? next : this.#nonce };
+    this.#pending.push(home.outbox);
+  }
+
+  #standing(computer: Computer): Standing {
+    const { market, without } = this.#scene;
+    const { home, books } = computer;
+    for (const subject of market.events.slice(computer.eventsRead)) {
+      const request = 'request' in subject ? subject.request : subject;
+      if (request.buyer !== CARL || (without === 'B10' && !home.requests.includes(request))) continue;
+      const common = { subscriptionId: SUBSCRIPTION, market: request.market };
+      if ('request' in subject) {
+        const { offerId, state, owner, described, words } = subject;
+        books.noteOffer({
+          ...common,
+          ...words,
+          offerId,
+          state,
+          owner,
+          described,
+          price: request.price,
+          dueAt: market.dueAt(subject) * TICK_SECONDS,
+        });
+      } else {
+        const [publishedAt, deadline] = [request.publishedAt * TICK_SECONDS, request.deadline * TICK_SECONDS];
+        books.noteRequest({ ...request, ...common, publishedAt, deadline, isClosed: request.isClosed && without !== 'B13' });
+      }
+    }
+    computer.eventsRead = market.events.length;
+    const listed = { listingId: LISTING, owner: ADA, ...firstVersion, cadence, columns: COLUMNS };
+    const subscribed = { ...listed, subscriptionId: SUBSCRIPTION, first: FIRST, limits: home.limits, isStopped: home.isStopped };
+    const nowSeconds = market.now * TICK_SECONDS;
+    return { subscribed, books, cleared: home.cleared, market: market.address, blockSeconds: nowSeconds, nowSeconds };
+  }
+
+  #decide(computer: Computer): void {
+    const [scene, { home }, standing] = [this.#scene, computer, this.#standing(computer)];
+    const { market } = scene;
+    const sold = standing.books
+      .unpaidOf(SUBSCRIPTION)
+      .flatMap(({ offerId, state }) => (state === 'sold' && market.offers.get(offerId)) || []);
+    for (const offer of sold.filter(({ offerId }) => !home.checked.has(offerId))) {
+      home.checked.add(offer.offerId);
+      // Sometimes the check gives a false alarm, which the judges overrule (B12).
+      if (passes(offer) && !scene.fault(0.04)) home.cleared.add(offer.offerId);
+    }
+    const passed = sold.find((offer) => market.isIn(offer, 'sold') && home.cleared.has(offer.offerId) && passes(offer));
+    if (!scene.isHonest && scene.chance(0.1)) for (const { offerId } of doubtsOf(standing)) this.#acknowledge(home, offerId);
+    const step = requestStep(standing, times);
+    if (passed !== undefined) this.#send(computer, () => market.end(passed, 'paid'));
+    else if (step?.kind === 'close') this.#send(computer, () => this.#close(step.request.requestId));
+    else if (step?.kind === 'publish') {
+      const asked = scene.asking(CARL, { limits: limitsOf(standing), deadline: nextDeadline(standing, times) / TICK_SECONDS });
+      this.#send(computer, () => this.#notePublished(home, market.publish(asked)));
+    } else {
+      // Any offer that the rules allow must be safe, and not only the oldest.
+      const allowed = openOffers(standing).filter((open) => objectionTo(open, standing, this.#rules) === null);
+      const offer = market.offers.get(scene.pick(allowed)?.offerId ?? '');
+      computer.plan = offer === undefined ? null : { offer };
+    }
+  }
+
+  #acknowledge(home: Home, offerId: string): void {
+    home.cleared.add(offerId);
+    this.looks++;
+  }
+
+  #notePublished(home: Home, request: Request): void {
+    home.requests.push(request);
+    if (request.limits !== null && request.limits.revision > this.#limits.revision) this.#limits = request.limits;
+  }
+
+  #close(requestId: Hex): void {
+    const { market } = this.#scene;
+    const own = market.requests.filter(({ buyer }) => buyer === CARL);
+    for (const request of own) if (request.requestId === requestId) market.close(request);
+    this.#hasStopped ||= own.at(-1)?.isClosed === true;
+  }
+
+  #goOnBuying(computer: Computer, plan: NonNullable<Computer['plan']>): void {
+    const { described } = plan;
+    plan.described = plan.offer.described;
+    if (described === undefined) return;
+    computer.plan = null;
+    const standing = this.#standing(computer);
+    const offer = openOffers(standing).find(({ offerId }) => offerId === plan.offer.offerId);
+    const judgesKnow = this.#scene.judges.filter(Boolean).length >= 2;
+    if (offer !== undefined && objection({ offer, described, judgesKnow }, standing, this.#rules) === null)
+      this.#send(computer, () => this.#buy(plan.offer, described));
+  }
+
+  #buy(offer: Offer, described: Hex): void {
+    const { market, broken } = this.#scene;
+    if (!market.buy(offer, described)) return;
+    const charged = [...market.offers.values()].filter((one) => one.request.buyer === CARL && isCharged(one));
+    if (charged.reduce((sum, { request }) => sum + request.price, 0n) > (this.#limits.budget ?? 0n)) broken.add('budget');
+    if (this.#hasStopped) broken.add('stopped');
+  }
+}

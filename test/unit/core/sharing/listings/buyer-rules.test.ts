@@ -1,0 +1,93 @@
+/** Tests when a subscription publishes and ends, its encrypted budget, and the rule of an order. The simulator plays the other rules. */
+import { expect, test } from 'vitest';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+import {
+  isOver,
+  limitsOf,
+  nextDeadline,
+  objectionToOrdered,
+  requestStep,
+  type Standing,
+} from '../../../../../core/sharing/listings/buyer-rules.ts';
+import { FeedBooks, type FeedRequest } from '../../../../../core/sharing/listings/feed-books.ts';
+import { BUDGET_MAX, limitsField, limitsIn } from '../../../../../core/sharing/listings/limits.ts';
+import { seededRandom } from '../../../../kit/seeded-random.ts';
+
+const DAY = 86_400;
+const id = (byte: string): Hex => `0x${byte.repeat(32)}`;
+/** The periods are days, and the subscription ends with day 99. */
+const limits = { revision: 1, last: 99, budget: 1000n };
+const subscribed = {
+  ...{ subscriptionId: id('01'), listingId: id('02'), owner: id('03'), columns: id('04'), terms: null },
+  ...{ cadence: { periodSeconds: DAY, zone: null, every: null }, price: 10n, first: 0, limits, isStopped: false },
+};
+
+function on(day: number, ...requests: [from: number, to: number, more?: Partial<FeedRequest>][]): Standing {
+  const books = new FeedBooks();
+  for (const [from, to, more] of requests) {
+    const times = { publishedAt: from * DAY, deadline: to * DAY };
+    books.noteRequest({ requestId: `0x${from}`, subscriptionId: id('01'), market: id('05'), ...times, isClosed: false, limits, ...more });
+  }
+  return { subscribed, books, cleared: new Set(), market: id('05'), blockSeconds: day * DAY, nowSeconds: day * DAY };
+}
+const stopped = (standing: Standing) => ({ ...standing, subscribed: { ...subscribed, isStopped: true } });
+const publish = { kind: 'publish' };
+
+test('publishes the next request three days early, on a new market, and after an absence', () => {
+  expect(requestStep(on(0))).toEqual(publish);
+  expect(requestStep(on(25, [0, 28]))).toBeNull();
+  expect(requestStep(on(26, [0, 28]))).toEqual(publish);
+  expect(requestStep(on(1, [0, 28, { market: id('06') }]))).toEqual(publish);
+  expect(requestStep(on(88, [0, 28]))).toEqual(publish);
+  expect([nextDeadline(on(26)), nextDeadline(on(88))]).toEqual([54 * DAY, 107 * DAY]);
+});
+
+test('asks once more after the end if the last period is missing', () => {
+  expect(requestStep(on(106, [88, 107]))).toBeNull();
+  expect([requestStep(on(160, [88, 107])), nextDeadline(on(160))]).toEqual([publish, 167 * DAY]);
+  expect([requestStep(on(168, [88, 107], [160, 167])), isOver(on(168, [88, 107], [160, 167]))]).toEqual([null, true]);
+});
+
+test('replaces a request that is too long only after the clock is right again', () => {
+  expect(requestStep(on(10, [0, 38]))).toBeNull();
+  expect(requestStep(on(0, [0, 38]))).toEqual(publish);
+});
+
+test('a stop closes the open requests, and first publishes one if none is open', () => {
+  expect(requestStep(stopped(on(27, [0, 28], [26, 54])))).toMatchObject({ kind: 'close', request: { requestId: '0x26' } });
+  expect(requestStep(on(27, [0, 28], [26, 27, { isClosed: true }]))).toMatchObject({ kind: 'close', request: { requestId: '0x0' } });
+  expect(requestStep(stopped(on(40, [0, 28])))).toEqual(publish);
+  expect(requestStep(on(50, [0, 28], [40, 40, { isClosed: true }]))).toBeNull();
+  expect(requestStep(stopped(on(0)))).toBeNull();
+});
+
+test('a later subscription of the feed stops the earlier one', () => {
+  expect(requestStep(on(40, [0, 28], [30, 58, { subscriptionId: id('07') }]))).toBeNull();
+});
+
+test('a change on the chain binds a home that does not know it', () => {
+  const changed = { revision: 2, last: 50, budget: 20n };
+  const standing = on(2, [0, 28], [1, 29, { limits: changed }]);
+  expect([limitsOf(standing), requestStep(standing)]).toEqual([changed, null]);
+});
+
+test.for([null, 10n, BUDGET_MAX])('only the buyer reads the budget %s in a request', (budget) => {
+  const random = seededRandom('limits');
+  const key = random.bytes(32);
+  const [first, second] = [1, 2].map(() => JSON.stringify({ limits: limitsField(random, key, { ...limits, budget }) })) as [string, string];
+  expect([limitsIn(first, key, 99), limitsIn('{}', key, 99)]).toEqual([{ ...limits, budget }, null]);
+  expect(limitsIn(first, random.bytes(32), 99)?.budget === budget).toBe(budget === null);
+  expect(JSON.parse(first).limits.budget === JSON.parse(second).limits.budget).toBe(budget === null);
+});
+
+test("an order buys only the listing's owner, dataset, terms and preview", () => {
+  const listing = { datasetId: id('08'), terms: id('09'), preview: { version: 1, level: 'chart', hash: id('0a') } } as const;
+  const objects = (offer: object, words: object = {}) => {
+    const described = JSON.stringify({ terms: listing.terms, preview: listing.preview, ...words });
+    return objectionToOrdered({ owner: id('03'), datasetId: id('08'), words: described, ...offer }, { owner: id('03'), listing }) !== null;
+  };
+  expect(objects({})).toBe(false);
+  expect([objects({ owner: id('ff') }), objects({ datasetId: id('ff') })]).toEqual([true, true]);
+  const previews = [null, { ...listing.preview, hash: id('ff') }, { ...listing.preview, version: 2 }].map((preview) => ({ preview }));
+  expect([{ terms: null }, { terms: id('ff') }, ...previews].filter((words) => !objects({}, words))).toEqual([]);
+});
