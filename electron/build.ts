@@ -21,8 +21,8 @@ const folders = {
   pages: join(root, 'build', 'app', 'renderer'),
 } as const;
 const dayMs = 86_400_000;
-/** The main process loads the command line, the prover, the ceremony and the share keeper from source, on demand. */
-const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|(?:\w+[\\/])+(?:prover|ceremony|keeper)-process)\.ts$/;
+/** The main process loads the command line, the prover, the ceremony, the share keeper and the sources from source, on demand. */
+const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|(?:\w+[\\/])+(?:prover|ceremony|keeper|source)-process)\.ts$/;
 
 if (import.meta.main) {
   await requireKnownInputs(await buildMain());

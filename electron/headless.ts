@@ -47,6 +47,7 @@ const ownPrograms = new Map<string | undefined, () => Promise<unknown>>([
   [programWords.ceremony, () => import('../core/adapters/ceremony/ceremony-process.ts')],
   [programWords.prover, () => import('../core/adapters/proving/prover-process.ts')],
   [programWords.keeper, () => import('../core/services/authority/keeper/keeper-process.ts')],
+  [programWords.source, () => import('../core/adapters/sources/source-process.ts')],
 ]);
 
 /**

@@ -1,6 +1,7 @@
 /** A member's operations on sources, which bring a machine's readings into a journal (docs/spec/sources.md). */
 
 import { z } from 'zod';
+import { presetView } from './datasets.ts';
 import { action, query } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
 import { done, errorView, line, nothing, path, said, shortName } from './shapes.ts';
@@ -13,6 +14,8 @@ export const sourceView = z.strictObject({
   kind: z.enum(['influx', 'folder']),
   /** The source's URL or folder. */
   address: line(4096),
+  /** Whether machines write with https. */
+  hasTls: z.boolean(),
   /** `stopped`: no program keeps this home going. `full`: the journal takes no more readings. */
   state: z.enum(['stopped', 'waiting', 'receiving', 'silent', 'full', 'failed']),
   series: z.int(),
@@ -57,6 +60,8 @@ export const sourceOperations = {
     sourceRef.extend({
       url: path,
       preset: z.string().optional(),
+      /** Presets of another home, which this home stores too. The app passes those of the profile to its delegate. */
+      presets: z.array(presetView).max(1000).optional(),
       keepDays: z.int().min(1).optional(),
       keepBytes: z.int().min(1).optional(),
       tls: z.strictObject({ certificate: path, key: path }).optional(),

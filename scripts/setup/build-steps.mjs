@@ -45,7 +45,7 @@ const buildSteps = {
     ],
     // These files are not inputs of this step, because they are not bundled.
     // The main process loads them from source (`runFromSource` in electron/build.ts).
-    leavesOut: ['command-line.ts', 'prover-process.ts', 'ceremony-process.ts', 'keeper-process.ts'],
+    leavesOut: ['command-line.ts', 'prover-process.ts', 'ceremony-process.ts', 'keeper-process.ts', 'source-process.ts'],
     writes: ['build/app', 'build/main', 'build/window-modules.json'],
   },
 };

@@ -18,7 +18,7 @@ import { systemClock } from './system-clock.ts';
 const abandonedMs = 60_000;
 
 /** These errors mean that a folder cannot be flushed at all, as on some network shares, or in a folder that may not be read. */
-const cannotFlush = ['EINVAL', 'ENOTSUP', 'ENOSYS', 'EBADF', 'EISDIR', 'EACCES', 'EPERM', 'EBUSY'];
+export const cannotFlush = ['EINVAL', 'ENOTSUP', 'ENOSYS', 'EBADF', 'EISDIR', 'EACCES', 'EPERM', 'EBUSY'];
 
 /** Suffix of an incomplete file. */
 export const partialSuffix = '.partial';

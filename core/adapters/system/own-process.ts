@@ -1,5 +1,5 @@
 /**
- * Starts one of Vouchsafe's own programs as a child process: the command line, the prover, a ceremony job or a share keeper.
+ * Starts one of Vouchsafe's own programs as a child process: the command line, the prover, a ceremony job, a share keeper or a source.
  * When Electron runs in Node mode, the child runs the program's source file.
  * A packaged app has no Node mode, because Electron's build option (fuse) RunAsNode is off.
  * A packaged app therefore starts a second copy of itself without windows, and selects the program with a command-line argument.
@@ -12,13 +12,19 @@ const programs = {
   prover: '../proving/prover-process.ts',
   ceremony: '../ceremony/ceremony-process.ts',
   keeper: '../../services/authority/keeper/keeper-process.ts',
+  source: '../sources/source-process.ts',
 } as const;
 type OwnProgram = keyof typeof programs;
 
 /** The command-line switch that makes the app run without windows. */
 export const headlessSwitch = '--headless';
 /** Each of these words selects a program if it follows {@link headlessSwitch}. The app treats any other word as a `vouchsafe` command. */
-export const programWords = { prover: 'prover-process', ceremony: 'ceremony-process', keeper: 'keeper-process' } as const;
+export const programWords = {
+  prover: 'prover-process',
+  ceremony: 'ceremony-process',
+  keeper: 'keeper-process',
+  source: 'source-process',
+} as const;
 /**
  * The name of the environment variable that passes the path of the packaged app to the app's services (Electron's utility processes).
  * A service cannot use its own `execPath`, because on macOS that path points to a different program.

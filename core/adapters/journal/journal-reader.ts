@@ -1,0 +1,223 @@
+/** Reads a journal while another process writes to it. It remembers which hours each segment has, and opens only those that it needs. */
+
+import { open, readdir, readFile } from 'node:fs/promises';
+import { AppError } from '../../base/app-error.ts';
+import { takeTurns } from '../../base/in-turn.ts';
+import { say } from '../../base/sentence.ts';
+import {
+  type Cursor,
+  type JournalReader,
+  NS_PER_MS,
+  type ReadingValue,
+  type SeriesReadings,
+  type SeriesSummary,
+} from '../../dataset/readings/readings.ts';
+import type { Frame, SetAsideCounts } from './batch.ts';
+import {
+  cursorAt,
+  HEADER_BYTES,
+  type JournalPlace,
+  offsetOf,
+  SegmentCipher,
+  segmentOf,
+  segmentPath,
+  segmentsIn,
+  summaryName,
+  summaryPath,
+} from './segment.ts';
+import { HOUR_MS, Summary } from './summary.ts';
+
+const READINGS_MAX = 10_000_000;
+const MINUTE_MS = 60_000;
+
+interface Segment {
+  readonly end: number;
+  readonly hours: ReadonlySet<number> | null;
+  /** Set until the segment is finished. */
+  readonly growing?: Summary;
+}
+
+export interface JournalContents {
+  readonly series: readonly SeriesSummary[];
+  readonly bytes: number;
+  readonly lastArrivalMs: number | null;
+  readonly setAside: SetAsideCounts;
+}
+
+interface Stretch {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly since: Cursor;
+  readonly until: Cursor;
+}
+
+export class Journal implements JournalReader {
+  readonly #place: JournalPlace;
+  readonly #inTurn = takeTurns();
+  readonly #segments = new Map<number, Segment>();
+  /** The sum of the finished segments. */
+  #finished = new Summary();
+
+  constructor(place: JournalPlace) {
+    this.#place = place;
+  }
+
+  contents(): Promise<JournalContents> {
+    return this.#inTurn(async () => {
+      await this.#catchUp();
+      const all = new Summary();
+      all.merge(this.#finished);
+      let bytes = 0;
+      for (const { end, growing } of this.#segments.values()) {
+        bytes += end;
+        if (growing !== undefined) all.merge(growing);
+      }
+      const series = [...all.series.values()].map(({ origin: _, ...each }) => each).sort((a, b) => (a.name < b.name ? -1 : 1));
+      return { series, bytes, lastArrivalMs: all.lastArrivalMs, setAside: all.setAside };
+    });
+  }
+
+  async series(): Promise<readonly SeriesSummary[]> {
+    return (await this.contents()).series;
+  }
+
+  async arrivals(series: readonly string[], since: Cursor, fromMs = 0): ReturnType<JournalReader['arrivals']> {
+    const names = new Set(series);
+    const minutes = new Map<number, { minuteMs: number; count: number; lastArrivalMs: number; firstCursor: Cursor }>();
+    const cursor = await this.#visit({ fromMs, toMs: Infinity, since, until: Infinity }, (frame, firstCursor) => {
+      const isWanted = frame.head.series.map(({ name }) => names.has(name));
+      if (!isWanted.includes(true)) return;
+      frame.each((place, ms) => {
+        if (!isWanted[place] || ms < fromMs) return;
+        const index = Math.floor(ms / MINUTE_MS);
+        let minute = minutes.get(index);
+        if (minute === undefined) {
+          minute = { minuteMs: index * MINUTE_MS, count: 0, lastArrivalMs: 0, firstCursor };
+          minutes.set(index, minute);
+        }
+        minute.count++;
+        minute.lastArrivalMs = frame.head.arrivalMs;
+      });
+    });
+    return { cursor, minutes: [...minutes.values()].sort((left, right) => left.minuteMs - right.minuteMs) };
+  }
+
+  async read(series: readonly string[], fromMs: number, toMs: number, until: Cursor = Infinity): Promise<readonly SeriesReadings[]> {
+    const found = new Map(series.map((name) => [name, { ms: [], ns: [], values: [] } as Unsorted]));
+    let count = 0;
+    await this.#visit({ fromMs, toMs, since: 0, until }, (frame) => {
+      const targets = frame.head.series.map(({ name }) => found.get(name));
+      if (targets.every((target) => target === undefined)) return;
+      frame.each((place, ms, at) => {
+        const target = targets[place];
+        if (target === undefined || ms < fromMs || ms >= toMs) return;
+        if (++count > READINGS_MAX) throw tooLarge();
+        target.ms.push(ms);
+        target.ns.push(frame.nsAt(at));
+        target.values.push(frame.valueAt(at));
+      });
+    });
+    return series.map((name) => ({ name, ...sorted(found.get(name) as Unsorted) }));
+  }
+
+  /** Visits the frames that may have readings of the stretch, in the order of their arrival. Returns the cursor of the journal's end. */
+  async #visit({ fromMs, toMs, since, until }: Stretch, visit: (frame: Frame, cursor: Cursor) => void): Promise<Cursor> {
+    const isWanted = (hour: number) => (hour + 1) * HOUR_MS > fromMs && hour * HOUR_MS < toMs;
+    const segments = await this.#inTurn(async () => {
+      await this.#catchUp();
+      return [...this.#segments];
+    });
+    let last = 0;
+    for (const [number, { end, hours }] of segments) {
+      if (end === HEADER_BYTES) continue;
+      last = cursorAt(number, end);
+      if (last <= since || cursorAt(number, 0) >= until || (hours !== null && ![...hours].some(isWanted))) continue;
+      let reached = Math.max(HEADER_BYTES, segmentOf(since) === number ? offsetOf(since) : 0);
+      const frames = await this.#framesOf(number, reached, end);
+      if (frames === undefined) continue;
+      for (const each of frames) {
+        if (cursorAt(number, each.start) < until) visit(each.frame, cursorAt(number, each.start));
+        reached = each.end;
+      }
+      if (reached < end) throw damaged(segmentPath(this.#place, number));
+    }
+    return last;
+  }
+
+  async #catchUp(): Promise<void> {
+    const names = (await readdir(this.#place.folder).catch(unlessMissing)) ?? [];
+    const [numbers, files] = [segmentsIn(names), new Set(names)];
+    const known = [...this.#segments.keys()];
+    if (known.some((number, place) => numbers[place] !== number)) {
+      this.#segments.clear();
+      this.#finished = new Summary();
+    }
+    for (const number of numbers) {
+      const segment = this.#segments.get(number);
+      if (segment !== undefined && segment.growing === undefined) continue;
+      const sealed = files.has(summaryName(number)) ? await readFile(summaryPath(this.#place, number)).catch(unlessMissing) : undefined;
+      const stored = sealed && Summary.open(this.#place.key, number, sealed);
+      const summary = stored ?? segment?.growing ?? new Summary();
+      if (stored) this.#finished.merge(stored);
+      else for (const { frame, end } of (await this.#framesOf(number, summary.end, Infinity)) ?? []) summary.add(frame, end);
+      this.#segments.set(number, { end: summary.end, hours: summary.hours, ...(stored ? {} : { growing: summary }) });
+    }
+  }
+
+  /** Returns undefined if the retention has just dropped the segment. */
+  async #framesOf(number: number, from: number, to: number): Promise<ReturnType<SegmentCipher['frames']> | undefined> {
+    const file = await open(segmentPath(this.#place, number)).catch(unlessMissing);
+    if (file === undefined) return undefined;
+    try {
+      const bytesAt = async (position: number, length: number) => {
+        const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(length), 0, length, position);
+        return buffer.subarray(0, bytesRead);
+      };
+      const length = Math.max(0, Math.min(to, (await file.stat()).size) - from);
+      return new SegmentCipher(this.#place.key, number, await bytesAt(0, HEADER_BYTES)).frames(await bytesAt(from, length), from);
+    } finally {
+      await file.close();
+    }
+  }
+}
+
+interface Unsorted {
+  readonly ms: number[];
+  readonly ns: number[];
+  readonly values: ReadingValue[];
+}
+
+/** The sort is stable, so the last of several readings with one time is the one that arrived last. */
+function sorted({ ms, ns, values }: Unsorted): Omit<SeriesReadings, 'name'> {
+  const compare = (a: number, b: number) => (ms[a] as number) - (ms[b] as number) || (ns[a] as number) - (ns[b] as number);
+  const order = ms.map((_, index) => index).sort(compare);
+  const kept = order.filter((index, place) => place === order.length - 1 || compare(index, order[place + 1] as number) !== 0);
+  const timesNs = new BigInt64Array(kept.length);
+  for (const [place, index] of kept.entries()) timesNs[place] = BigInt(ms[index] as number) * NS_PER_MS + BigInt(ns[index] as number);
+  return { timesNs, values: kept.map((index) => values[index] as ReadingValue) };
+}
+
+function unlessMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT') throw error;
+  return undefined;
+}
+
+function tooLarge(): AppError {
+  return new AppError('JOURNAL_STRETCH_TOO_LARGE', {
+    what: say`This stretch of time has more than ${READINGS_MAX} readings.`,
+    consequence: 'Nothing was read.',
+    remedy: 'Choose a shorter time or fewer series.',
+  });
+}
+
+function damaged(path: string): AppError {
+  return new AppError(
+    'JOURNAL_DAMAGED',
+    {
+      what: say`The file ${path} of a journal is damaged.`,
+      consequence: 'The readings of its time cannot be read.',
+      remedy: 'Check the disk, and delete that file. Its readings are then missing, and the others can be read again.',
+    },
+    { data: { path } },
+  );
+}

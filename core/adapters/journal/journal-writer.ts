@@ -1,0 +1,284 @@
+/**
+ * Appends to a journal, and drops what has outlived its retention. The caller ensures that there is one writer at a time.
+ * All file calls are synchronous. A slow disk therefore slows the source down, and no queue can grow.
+ */
+import {
+  closeSync,
+  existsSync,
+  fdatasyncSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statfsSync,
+  writeFileSync,
+} from 'node:fs';
+import { uptime } from 'node:os';
+import { dirname } from 'node:path';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import type { Cursor } from '../../dataset/readings/readings.ts';
+import { cannotFlush, writeFailure } from '../system/atomic-file.ts';
+import { Batch, type KnownSeries } from './batch.ts';
+import {
+  cursorAt,
+  HEADER_BYTES,
+  type JournalPlace,
+  SEGMENT_BYTES_MAX,
+  SegmentCipher,
+  segmentOf,
+  segmentPath,
+  segmentsIn,
+  summaryPath,
+} from './segment.ts';
+import { HOUR_MS, Summary } from './summary.ts';
+
+export interface Retention {
+  readonly keepDays: number;
+  readonly keepBytes: number;
+  /** What lies at or after this cursor is never dropped. Null if no feed uses the journal. */
+  readonly neededFrom: Cursor | null;
+}
+
+export interface JournalClocks {
+  wallMs(): number;
+  /** A clock that nobody sets, and that goes on while the computer sleeps. */
+  steadyMs(): number;
+}
+
+const systemClocks: JournalClocks = { wallMs: () => Date.now(), steadyMs: () => uptime() * 1000 };
+/** The journal leaves this much of the disk to the home's other files, or a twentieth of a small disk. */
+const RESERVE_BYTES = 256 * 2 ** 20;
+
+interface OpenSegment {
+  readonly file: number;
+  readonly cipher: SegmentCipher;
+  readonly sinceMs: number;
+  size: number;
+}
+
+export class JournalWriter {
+  retention: Retention;
+  /** Called when readings have reached the disk, and with each error that kept readings from it. */
+  onStored: () => void = () => undefined;
+  onRefused: (error: unknown) => void = () => undefined;
+  readonly #place: JournalPlace;
+  readonly #clocks: JournalClocks;
+  readonly #startMs: number;
+  readonly #known: KnownSeries = new Map();
+  readonly #finished: { readonly number: number; readonly end: number; readonly bytes: number; readonly writtenMs: number }[] = [];
+  #finishedBytes = 0;
+  #number = 0;
+  #open: OpenSegment | null = null;
+  #waiting: PromiseWithResolvers<void> | null = null;
+  #hasReadings = false;
+
+  /** @throws AppError `DISK_*` */
+  constructor(place: JournalPlace, retention: Retention, clocks = systemClocks) {
+    this.#place = place;
+    this.retention = retention;
+    this.#clocks = clocks;
+    this.#startMs = clocks.wallMs() - clocks.steadyMs();
+    this.#writing(() => {
+      mkdirSync(place.folder, { recursive: true, mode: 0o700 });
+      for (const folder of [dirname(place.folder), dirname(dirname(place.folder))]) flushFolder(folder);
+      for (const number of segmentsIn(readdirSync(place.folder))) this.#takeIn(number);
+    });
+  }
+
+  batch(): Batch {
+    // If the clock is set back, the machines' times must not count as the future.
+    return new Batch(this.#known, Math.max(this.#clocks.wallMs(), this.#unjumpedMs()));
+  }
+
+  /**
+   * Writes the batch at once. The promise resolves when it is on disk; all batches of one turn of the event loop share one fsync.
+   * @throws AppError `JOURNAL_FULL`, `DISK_FULL`, `DISK_NOT_WRITABLE`, at once or through the promise
+   */
+  store(batch: Batch): Promise<void> {
+    if (batch.isEmpty) return Promise.resolve();
+    this.requireRoom();
+    const open = this.#open ?? this.#writing(() => this.#begin());
+    const frame = open.cipher.seal(open.size, batch.encode(this.#clocks.wallMs()));
+    for (const series of batch.series) {
+      const known = this.#known.get(series.name);
+      if (known === undefined) this.#known.set(series.name, { series, segment: this.#number });
+      else known.segment = this.#number;
+    }
+    try {
+      this.#writing(() => writeFileSync(open.file, frame));
+    } catch (error) {
+      this.finishSegment();
+      throw error;
+    }
+    open.size += frame.length;
+    this.#hasReadings ||= batch.readings > 0;
+    if (this.#waiting === null) {
+      this.#waiting = Promise.withResolvers();
+      setImmediate(() => this.#flush() || this.finishSegment());
+    }
+    const { promise } = this.#waiting;
+    if (open.size >= Math.min(SEGMENT_BYTES_MAX, this.retention.keepBytes / 8)) this.finishSegment();
+    return promise;
+  }
+
+  /** Drops the oldest readings that no feed needs, until there is room. @throws AppError `JOURNAL_FULL` */
+  requireRoom(): void {
+    const isFull = () => this.#finishedBytes + (this.#open?.size ?? 0) >= this.retention.keepBytes;
+    this.#dropWhile(isFull);
+    if (!isFull()) return;
+    const error = new AppError('JOURNAL_FULL', {
+      what: 'The journal of this source is full of readings that a feed still needs.',
+      consequence: 'The source takes no new readings. Telegraf keeps them for a while and sends them again.',
+      remedy: 'Resume or end the feeds of this source.',
+    });
+    this.onRefused(error);
+    throw error;
+  }
+
+  /** Applies the retention by age. Call it about once a minute. */
+  tidy(): void {
+    if (this.#open !== null && this.#clocks.steadyMs() - this.#open.sinceMs >= HOUR_MS) this.finishSegment();
+    // If the clock is set ahead, the readings must not count as old.
+    const oldestMs = Math.min(this.#clocks.wallMs(), this.#unjumpedMs()) - this.retention.keepDays * 24 * HOUR_MS;
+    this.#dropWhile((writtenMs) => writtenMs < oldestMs);
+  }
+
+  /** Closes the open segment. The next batch begins a new one. */
+  finishSegment(): void {
+    const open = this.#open;
+    if (open === null) return;
+    this.#flush();
+    this.#open = null;
+    try {
+      this.#writing(() => {
+        closeSync(open.file);
+        this.#takeIn(this.#number);
+      });
+    } catch (error) {
+      // `onRefused` has reported the error. The segment stays readable, and the next start takes it in.
+      if (!isAppError(error)) throw error;
+    }
+  }
+
+  #unjumpedMs(): number {
+    return this.#startMs + this.#clocks.steadyMs();
+  }
+
+  #flush(): boolean {
+    const [waiting, open, hasReadings] = [this.#waiting, this.#open, this.#hasReadings];
+    this.#waiting = null;
+    this.#hasReadings = false;
+    if (waiting === null || open === null) return true;
+    try {
+      this.#writing(() => fdatasyncSync(open.file));
+    } catch (error) {
+      waiting.reject(error);
+      return false;
+    }
+    waiting.resolve();
+    if (hasReadings) this.onStored();
+    return true;
+  }
+
+  #begin(): OpenSegment {
+    const { bavail, blocks, bsize } = statfsSync(this.#place.folder);
+    if (bavail * bsize < Math.min(RESERVE_BYTES, (blocks * bsize) / 20)) throw Object.assign(new Error('no room'), { code: 'ENOSPC' });
+    // A restored backup has the feeds' cursors, but no journal. Numbers that follow the time stay ahead of those cursors.
+    const byTime = Math.min(Math.floor(this.#clocks.wallMs() / 10_000), 2 ** 28 + 2 ** 27);
+    this.#number = Math.max(this.#number + 1, byTime, segmentOf(this.retention.neededFrom ?? 0) + 1);
+    const cipher = new SegmentCipher(this.#place.key, this.#number);
+    const path = segmentPath(this.#place, this.#number);
+    const file = openSync(path, 'wx', 0o600);
+    try {
+      writeFileSync(file, cipher.header);
+      flushFolder(this.#place.folder);
+    } catch (error) {
+      closeSync(file);
+      rmSync(path);
+      throw error;
+    }
+    this.#open = { file, cipher, sinceMs: this.#clocks.steadyMs(), size: HEADER_BYTES };
+    return this.#open;
+  }
+
+  /** Counts a segment that nobody writes to any more. Makes its summary if that is missing. */
+  #takeIn(number: number): void {
+    const path = summaryPath(this.#place, number);
+    const sealed = existsSync(path) ? readFileSync(path) : new Uint8Array();
+    const stored = Summary.open(this.#place.key, number, sealed);
+    const summary = stored ?? this.#summarise(number);
+    this.#number = number;
+    if (summary.end === HEADER_BYTES) {
+      this.#remove(number);
+      return;
+    }
+    const fresh = stored ? sealed : summary.seal(this.#place.key, number);
+    this.#finished.push({ number, end: summary.end, bytes: summary.end + fresh.length, writtenMs: summary.writtenMs });
+    this.#finishedBytes += summary.end + fresh.length;
+    for (const { name, kind, unit, origin } of summary.series.values())
+      this.#known.set(name, { series: { name, kind, unit, origin }, segment: number });
+    if (stored) return;
+    try {
+      writeFileSync(path, fresh, { mode: 0o600 });
+    } catch (error) {
+      // Readers manage without a summary, and a full disk must not keep the source from starting.
+      this.onRefused(writeFailure(path, error));
+    }
+  }
+
+  #summarise(number: number): Summary {
+    const file = openSync(segmentPath(this.#place, number), 'r+');
+    try {
+      // A killed writer may have left frames that are not on disk yet. The summary must not promise more than a power cut leaves.
+      fdatasyncSync(file);
+      const bytes = readFileSync(file);
+      const cipher = new SegmentCipher(this.#place.key, number, bytes.subarray(0, HEADER_BYTES));
+      const summary = new Summary();
+      for (const { frame, end } of cipher.frames(bytes.subarray(HEADER_BYTES), HEADER_BYTES)) summary.add(frame, end);
+      return summary;
+    } finally {
+      closeSync(file);
+    }
+  }
+
+  #dropWhile(isDue: (writtenMs: number) => boolean): void {
+    const { neededFrom } = this.retention;
+    for (let [oldest] = this.#finished; oldest !== undefined && isDue(oldest.writtenMs); [oldest] = this.#finished) {
+      const { number, end, bytes } = oldest;
+      if (neededFrom !== null && neededFrom < cursorAt(number, end)) return;
+      this.#writing(() => this.#remove(number));
+      this.#finished.shift();
+      this.#finishedBytes -= bytes;
+      for (const [name, { segment }] of this.#known) if (segment <= number) this.#known.delete(name);
+    }
+  }
+
+  #remove(number: number): void {
+    for (const path of [summaryPath(this.#place, number), segmentPath(this.#place, number)]) rmSync(path, { force: true });
+  }
+
+  #writing<Result>(step: () => Result): Result {
+    try {
+      return step();
+    } catch (cause) {
+      const error = writeFailure(this.#place.folder, cause);
+      this.onRefused(error);
+      throw error;
+    }
+  }
+}
+
+function flushFolder(folder: string): void {
+  let file: number | undefined;
+  try {
+    // Windows needs a writable handle to flush.
+    file = openSync(folder, process.platform === 'win32' ? 'r+' : 'r');
+    fsyncSync(file);
+  } catch (error) {
+    if (!cannotFlush.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}

@@ -1,0 +1,102 @@
+/** What a stretch of a journal holds. A finished segment has its summary in a file, which can always be made again from the segment. */
+
+import type { Hex } from '../../base/bytes.ts';
+import { type SeriesSummary, type SetAside, textOfReading } from '../../dataset/readings/readings.ts';
+import { openBytes, sealBytes } from '../system/keyed-file.ts';
+import type { Frame, SetAsideCounts, StoredSeries } from './batch.ts';
+import { HEADER_BYTES } from './segment.ts';
+
+export const HOUR_MS = 3_600_000;
+const HOURS_MAX = 2000;
+const LAST_LENGTH_MAX = 100;
+
+type Tally = { -readonly [Field in keyof SeriesSummary]: SeriesSummary[Field] } & StoredSeries;
+
+export class Summary {
+  /** The offset after the last whole frame. */
+  end = HEADER_BYTES;
+  /** When the last frame was written, and the last one that had readings. */
+  writtenMs = 0;
+  lastArrivalMs: number | null = null;
+  /** The hours since 1970 that have readings, or null if there are too many to list. */
+  hours: Set<number> | null = new Set();
+  readonly series = new Map<string, Tally>();
+  readonly setAside: SetAsideCounts = {};
+
+  add(frame: Frame, end: number): void {
+    const { arrivalMs, series, setAside } = frame.head;
+    this.end = end;
+    this.writtenMs = arrivalMs;
+    if (series.length > 0) this.lastArrivalMs = arrivalMs;
+    this.#count(setAside);
+    const tallies = series.map((each) => this.#tallyOf(each));
+    const newest = new Int32Array(series.length);
+    let lastHour = -1;
+    frame.each((place, ms, at) => {
+      const tally = tallies[place] as Tally;
+      tally.readings++;
+      if (ms < tally.firstMs) tally.firstMs = ms;
+      if (ms >= tally.lastMs) {
+        tally.lastMs = ms;
+        newest[place] = at;
+      }
+      const hour = Math.floor(ms / HOUR_MS);
+      if (hour !== lastHour) this.#noteHour(hour);
+      lastHour = hour;
+    });
+    for (const [place, at] of newest.entries()) {
+      if (at === 0) continue;
+      const value = frame.valueAt(at);
+      (tallies[place] as Tally).last = typeof value === 'number' ? String(value) : cut(textOfReading(value));
+    }
+  }
+
+  /** Adds the series and counts of a later stretch. */
+  merge(later: Summary): void {
+    this.lastArrivalMs = later.lastArrivalMs ?? this.lastArrivalMs;
+    this.#count(later.setAside);
+    for (const each of later.series.values()) {
+      const tally = this.#tallyOf(each);
+      tally.readings += each.readings;
+      tally.firstMs = Math.min(tally.firstMs, each.firstMs);
+      if (each.lastMs >= tally.lastMs) Object.assign(tally, { lastMs: each.lastMs, last: each.last });
+    }
+  }
+
+  seal(key: Hex, segment: number): Uint8Array {
+    const stored = { ...this, segment, hours: this.hours && [...this.hours], series: [...this.series.values()] };
+    return sealBytes(key, Buffer.from(JSON.stringify(stored)));
+  }
+
+  /** Returns undefined if the bytes are incomplete, changed or of another segment. */
+  static open(key: Hex, number: number, sealed: Uint8Array): Summary | undefined {
+    const plain = openBytes(key, sealed);
+    if (plain === undefined) return undefined;
+    const { segment, hours, series, ...rest } = JSON.parse(Buffer.from(plain).toString());
+    if (segment !== number) return undefined;
+    const byName = new Map((series as Tally[]).map((each) => [each.name, each]));
+    return Object.assign(new Summary(), rest, { hours: hours && new Set(hours), series: byName });
+  }
+
+  #tallyOf({ name, kind, unit, origin }: StoredSeries): Tally {
+    let tally = this.series.get(name);
+    if (tally === undefined) {
+      tally = { name, kind, unit, origin, readings: 0, firstMs: Number.MAX_SAFE_INTEGER, lastMs: 0, last: '' };
+      this.series.set(name, tally);
+    }
+    return tally;
+  }
+
+  #noteHour(hour: number): void {
+    if (this.hours !== null && this.hours.add(hour).size > HOURS_MAX) this.hours = null;
+  }
+
+  #count(counts: SetAsideCounts): void {
+    for (const [reason, count] of Object.entries(counts) as [SetAside, number][])
+      this.setAside[reason] = (this.setAside[reason] ?? 0) + count;
+  }
+}
+
+function cut(text: string): string {
+  return text.length <= LAST_LENGTH_MAX ? text : structuredClone(`${text.slice(0, LAST_LENGTH_MAX).toWellFormed()}…`);
+}

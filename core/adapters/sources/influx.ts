@@ -1,0 +1,198 @@
+/**
+ * Listens for InfluxDB's write API, versions 1 and 2 (docs/spec/sources.md).
+ * Telegraf keeps a batch after 401 and 503, splits it after 413, and discards it after 400. So 400 is only for what can never be stored.
+ */
+import { isUtf8 } from 'node:buffer';
+import { hash, timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from 'node:http';
+import { type AddressInfo, isIPv4 } from 'node:net';
+import { gunzipSync } from 'node:zlib';
+import { isAppError } from '../../base/app-error.ts';
+import { english, say } from '../../base/sentence.ts';
+import { isPrecision, readPoints } from '../../dataset/import/formats/points.ts';
+import { setAsideList } from '../journal/set-aside.ts';
+import { addressInvalid, type SourceAddress, type SourceContext, type SourceKind } from './source-kind.ts';
+
+export const BODY_BYTES_MAX = 16 * 2 ** 20;
+/** The limit for all bodies that are still arriving. */
+const ARRIVING_BYTES_MAX = 4 * BODY_BYTES_MAX;
+const CONNECTIONS_MAX = 1000;
+const VERSION = '1.8-compatible';
+
+export const source: SourceKind = {
+  async check(given) {
+    const server = await listen(given, (_, response) => response.writeHead(503).end());
+    const { port } = server.address() as AddressInfo;
+    server.closeAllConnections();
+    await once(server.close(), 'close');
+    return `influx://${new URL(given.address).hostname}:${port}`;
+  },
+
+  async start(context) {
+    const writes = new Writes(context);
+    const server = await listen(context.settings(), (request, response) => {
+      writes.answer(request).then(
+        (reply) => send(response, reply),
+        (error: unknown) => {
+          // The journal reports its own errors. The client learns only the code, because a sentence may name paths of this computer.
+          if (!isAppError(error)) context.report(error);
+          send(response, refusal(503, `the readings cannot be stored now (${isAppError(error) ? error.code : 'UNEXPECTED'})`));
+        },
+      );
+    });
+    server.on('error', context.report);
+  },
+};
+
+async function listen({ address, tls }: SourceAddress, listener: RequestListener): Promise<Server> {
+  const url = URL.parse(address);
+  if (url === null || url.hostname === '' || address.replace(/\/$/, '') !== `influx://${url.host}`)
+    throw addressInvalid('The address must consist of a host and a port.', 'Write it like influx://127.0.0.1:8086.');
+  const host = url.hostname === 'localhost' ? '127.0.0.1' : url.hostname.replace(/^\[|\]$/g, '');
+  if (tls === undefined && host !== '::1' && !(isIPv4(host) && host.startsWith('127.')))
+    throw addressInvalid(
+      say`Other computers can reach ${url.hostname}, so the source needs TLS.`,
+      'Give a certificate and its key, or use the address 127.0.0.1.',
+    );
+  const server = await serverOf(tls, listener);
+  server.maxConnections = CONNECTIONS_MAX;
+  try {
+    await once(server.listen(Number(url.port || 8086), host), 'listening');
+  } catch (error) {
+    throw addressInvalid(
+      say`This computer cannot listen at ${address} (${(error as NodeJS.ErrnoException).code ?? ''}).`,
+      'Stop the program that uses this port, or choose another address.',
+    );
+  }
+  return server;
+}
+
+async function serverOf(tls: SourceAddress['tls'], listener: RequestListener): Promise<Server> {
+  // Telegraf writes every 10 s by default, and keeps its connection.
+  const options = { keepAliveTimeout: 65_000, requestTimeout: 120_000, headersTimeout: 20_000 };
+  if (tls === undefined) return createServer(options, listener);
+  const [https, { keepCertificateFresh, readCertificate }] = await Promise.all([
+    import('node:https'),
+    import('../http/certificates/service-certificate.ts'),
+  ]);
+  const files = { certificate: tls.certificate, privateKey: tls.key };
+  const server = https.createServer({ ...options, ...readCertificate(files), handshakeTimeout: 20_000 }, listener);
+  keepCertificateFresh(server, files, (error) => server.emit('error', error));
+  return server;
+}
+
+interface Reply {
+  readonly status: number;
+  readonly body?: object;
+}
+
+const codes: Readonly<Record<number, string>> = {
+  401: 'unauthorized',
+  403: 'forbidden',
+  404: 'not found',
+  405: 'method not allowed',
+  413: 'request too large',
+  415: 'unsupported media type',
+  503: 'unavailable',
+};
+
+/** Version 1 clients read `error`, and version 2 clients read `code` and `message`. */
+function refusal(status: number, message: string): Reply {
+  return { status, body: { code: codes[status] ?? 'invalid', message, error: message } };
+}
+
+const tooLarge = refusal(413, `the body has more than ${BODY_BYTES_MAX} bytes`);
+
+function send(response: ServerResponse, { status, body }: Reply): void {
+  response.writeHead(status, {
+    'X-Influxdb-Version': VERSION,
+    ...(body && { 'Content-Type': 'application/json' }),
+    ...(status === 503 && { 'Retry-After': '10' }),
+  });
+  response.end(body && JSON.stringify(body));
+}
+
+class Writes {
+  readonly #context: SourceContext;
+  #arrivingBytes = 0;
+  #lastStampMs = 0;
+
+  constructor(context: SourceContext) {
+    this.#context = context;
+  }
+
+  async answer(request: IncomingMessage): Promise<Reply> {
+    const url = URL.parse(request.url ?? '', 'http://source');
+    const path = url?.pathname;
+    if (path === '/ping') return { status: 204 };
+    if (path === '/health') return { status: 200, body: { name: 'influxdb', status: 'pass', checks: [], version: VERSION } };
+    if (path === '/query' || path === '/api/v2/query') return refusal(403, 'this source only takes writes');
+    if (url === null || (path !== '/write' && path !== '/api/v2/write')) return refusal(404, 'write to /api/v2/write or /write');
+    if (request.method !== 'POST') return refusal(405, 'use POST');
+    if (!this.#isAllowed(request.headers.authorization ?? '', url.searchParams.get('p'))) return refusal(401, 'the token is wrong');
+    const precision = url.searchParams.get('precision') || 'ns';
+    if (!isPrecision(precision)) return refusal(400, 'the precision must be ns, us, ms, s, m or h');
+    const encoding = request.headers['content-encoding']?.toLowerCase() || 'identity';
+    if (encoding !== 'gzip' && encoding !== 'identity') return refusal(415, 'the body must be plain or gzip');
+    const sent = await this.#bodyOf(request);
+    const body = encoding === 'gzip' && Buffer.isBuffer(sent) ? unpacked(sent) : sent;
+    if (!Buffer.isBuffer(body)) return body;
+
+    const batch = this.#context.journal.batch();
+    const text = body.toString().replace(/^\ufeff/, '');
+    const badLine = readPoints(text, { precision, nowMs: this.#stamp(), isLossy: !isUtf8(body) }, batch);
+    await this.#context.journal.store(batch);
+    const reasons = setAsideList(batch.counts).map(({ reason, count }) => `${count} set aside: ${english(reason)}`);
+    if (reasons.length === 0) return { status: 204 };
+    const where = badLine === null ? '' : ` Unable to parse line ${badLine}.`;
+    return refusal(400, `partial write: ${batch.readings} readings stored. ${reasons.join(' ')}${where}`);
+  }
+
+  /** Each request gets its own millisecond. Otherwise a line without a time could replace the one of the request before. */
+  #stamp(): number {
+    const nowMs = Date.now();
+    this.#lastStampMs = nowMs <= this.#lastStampMs && this.#lastStampMs < nowMs + 1000 ? this.#lastStampMs + 1 : nowMs;
+    return this.#lastStampMs;
+  }
+
+  /** Version 1 clients send the token as the password, with any user name. */
+  #isAllowed(authorization: string, password: string | null): boolean {
+    const [, scheme = '', value = password ?? ''] = /^(Token|Bearer|Basic) +(\S+)$/i.exec(authorization) ?? [];
+    const shown = scheme.toLowerCase() === 'basic' ? Buffer.from(value, 'base64').toString() : value;
+    const { tokenHash } = this.#context.settings();
+    const token = shown.slice(shown.lastIndexOf(':') + 1);
+    return tokenHash !== null && timingSafeEqual(hash('sha256', token, 'buffer'), Buffer.from(tokenHash, 'hex'));
+  }
+
+  /** After a refusal, the rest of the body is read and dropped. A client that is still sending would otherwise miss the answer. */
+  #bodyOf(request: IncomingMessage): Promise<Buffer | Reply> {
+    return new Promise((resolve) => {
+      let pieces: Buffer[] | null = [];
+      let size = 0;
+      const finish = (result: Buffer | Reply) => {
+        if (pieces !== null) this.#arrivingBytes -= size;
+        pieces = null;
+        resolve(result);
+      };
+      request.on('data', (piece: Buffer) => {
+        if (pieces === null) return;
+        pieces.push(piece);
+        size += piece.length;
+        this.#arrivingBytes += piece.length;
+        if (size > BODY_BYTES_MAX) finish(tooLarge);
+        else if (this.#arrivingBytes > ARRIVING_BYTES_MAX) finish(refusal(503, 'too many writes at once'));
+      });
+      request.on('end', () => finish(Buffer.concat(pieces ?? [])));
+      request.on('close', () => finish(refusal(503, 'the body is incomplete')));
+    });
+  }
+}
+
+function unpacked(body: Buffer): Buffer | Reply {
+  try {
+    return gunzipSync(body, { maxOutputLength: BODY_BYTES_MAX, chunkSize: 128 * 1024 });
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE' ? tooLarge : refusal(400, 'the body is not valid gzip');
+  }
+}

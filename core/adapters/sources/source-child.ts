@@ -1,0 +1,111 @@
+/** Keeps the process of one source running (source-process.ts). After a failure, it starts the process again with a growing pause. */
+
+import type { ChildProcess } from 'node:child_process';
+import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { startOwnProcess } from '../system/own-process.ts';
+import type { SourceFault, SourceNews, SourceOrder } from './source-process.ts';
+
+const PAUSE_MS = 500;
+const PAUSE_MS_MAX = 60_000;
+
+export interface SourceWatch {
+  onArrival(): void;
+  /** Called when `isRunning` or `obstacle` has changed. */
+  onChange(): void;
+}
+
+export class SourceChild {
+  isRunning = false;
+  obstacle: AppError | null = null;
+  readonly #watch: SourceWatch;
+  #order: SourceOrder;
+  #child: ChildProcess | null = null;
+  #isReady = false;
+  /** For each order that is not yet answered, those who wait for it. Before the process is ready, all wait for its first order. */
+  #waiting: (() => void)[][] = [];
+  #exited = Promise.resolve();
+  #restart: NodeJS.Timeout | undefined;
+  #pauseMs = PAUSE_MS;
+  #isStopped = false;
+
+  constructor(order: SourceOrder, watch: SourceWatch) {
+    this.#order = order;
+    this.#watch = watch;
+    this.#start();
+  }
+
+  /** Resolves when the process follows this order, or has ended. A new process always gets the latest order. */
+  update(order = this.#order): Promise<void> {
+    this.#order = order;
+    if (this.#child === null) return Promise.resolve();
+    if (this.#isReady) {
+      this.#waiting.push([]);
+      this.#send();
+    }
+    return new Promise((resolve) => this.#waiting.at(-1)?.push(resolve));
+  }
+
+  /** Kills the process. That loses nothing, because a source acknowledges only what is on disk. */
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    clearTimeout(this.#restart);
+    this.#child?.kill('SIGKILL');
+    return this.#exited;
+  }
+
+  #send(): void {
+    this.#child?.send(this.#order, () => undefined); // if sending fails, the process has ended, and `close` follows
+  }
+
+  #start(): void {
+    const sinceMs = performance.now();
+    const child = startOwnProcess('source', [], ['ignore', 'ignore', 'ignore', 'ipc']);
+    this.#child = child;
+    this.#waiting = [[]];
+    let [reported, reason]: [AppError | null, string] = [null, ''];
+    child.on('message', (news: SourceNews) => {
+      if (news === 'arrived') return this.#watch.onArrival();
+      if (news === 'ready') {
+        this.#isReady = true;
+        return this.#send();
+      }
+      if (news !== 'obeyed') reported = news.obstacle && errorOf(news.obstacle);
+      this.#show(this.isRunning || news === 'obeyed', reported);
+      if (news === 'obeyed') for (const resolve of this.#waiting.shift() ?? []) resolve();
+    });
+    child.on('error', (error) => {
+      reason = error.message;
+    });
+    this.#exited = new Promise((resolve) =>
+      child.once('close', (code, signal) => {
+        this.#child = null;
+        this.#isReady = false;
+        if (!this.#isStopped) {
+          this.#show(false, (this.isRunning ? null : reported) ?? errorOf({ fault: reason || String(signal ?? code) }));
+          if (performance.now() - sinceMs > PAUSE_MS_MAX) this.#pauseMs = PAUSE_MS;
+          this.#restart = setTimeout(() => this.#start(), this.#pauseMs);
+          this.#pauseMs = Math.min(2 * this.#pauseMs, PAUSE_MS_MAX);
+        }
+        for (const waiting of this.#waiting.splice(0).flat()) waiting();
+        resolve();
+      }),
+    );
+  }
+
+  #show(isRunning: boolean, obstacle: AppError | null): void {
+    const isSame = isRunning === this.isRunning && obstacle?.message === this.obstacle?.message;
+    this.isRunning = isRunning;
+    this.obstacle = obstacle;
+    if (!isSame) this.#watch.onChange();
+  }
+}
+
+function errorOf(fault: SourceFault): AppError {
+  if ('code' in fault) return new AppError(fault.code, fault.sentences, { data: fault.data });
+  return new AppError('SOURCE_FAILED', {
+    what: say`The process of this source failed (${fault.fault}).`,
+    consequence: 'The readings in its journal are safe. New readings may be missing.',
+    remedy: 'The source tries again by itself. If this goes on, report the problem.',
+  });
+}

@@ -1,0 +1,114 @@
+/**
+ * The entry point of a source's process, which source-child.ts starts. It parses what machines send, and writes the journal.
+ * Invariant: the only key that it gets is the key of this journal. It exits when its parent exits.
+ */
+import { mkdir } from 'node:fs/promises';
+import { type AppError, isAppError } from '../../base/app-error.ts';
+import { lockHome } from '../home/home-lock.ts';
+import { JournalWriter, type Retention } from '../journal/journal-writer.ts';
+import type { JournalPlace } from '../journal/segment.ts';
+import { writing } from '../system/atomic-file.ts';
+import { retry } from '../system/polling.ts';
+import { type SourceKindName, sourceKinds } from './kinds.ts';
+import type { SourceSettings } from './source-kind.ts';
+
+/** The first order starts the source. Later ones change its retention and settings. */
+export interface SourceOrder {
+  readonly kind: SourceKindName;
+  readonly place: JournalPlace;
+  readonly retention: Retention;
+  readonly settings: SourceSettings;
+}
+
+export type SourceFault = Pick<AppError, 'code' | 'sentences' | 'data'> | { readonly fault: string };
+/** `obeyed` answers each order, in turn. */
+export type SourceNews = 'ready' | 'obeyed' | 'arrived' | { readonly obstacle: SourceFault | null };
+
+const NEWS_MS = 1000;
+const TIDY_MS = 60_000;
+
+let order: SourceOrder;
+let started: Promise<JournalWriter> | undefined;
+/** Holds the journal's lock, which the garbage collector would otherwise release. */
+const held: unknown[] = [];
+const obstacles: Record<'journal' | 'source', unknown> = { journal: null, source: null };
+let told = 'null';
+
+function tell(news: SourceNews, then: () => void = () => undefined): void {
+  // If sending fails, the parent has exited, and this process follows.
+  process.send?.(news, undefined, {}, then);
+}
+
+function faultOf(error: unknown): SourceFault {
+  return isAppError(error) ? { code: error.code, sentences: error.sentences, data: error.data } : { fault: String(error) };
+}
+
+function report(from: keyof typeof obstacles, error: unknown): void {
+  obstacles[from] = error;
+  const first = obstacles.journal ?? obstacles.source;
+  const obstacle = first === null ? null : faultOf(first);
+  if (JSON.stringify(obstacle) !== told) tell({ obstacle });
+  told = JSON.stringify(obstacle);
+}
+
+/** Returns a function that tells of an arrival at once, but not more often than every {@link NEWS_MS}. */
+function arrivalNews(): () => void {
+  let state: 'idle' | 'told' | 'due' = 'idle';
+  const arrived = () => {
+    if (state !== 'idle') {
+      state = 'due';
+      return;
+    }
+    state = 'told';
+    tell('arrived');
+    setTimeout(() => {
+      const isDue = state === 'due';
+      state = 'idle';
+      if (isDue) arrived();
+    }, NEWS_MS);
+  };
+  return arrived;
+}
+
+async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
+  await writing(place.folder, () => mkdir(place.folder, { recursive: true, mode: 0o700 }));
+  // The process of a killed parent may still be writing.
+  const isInUse = (error: unknown) => isAppError(error, 'HOME_IN_USE');
+  held.push(await retry(async () => lockHome(place.folder, 'writer.lock'), isInUse, { everyMs: 50, forMs: 10_000 }));
+  const journal = new JournalWriter(place, order.retention);
+  const arrived = arrivalNews();
+  journal.onRefused = (error) => report('journal', error);
+  journal.onStored = () => {
+    report('journal', null);
+    arrived();
+  };
+  const tidy = () => {
+    try {
+      journal.tidy();
+    } catch (error) {
+      report('journal', error);
+    }
+  };
+  tidy();
+  setInterval(tidy, TIDY_MS);
+  const { source } = await sourceKinds[kind].load();
+  await source.start({ place, journal, settings: () => order.settings, report: (error) => report('source', error) });
+  return journal;
+}
+
+process.on('message', async (next: SourceOrder) => {
+  order = next;
+  try {
+    started ??= start(next);
+    (await started).retention = order.retention;
+    tell('obeyed');
+  } catch (error) {
+    tell({ obstacle: faultOf(error) }, () => process.exit(1));
+  }
+});
+// Ctrl-C and systemd send their signals to the parent too, which then ends this process.
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
+process.on('disconnect', () => process.exit(0));
+// The parent may have exited while this process loaded its modules.
+if (!process.connected) process.exit(0);
+tell('ready');

@@ -1,0 +1,218 @@
+/**
+ * Reads the body of an InfluxDB write, such as `home,room=kitchen temp=21.5,co=3i 1706601600000000000` (docs/spec/sources.md).
+ * A line is taken whole or not at all. The work grows linearly with the length of the text.
+ */
+import type { ReadingSink, ReadingValue, SeriesName } from '../../readings/readings.ts';
+
+/** The number of decimal places of a second. A negative number is the length of the unit in seconds. */
+const precisions = { ns: 9, n: 9, us: 6, u: 6, µ: 6, ms: 3, s: 0, m: -60, h: -3600 } as const;
+export type Precision = keyof typeof precisions;
+
+export function isPrecision(text: string): text is Precision {
+  return Object.hasOwn(precisions, text);
+}
+
+export interface PointOptions {
+  readonly precision: Precision;
+  /** The time of a line that has none. */
+  readonly nowMs: number;
+  /** Whether U+FFFD stands for bytes that were not UTF-8. */
+  readonly isLossy?: boolean;
+}
+
+const [TAB, LF, CR, SPACE, QUOTE, HASH, COMMA, EQUALS, BACKSLASH] = [9, 10, 13, 32, 34, 35, 44, 61, 92];
+const KEY_LENGTH_MAX = 2000;
+const FIELDS_MAX = 10_000;
+const NAMES_KEPT = 20_000;
+const float = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?$/;
+const whole = /^(?:-?\d{1,20}i|\d{1,20}u)$/;
+const stamp = /^-?\d{1,19}$/;
+const part = /((?:[^\\,=]|\\.)+)=((?:[^\\,]|\\.)+)(?:,(?!$)|$)/gsy;
+const words = new Map<string, number>([
+  ...['t', 'T', 'true', 'True', 'TRUE'].map((word) => [word, 1] as const),
+  ...['f', 'F', 'false', 'False', 'FALSE'].map((word) => [word, 0] as const),
+]);
+
+/** A measurement with its tags, and the series of its fields. */
+interface Key {
+  readonly measurement: string;
+  readonly tagValues: string;
+  readonly origin: string;
+  readonly fields: Map<string, SeriesName>;
+}
+
+/** Passes each field to `sink`. Returns the number of the first line that is not a point, or null. */
+export function readPoints(text: string, options: PointOptions, sink: ReadingSink): number | null {
+  const reader = new PointReader(text, options, sink);
+  let firstBad = -1;
+  for (let start = 0; start < text.length; ) {
+    if (!reader.readLine(start)) {
+      sink.setAside('unreadable');
+      if (firstBad < 0) firstBad = start;
+    }
+    start = text.indexOf('\n', reader.at) + 1 || text.length;
+  }
+  if (firstBad < 0) return null;
+  let line = 1;
+  for (let at = text.indexOf('\n'); at >= 0 && at < firstBad; at = text.indexOf('\n', at + 1)) line++;
+  return line;
+}
+
+class PointReader {
+  at = 0;
+  readonly #text: string;
+  readonly #options: PointOptions;
+  readonly #sink: ReadingSink;
+  readonly #keys = new Map<string, Key | null>();
+  #names = 0;
+  readonly #series: SeriesName[] = [];
+  readonly #values: ReadingValue[] = [];
+  #ms = 0;
+  #ns = 0;
+
+  constructor(text: string, options: PointOptions, sink: ReadingSink) {
+    this.#text = text;
+    this.#options = options;
+    this.#sink = sink;
+  }
+
+  /** Returns false if the line is neither a point, nor a comment, nor empty. */
+  readLine(start: number): boolean {
+    this.at = start;
+    if (this.#endsAfterBlanks() || this.#text.charCodeAt(this.at) === HASH) return true;
+    const key = this.#keyOf(this.#until(SPACE, SPACE));
+    if (this.#endsAfterBlanks()) return false;
+    // The fields of a bad line are still read to their end, because a line break in a text must not start a new point.
+    let isValid = key !== null;
+    let count = 0;
+    for (; ; this.at++) {
+      const field = this.#until(EQUALS, COMMA, SPACE);
+      if (this.#text.charCodeAt(this.at) !== EQUALS) return false;
+      this.at++;
+      const value = this.#text.charCodeAt(this.at) === QUOTE ? this.#quoted() : numberOf(this.#word());
+      if (key === null || value === null || field === '' || count === FIELDS_MAX) isValid = false;
+      else {
+        this.#series[count] = key.fields.get(field) ?? this.#seriesOf(key, field);
+        this.#values[count++] = value;
+      }
+      if (this.#text.charCodeAt(this.at) !== COMMA) break;
+    }
+    if (!isValid || !this.#readTime()) return false;
+    if (this.#options.isLossy && this.#text.slice(start, this.at).includes('\ufffd')) return false;
+    for (let index = 0; index < count; index++)
+      this.#sink.add(this.#series[index] as SeriesName, this.#ms, this.#ns, this.#values[index] as ReadingValue);
+    return true;
+  }
+
+  #endsAfterBlanks(): boolean {
+    let code = this.#text.charCodeAt(this.at);
+    while (code === SPACE || code === TAB || code === CR) code = this.#text.charCodeAt(++this.at);
+    return code === LF || this.at >= this.#text.length;
+  }
+
+  /** Reads up to the end of the line, or up to one of these characters without a backslash before it. */
+  #until(first: number, second: number, third = second): string {
+    const text = this.#text;
+    const from = this.at;
+    let at = from;
+    for (; at < text.length; at++) {
+      const code = text.charCodeAt(at);
+      if (code === first || code === second || code === third || code === LF) break;
+      if (code === BACKSLASH && at + 1 < text.length && text.charCodeAt(at + 1) !== LF) at++;
+    }
+    this.at = at;
+    return text.slice(from, at);
+  }
+
+  #word(): string {
+    return this.#until(COMMA, SPACE, CR);
+  }
+
+  #quoted(): string | null {
+    const text = this.#text;
+    for (let at = this.at + 1; at < text.length; at++) {
+      const code = text.charCodeAt(at);
+      if (code === BACKSLASH) at++;
+      else if (code === QUOTE) {
+        const raw = text.slice(this.at + 1, at);
+        this.at = at + 1;
+        return raw.includes('\\') ? raw.replaceAll(/\\(["\\])/g, '$1') : raw;
+      }
+    }
+    return null;
+  }
+
+  #readTime(): boolean {
+    const from = this.at;
+    this.#ms = this.#options.nowMs;
+    this.#ns = 0;
+    if (this.#endsAfterBlanks()) return true;
+    if (this.at === from) return false;
+    const digits = this.#word();
+    if (!stamp.test(digits) || !this.#endsAfterBlanks()) return false;
+    const places = precisions[this.#options.precision];
+    if (places <= 3) this.#ms = Number(digits) * (places < 0 ? -places * 1000 : 10 ** (3 - places));
+    else if (digits[0] === '-') this.#ms = Math.floor(Number(digits) / 10 ** (places - 3));
+    else {
+      this.#ms = Number(digits.slice(0, 3 - places));
+      this.#ns = Number(digits.slice(3 - places)) * (places === 6 ? 1000 : 1);
+    }
+    return true;
+  }
+
+  #keyOf(raw: string): Key | null {
+    let key = this.#keys.get(raw);
+    if (key !== undefined) return key;
+    if (raw.length > KEY_LENGTH_MAX) return null;
+    if (++this.#names > NAMES_KEPT) {
+      this.#keys.clear();
+      this.#names = 0;
+    }
+    key = parseKey(raw);
+    this.#keys.set(raw, key);
+    return key;
+  }
+
+  #seriesOf(key: Key, raw: string): SeriesName {
+    const field = unescaped(raw);
+    const series = { name: `${key.measurement}.${field}${key.tagValues}`, unit: null, origin: key.origin };
+    if (++this.#names <= NAMES_KEPT && raw.length <= KEY_LENGTH_MAX) key.fields.set(raw, series);
+    return series;
+  }
+}
+
+/** The origin holds what the name leaves open: the names of the tags, and where each part of the name ends. */
+function parseKey(raw: string): Key | null {
+  const head = /^(?:[^\\,]|\\.)*/s.exec(raw)?.[0] ?? '';
+  const tags: [name: string, value: string][] = [];
+  const rest = raw.slice(head.length + 1);
+  let length = 0;
+  part.lastIndex = 0;
+  for (let found = part.exec(rest); found !== null; found = part.exec(rest)) {
+    tags.push([unescaped(found[1] as string), unescaped(found[2] as string)]);
+    length = part.lastIndex;
+  }
+  if (head === '' || length < rest.length || (tags.length === 0 && head !== raw)) return null;
+  tags.sort(([left], [right]) => (left < right ? -1 : 1));
+  const measurement = unescaped(head);
+  let [tagValues, origin, last] = ['', String(measurement.length), ''];
+  for (const [name, value] of tags) {
+    if (name === last) return null;
+    last = name;
+    tagValues += ` ${value}`;
+    origin += ` ${name}=${value.length}`;
+  }
+  return { measurement, tagValues, origin, fields: new Map() };
+}
+
+function unescaped(raw: string): string {
+  return raw.includes('\\') ? raw.replaceAll(/\\([ ,=\\])/g, '$1') : raw;
+}
+
+/** Returns NaN for a number that is not finite, and null for a word that is no number. */
+function numberOf(word: string): Exclude<ReadingValue, string> | null {
+  if (float.test(word)) return Number(word);
+  if (!whole.test(word)) return words.get(word) ?? (/^[-+]?(?:nan|inf|infinity)$/i.test(word) ? Number.NaN : null);
+  const number = Number(word.slice(0, -1));
+  return Number.isSafeInteger(number) ? number : { digits: BigInt(word.slice(0, -1)), exponent: 0 };
+}

@@ -1,0 +1,95 @@
+/** The readings that a source brings into its journal, and the way to read them back (docs/spec/sources.md). */
+
+import { type Decimal, formatDecimal, parseDecimal } from '../decimal.ts';
+
+/**
+ * A `number` is finite, and means the shortest decimal that gives this double. A {@link Decimal} is a number that no double holds,
+ * such as a whole number beyond 2^53. Booleans arrive as the numbers 1 and 0.
+ */
+export type ReadingValue = number | Decimal | string;
+
+/** A series keeps the kind and the unit of its first reading. */
+export type SeriesKind = 'number' | 'text';
+
+export interface Series {
+  readonly name: string;
+  readonly kind: SeriesKind;
+  readonly unit: string | null;
+}
+
+export interface SeriesSummary extends Series {
+  /** A reading that arrived twice counts twice. */
+  readonly readings: number;
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** The value at `lastMs`. A long text is cut. */
+  readonly last: string;
+}
+
+export interface SeriesReadings {
+  readonly name: string;
+  /** Nanoseconds since 1970, strictly ascending. */
+  readonly timesNs: BigInt64Array;
+  readonly values: readonly ReadingValue[];
+}
+
+/** A position in a journal. Later arrivals have greater cursors, and 0 lies before everything. */
+export type Cursor = number;
+
+/** The readings that have arrived for one minute of reading time. */
+export interface MinuteArrivals {
+  /** The start of the minute. */
+  readonly minuteMs: number;
+  readonly count: number;
+  readonly lastArrivalMs: number;
+  /** The journal holds all these readings as long as it keeps what lies at or after this position. */
+  readonly firstCursor: Cursor;
+}
+
+export interface JournalReader {
+  /** All series, sorted by name. */
+  series(): Promise<readonly SeriesSummary[]>;
+  /**
+   * Tells what has arrived for these series since `sinceCursor`, in ascending minutes, and the cursor of the journal's end.
+   * Readings before `fromMs` are left out, which saves reading most of a large journal.
+   */
+  arrivals(
+    series: readonly string[],
+    sinceCursor: Cursor,
+    fromMs?: number,
+  ): Promise<{ readonly cursor: Cursor; readonly minutes: readonly MinuteArrivals[] }>;
+  /**
+   * Returns one entry for each of `series`, in the same order, with the readings from `fromMs` up to but without `toMs`.
+   * For a doubled time, the later value wins. With `untilCursor`, what arrived after that cursor is left out.
+   * @throws AppError `JOURNAL_STRETCH_TOO_LARGE`, `JOURNAL_DAMAGED`
+   */
+  read(series: readonly string[], fromMs: number, toMs: number, untilCursor?: Cursor): Promise<readonly SeriesReadings[]>;
+}
+
+/** A series as its source names it. Two series with one name and different `origin` are never merged. */
+export interface SeriesName {
+  readonly name: string;
+  readonly unit: string | null;
+  readonly origin: string;
+}
+
+/** Why something that arrived is not in the journal. */
+export type SetAside = 'unreadable' | 'future' | 'no-time' | 'no-value' | 'long-text' | 'name' | 'other-kind' | 'other-series' | 'too-many';
+
+/** Takes the readings of a source. */
+export interface ReadingSink {
+  /** The time is `ms` whole milliseconds since 1970, and `ns` further nanoseconds. */
+  add(series: SeriesName, ms: number, ns: number, value: ReadingValue): void;
+  setAside(reason: SetAside): void;
+}
+
+export const NS_PER_MS = 1_000_000n;
+
+/** Returns the exact value of a number. */
+export function decimalOfReading(value: number | Decimal): Decimal {
+  return typeof value === 'number' ? (parseDecimal(String(value), '.') as Decimal) : value;
+}
+
+export function textOfReading(value: ReadingValue): string {
+  return typeof value === 'string' ? value : formatDecimal(decimalOfReading(value));
+}

@@ -1,0 +1,47 @@
+/** Checks the user's choice of a new source, and makes its key and its token. */
+
+import { hash, randomBytes } from 'node:crypto';
+import { sourceKindNames, sourceKinds } from '../../../adapters/sources/kinds.ts';
+import { addressInvalid } from '../../../adapters/sources/source-kind.ts';
+import { randomKey } from '../../../adapters/system/keyed-file.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { say } from '../../../base/sentence.ts';
+import type { RequestOf } from '../../../operations/table.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { importPresets, presetNamed, savePreset } from '../datasets/import-presets.ts';
+import { type StoredSource, storedSources } from './stored-sources.ts';
+
+const KEEP_DAYS = 30;
+const KEEP_BYTES = 10_000_000_000;
+
+/** A token is written in hex, so that no configuration file or command line gives it another meaning. */
+export function newToken(kind: StoredSource['kind']): { token: string | null; tokenHash: string | null } {
+  const token = sourceKinds[kind].hasToken ? randomBytes(24).toString('hex') : null;
+  return { token, tokenHash: token && hash('sha256', token) };
+}
+
+/** @throws AppError `SOURCE_EXISTS`, `SOURCE_ADDRESS_INVALID`, `PRESET_UNKNOWN` */
+export async function newSource(documents: Documents, request: RequestOf<'source.add'>) {
+  const { name, url, tls, preset, keepDays = KEEP_DAYS, keepBytes = KEEP_BYTES } = request;
+  const others = await storedSources(documents);
+  if (others.some((other) => other.name === name))
+    throw new AppError('SOURCE_EXISTS', {
+      what: say`There is already a source "${name}".`,
+      consequence: 'Nothing was done.',
+      remedy: 'Choose another name. If the token is lost, make a new one for that source.',
+    });
+  const kind = sourceKindNames.find((each) => sourceKinds[each].takes(url));
+  if (kind === undefined)
+    throw addressInvalid('This kind of address is not known.', 'Give a folder, or an address like influx://127.0.0.1:8086.');
+  for (const each of request.presets ?? []) await savePreset(documents, each);
+  if (preset !== undefined) presetNamed(await importPresets(documents), preset);
+  const address = await (await sourceKinds[kind].load()).source.check({ address: url, tls });
+  const twin = others.find((other) => other.address === address && other.preset === preset);
+  if (twin !== undefined)
+    throw addressInvalid(say`The source "${twin.name}" already has this address.`, 'Use that source, or choose another address.');
+  const { token, tokenHash } = newToken(kind);
+  const id = randomBytes(8).toString('hex');
+  const chosen = { ...(tls && { tls }), ...(preset !== undefined && { preset }) };
+  const source: StoredSource = { name, id, key: randomKey(), kind, address, tokenHash, keepDays, keepBytes, uses: [], ...chosen };
+  return { source, token };
+}

@@ -1,0 +1,70 @@
+/** Builds the views of a source from its journal and its process. */
+
+import type { Journal } from '../../../adapters/journal/journal-reader.ts';
+import { setAsideList } from '../../../adapters/journal/set-aside.ts';
+import { sourceKinds } from '../../../adapters/sources/kinds.ts';
+import type { SourceChild } from '../../../adapters/sources/source-child.ts';
+import { type JournalReader, NS_PER_MS, textOfReading } from '../../../dataset/readings/readings.ts';
+import type { RecentView, SourceView } from '../../../operations/sources.ts';
+import { viewOfError } from '../../hosting/link.ts';
+import type { StoredSource } from './stored-sources.ts';
+
+export async function sourceViewOf(source: StoredSource, journal: Journal, child: SourceChild | undefined): Promise<SourceView> {
+  const { name, kind, address, keepDays, keepBytes } = source;
+  const { series, bytes, lastArrivalMs, setAside } = await journal.contents();
+  const isEmpty = series.length === 0;
+  return {
+    name,
+    kind,
+    address,
+    hasTls: source.tls !== undefined,
+    state: stateOf(source, child, lastArrivalMs),
+    series: series.length,
+    readings: series.reduce((sum, { readings }) => sum + readings, 0),
+    firstMs: isEmpty ? null : Math.min(...series.map(({ firstMs }) => firstMs)),
+    lastMs: isEmpty ? null : Math.max(...series.map(({ lastMs }) => lastMs)),
+    lastArrivalMs,
+    bytes,
+    keepDays,
+    keepBytes,
+    setAside: setAsideList(setAside),
+    obstacle: child?.obstacle ? viewOfError(child.obstacle) : null,
+  };
+}
+
+function stateOf({ kind }: StoredSource, child: SourceChild | undefined, lastArrivalMs: number | null): SourceView['state'] {
+  if (child === undefined) return 'stopped';
+  const code = child.obstacle?.code;
+  if (code === 'JOURNAL_FULL' || code === 'DISK_FULL') return 'full';
+  if (code !== undefined && (!child.isRunning || code === 'DISK_NOT_WRITABLE' || code === 'SOURCE_ADDRESS_INVALID')) return 'failed';
+  if (lastArrivalMs === null) return 'waiting';
+  return Date.now() - lastArrivalMs > sourceKinds[kind].silentMinutes * 60_000 ? 'silent' : 'receiving';
+}
+
+/** Returns a chart of the last `spanMs` before the newest reading of these series. */
+export async function recentOf(journal: JournalReader, names: readonly string[], spanMs: number, steps: number): Promise<RecentView> {
+  const known = (await journal.series()).filter(({ name }) => names.includes(name));
+  if (known.length === 0) return { timesMs: [], series: names.map((name) => ({ name, least: [], mean: [], greatest: [] })) };
+  const stepMs = Math.ceil(spanMs / steps);
+  // The steps lie on a fixed grid, so a live chart does not flicker.
+  const toMs = (Math.floor(Math.max(...known.map(({ lastMs }) => lastMs)) / stepMs) + 1) * stepMs;
+  const fromMs = toMs - steps * stepMs;
+  const series = (await journal.read(names, fromMs, toMs)).map(({ name, timesNs, values }) => {
+    const [least, mean, greatest] = [0, 1, 2].map(() => new Array<number | null>(steps).fill(null)) as [Steps, Steps, Steps];
+    const counts = new Uint32Array(steps);
+    for (const [index, value] of values.entries()) {
+      if (typeof value === 'string') continue;
+      const number = typeof value === 'number' ? value : Number(textOfReading(value));
+      const step = Math.floor((Number((timesNs[index] as bigint) / NS_PER_MS) - fromMs) / stepMs);
+      const count = (counts[step] as number) + 1;
+      counts[step] = count;
+      least[step] = Math.min(least[step] ?? number, number);
+      greatest[step] = Math.max(greatest[step] ?? number, number);
+      mean[step] = (mean[step] ?? 0) * (1 - 1 / count) + number / count;
+    }
+    return { name, least, mean, greatest };
+  });
+  return { timesMs: Array.from({ length: steps }, (_, step) => fromMs + step * stepMs), series };
+}
+
+type Steps = (number | null)[];

@@ -1,0 +1,228 @@
+/** Keeps a member's sources going, and gives feeds their journals (docs/spec/sources.md). */
+
+import { rm } from 'node:fs/promises';
+import { Journal } from '../../../adapters/journal/journal-reader.ts';
+import { sourceKinds } from '../../../adapters/sources/kinds.ts';
+import { SourceChild } from '../../../adapters/sources/source-child.ts';
+import type { SourceOrder } from '../../../adapters/sources/source-process.ts';
+import { keepDoing } from '../../../adapters/system/polling.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import { type Said, say } from '../../../base/sentence.ts';
+import type { Cursor, JournalReader } from '../../../dataset/readings/readings.ts';
+import { matches, pageOf } from '../../../operations/page.ts';
+import type { sourceOperations } from '../../../operations/sources.ts';
+import { importPresets } from '../datasets/import-presets.ts';
+import type { Answers, Member } from '../member.ts';
+import type { OnFault, Part } from '../part.ts';
+import { newSource, newToken } from './new-source.ts';
+import { recentOf, sourceViewOf } from './source-views.ts';
+import { placeOf, type StoredSource, saveSources, sourceNamed, storedSources } from './stored-sources.ts';
+
+export type { JournalReader };
+
+export interface Sources extends Part<keyof typeof sourceOperations> {
+  /** @throws AppError `SOURCE_UNKNOWN` */
+  journalOf(name: string): Promise<JournalReader>;
+  /** Calls `listener` after readings have reached the disk, at most once a second for each source. Returns a function that ends this. */
+  onArrival(listener: (name: string) => void): () => void;
+  /** Stores that `feed` needs all that lies at or after `cursor`. The journal keeps it, and the source cannot be removed. */
+  use(name: string, feed: string, cursor: Cursor): Promise<void>;
+  release(name: string, feed: string): Promise<void>;
+}
+
+const WATCH_MS = 5000;
+/** A source that fails again and again is reported once in this time. */
+const NOTICE_MS = 6 * 3_600_000;
+
+interface Running {
+  readonly child: SourceChild;
+  order: string;
+  /** The last arrival or the start, on the steady clock. Infinite if the source never had readings, or its silence was reported. */
+  heardMs: number;
+  readonly noticedMs: Map<string, number>;
+}
+
+export function openSources(member: Member, onFault: OnFault): Sources {
+  return new HomeSources(member, onFault);
+}
+
+class HomeSources implements Sources {
+  readonly #member: Member;
+  readonly #onFault: OnFault;
+  readonly #inTurn = takeTurns();
+  readonly #journals = new Map<string, Journal>();
+  readonly #running = new Map<string, Running>();
+  readonly #listeners = new Set<(name: string) => void>();
+  #watching: Promise<void> | undefined;
+  #hasBegun = false;
+
+  constructor(member: Member, onFault: OnFault) {
+    this.#member = member;
+    this.#onFault = onFault;
+  }
+
+  readonly answers: Answers<keyof typeof sourceOperations> = {
+    'source.add': (request) =>
+      this.#inTurn(async () => {
+        const { source, token } = await newSource(this.#documents, request);
+        await saveSources(this.#documents, [...(await storedSources(this.#documents)), source]);
+        await this.#run(source);
+        this.#member.changed('sources');
+        return { ...(await this.#view(source)), token };
+      }),
+    'source.list': async () => Promise.all((await storedSources(this.#documents)).map((source) => this.#view(source))),
+    'source.get': async ({ name }) => this.#view(await sourceNamed(this.#documents, name)),
+    'source.renewToken': async ({ name }) => {
+      const { token, tokenHash } = newToken((await sourceNamed(this.#documents, name)).kind);
+      return { ...(await this.#view(await this.#change(name, (source) => ({ ...source, tokenHash })))), token };
+    },
+    'source.series': async ({ name, search, ...page }) => {
+      const found = (await (await this.journalOf(name)).series()).filter((series) => matches(search, series.name, series.unit));
+      const { items, total } = pageOf(found, page);
+      return { items: items.map(({ firstMs: _, ...series }) => series), total };
+    },
+    'source.recent': async ({ name, series, spanMs, steps }) => recentOf(await this.journalOf(name), series, spanMs, steps),
+    'source.remove': ({ name }) => this.#inTurn(() => this.#remove(name)),
+  };
+
+  async journalOf(name: string): Promise<JournalReader> {
+    return this.#journal(await sourceNamed(this.#documents, name));
+  }
+
+  onArrival(listener: (name: string) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  async use(name: string, feed: string, cursor: Cursor): Promise<void> {
+    await this.#change(name, (source) =>
+      source.uses.some((use) => use.feed === feed && use.cursor === cursor)
+        ? source
+        : { ...source, uses: [...source.uses.filter((use) => use.feed !== feed), { feed, cursor }] },
+    );
+  }
+
+  async release(name: string, feed: string): Promise<void> {
+    const source = (await storedSources(this.#documents)).find((each) => each.name === name);
+    if (source?.uses.some((use) => use.feed === feed))
+      await this.#change(name, (stored) => ({ ...stored, uses: stored.uses.filter((use) => use.feed !== feed) }));
+  }
+
+  /** Resolves when each source listens, or has failed to. */
+  async begin(): Promise<void> {
+    this.#hasBegun = true;
+    await this.#inTurn(async () => Promise.all((await storedSources(this.#documents)).map((source) => this.#run(source))));
+  }
+
+  async close(): Promise<void> {
+    this.#hasBegun = false;
+    await Promise.all([...this.#running.values()].map(({ child }) => child.stop()));
+    await this.#watching;
+    await this.#inTurn.idle();
+  }
+
+  get #documents() {
+    return this.#member.participant.documents;
+  }
+
+  #journal(source: StoredSource): Journal {
+    const journal = this.#journals.get(source.id) ?? new Journal(placeOf(this.#member.participant.home, source));
+    this.#journals.set(source.id, journal);
+    return journal;
+  }
+
+  #view(source: StoredSource) {
+    return sourceViewOf(source, this.#journal(source), this.#running.get(source.id)?.child);
+  }
+
+  #change(name: string, change: (source: StoredSource) => StoredSource): Promise<StoredSource> {
+    return this.#inTurn(async () => {
+      const before = await sourceNamed(this.#documents, name);
+      const after = change(before);
+      if (after === before) return after;
+      const all = (await storedSources(this.#documents)).map((source) => (source.name === name ? after : source));
+      await saveSources(this.#documents, all);
+      await this.#run(after);
+      return after;
+    });
+  }
+
+  async #remove(name: string): Promise<Record<string, never>> {
+    const source = await sourceNamed(this.#documents, name);
+    const [use] = source.uses;
+    if (use !== undefined)
+      throw new AppError('SOURCE_IN_USE', {
+        what: say`The feed "${use.feed}" uses this source.`,
+        consequence: 'Nothing was removed.',
+        remedy: 'End that feed first.',
+      });
+    await this.#running.get(source.id)?.child.stop();
+    this.#running.delete(source.id);
+    this.#journals.delete(source.id);
+    // The journal goes first. After a crash between the two steps, the source is still listed and can be removed again.
+    await rm(placeOf(this.#member.participant.home, source).folder, { recursive: true, force: true, maxRetries: 5 });
+    const others = (await storedSources(this.#documents)).filter(({ id }) => id !== source.id);
+    await saveSources(this.#documents, others);
+    this.#member.changed('sources');
+    return {};
+  }
+
+  /** Starts the source's process, or tells it what has changed. Does nothing before {@link begin}. */
+  async #run(source: StoredSource): Promise<void> {
+    if (!this.#hasBegun) return;
+    const { kind, address, tls, tokenHash, preset, keepDays, keepBytes, uses } = source;
+    const order: SourceOrder = {
+      kind,
+      place: placeOf(this.#member.participant.home, source),
+      retention: { keepDays, keepBytes, neededFrom: uses.length === 0 ? null : Math.min(...uses.map(({ cursor }) => cursor)) },
+      settings: { address, tls, tokenHash, preset, presets: kind === 'folder' ? await importPresets(this.#documents) : [] },
+    };
+    const running = this.#running.get(source.id) ?? (await this.#start(source, order));
+    if (running === undefined || running.order === JSON.stringify(order)) return;
+    running.order = JSON.stringify(order);
+    await running.child.update(order);
+  }
+
+  async #start(source: StoredSource, order: SourceOrder): Promise<Running | undefined> {
+    const { lastArrivalMs } = await this.#journal(source).contents();
+    if (!this.#hasBegun) return undefined;
+    const child = new SourceChild(order, {
+      onArrival: () => {
+        running.heardMs = performance.now();
+        this.#member.changed('sources');
+        for (const listener of this.#listeners) listener(source.name);
+      },
+      onChange: () => {
+        this.#member.changed('sources');
+        if (child.obstacle !== null) this.#notice(source, running, child.obstacle.code, child.obstacle.sentences.what);
+      },
+    });
+    const running: Running = { child, order: '', heardMs: lastArrivalMs === null ? Infinity : performance.now(), noticedMs: new Map() };
+    this.#running.set(source.id, running);
+    const pace = { everyMs: WATCH_MS, signal: this.#member.closing };
+    this.#watching ??= keepDoing(() => this.#inTurn(() => this.#watch()), this.#onFault, pace);
+    return running;
+  }
+
+  /** Passes on new presets, and reports sources that have fallen silent. */
+  async #watch(): Promise<void> {
+    for (const source of await storedSources(this.#documents)) {
+      await this.#run(source);
+      const running = this.#running.get(source.id);
+      const { silentMinutes } = sourceKinds[source.kind];
+      if (running === undefined || performance.now() - running.heardMs < silentMinutes * 60_000) continue;
+      running.heardMs = Infinity;
+      this.#member.changed('sources');
+      this.#notice(source, running, 'silent', say`No reading has arrived for ${silentMinutes} minutes.`);
+    }
+  }
+
+  #notice({ name }: StoredSource, { noticedMs }: Running, topic: string, body: Said): void {
+    if (performance.now() - (noticedMs.get(topic) ?? -Infinity) < NOTICE_MS) return;
+    noticedMs.set(topic, performance.now());
+    this.#member.host.log(`source ${name}: ${topic}`);
+    const title = say`The source "${name}" needs attention`;
+    this.#member.host.tell('notice', { about: { kind: 'source', id: name, side: 'owner' }, title, body });
+  }
+}

@@ -1,0 +1,56 @@
+/** The sealed document that lists a home's sources, with the keys of their journals. */
+
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { JournalPlace } from '../../../adapters/journal/segment.ts';
+import { sourceKindNames } from '../../../adapters/sources/kinds.ts';
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+
+const documentName = 'sources';
+
+const storedSource = z.strictObject({
+  name: z.string(),
+  /** The name of the journal's folder. */
+  id: z.string().regex(/^[0-9a-f]{16}$/),
+  key: z.string().regex(/^0x[0-9a-f]{64}$/),
+  kind: z.enum(sourceKindNames),
+  address: z.string(),
+  tls: z.strictObject({ certificate: z.string(), key: z.string() }).optional(),
+  tokenHash: z.string().nullable(),
+  preset: z.string().optional(),
+  keepDays: z.int(),
+  keepBytes: z.int(),
+  uses: z.array(z.strictObject({ feed: z.string(), cursor: z.int().min(0) })),
+});
+export type StoredSource = z.infer<typeof storedSource>;
+const documentShape = z.strictObject({ version: z.literal(1), sources: z.array(storedSource) });
+
+export async function storedSources(documents: Documents): Promise<readonly StoredSource[]> {
+  return (await documents.load(documentName, documentShape))?.sources ?? [];
+}
+
+export function saveSources(documents: Documents, sources: readonly StoredSource[]): Promise<void> {
+  return documents.save(documentName, documentShape, { version: 1, sources: [...sources] });
+}
+
+/** @throws AppError `SOURCE_UNKNOWN` */
+export async function sourceNamed(documents: Documents, name: string): Promise<StoredSource> {
+  const found = (await storedSources(documents)).find((source) => source.name === name);
+  if (found !== undefined) return found;
+  throw new AppError(
+    'SOURCE_UNKNOWN',
+    {
+      what: say`There is no source "${name}".`,
+      consequence: 'Nothing was done.',
+      remedy: 'Look at the list of sources, and check the name.',
+    },
+    { data: { name } },
+  );
+}
+
+export function placeOf(home: string, { id, key }: StoredSource): JournalPlace {
+  return { folder: join(home, 'journals', id), key: key as Hex };
+}
