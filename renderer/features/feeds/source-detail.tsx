@@ -84,7 +84,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
             ))}
           </Notice>
         )}
-        {kind === 'influx' && (token !== null || series === 0) && <Configuration address={source.address} token={token} />}
+        {kind === 'influx' && (token !== null || series === 0) && <Configuration source={source} token={token} />}
         {series === 0 && state === 'waiting' && <Notice>{t(`source.waiting.${kind}`)}</Notice>}
         <Facts source={source} />
         {series > 0 && <Series name={name} />}
@@ -106,9 +106,9 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
   );
 }
 
-function Configuration({ address, token }: { readonly address: string; readonly token: string | null }) {
+function Configuration({ source, token }: { readonly source: SourceView; readonly token: string | null }) {
   const t = useTexts('feeds');
-  const text = telegrafConfiguration(address, token ?? '…', t('telegraf.host'));
+  const text = telegrafConfiguration(source, token ?? '…', t('telegraf.host'));
   const copy = () => call('app.copy', { text }).then(() => toast({ text: t('telegraf.copied'), kind: 'success' }), toastError);
   return (
     <Section

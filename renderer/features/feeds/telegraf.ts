@@ -1,4 +1,5 @@
 /** Tells a machine how to reach a source that listens for InfluxDB's write API. */
+import type { SourceView } from '../../../core/operations/sources.ts';
 
 /** Returns whether a host and port, such as `127.0.0.1:8086`, can be reached only from this computer. */
 export function isLoopback(address: string): boolean {
@@ -6,12 +7,15 @@ export function isLoopback(address: string): boolean {
 }
 
 /** A listener on all interfaces has no one name, so `host` stands for it. */
-export function telegrafConfiguration(sourceUrl: string, token: string, host: string): string {
-  const [, scheme = '', address = sourceUrl] = /^(\w+):\/\/(.*)$/.exec(sourceUrl) ?? [];
-  const isPlain = isLoopback(address) && !scheme.endsWith('s');
+export function telegrafConfiguration(
+  { address: url, hasTls }: Pick<SourceView, 'address' | 'hasTls'>,
+  token: string,
+  host: string,
+): string {
+  const address = url.replace(/^\w+:\/\//, '');
   return [
     '[[outputs.influxdb_v2]]',
-    `  urls = ["${isPlain ? 'http' : 'https'}://${address.replace(/^(?:0\.0\.0\.0|\[::\])/, host)}"]`,
+    `  urls = ["${hasTls ? 'https' : 'http'}://${address.replace(/^(?:0\.0\.0\.0|\[::\])/, host)}"]`,
     `  token = "${token}"`,
     '  organization = "vouchsafe"',
     '  bucket = "vouchsafe"',

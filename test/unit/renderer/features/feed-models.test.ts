@@ -60,9 +60,8 @@ test('the live chart joins the readings of a slow machine, and keeps a real gap'
 test.each([
   ['influx://127.0.0.1:8086', 'http://127.0.0.1:8086'],
   ['influx://0.0.0.0:8086', 'https://HOST:8086'],
-  ['influx://localhost.example:8086', 'https://localhost.example:8086'],
-])('Telegraf reaches %s at %s', (source, url) => {
-  expect(telegrafConfiguration(source, 'secret', 'HOST')).toContain(`urls = ["${url}"]`);
+])('Telegraf reaches %s at %s', (address, url) => {
+  expect(telegrafConfiguration({ address, hasTls: url.startsWith('https') }, 'secret', 'HOST')).toContain(`urls = ["${url}"]`);
 });
 
 test('any name or link fits into one segment of a route', () => {
