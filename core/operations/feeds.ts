@@ -11,6 +11,8 @@ import { requirementWordsView } from './requests.ts';
 import { address, errorView, id32, line, nothing, said, shortName, wei } from './shapes.ts';
 import { seriesName, sourceRef } from './sources.ts';
 
+export const WAIT_SECONDS_MAX = 30 * 86_400;
+
 const feedRef = z.strictObject({ name: shortName });
 
 /** A series as a column. The title defaults to the series' name, and the unit to the one that the source knows. */
@@ -37,8 +39,10 @@ export const feedChoice = feedRef.extend({
   between: z.array(z.strictObject({ title: z.string(), low: z.string().max(100), high: z.string().max(100) })),
   minRows: z.int().min(1).optional(),
   checkOnDelivery: z.boolean(),
-  graceSeconds: z.int().min(0).optional(),
-  waitSeconds: z.int().min(0).optional(),
+  /** Whether the listing shows a chart of a past period. The default is true. */
+  chart: z.boolean().optional(),
+  graceSeconds: z.int().min(0).max(WAIT_SECONDS_MAX).optional(),
+  waitSeconds: z.int().min(0).max(WAIT_SECONDS_MAX).optional(),
   keepDays: z.int().min(1).optional(),
   admits: admitted,
   pseudonymIndex: z.int().min(0),
@@ -79,6 +83,8 @@ export const feedView = z.strictObject({
   late: z.int(),
   /** The latest 48 periods, oldest first. */
   recent: z.array(feedPeriodView),
+  /** False if no program keeps this home going. */
+  isKeptGoing: z.boolean(),
   obstacle: errorView.nullable(),
 });
 export type FeedView = z.infer<typeof feedView>;
@@ -119,6 +125,7 @@ export const feedOperations = {
       datasetName: z.string().optional(),
       pseudonymIndex: z.int().min(0),
     }),
-    datasetView,
+    /** `rounded` has the titles of the columns that could not keep all digits. */
+    datasetView.extend({ rounded: z.array(line(300)) }),
   ),
 } as const;

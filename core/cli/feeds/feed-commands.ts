@@ -1,8 +1,74 @@
-/** Defines `vouchsafe feed ...`. */
-import { Command } from 'commander';
+/** Defines `vouchsafe feed ...` and `vouchsafe source import`. */
+import { Command, Option } from 'commander';
+import { licenceNames } from '../../base/licences.ts';
+import { homeCommand } from '../home-command.ts';
+
+const actions = () => import('./feed-actions.ts');
+
+const withColumns = (command: Command, flag: string, help: string, isRequired = false) =>
+  command
+    .addOption(new Option(`${flag} <series...>`, `${help}, each as SERIES or SERIES=TITLE`).makeOptionMandatory(isRequired))
+    .option('--unit <title=unit...>', 'the units of columns, such as temperature=°C');
+
+const withPromises = (command: Command) =>
+  command
+    .option('--description <text>', 'what the data is, for the catalogue')
+    .option('--keywords <words...>', 'words that help buyers find the feed')
+    .addOption(new Option('--licence <name>', 'a standard licence as the terms of use').choices(licenceNames).conflicts('termsFile'))
+    .option('--terms-file <file>', 'a text file with your own terms of use');
 
 export function feedCommand(): Command {
-  return new Command('feed');
+  const feed = new Command('feed').description("sell a source's series period by period");
+  const named = (name: string, description: string) => homeCommand(feed, name, description).argument('<name>', 'name of the feed');
+  const add = named('add', 'start a feed, and publish its listing').requiredOption('--source <name>', 'the source of the readings');
+  withColumns(add, '--columns', 'the series to sell', true)
+    .requiredOption('--period <length>', 'the length of a period, from 15min to 1d')
+    .requiredOption('--price <coins>', 'the price of one period; 0 is free')
+    .option('--zone <zone>', 'the time zone that periods of a day follow (default: UTC)')
+    .option('--every <length>', 'make one row for each interval, such as 10s')
+    .option('--take <which>', 'the value of an interval: mean, min, max or last')
+    .option('--from <time>', 'a time in the first period (default: the first whole period of the source)')
+    .option('--between <title=low..high...>', 'promise that all values of a column lie in a range')
+    .option('--min-rows <number>', 'promise this many rows in each period')
+    .option('--check-on-delivery', 'do not prove every reading; buyers check them after delivery')
+    .option('--grace <length>', 'close a period only after nothing has arrived for it for this long (default: 1min)')
+    .option('--wait <length>', 'without a later reading, close a period this long after its end (default: 1h)')
+    .option('--keep-days <number>', 'delete a period this many days after it has closed (default: 90)')
+    .addOption(new Option('--ask-me', 'sell only to buyers whom you approve').conflicts('unlisted'))
+    .option('--unlisted', 'sell only to those who have the link')
+    .option('--no-chart', 'show no chart of a past period in the listing');
+  withPromises(add)
+    .option('--pseudonym <index>', 'the pseudonym that sells', '0')
+    .option('--dry-run', 'only show what the feed would do')
+    .action(async (name, options) => (await actions()).add(name, options));
+  const change = named('change', 'make a new version of the listing; subscribers keep their price and terms');
+  withPromises(withColumns(change.option('--price <coins>', 'the new price of one period'), '--add-columns', 'further series'))
+    .addOption(new Option('--no-terms', 'remove the terms of use').conflicts(['licence', 'termsFile']))
+    .action(async (name, options) => (await actions()).change(name, options));
+  homeCommand(feed, 'list', 'list your feeds').action(async (options) => (await actions()).list(options));
+  named('show', 'show a feed with its periods, subscribers and earnings')
+    .option('--all', 'show all periods that the feed keeps, not only the latest 48')
+    .action(async (name, options) => (await actions()).show(name, options));
+  for (const [step, description] of [
+    ['pause', 'stop closing and offering periods; the source keeps the readings'],
+    ['resume', 'go on with a paused feed'],
+    ['end', 'end a feed for good; deliveries that are bought still finish'],
+  ] as const)
+    named(step, description).action(async (name, options) => (await actions()).steer(step, name, options));
+  named('approve', 'let a buyer subscribe to a feed that has --ask-me')
+    .argument('<buyer>', 'address of the buyer, from feed show')
+    .option('--refuse', 'refuse the buyer instead')
+    .action(async (name, buyer, options) => (await actions()).approve(name, buyer, options));
+  return feed;
 }
 
-export function addSourceImportCommand(_source: Command): void {}
+export function addSourceImportCommand(source: Command): void {
+  const command = homeCommand(source, 'import', "make a dataset from a stretch of a source's readings")
+    .argument('<name>', 'name of the source')
+    .requiredOption('--from <time>', 'the start of the stretch')
+    .requiredOption('--to <time>', 'the end of the stretch, which is left out');
+  withColumns(command, '--columns', 'the series (default: all)')
+    .option('--name <name>', 'name of the dataset')
+    .option('--pseudonym <index>', 'the pseudonym that owns the dataset', '0')
+    .action(async (name, options) => (await actions()).importStretch(name, options));
+}

@@ -51,7 +51,7 @@ interface Grouped {
 /**
  * Returns null if there is no reading. `readings` has one entry for each of `wanted`.
  * A series without readings becomes an empty text column.
- * @throws AppError `READINGS_TOO_MANY`, `READINGS_TOO_LARGE`
+ * @throws AppError `READINGS_TOO_MANY`, `READINGS_TOO_LARGE`, `READINGS_NOT_NUMBERS`
  */
 export function tableOfReadings(wanted: readonly SeriesColumn[], readings: readonly SeriesReadings[], rule: RowRule): MadeTable | null {
   const groups = readings.map(({ timesNs }) => grouped(timesNs, rule));
@@ -72,6 +72,12 @@ export function tableOfReadings(wanted: readonly SeriesColumn[], readings: reado
       for (const [group, end] of ends.entries()) cells[rowOf[group] as number] = textOfReading(values[end - 1] as ReadingValue);
       return { column: { kind: 'text', title: column.title, unit: '', decimals: 0, rounded: false } as const, cells };
     }
+    if (values.some((value) => typeof value === 'string'))
+      throw new AppError('READINGS_NOT_NUMBERS', {
+        what: say`The series of "${column.title}" holds texts, and its column is one of numbers.`,
+        consequence: 'No dataset was made. The source keeps the readings.',
+        remedy: 'Check the sensor, or leave this series out.',
+      });
     const { integers, ...stored } = numbersOf(column, values as readonly (number | Decimal)[], ends, rule.every?.take ?? 'last');
     const cells = new BigInt64Array(rows).fill(EMPTY);
     for (const [group, integer] of integers.entries()) cells[rowOf[group] as number] = integer;

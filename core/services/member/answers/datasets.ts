@@ -119,7 +119,7 @@ async function datasetSummary(member: Member): Promise<ResponseOf<'dataset.summa
 }
 
 /** @throws AppError `DATASET_UNKNOWN` */
-async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> {
+export async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> {
   const work = await datasetNamed(member.participant, datasetId);
   return viewOf(member, work, (await sales(member.participant)).filter((offer) => offer.datasetId === datasetId).length);
 }

@@ -1,0 +1,100 @@
+/** Reads the options of the commands on feeds. */
+import { textFile } from '../../adapters/system/text-file.ts';
+import { type Licence, licences } from '../../base/licences.ts';
+import { say } from '../../base/sentence.ts';
+import { intervalUnits } from '../../dataset/table/intervals.ts';
+import { type FeedChoice, WAIT_SECONDS_MAX } from '../../operations/feeds.ts';
+import type { Call } from '../../services/member/member.ts';
+import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber, zoneArgument } from '../arguments.ts';
+import { everyOf } from '../datasets/cut-action.ts';
+import type { HomeOptions } from '../unlock.ts';
+
+export interface PromiseOptions extends HomeOptions {
+  readonly description?: string;
+  readonly keywords?: string[];
+  readonly licence?: Licence;
+  readonly termsFile?: string;
+  readonly unit?: readonly string[];
+}
+
+export interface AddOptions extends PromiseOptions, Partial<Record<TextOption, string>> {
+  readonly source: string;
+  readonly columns: readonly string[];
+  readonly period: string;
+  readonly price: string;
+  readonly between?: readonly string[];
+  readonly checkOnDelivery?: boolean;
+  readonly askMe?: boolean;
+  readonly unlisted?: boolean;
+  readonly chart: boolean;
+  readonly pseudonym: string;
+  readonly dryRun?: boolean;
+}
+type TextOption = 'zone' | 'every' | 'take' | 'from' | 'minRows' | 'grace' | 'wait' | 'keepDays';
+
+const given = <Value>(text: string | undefined, read: (text: string) => Value) => (text === undefined ? undefined : read(text));
+
+/** Returns the choice without its columns, which need the source's series. */
+export async function choiceOf(name: string, options: AddOptions): Promise<Omit<FeedChoice, 'columns'>> {
+  const zone = given(options.zone, (text) => zoneArgument(text, '--zone'));
+  return {
+    name,
+    source: options.source,
+    ...(await promisesOf(options)),
+    price: String(parseCoins(options.price, '--price')),
+    periodSeconds: secondsOf(options.period, '--period'),
+    zone: zone?.name,
+    every: everyOf(options),
+    fromMs: given(options.from, (text) => timeArgument(text, '--from', 'start', zone).atMs),
+    between: (options.between ?? []).map(rangeOf),
+    minRows: given(options.minRows, (text) => wholeNumber(text, '--min-rows', 1)),
+    checkOnDelivery: options.checkOnDelivery === true,
+    chart: options.chart,
+    graceSeconds: given(options.grace, (text) => secondsOf(text, '--grace')),
+    waitSeconds: given(options.wait, (text) => secondsOf(text, '--wait')),
+    keepDays: given(options.keepDays, (text) => wholeNumber(text, '--keep-days', 1)),
+    admits: options.unlisted ? 'link' : options.askMe ? 'approved' : 'all',
+    pseudonymIndex: wholeNumber(options.pseudonym, '--pseudonym'),
+  };
+}
+
+export async function promisesOf({ description, keywords, licence, termsFile }: PromiseOptions) {
+  const terms = licence === undefined ? await given(termsFile, (path) => textFile(path, say`the terms of use`)) : licences[licence];
+  return { description, keywords, terms };
+}
+
+function secondsOf(text: string, option: string): number {
+  const [, count, unit] = /^(\d{1,8}) ?(s|min|h|d)$/.exec(text.trim() === '0' ? '0s' : text.trim()) ?? [];
+  const seconds = (Number(count) * intervalUnits[unit as keyof typeof intervalUnits]) / 1000;
+  if (seconds <= WAIT_SECONDS_MAX) return seconds;
+  throw argumentInvalid(`${option} takes a length of at most 30d, such as 30s, 15min or 1h, not "${text}"`);
+}
+
+function rangeOf(text: string): FeedChoice['between'][number] {
+  const [, title, low, high] = /^(.+)=([^=]+?)(?<!\.)\.\.(?!\.)([^=]+)$/s.exec(text) ?? [];
+  if (title === undefined || low === undefined || high === undefined)
+    throw argumentInvalid(`--between takes TITLE=LOW..HIGH, such as temperature=-10..80, not "${text}"`);
+  return { title, low: numberArgument(low, '--between'), high: numberArgument(high, '--between') };
+}
+
+/** Reads each `SERIES=TITLE`. A series' name may contain `=`, so the longest beginning that names a series counts. */
+export async function columnsOf(call: Call, source: string, texts: readonly string[], units: readonly string[] = []) {
+  const columns: FeedChoice['columns'] = [];
+  for (const text of texts) {
+    const ends = [...text.matchAll(/=/g)].map(({ index }) => index);
+    const found = ends.length === 0 ? [] : (await call('source.series', { name: source, search: text.slice(0, ends[0]) })).items;
+    const end = [...ends, text.length].findLast((at) => found.some(({ name }) => name === text.slice(0, at))) ?? ends[0] ?? text.length;
+    if (end === 0 || end > 300 || text.length - end > 300)
+      throw argumentInvalid(`A column is SERIES or SERIES=TITLE, each of at most 300 characters, not "${text}"`);
+    columns.push({ series: text.slice(0, end), title: end === text.length ? undefined : text.slice(end + 1) });
+  }
+  for (const text of units) {
+    const end = text.lastIndexOf('=');
+    const column = end < 0 ? undefined : columns.find(({ series, title = series }) => title === text.slice(0, end));
+    if (column === undefined || text.length - end > 100)
+      throw argumentInvalid(`--unit takes TITLE=UNIT with the title of a chosen column, not "${text}"`);
+    if (column.unit !== undefined) throw argumentInvalid(`--unit names the column "${text.slice(0, end)}" twice`);
+    column.unit = text.slice(end + 1);
+  }
+  return columns;
+}

@@ -1,0 +1,230 @@
+/**
+ * Keeps one feed going: closes its periods when they are due, supplies its listing, and deletes old periods.
+ * Invariants: a period closes once, and only after the feed has adopted what the chain has. All changes take turns.
+ */
+import { isAppError } from '../../../base/app-error.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import { say } from '../../../base/sentence.ts';
+import type { ErrorView } from '../../../operations/shapes.ts';
+import { viewOfError } from '../../hosting/link.ts';
+import { POLL_MS } from '../chain-watch.ts';
+import { keptListing, newestOf } from '../listings/own.ts';
+import type { Selling } from '../listings/selling.ts';
+import type { Member } from '../member.ts';
+import type { OnFault } from '../part.ts';
+import type { Sources } from '../sources/sources.ts';
+import { adoptPeriods } from './adoption.ts';
+import { ClosedPeriods } from './closed-periods.ts';
+import { OpenPeriods } from './open-periods.ts';
+import { periodTable } from './period-table.ts';
+import { feedDocument, feedSchema, type StoredFeed } from './stored.ts';
+
+export interface FeedPorts {
+  readonly member: Member;
+  readonly onFault: OnFault;
+  readonly sources: Sources;
+  readonly selling: Selling;
+}
+
+/** The pause before the feed tries again to fetch the data of a record. It is also how often a quiet feed frees its journal. */
+const SLOW_MS = 10 * 60_000;
+
+export class Feed {
+  readonly closed: ClosedPeriods;
+  readonly open: OpenPeriods;
+  readonly #ports: FeedPorts;
+  readonly #inTurn = takeTurns();
+  #stored: StoredFeed;
+  #obstacle: ErrorView | null = null;
+  #begunAtMs: number | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #isWanted = false;
+  #adoption: { readonly atMs: number; readonly isComplete: boolean } | undefined;
+  #placeSavedAtMs: number | undefined;
+
+  private constructor(ports: FeedPorts, stored: StoredFeed, closed: ClosedPeriods) {
+    this.#ports = ports;
+    this.#stored = stored;
+    this.closed = closed;
+    this.open = new OpenPeriods(closed);
+  }
+
+  static async load(ports: FeedPorts, stored: StoredFeed): Promise<Feed> {
+    const feed = new Feed(ports, stored, await ClosedPeriods.load(ports.member, stored.listingId));
+    const isSelling = () => feed.#stored.state === 'running' && feed.#adoption !== undefined;
+    ports.selling.supply(stored.listingId, { next: (wanted) => (isSelling() ? feed.closed.onSale(feed.#stored, wanted) : []) });
+    return feed;
+  }
+
+  get stored(): StoredFeed {
+    return this.#stored;
+  }
+
+  get obstacle(): ErrorView | null {
+    return this.#obstacle;
+  }
+
+  get hasBegun(): boolean {
+    return this.#begunAtMs !== undefined;
+  }
+
+  begin(): void {
+    this.#begunAtMs = this.#ports.member.participant.clock.nowMs();
+    this.wake();
+  }
+
+  /** Takes the next step as soon as the current one has ended. Does nothing before {@link begin}. */
+  wake(): void {
+    if (this.#begunAtMs === undefined || this.#isWanted || this.#ports.member.closing.aborted) return;
+    this.#isWanted = true;
+    clearTimeout(this.#timer);
+    void this.#inTurn(async () => {
+      this.#isWanted = false;
+      const pauseMs = await this.#attempt();
+      clearTimeout(this.#timer);
+      // A timer does not follow a clock that jumps, so no pause is long.
+      if (!this.#ports.member.closing.aborted) this.#timer = setTimeout(() => this.wake(), Math.min(pauseMs, POLL_MS.quiet));
+    });
+  }
+
+  /** Learns which periods are open. The background work does that by itself. */
+  async refresh(): Promise<void> {
+    if (this.#begunAtMs === undefined && this.#stored.state !== 'ended') await this.#inTurn(() => this.#look());
+  }
+
+  /** Stores a change. No period closes while `edit` runs. */
+  async change(edit: (stored: StoredFeed) => StoredFeed | Promise<StoredFeed>): Promise<void> {
+    try {
+      await this.#inTurn(async () => {
+        await this.#save(await edit(this.#stored));
+        await this.#savePlace();
+      });
+    } finally {
+      this.#ports.member.changed('feeds');
+      this.#ports.selling.wake(this.#stored.listingId);
+      this.wake();
+    }
+  }
+
+  async close(): Promise<void> {
+    clearTimeout(this.#timer);
+    await this.#inTurn.idle();
+  }
+
+  /** Returns the pause before the next step. */
+  async #attempt(): Promise<number> {
+    const { member, onFault } = this.#ports;
+    const before = this.#obstacle;
+    try {
+      member.closing.throwIfAborted();
+      const pauseMs = await this.#step();
+      this.#obstacle = null;
+      if (before !== null) member.changed('feeds');
+      return pauseMs;
+    } catch (error) {
+      if (member.closing.aborted) return Infinity;
+      const obstacle = viewOfError(error);
+      this.#obstacle = obstacle;
+      if (obstacle.code === before?.code) return Infinity;
+      onFault(error);
+      member.changed('feeds');
+      const { name } = this.#stored;
+      const notice = {
+        about: { kind: 'feed', id: name, side: 'owner' },
+        title: say`The feed "${name}" is held up`,
+        body: obstacle.what,
+      } as const;
+      if (!isAppError(error, 'CHAIN_UNREACHABLE')) member.host.tell('notice', notice);
+      return Infinity;
+    }
+  }
+
+  async #step(): Promise<number> {
+    const { participant } = this.#ports.member;
+    const { clock } = participant;
+    await this.#retain();
+    // A crash or a restored backup can leave a running feed whose listing has ended.
+    const kept = this.#stored.state === 'ended' ? undefined : await keptListing(participant, this.#stored.listingId);
+    if (kept !== undefined && newestOf(kept).ended) {
+      await this.#save({ ...this.#stored, state: 'ended' });
+      await this.#savePlace();
+    }
+    if (this.#stored.state !== 'ended') await this.#look();
+    if (this.#placeSavedAtMs === undefined || Math.abs(clock.nowMs() - this.#placeSavedAtMs) > SLOW_MS) await this.#savePlace();
+    await this.#adopt();
+    const next = this.#stored.state === 'running' ? this.open.next(this.#stored, clock.nowMs()) : undefined;
+    if (next === undefined || next.atMs > clock.nowMs()) return (next?.atMs ?? Infinity) - clock.nowMs();
+    await this.#closePeriod(next.period);
+    return 0;
+  }
+
+  async #look(): Promise<void> {
+    const { member, sources } = this.#ports;
+    const nowMs = member.participant.clock.nowMs();
+    if (await this.open.look(await sources.journalOf(this.#stored.source), this.#stored, nowMs)) member.changed('feeds');
+    if (this.#begunAtMs === undefined) return;
+    this.#begunAtMs = Math.min(this.#begunAtMs, nowMs);
+    this.open.listenFrom(this.#begunAtMs);
+  }
+
+  async #adopt(): Promise<void> {
+    const { member, selling } = this.#ports;
+    const atMs = member.participant.clock.nowMs();
+    if (this.#adoption !== undefined && (this.#adoption.isComplete || Math.abs(atMs - this.#adoption.atMs) < SLOW_MS)) return;
+    this.#adoption = { atMs, isComplete: await adoptPeriods({ member, feed: this.#stored, closed: this.closed }) };
+    selling.wake(this.#stored.listingId);
+    member.changed('feeds');
+  }
+
+  async #closePeriod(period: number): Promise<void> {
+    const { member, sources, selling } = this.#ports;
+    const [feed, cursor] = [this.#stored, this.open.seen];
+    const made = await periodTable(await sources.journalOf(feed.source), feed, period, cursor);
+    if (made !== null) {
+      const { table, reason } = made;
+      try {
+        const datasetId = table && (await this.closed.addDataset(feed, period, table));
+        const facts = { datasetId, rows: table?.rows ?? 0, series: feed.columns.length, reason, late: 0, cursor };
+        await this.closed.save({ version: 1, period, closedAtMs: member.participant.clock.nowMs(), ...facts });
+      } catch (error) {
+        // This attempt may have left a dataset, which the next one adopts.
+        this.#adoption = { atMs: 0, isComplete: false };
+        throw error;
+      }
+      selling.wake(feed.listingId);
+    }
+    this.open.delete(period);
+    member.changed('feeds');
+    await this.#savePlace();
+  }
+
+  async #retain(): Promise<void> {
+    const { member } = this.#ports;
+    const { clock, index } = member.participant;
+    // A clock that jumps ahead must not delete anything, so the chain's time has to agree.
+    const expired = this.closed.expired(this.#stored, Math.min(clock.nowMs(), 1000 * (index.status().blockSeconds ?? 0)));
+    const newest = expired.at(-1);
+    if (newest === undefined) return;
+    await this.#save({ ...this.#stored, goneBefore: Math.max(this.#stored.goneBefore, newest.period + 1) });
+    for (const closed of expired) await this.closed.remove(closed);
+    member.changed('feeds');
+  }
+
+  /** Stores how far the feed has come in the journal and on the chain, and lets the source drop what lies before. */
+  async #savePlace(): Promise<void> {
+    const { member, sources } = this.#ports;
+    const { clock, index } = member.participant;
+    const { source, listingId, state, cursor: before, checkedBlock: checked } = this.#stored;
+    const cursor = this.open.needed ?? before;
+    const checkedBlock = this.#adoption?.isComplete ? (index.status().block ?? checked) : checked;
+    if (cursor !== before) await this.#save({ ...this.#stored, cursor, checkedBlock });
+    if (state !== 'ended') await sources.use(source, listingId, cursor);
+    else await sources.release(source, listingId);
+    this.#placeSavedAtMs = clock.nowMs();
+  }
+
+  async #save(stored: StoredFeed): Promise<void> {
+    await this.#ports.member.participant.documents.save(feedDocument(stored.listingId), feedSchema, stored);
+    this.#stored = stored;
+  }
+}

@@ -1,0 +1,205 @@
+/** A member's feeds: series of one source, sold period by period (docs/spec/feeds.md). */
+import { AppError } from '../../../base/app-error.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
+import { mapInTurns, takeTurns } from '../../../base/in-turn.ts';
+import { say } from '../../../base/sentence.ts';
+import type { FeedChoice, FeedView, feedOperations } from '../../../operations/feeds.ts';
+import type { RequestOf } from '../../../operations/table.ts';
+import { listingIdOf } from '../../../sharing/listings/listing.ts';
+import { datasetGet } from '../answers/datasets.ts';
+import { keepTerms } from '../catalogue/terms-of-use.ts';
+import { keptListing, newestOf } from '../listings/own.ts';
+import { unknownListing } from '../listings/reading.ts';
+import type { Selling } from '../listings/selling.ts';
+import type { Answers, Member } from '../member.ts';
+import type { OnFault, Part } from '../part.ts';
+import type { Sources } from '../sources/sources.ts';
+import { requireUpgraded } from '../trade/tools.ts';
+import { columnsOf, invalidChoice } from './choice.ts';
+import { Feed, type FeedPorts } from './feed.ts';
+import { importStretch } from './importing.ts';
+import { publishFeed, removeExample } from './listing.ts';
+import { type Plan, planFeed, requireRoom } from './plan.ts';
+import { feedDocument, feedSchema, periodsKept, type StoredFeed } from './stored.ts';
+import { feedViewOf, periodViews } from './views.ts';
+
+type Operation = keyof typeof feedOperations;
+
+const defaults = { graceSeconds: 60, waitSeconds: 3600, keepDays: 90 };
+/** A storage node holds 10,000 datasets for a pseudonym. The rest is for its other datasets, and for deletions under way. */
+const PERIODS_MAX = 9000;
+
+export async function openFeeds(member: Member, onFault: OnFault, sources: Sources, selling: Selling): Promise<Part<Operation>> {
+  const feeds = new Feeds({ member, onFault, sources, selling });
+  for (const stored of await member.participant.records(feedDocument('0x'), feedSchema)) await feeds.takeUp(stored);
+  return feeds;
+}
+
+class Feeds implements Part<Operation> {
+  readonly #ports: FeedPorts;
+  /** Oldest first. */
+  readonly #all: Feed[] = [];
+  readonly #adding = takeTurns();
+  #stopListening: (() => void) | undefined;
+
+  constructor(ports: FeedPorts) {
+    this.#ports = ports;
+  }
+
+  readonly answers: Answers<Operation> = {
+    'feed.plan': async (choice) => (await this.#plan(choice)).view,
+    'feed.add': async (choice) => feedViewOf(this.#ports, await this.#adding(() => this.#add(choice))),
+    'feed.change': (asked) => this.#change(asked.name, (stored) => this.#revised(stored, asked)),
+    'feed.list': () => mapInTurns(this.#all, 1, (feed) => feedViewOf(this.#ports, feed)),
+    'feed.get': ({ name }) => feedViewOf(this.#ports, this.#named(name)),
+    'feed.periods': ({ name, ...page }) => periodViews(this.#ports, this.#named(name), page),
+    'feed.pause': ({ name }) => this.#change(name, (stored) => ({ ...unended(stored), state: 'paused' })),
+    'feed.resume': ({ name }) => this.#change(name, (stored) => ({ ...unended(stored), state: 'running' })),
+    'feed.end': ({ name }) =>
+      this.#change(name, async (stored) => {
+        await this.#ports.selling.end(stored.listingId);
+        return { ...stored, state: 'ended' };
+      }),
+    'feed.approve': async ({ name, buyer, approved }) => {
+      const feed = this.#named(name);
+      await this.#ports.selling.approve(unended(feed.stored).listingId, buyer as Hex, approved);
+      return feedViewOf(this.#ports, feed);
+    },
+    'source.import': async (asked, { signal }) => {
+      const { member, sources } = this.#ports;
+      const { datasetId } = await importStretch(member.participant, await sources.journalOf(asked.name), asked, signal);
+      member.changed('datasets');
+      const { columns } = await (await member.participant.tables).document(datasetId);
+      return { ...(await datasetGet(member, datasetId)), rounded: columns.flatMap(({ rounded, title }) => (rounded ? title : [])) };
+    },
+  };
+
+  begin(): void {
+    this.#stopListening = this.#ports.sources.onArrival((source) => {
+      // A feed that is held up tries again by its own timer.
+      for (const feed of this.#all) if (feed.stored.source === source && feed.obstacle === null) feed.wake();
+    });
+    for (const feed of this.#all) feed.begin();
+  }
+
+  async close(): Promise<void> {
+    this.#stopListening?.();
+    await this.#adding.idle();
+    await Promise.all(this.#all.map((feed) => feed.close()));
+  }
+
+  /** A feed exists once its listing is stored. What a refused or interrupted `feed.add` has left is removed. */
+  async takeUp(stored: StoredFeed): Promise<void> {
+    const { member, sources } = this.#ports;
+    await removeExample(member.participant, stored);
+    if ((await keptListing(member.participant, stored.listingId)) === undefined) {
+      await sources.release(stored.source, stored.listingId);
+      return member.participant.documents.remove(feedDocument(stored.listingId));
+    }
+    const feed = await Feed.load(this.#ports, stored);
+    this.#all.push(feed);
+    this.#all.sort((left, right) => left.stored.createdAtMs - right.stored.createdAtMs);
+    if (this.#stopListening !== undefined) feed.begin();
+  }
+
+  /** The name of an ended feed can be used again. The id of its listing still names it. */
+  #named(name: string): Feed {
+    const found = this.#all.filter(({ stored }) => stored.name === name || stored.listingId === name);
+    const feed = found.find(({ stored }) => stored.state !== 'ended') ?? found.at(-1);
+    if (feed !== undefined) return feed;
+    throw new AppError('FEED_UNKNOWN', {
+      what: say`There is no feed "${name}".`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Look up the name in the list of feeds, and try again.',
+    });
+  }
+
+  async #plan(choice: FeedChoice): Promise<Plan> {
+    const { member, sources } = this.#ports;
+    const { name, pseudonymIndex, keepDays = defaults.keepDays } = choice;
+    if (this.#all.some(({ stored }) => stored.name === name && stored.state !== 'ended'))
+      throw new AppError('FEED_EXISTS', {
+        what: say`A feed with the name "${name}" exists already.`,
+        consequence: 'Nothing was changed.',
+        remedy: 'Choose another name, or change that feed.',
+      });
+    const plan = await planFeed(await sources.journalOf(choice.source), choice, member.participant.clock.nowMs());
+    const others = this.#all
+      .filter(({ stored }) => stored.pseudonymIndex === pseudonymIndex)
+      .reduce((sum, { stored, closed }) => sum + (stored.state === 'ended' ? closed.all.length : periodsKept(stored)), 0);
+    const total = others + periodsKept({ ...plan, keepDays });
+    if (total <= PERIODS_MAX) return plan;
+    const days = Math.floor((PERIODS_MAX - others) / periodsKept({ ...plan, keepDays: 1 }));
+    throw new AppError('FEED_TOO_MANY_PERIODS', {
+      what: say`Your feeds would keep ${total} periods together, and the storage nodes have room for ${PERIODS_MAX}.`,
+      consequence: 'Nothing was changed.',
+      remedy:
+        days > 0
+          ? say`Choose longer periods, or set the days to keep them to at most ${days}.`
+          : say`Choose longer periods, end another feed, or sell this one under another pseudonym.`,
+    });
+  }
+
+  async #add(choice: FeedChoice): Promise<Feed> {
+    const { member, sources, selling } = this.#ports;
+    const { participant } = member;
+    const { name, source, pseudonymIndex, price, admits, description = '', keywords = [] } = choice;
+    requireUpgraded(participant);
+    const owner = participant.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address;
+    if (owner === undefined)
+      throw invalidChoice(
+        say`The pseudonym ${pseudonymIndex} is not enrolled.`,
+        'Finish joining the network, or choose another pseudonym.',
+      );
+    const { columns, cadence, conditions, firstPeriod, typicalRows: rows, example } = await this.#plan(choice);
+    const terms = await keepTerms(participant, choice.terms ?? null);
+    const salt = toHex(participant.random.bytes(32));
+    const stored: StoredFeed = {
+      ...{ version: 1, listingId: listingIdOf(owner, salt), salt, pseudonymIndex, name, createdAtMs: participant.clock.nowMs() },
+      ...{ state: 'running', source, columns, cadence, firstPeriod, conditions },
+      graceMs: 1000 * (choice.graceSeconds ?? defaults.graceSeconds),
+      waitMs: 1000 * (choice.waitSeconds ?? defaults.waitSeconds),
+      keepDays: choice.keepDays ?? defaults.keepDays,
+      ...{ cursor: 0, goneBefore: 0, checkedBlock: participant.index.status().block ?? 0 },
+    };
+    await participant.documents.save(feedDocument(stored.listingId), feedSchema, stored);
+    try {
+      await sources.use(source, stored.listingId, 0);
+      const promised = { price, admits, description, keywords, terms, rows, everyReading: !choice.checkOnDelivery };
+      await publishFeed(participant, selling, stored, promised, choice.chart === false ? null : example);
+    } finally {
+      await this.takeUp(stored);
+      member.changed('feeds', 'sources');
+    }
+    return this.#named(stored.listingId);
+  }
+
+  async #change(name: string, edit: Parameters<Feed['change']>[0]): Promise<FeedView> {
+    const feed = this.#named(name);
+    await feed.change(edit);
+    return feedViewOf(this.#ports, feed);
+  }
+
+  /** Publishes the next version. The feed's document follows, so a change that was interrupted can be repeated. */
+  async #revised(stored: StoredFeed, asked: RequestOf<'feed.change'>): Promise<StoredFeed> {
+    const { member, sources, selling } = this.#ports;
+    const kept = await keptListing(member.participant, unended(stored).listingId);
+    if (kept === undefined) throw unknownListing();
+    const before = newestOf(kept);
+    const { price = before.price, description = before.description, keywords = before.keywords, addColumns = [] } = asked;
+    const known = await (await sources.journalOf(stored.source)).series();
+    const revised = { ...stored, columns: requireRoom(columnsOf(addColumns, known, stored.columns)) };
+    const terms = asked.terms === undefined ? before.terms : await keepTerms(member.participant, asked.terms);
+    await publishFeed(member.participant, selling, revised, { ...before, price, description, keywords, terms });
+    return revised;
+  }
+}
+
+function unended(stored: StoredFeed): StoredFeed {
+  if (stored.state !== 'ended') return stored;
+  throw new AppError('FEED_ENDED', {
+    what: say`The feed "${stored.name}" has ended.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'To sell these series again, add a new feed.',
+  });
+}

@@ -1,0 +1,46 @@
+/** Publishes the listing of a feed. The listing alone holds the price, the description and the terms. */
+import { type MadeTable, TIME_TITLE } from '../../../dataset/readings/table-of-readings.ts';
+import { datasetIdOf } from '../../../proofs/identifiers.ts';
+import { datasetDocument } from '../../../sharing/dataset-record.ts';
+import { columnsHash } from '../../../sharing/listings/delivery.ts';
+import type { Listing } from '../../../sharing/listings/listing.ts';
+import type { Participant } from '../home/participant.ts';
+import type { Selling } from '../listings/selling.ts';
+import { previewSentDocument } from '../trade/previews.ts';
+import { addFeedDataset } from './closed-periods.ts';
+import type { StoredFeed } from './stored.ts';
+
+export type Promised = Pick<Listing, 'price' | 'description' | 'keywords' | 'terms' | 'admits' | 'everyReading' | 'rows'>;
+
+/** The listing shows a chart of `example`. Without one, it keeps the chart that it has. @throws AppError `LISTING_INVALID` */
+export async function publishFeed(
+  participant: Participant,
+  selling: Selling,
+  feed: StoredFeed,
+  promised: Promised,
+  example: MadeTable | null = null,
+): Promise<void> {
+  const { salt, pseudonymIndex, name: title, cadence, firstPeriod, conditions } = feed;
+  const { price, description, keywords, terms, admits, everyReading, rows } = promised;
+  const columns = [{ kind: 'time' as const, title: TIME_TITLE, unit: 's' }, ...feed.columns.map(({ series: _, ...column }) => column)];
+  try {
+    const datasetId = example && (await addFeedDataset(participant, feed, title, salt, example));
+    await selling.publish({
+      ...{ salt, pseudonymIndex, title, columns, conditions, price, description, keywords, terms, admits, everyReading, rows },
+      ...{ period: null, datasetId: null, feed: { cadence, firstPeriod, columns: columnsHash(columns) } },
+      preview: datasetId === null ? undefined : { datasetId, level: 'chart' },
+    });
+  } finally {
+    await removeExample(participant, feed);
+  }
+}
+
+/** The example is a dataset only while its chart is made. It is never recorded. */
+export async function removeExample(participant: Participant, { salt, pseudonymIndex }: StoredFeed): Promise<void> {
+  const { documents, keysOf } = participant;
+  const datasetId = datasetIdOf(keysOf(pseudonymIndex).account.address, salt);
+  if ((await documents.list(datasetDocument(datasetId))).length === 0) return;
+  await (await participant.tables).remove(datasetId);
+  await documents.remove(previewSentDocument(datasetId));
+  await documents.remove(datasetDocument(datasetId));
+}

@@ -1,0 +1,104 @@
+/** Follows the arrivals in a journal for one feed: which periods have readings and are open, and which readings are late. */
+import type { Cursor, JournalReader, MinuteArrivals } from '../../../dataset/readings/readings.ts';
+import { closingTime, periodAt, periodRange } from '../../../sharing/listings/periods.ts';
+import type { ClosedPeriods } from './closed-periods.ts';
+import type { StoredFeed } from './stored.ts';
+
+export class OpenPeriods {
+  readonly #closed: ClosedPeriods;
+  readonly #open = new Map<number, { quietSinceMs: number; readonly firstCursor: Cursor }>();
+  #seen: Cursor | undefined;
+
+  constructor(closed: ClosedPeriods) {
+    this.#closed = closed;
+  }
+
+  /** All arrivals before this position are known. */
+  get seen(): Cursor {
+    return this.#seen ?? 0;
+  }
+
+  /** All readings of open periods lie at or after this position. It is undefined before the first look. */
+  get needed(): Cursor | undefined {
+    if (this.#seen === undefined) return undefined;
+    return [...this.#open.values()].reduce((least, { firstCursor }) => Math.min(least, firstCursor), this.seen);
+  }
+
+  numbers(): Iterable<number> {
+    return this.#open.keys();
+  }
+
+  has(period: number): boolean {
+    return this.#open.has(period);
+  }
+
+  delete(period: number): void {
+    this.#open.delete(period);
+  }
+
+  /** Reads what has arrived since the last call, and stores the counts of late readings. Returns whether a view has changed. */
+  async look(journal: JournalReader, feed: StoredFeed, nowMs: number): Promise<boolean> {
+    const series = feed.columns.map((column) => column.series);
+    const arrivals = (since: Cursor) => journal.arrivals(series, since, periodRange(feed.cadence, feed.firstPeriod).fromMs);
+    const size = this.#open.size;
+    let since = this.#seen;
+    if (since === undefined) {
+      since = this.#closed.all.reduce((most, { cursor }) => Math.max(most, cursor), feed.cursor);
+      // The late readings among these are counted already.
+      if (feed.cursor < since) this.#note(feed, (await arrivals(feed.cursor)).minutes, nowMs);
+    }
+    let found = await arrivals(since);
+    // A backup does not hold the journal, so a restored home has a new one.
+    if (found.cursor < since) {
+      for (const closed of [...this.#closed.all]) if (closed.cursor > 0) await this.#closed.save({ ...closed, cursor: 0 });
+      found = await arrivals(0);
+    }
+    const late = this.#note(feed, found.minutes, nowMs);
+    for (const [period, count] of late) {
+      const closed = this.#closed.get(period);
+      if (closed !== undefined && closed.cursor < found.cursor)
+        await this.#closed.save({ ...closed, late: closed.late + count, cursor: found.cursor });
+    }
+    this.#seen = found.cursor;
+    return late.size > 0 || this.#open.size !== size;
+  }
+
+  /** Returns the oldest period that is due. If none is, returns the one that closes next. */
+  next(feed: StoredFeed, nowMs: number): { readonly period: number; readonly atMs: number } | undefined {
+    const newest = [...this.#open.keys()].reduce((most, period) => Math.max(most, period), this.#closed.all.at(-1)?.period ?? -1);
+    let next: { period: number; atMs: number } | undefined;
+    for (const [period, open] of this.#open) {
+      if (period < feed.goneBefore || this.#closed.get(period) !== undefined) {
+        this.#open.delete(period);
+        continue;
+      }
+      // The clock may have been set back.
+      open.quietSinceMs = Math.min(open.quietSinceMs, nowMs);
+      const { toMs } = periodRange(feed.cadence, period);
+      const atMs = Math.max(nowMs, closingTime({ toMs, quietSinceMs: open.quietSinceMs, hasLater: period < newest }, feed));
+      if (next === undefined || atMs < next.atMs || (atMs === next.atMs && period < next.period)) next = { period, atMs };
+    }
+    return next;
+  }
+
+  /** A machine sends its backlog when the program is back, so the grace begins again at that time. */
+  listenFrom(ms: number): void {
+    for (const open of this.#open.values()) open.quietSinceMs = Math.max(open.quietSinceMs, ms);
+  }
+
+  /** Returns the number of late readings of each period. */
+  #note({ cadence, goneBefore }: StoredFeed, minutes: readonly MinuteArrivals[], nowMs: number): Map<number, number> {
+    const late = new Map<number, number>();
+    for (const { minuteMs, count, lastArrivalMs, firstCursor } of minutes) {
+      const period = periodAt(cadence, minuteMs);
+      const known = this.#open.get(period);
+      if (this.#closed.get(period) !== undefined || period < goneBefore) late.set(period, (late.get(period) ?? 0) + count);
+      else
+        this.#open.set(period, {
+          quietSinceMs: Math.max(known?.quietSinceMs ?? 0, Math.min(lastArrivalMs, nowMs)),
+          firstCursor: Math.min(known?.firstCursor ?? firstCursor, firstCursor),
+        });
+    }
+    return late;
+  }
+}

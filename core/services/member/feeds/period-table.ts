@@ -1,0 +1,54 @@
+/** Makes the table of a period, and checks it against the conditions that its feed promises. */
+import { isAppError } from '../../../base/app-error.ts';
+import { type Said, say } from '../../../base/sentence.ts';
+import type { Cursor, JournalReader } from '../../../dataset/readings/readings.ts';
+import { type MadeTable, readableTable, tableOfReadings } from '../../../dataset/readings/table-of-readings.ts';
+import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
+import { sampleColumns } from '../../../proofs/conditions/sample-trial.ts';
+import { type KnownColumn, tryColumns } from '../../../proofs/conditions/trial.ts';
+import { boundOf, type Requirement } from '../../../proofs/conditions/words.ts';
+import { periodRange } from '../../../sharing/listings/periods.ts';
+import type { StoredFeed } from './stored.ts';
+
+/** `reason` says why the period is not for sale. */
+export type PeriodTable =
+  | { readonly table: MadeTable; readonly known: readonly KnownColumn[]; readonly reason: Said | null }
+  | { readonly table: null; readonly reason: Said };
+
+/** These errors would repeat at every attempt, so the period closes without a table. */
+const lasting = ['READINGS_TOO_MANY', 'READINGS_TOO_LARGE', 'READINGS_NOT_NUMBERS', 'JOURNAL_STRETCH_TOO_LARGE', 'JOURNAL_DAMAGED'];
+
+/** Returns null if the period has no readings. */
+export async function periodTable(
+  journal: JournalReader,
+  { columns, cadence, conditions }: Pick<StoredFeed, 'columns' | 'cadence' | 'conditions'>,
+  period: number,
+  untilCursor?: Cursor,
+): Promise<PeriodTable | null> {
+  const { fromMs, toMs } = periodRange(cadence, period);
+  const names = columns.map(({ series }) => series);
+  try {
+    const table = tableOfReadings(columns, await journal.read(names, fromMs, toMs, untilCursor), { ...cadence, fromMs });
+    if (table === null) return null;
+    const known = await sampleColumns(readableTable(table));
+    return { table, known, reason: firstMiss(conditions, known) };
+  } catch (error) {
+    if (isAppError(error) && lasting.includes(error.code)) return { table: null, reason: error.sentences.what };
+    throw error;
+  }
+}
+
+/** Describes the first condition that the columns miss. A feed's conditions are a number of rows, and ranges of values. */
+export function firstMiss(conditions: Requirement, known: readonly KnownColumn[]): Said | null {
+  for (const { slot, fits, claims } of tryColumns(conditions, known, columnsAsked(conditions, known))) {
+    if (!fits) return say`"${slot.asks}" has no readings in this period.`;
+    const missed = claims.find(({ holds }) => !holds);
+    if (missed === undefined) continue;
+    const [found, bound] = [{ decimal: missed.found ?? '' }, { decimal: boundOf(missed.claim) }];
+    if (slot.kind === 'time') return say`The number of rows is ${found}, and the feed promises at least ${bound}.`;
+    return 'atMost' in missed.claim
+      ? say`"${slot.asks}" rises to ${found}, and the feed promises at most ${bound}.`
+      : say`"${slot.asks}" falls to ${found}, and the feed promises at least ${bound}.`;
+  }
+  return null;
+}

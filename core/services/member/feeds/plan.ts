@@ -1,0 +1,102 @@
+/** Tells an owner what a feed would do, from the past periods in its source's journal. It changes nothing. */
+import { type Said, say } from '../../../base/sentence.ts';
+import type { JournalReader } from '../../../dataset/readings/readings.ts';
+import type { MadeTable } from '../../../dataset/readings/table-of-readings.ts';
+import { SEGMENT_CELLS } from '../../../dataset/table/constants.ts';
+import { decimalText, placeOfFact } from '../../../dataset/table/facts.ts';
+import { ceilDivide, floorDivide, greater, lesser, powerOfTen } from '../../../dataset/table/integers.ts';
+import type { FeedChoice, FeedPeriodView, FeedPlanView } from '../../../operations/feeds.ts';
+import { provingSeconds } from '../../../proofs/conditions/proving-time.ts';
+import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
+import { fitsInOffers } from '../../../sharing/listings/delivery.ts';
+import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
+import { cadenceOf, columnsOf, conditionsOf, firstPeriodOf, invalidChoice } from './choice.ts';
+import { periodTable } from './period-table.ts';
+import type { FeedColumn, StoredFeed } from './stored.ts';
+
+export const PERIODS_SHOWN = 48;
+/** The plan reads no further period after this many cells, so that it answers within seconds. */
+const CELLS_READ = 500_000;
+
+type Shape = Pick<StoredFeed, 'columns' | 'cadence' | 'conditions' | 'firstPeriod'>;
+
+export interface Plan extends Shape {
+  readonly view: FeedPlanView;
+  readonly typicalRows: number;
+  /** The newest past period that meets the conditions. */
+  readonly example: MadeTable | null;
+}
+
+/** @throws AppError `FEED_INVALID` */
+export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs: number): Promise<Plan> {
+  const known = await journal.series();
+  const columns = requireRoom(columnsOf(choice.columns, known));
+  const names = new Set(columns.map(({ series }) => series));
+  const chosen = known.filter(({ name }) => names.has(name));
+  const cadence = cadenceOf(choice);
+  const conditions = conditionsOf(choice, columns, cadence);
+  const shape = { columns, cadence, conditions, firstPeriod: firstPeriodOf(cadence, choice.fromMs, chosen, nowMs) };
+  const newest = Math.min(periodAt(cadence, nowMs) - 1, periodAt(cadence, Math.max(0, ...chosen.map(({ lastMs }) => lastMs))));
+  const { periods, facts, example } = await pastPeriods(journal, shape, newest);
+  const counts = periods.flatMap(({ rows }) => (rows === 0 ? [] : rows)).sort((left, right) => left - right);
+  const typicalRows = counts[counts.length >> 1] ?? (cadence.every ? (1000 * cadence.periodSeconds) / cadence.every.ms : 1);
+  const proved = choice.checkOnDelivery ? 0 : conditions.slots.length;
+  const view = {
+    conditions,
+    periods,
+    suggested: columns.flatMap(({ title }, place) => suggestedRange(title, facts, place + 1)),
+    proofs: Math.ceil(typicalRows / SEGMENT_CELLS) * proved,
+    proofSeconds: provingSeconds(typicalRows, proved, 1),
+    becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false),
+  };
+  return { ...shape, view, typicalRows, example };
+}
+
+/** @throws AppError `FEED_INVALID` */
+export function requireRoom(columns: FeedColumn[]): FeedColumn[] {
+  if (fitsInOffers(columns)) return columns;
+  throw invalidChoice('An offer has no room for the units of so many columns.', 'Choose fewer series.');
+}
+
+async function pastPeriods(journal: JournalReader, shape: Shape, newest: number) {
+  const periods: FeedPeriodView[] = [];
+  const facts: (readonly KnownColumn[])[] = [];
+  let example: MadeTable | null = null;
+  for (let period = newest, cells = 0; period >= shape.firstPeriod && periods.length < PERIODS_SHOWN && cells < CELLS_READ; period--) {
+    const made = await periodTable(journal, shape, period);
+    const { fromMs: startMs, toMs: endMs } = periodRange(shape.cadence, period);
+    const [rows, reason] = [made?.table?.rows ?? 0, made?.reason ?? null];
+    const state = made === null ? 'no-data' : reason === null ? 'waiting' : 'outside';
+    periods.unshift({ startMs, endMs, state, rows, sales: 0, late: 0, reason });
+    cells += made?.table === null ? CELLS_READ / 4 : rows * shape.columns.length;
+    if (made?.table) facts.push(made.known);
+    if (state === 'waiting') example ??= made?.table ?? null;
+  }
+  return { periods, facts, example };
+}
+
+/** Returns round bounds around all values of a column, with some room on both sides. Returns nothing without a number. */
+function suggestedRange(title: string, periods: readonly (readonly KnownColumn[])[], position: number): FeedPlanView['suggested'] {
+  const columns = periods.flatMap((known) => (known[position]?.kind === 'number' ? known[position] : []));
+  if (columns.length === 0) return [];
+  const decimals = Math.max(0, ...columns.map((column) => column.decimals));
+  const all = (fact: string) =>
+    columns.map((column) => (column.facts[placeOfFact('number', fact) as number] as bigint) * powerOfTen(decimals - column.decimals));
+  const [least, greatest] = [all('least').reduce((a, b) => lesser(a, b)), all('greatest').reduce((a, b) => greater(a, b))];
+  const size = greater(greatest - least, greater(greatest, -least) / 10n);
+  const power = String(size).length - 1;
+  const step = powerOfTen(power);
+  const [low, high] = [floorDivide(least - size / 10n, step), ceilDivide(greatest + size / 10n, step)];
+  return [{ title, low: decimalText(least >= 0n ? greater(low, 0n) : low, decimals - power), high: decimalText(high, decimals - power) }];
+}
+
+function becomesPublic({ admits }: FeedChoice, hasChart: boolean): Said[] {
+  return [
+    admits === 'link'
+      ? say`Only those who have the link see the listing.`
+      : say`Every member sees the listing, with its name, columns, units, conditions and price.`,
+    ...(hasChart ? [say`The listing shows a chart of the latest past period that meets the conditions.`] : []),
+    say`Every member sees the offers to subscribers, with their columns, conditions and price.`,
+    say`These offers show when the machine ran, how many rows each period has, and which periods missed the conditions.`,
+  ];
+}

@@ -1,0 +1,59 @@
+/** The documents of a feed: one for the feed, and one for each closed period within its retention. */
+import { z } from 'zod';
+import type { Hex } from '../../../base/bytes.ts';
+import { said } from '../../../operations/shapes.ts';
+import { requirementWords } from '../../../proofs/conditions/words.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { cadenceSchema, DAY_SECONDS } from '../../../sharing/listings/periods.ts';
+
+export const feedSchema = z.strictObject({
+  version: z.literal(1),
+  listingId: hexOfLength(32),
+  /** The listing's id follows from it. */
+  salt: hexOfLength(32),
+  pseudonymIndex: z.int().min(0),
+  name: z.string(),
+  createdAtMs: z.int(),
+  state: z.enum(['running', 'paused', 'ended']),
+  source: z.string(),
+  columns: z.array(z.strictObject({ series: z.string(), title: z.string(), unit: z.string(), kind: z.enum(['number', 'text']) })),
+  cadence: cadenceSchema,
+  firstPeriod: z.int(),
+  conditions: requirementWords((lengthMax) => z.string().max(lengthMax)),
+  graceMs: z.int(),
+  waitMs: z.int(),
+  keepDays: z.int(),
+  /** All readings of open periods lie at or after this position of the journal. */
+  cursor: z.int(),
+  /** No period before this one closes any more. The retention has removed the documents that would prevent a second closing. */
+  goneBefore: z.int(),
+  /** The home knows every record of this feed up to this block. */
+  checkedBlock: z.int(),
+});
+export type StoredFeed = z.infer<typeof feedSchema>;
+export type FeedColumn = StoredFeed['columns'][number];
+
+export const periodSchema = z.strictObject({
+  version: z.literal(1),
+  period: z.int(),
+  closedAtMs: z.int(),
+  /** Null if the readings made no table. */
+  datasetId: hexOfLength(32).nullable(),
+  rows: z.int(),
+  /** The number of series that the feed had when the period closed. */
+  series: z.int(),
+  /** Why the period is not for sale. */
+  reason: said.nullable(),
+  late: z.int(),
+  /** The late readings before this position of the journal are counted, for all periods of the feed. */
+  cursor: z.int(),
+});
+export type ClosedPeriod = z.infer<typeof periodSchema>;
+
+export const feedDocument = (listingId: Hex): string => `feed-${listingId.slice(2)}`;
+export const periodDocument = (listingId: Hex, period: number | ''): string => `period-${listingId.slice(2)}-${period}`;
+
+/** Returns the number of closed periods that a feed keeps at most. */
+export function periodsKept({ keepDays, cadence }: Pick<StoredFeed, 'keepDays' | 'cadence'>): number {
+  return (keepDays * DAY_SECONDS) / cadence.periodSeconds;
+}

@@ -1,0 +1,53 @@
+/** Describes a feed and its periods for windows and commands. */
+import type { FeedPeriodView, FeedView } from '../../../operations/feeds.ts';
+import type { Page, PageRequest } from '../../../operations/page.ts';
+import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
+import { licenceOf } from '../../../sharing/trade/terms-of-use.ts';
+import { unknownListing } from '../listings/reading.ts';
+import type { Feed, FeedPorts } from './feed.ts';
+import { PERIODS_SHOWN } from './plan.ts';
+import { periodsKept } from './stored.ts';
+
+export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView> {
+  const recent = (await periodViews(ports, feed, { limit: PERIODS_SHOWN })).items.toReversed();
+  const { name, source, state, listingId, conditions, cadence, firstPeriod, columns, keepDays } = feed.stored;
+  const own = await ports.selling.own(listingId);
+  if (own === undefined) throw unknownListing();
+  const { version, price, admits, everyReading, description, terms } = own.listing;
+  const subscribers = await ports.selling.buyersOf(listingId);
+  return {
+    ...{ name, source, state, listingId, link: own.link, version, price, admits, everyReading, description, conditions, columns, keepDays },
+    terms: terms && { hash: terms, licence: licenceOf(terms) },
+    cadence: { ...cadence, firstMs: periodRange(cadence, firstPeriod).fromMs },
+    subscribers,
+    earned: String(subscribers.reduce((sum, { earned }) => sum + BigInt(earned), 0n)),
+    late: feed.closed.all.reduce((sum, { late }) => sum + late, 0),
+    recent,
+    isKeptGoing: feed.hasBegun,
+    obstacle: feed.obstacle ?? own.obstacle,
+  };
+}
+
+/** Lists the periods within the retention, newest first. Before the retention's span, only those with readings are listed. */
+export async function periodViews({ member, selling }: FeedPorts, feed: Feed, page: PageRequest): Promise<Page<FeedPeriodView>> {
+  await feed.refresh();
+  const { stored, closed, open } = feed;
+  const { cadence, firstPeriod, goneBefore, state: feedState } = stored;
+  const current = periodAt(cadence, member.participant.clock.nowMs());
+  const newest = feedState === 'ended' ? (closed.all.at(-1)?.period ?? -1) : current;
+  const oldest = Math.max(firstPeriod, goneBefore, newest - periodsKept(stored));
+  const recent = Array.from({ length: Math.max(0, newest - oldest + 1) }, (_, place) => newest - place);
+  const older = [...closed.all.map(({ period }) => period), ...open.numbers()].filter((period) => period < oldest);
+  const all = [...recent, ...new Set(older.sort((left, right) => right - left))];
+  const { offset = 0, limit = all.length } = page;
+  const sold = await selling.salesOf(stored.listingId);
+  const items = all.slice(offset, offset + limit).map((period): FeedPeriodView => {
+    const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
+    const [known, sales] = [closed.get(period), sold.get(period) ?? 0];
+    const { rows, late, reason } = known ?? { rows: 0, late: 0, reason: null };
+    const unclosed = open.has(period) || period >= current ? 'open' : 'no-data';
+    const state = sales > 0 ? 'sold' : known === undefined ? unclosed : reason === null ? 'waiting' : 'outside';
+    return { startMs, endMs, state, rows, sales, late, reason };
+  });
+  return { items, total: all.length };
+}
