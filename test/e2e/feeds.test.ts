@@ -1,0 +1,260 @@
+/**
+ * Follows listings, feeds and subscriptions through the real window: first the sample's, then a feed from the test's own machine.
+ * That feed goes on selling while the app is locked.
+ */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { freePorts } from '../../core/adapters/system/free-ports.ts';
+import { launch, newFolder, picture, type RunningApp } from './app.ts';
+import { killService, pidsOf } from './app-processes.ts';
+import { ask, until } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { lookAt } from './look.ts';
+import { answered, choosePassphrase, secretPage, typePassphrase } from './secret-page.ts';
+import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
+
+/** The timeout for transactions and proofs on a busy machine. */
+const PATIENCE_MS = 240_000;
+const patient = { timeout: PATIENCE_MS };
+const PERIOD_MS = 900_000;
+const coin = 10n ** 18n;
+const folder = newFolder();
+const csv = join(folder, 'oven.csv');
+/** The start of the first of three periods that have ended. The test's machine fills the middle one late. */
+const firstMs = (Math.floor(Date.now() / PERIOD_MS) - 3) * PERIOD_MS;
+
+let running: RunningApp;
+let hands: ReturnType<typeof handsAt>;
+let machine: { readonly url: string; readonly token: string };
+const faults: string[] = [];
+
+beforeAll(async () => {
+  running = await launch();
+  const { window } = running;
+  window.setDefaultTimeout(30_000);
+  hands = handsAt(window);
+  await window.getByRole('button', { name: /^Try with sample data/ }).click();
+  await hands.press('Continue');
+  await hands.press('Set it up');
+  await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor(patient);
+});
+afterEach(async ({ task }) => {
+  if (task.result?.state !== 'fail') return;
+  const { app, window } = running;
+  await picture(app, `feeds-stopped-${task.name.slice(0, 30).replaceAll(/\W/g, '-')}`);
+  const logs = await ask(window, 'app.logs', { service: null });
+  const own = logs.filter(({ service }) => /^(main|delegate|vault)/.test(service)).map(({ service, text }) => `${service}: ${text}`);
+  process.stdout.write(`${await window.locator('body').innerText()}\n${own.slice(-30).join('\n')}\n`);
+  await window.keyboard.press('Escape');
+});
+afterAll(() => running.close());
+
+const look = async (name: string) => void faults.push(...(await lookAt(running, `feeds-${name}`)));
+const tab = (name: string) => running.window.getByRole('tab', { name }).click();
+const strip = (name: RegExp) => running.window.getByRole('img', { name }).first().waitFor(patient);
+const waitFor = <Value>(what: string, read: () => Value | Promise<Value>, wanted: (value: Value) => boolean) =>
+  until(what, async () => read(), wanted, PATIENCE_MS);
+const rowsInCsv = () => (existsSync(csv) ? readFileSync(csv, 'utf8').trim().split('\n').length - 1 : 0);
+
+/** Sends ten readings of the period with this number, as the test's machine. */
+async function write(period: number): Promise<void> {
+  const lines = Array.from({ length: 10 }, (_, row) => `oven heat=${200 + row}.5 ${firstMs + period * PERIOD_MS + row * 1000}`);
+  const request = { method: 'POST', headers: { authorization: `Token ${machine.token}` }, body: lines.join('\n') };
+  // The source refuses connections while its process starts.
+  const send = () => fetch(`${machine.url}/api/v2/write?precision=ms`, request).then(({ status }) => status, String);
+  await until('the source', send, (status) => status === 204, 60_000);
+}
+
+async function lock(): Promise<void> {
+  await hands.press('Lock now');
+  await waitFor(
+    'the end of the vaults',
+    () => pidsOf(running.app, 'vault'),
+    (pids) => pids.length === 0,
+  );
+}
+
+async function unlock(): Promise<void> {
+  await hands.press('Unlock');
+  await running.window.getByRole('navigation').first().waitFor();
+}
+
+test('a newcomer subscribes to the sample machine, and its deliveries fill a folder', async () => {
+  const { app, window } = running;
+  await hands.become('Carl');
+  expect(await pidsOf(app, 'delegate')).toEqual([]);
+  const begun = performance.now();
+  await hands.open('Catalogue');
+  await window.getByRole('row', { name: /Sample machine \(replay\)/ }).click(patient);
+  await hands.press('Subscribe');
+  await hands.agree('Subscribe');
+  await strip(/Paid: [1-9]/);
+  process.stdout.write(`from the catalogue to the first delivery: ${Math.round((performance.now() - begun) / 1000)} s\n`);
+  await strip(/Paid: [3-9]/);
+  const table = newFolder();
+  await willChoose(app, table);
+  await hands.press('Save to a folder');
+  await hands.button('Show in folder').waitFor(patient);
+  expect(readdirSync(table)).toContain('_delta_log');
+  await look('subscription');
+  await tab('Periods');
+  await look('subscription-periods');
+});
+
+test('stopping a subscription returns the rest of its budget', async () => {
+  const { window } = running;
+  const [subscription] = await ask(window, 'subscription.list', {});
+  await ask(window, 'subscription.stop', { subscriptionId: subscription?.subscriptionId ?? '' });
+  const [delegate] = await ask(window, 'delegate.list', {});
+  expect(delegate?.workingBalance).toBe(String(coin));
+  expect(BigInt(delegate?.balance ?? 0)).toBeLessThan(2n * coin);
+});
+
+test('a buyer buys the sample dataset at its price', async () => {
+  const { window } = running;
+  await hands.open('Catalogue');
+  await window.getByRole('row', { name: /Machine temperature/ }).waitFor(patient);
+  await hands.choose(/Sample machine/);
+  await look('feed-entry');
+  await hands.press('Subscribe');
+  await look('subscribe');
+  await window.keyboard.press('Escape');
+  await hands.open('Catalogue');
+  await look('catalogue');
+  await hands.choose(/Machine temperature/);
+  await look('dataset-entry');
+  await hands.press('Buy');
+  await look('buy');
+  await hands.agree('Buy');
+  await window.getByText('Bought and paid').first().waitFor(patient);
+  expect((await ask(window, 'received.list', {})).items).toHaveLength(1);
+});
+
+test('an owner adds a source, and starts a feed', async () => {
+  const { window } = running;
+  await hands.become('Ada');
+  await hands.open('Feeds');
+  await hands.press('Sources');
+  await hands.press('Add a source');
+  await hands.type({ Name: 'Oven', Address: `127.0.0.1:${(await freePorts(1))[0]}` });
+  await look('add-source');
+  await hands.agree('Add the source');
+  const configuration = await window.getByRole('article', { name: 'Telegraf configuration' }).innerText();
+  machine = { url: /urls = \["(.*?)"/.exec(configuration)?.[1] ?? '', token: /token = "(.*?)"/.exec(configuration)?.[1] ?? '' };
+  // A period closes only after a later reading, so the current period gets readings too.
+  for (const period of [0, 2, 3]) await write(period);
+  await hands.button('New feed').first().waitFor();
+  await look('source');
+  await hands.press('New feed');
+  await window.getByText('oven.heat', { exact: true }).click();
+  await hands.type({ Name: 'Oven heat', 'Price per period': '0.5' });
+  await window.getByRole('button', { name: /Period$/ }).click();
+  await window.getByRole('option', { name: '15 minutes' }).click();
+  await look('new-feed');
+  await hands.button('Start the feed').scrollIntoViewIfNeeded();
+  await look('new-feed-plan');
+  await hands.press('Start the feed');
+  await window.getByText('Keep running while locked', { exact: true }).click(patient);
+  await waitFor(
+    'the setting',
+    () => ask(window, 'app.get', {}),
+    ({ settings }) => settings.keepRunning,
+  );
+  expect((await ask(window, 'feed.list', {})).map(({ name }) => name)).toContain('Oven heat');
+});
+
+test('a period is taken, sold and delivered while the app is locked, also after a crash', async () => {
+  const { app, window } = running;
+  const { link } = await ask(window, 'feed.get', { name: 'Oven heat' });
+  await hands.become('Carl');
+  await willSaveTo(app, csv);
+  const time = { fromMs: firstMs, untilMs: firstMs + 86_400_000 };
+  await ask(window, 'subscription.add', { listing: link, budget: String(5n * coin), ...time, into: 'csv' });
+  await waitFor('two deliveries', rowsInCsv, (rows) => rows === 20);
+  await lock();
+  await killService(app, 'delegate');
+  await write(1);
+  await waitFor('the third delivery', rowsInCsv, (rows) => rows === 30);
+  expect(await pidsOf(app, 'vault')).toEqual([]);
+  await expect(ask(window, 'subscription.list', {})).rejects.toThrow('LOCKED');
+  await unlock();
+});
+
+test('the owner sees the sales', async () => {
+  const { window } = running;
+  await hands.become('Ada');
+  await hands.open('Feeds');
+  await hands.choose(/Oven heat/);
+  await strip(/Sold: 3/);
+  expect((await ask(window, 'feed.get', { name: 'Oven heat' })).earned).toBe(String((3n * coin) / 2n));
+  await look('feed');
+  for (const name of ['Subscribers', 'Periods']) {
+    await tab(name);
+    await look(`feed-${name.toLowerCase()}`);
+  }
+});
+
+test('the owner sees the price of the dataset, and the coins that are set aside', async () => {
+  const { window } = running;
+  await hands.become('Ada');
+  await hands.open('My data');
+  await hands.choose(/Machine temperature/);
+  await tab('Terms & catalogue');
+  await hands.button('Change price').waitFor();
+  await look('priced-dataset');
+  await hands.press('Change price');
+  await look('price');
+  await window.keyboard.press('Escape');
+  await window.evaluate(() => Reflect.set(location, 'hash', '/settings/identity'));
+  await window.getByText('Set aside for feeds and subscriptions').scrollIntoViewIfNeeded();
+  await look('set-aside');
+  expect(await ask(window, 'delegate.list', {})).toHaveLength(1);
+});
+
+test('without "Keep running while locked", the lock stops feeds and subscriptions', async () => {
+  const { app, window } = running;
+  await ask(window, 'app.settings', { keepRunning: false });
+  await lock();
+  expect(
+    await waitFor(
+      'the end of the delegates',
+      () => pidsOf(app, 'delegate'),
+      (pids) => pids.length === 0,
+    ),
+  ).toEqual([]);
+  await unlock();
+  await waitFor(
+    'the delegates',
+    () => pidsOf(app, 'delegate'),
+    (pids) => pids.length === 2,
+  );
+});
+
+test("a profile's backup brings back its subscriptions", async () => {
+  const { app, window } = running;
+  const [backup, passphrase] = [join(folder, 'Carl.vouchsafe-backup'), 'a passphrase for the backup'];
+  await hands.become('Carl');
+  const before = await ask(window, 'subscription.list', {});
+  await willSaveTo(app, backup);
+  await Promise.all([ask(window, 'backup.save', {}), choosePassphrase(app, passphrase)]);
+  const { token } = await chooseFile(app, window, 'backup', backup);
+  const restoring = ask(window, 'backup.restore', { file: token });
+  const page = await secretPage(app);
+  await answered(page, () => typePassphrase(page, passphrase));
+  expect(await restoring).toEqual({ profileId: (await ask(window, 'app.get', {})).activeProfile });
+  const after = await ask(window, 'subscription.list', {});
+  expect(after.map(({ subscriptionId }) => subscriptionId)).toEqual(before.map(({ subscriptionId }) => subscriptionId));
+  expect(after).toHaveLength(2);
+});
+
+test('removing the network removes its profiles with their feeds and subscriptions', async () => {
+  const { app, window, userData } = running;
+  await ask(window, 'ownNetwork.remove', { networkId: (await ask(window, 'app.get', {})).networks[0]?.id ?? '' });
+  expect(await pidsOf(app, 'delegate')).toEqual([]);
+  expect(readdirSync(join(userData, 'profiles'))).toEqual([]);
+});
+
+test('the screens are accessible, and nothing overflows', () => {
+  expect(faults).toEqual([]);
+});
