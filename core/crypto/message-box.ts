@@ -14,7 +14,7 @@ import { Encoder } from '../base/codec.ts';
 import type { Random } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 
-type BoxPurpose = 'identity-key' | 'proxy-share' | 'key-part' | 'preview';
+type BoxPurpose = 'identity-key' | 'proxy-share' | 'key-part' | 'preview' | 'listing' | 'listing-preview';
 
 export const boxPlaintextBytesMax = 1 << 20;
 const boxVersion = 1;

@@ -133,6 +133,8 @@ export const acceptedListing = z.strictObject({
   listing: listingName,
   version: z.int().optional(),
   terms: id32.optional(),
+  /** An owner could sign two listings with one version, so the price that the buyer saw is checked too. */
+  price: wei.optional(),
   pseudonymIndex: z.int().min(0),
 });
 

@@ -1,4 +1,6 @@
 /** Implements `vouchsafe catalogue|terms ...`. */
+
+import { z } from 'zod';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -6,42 +8,98 @@ import { type Licence, licences } from '../../base/licences.ts';
 import { verbatim } from '../../base/sentence.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { Extent } from '../../dataset/table/extent.ts';
+import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import { type ListingView, listingTexts, type TermsOfUseView } from '../../operations/catalogue.ts';
+import type { EntryView, OwnListingView, PricedView } from '../../operations/listings.ts';
+import type { Call } from '../../services/member/member.ts';
+import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
-import { argumentInvalid, hexArgument, id32 } from '../arguments.ts';
+import { addressArgument, argumentInvalid, formatCoins, hexArgument, id32, parseCoins } from '../arguments.ts';
+import { entryJson, priceLine, printBuyers, printPromises } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, tell } from '../output.ts';
+import { tellProgress } from '../progress.ts';
+import { previewLines } from '../trades/preview-actions.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 const hashOf = (terms: TermsOfUseView) => (terms?.hash ?? null) as Hex | null;
-const listingJson = (listing: ListingView) => ({ ...listing, terms: hashOf(listing.terms) });
 
-export async function list(words: readonly string[], options: HomeOptions): Promise<void> {
-  const { items } = await withMember(options, (call) => call('catalogue.list', {}));
+interface ListOptions extends HomeOptions {
+  readonly quantity?: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly maxPrice?: string;
+  readonly kind?: 'dataset' | 'feed';
+}
+
+function dayArgument(text: string | undefined, option: string): string | undefined {
+  if (text === undefined || z.iso.date().safeParse(text).success) return text;
+  throw argumentInvalid(`${option} takes a day such as 2026-01-31`);
+}
+
+export async function list(words: readonly string[], options: ListOptions): Promise<void> {
+  const { quantity, kind, maxPrice } = options;
+  const priceMax = maxPrice === undefined ? undefined : String(parseCoins(maxPrice, '--max-price'));
+  const filters = { quantity, kind, priceMax, from: dayArgument(options.from, '--from'), to: dayArgument(options.to, '--to') };
+  const { items, quantities } = await withMember(options, (call) => call('listing.search', filters));
   // Unlike the app's search, an argument that contains a space must occur as a whole.
   const found = items.filter((entry) => {
-    const text = listingTexts(entry).join(' ').toLowerCase();
+    const text = [...listingTexts(entry), entry.priced?.description ?? ''].join(' ').toLowerCase();
     return words.every((word) => text.includes(word.toLowerCase()));
   });
-  addEntries(found.map(listingJson));
-  if (found.length === 0) print(words.length === 0 ? 'The catalogue is empty.' : 'No entry has these words.');
+  addEntries(found.map(entryJson));
+  if (found.length === 0 && Object.values(filters).some((filter) => filter !== undefined))
+    print(
+      `No entry passes these filters.${quantity === undefined ? '' : ` The catalogue has these quantities: ${quantities.join(', ') || 'none'}.`}`,
+    );
+  else if (found.length === 0) print(words.length === 0 ? 'The catalogue is empty.' : 'No entry has these words.');
   for (const listed of found) {
-    print(`${listed.datasetId}  by ${listed.owner}`);
+    print(`${listed.priced?.listingId ?? listed.datasetId}  by ${listed.owner}`);
     printListing(listed, options.home);
   }
 }
 
-/** Shows the entry of one of the user's datasets, or the entry that `catalogue add` would make. */
-export async function show(dataset: string, options: HomeOptions): Promise<void> {
-  const datasetId = id32(dataset, 'dataset');
+/** Finds what an id or a link names: one of the user's listings, one of its datasets without a price, or another listing. */
+async function named(call: Call, typed: string) {
+  const id = listingNameIn(typed)?.listingId ?? id32(typed, 'dataset');
+  const own = (await call('listing.mine', {})).items.find(({ datasetId, priced }) => datasetId === id || priced.listingId === id);
+  if (own !== undefined) return { own };
+  if (typed.includes(':')) return { other: await call('listing.get', { listing: typed }) };
+  try {
+    return { datasetId: id, entry: await call('catalogue.own', { datasetId: id }) };
+  } catch (unknown) {
+    if (!isAppError(unknown, 'DATASET_UNKNOWN')) throw unknown;
+    const other = await call('listing.get', { listing: id }).catch((error: unknown) => {
+      throw isAppError(error, 'LISTING_UNKNOWN') ? unknown : error;
+    });
+    return { other };
+  }
+}
+
+/** Shows a listing, the entry of one of the user's datasets, or the entry that `catalogue add` would make. */
+export async function show(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
-    const own = await call('catalogue.own', { datasetId });
-    const listing = own ?? (await call('catalogue.proposal', { datasetId }));
-    addResult({ ...listingJson(listing), datasetId, listed: own !== null });
-    print(own === null ? 'The dataset is not in the catalogue. If you add it, all members see:' : 'All members see:');
+    const { own, other, datasetId, entry } = await named(call, typed);
+    const listed = own ?? other;
+    if (listed !== undefined) {
+      addResult({ ...listedJson(listed), listed: !listed.priced.ended });
+      printListing(listed, options.home);
+      printPromises(listed.priced);
+      if (own !== undefined) printBuyers(own);
+      const chart = listed.priced.preview && (await call('listing.preview', { listing: listed.priced.link }));
+      if (chart) print('', ...previewLines(chart));
+      return;
+    }
+    const listing = entry ?? (await call('catalogue.proposal', { datasetId: datasetId as Hex }));
+    addResult({ ...entryJson(listing), datasetId, listed: entry !== null });
+    print(entry === null ? 'The dataset is not in the catalogue. If you add it, all members see:' : 'All members see:');
     printListing(listing, options.home);
-    if (own === null) tell(`Add it with: ${command(`catalogue add ${datasetId}`, options.home)}`);
+    if (entry === null) tell(`Add it with: ${command(`catalogue add ${datasetId}`, options.home)}`);
   });
+}
+
+function listedJson({ obstacle: _, ...listed }: EntryView & Partial<OwnListingView>) {
+  return entryJson(listed);
 }
 
 /** Shows how the earlier sales of an owner ended. */
@@ -52,20 +110,94 @@ export async function sales(typed: string, options: HomeOptions): Promise<void> 
   print(`Paid sales: ${paid}`, `Different buyers: ${buyers}`, `Sales in which the data did not match its record: ${atFault}`);
 }
 
-export async function add(dataset: string, options: HomeOptions & { readonly title?: string; readonly keyword: string[] }): Promise<void> {
-  const { title, keyword: keywords } = options;
+interface AddOptions extends HomeOptions {
+  readonly title?: string;
+  readonly keyword: string[];
+  readonly price?: string;
+  readonly description?: string;
+  readonly preview?: PreviewLevel | 'none';
+  readonly conditions?: string;
+  readonly checkOnDelivery?: boolean;
+  readonly askMe?: boolean;
+  readonly unlisted?: boolean;
+  readonly public?: boolean;
+}
+
+export async function add(dataset: string, options: AddOptions): Promise<void> {
+  const { title, keyword: keywords, price, description, preview, conditions, checkOnDelivery, askMe, unlisted } = options;
   const datasetId = id32(dataset, 'dataset');
+  if (price !== undefined) return addPriced(datasetId, String(parseCoins(price, '--price')), options);
+  if ([description, preview, conditions, checkOnDelivery, askMe, unlisted, options.public].some((value) => value !== undefined))
+    throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
   const listing = await withMember(options, (call) => call('catalogue.add', { datasetId, title, keywords }));
-  addResult({ ...listingJson(listing), datasetId });
+  addResult({ ...entryJson(listing), datasetId });
   print('All members now see:');
   printListing(listing, options.home);
 }
 
-export async function remove(dataset: string, options: HomeOptions): Promise<void> {
-  const datasetId = id32(dataset, 'dataset');
-  await withMember(options, (call) => call('catalogue.remove', { datasetId }));
-  addResult({ datasetId, removed: true });
-  print('The entry was removed from the catalogue. Your offers are unchanged.');
+/** A new version keeps what the options leave out. Otherwise a new price would publish an unlisted listing. */
+async function addPriced(datasetId: Hex, price: string, options: AddOptions): Promise<void> {
+  const { conditions: file, keyword, askMe, unlisted, home } = options;
+  const { requirementAsked } = await import('./requirement-options.ts');
+  const promised = file === undefined ? undefined : await requirementAsked({ file, unit: '', minRows: '1', minDays: '0', keyword: [] });
+  const listed = await withMember(options, async (call) => {
+    const [earlier] = (await call('listing.mine', { datasetId })).items;
+    const preview = options.preview ?? earlier?.priced.preview ?? 'none';
+    const asked = {
+      ...{ datasetId, price, checkOnDelivery: options.checkOnDelivery ?? false },
+      title: options.title ?? earlier?.title,
+      description: options.description ?? earlier?.priced.description,
+      keywords: keyword.length > 0 ? keyword : (earlier?.keywords ?? []),
+      conditions: promised ?? earlier?.priced.conditions,
+      preview: preview === 'none' ? undefined : preview,
+      admits: unlisted ? 'link' : askMe ? 'approved' : options.public ? 'all' : (earlier?.priced.admits ?? 'all'),
+    } as const;
+    return call('listing.add', asked, { onProgress: tellProgress });
+  });
+  addResult(listedJson(listed));
+  print(listed.priced.admits === 'link' ? 'Those who have the link now see:' : 'All members now see:');
+  printListing(listed, home);
+  printPromises(listed.priced);
+  printBuyers(listed);
+  tell(`Buyers get their offers while this runs: ${command('run', home)}`);
+}
+
+export async function remove(typed: string, options: HomeOptions): Promise<void> {
+  await withMember(options, async (call) => {
+    const { own, other, ...plain } = await named(call, typed);
+    const listed = own ?? other;
+    if (listed !== undefined) await call('listing.end', { listingId: listed.priced.listingId });
+    const datasetId = listed === undefined ? (plain.datasetId as Hex) : listed.datasetId;
+    if (datasetId !== null && (listed === undefined || (own !== undefined && (await call('catalogue.own', { datasetId })) !== null)))
+      await call('catalogue.remove', { datasetId });
+    addResult({ datasetId, removed: true, ...(listed && { listingId: listed.priced.listingId }) });
+    if (listed === undefined) return print('The entry was removed from the catalogue. Your offers are unchanged.');
+    print('The listing has ended. Purchases that have begun still finish.');
+    tell(`Its open offers are taken back while this runs: ${command('run', options.home)}`);
+  });
+}
+
+export async function approve(typed: string, address: string, options: HomeOptions & { readonly refuse?: boolean }): Promise<void> {
+  const [buyer, approved] = [addressArgument(address), !options.refuse];
+  const listingId = await withMember(options, async (call) => {
+    const id = listingNameIn(typed)?.listingId ?? hexArgument(typed, 32, 'the id of a listing');
+    const listing = (await call('listing.mine', { datasetId: id })).items[0]?.priced.listingId ?? id;
+    await call('listing.approve', { listingId: listing, buyer, approved });
+    return listing;
+  });
+  addResult({ listingId, buyer, approved });
+  print(approved ? 'The buyer may buy this listing.' : 'The buyer gets no more offers for this listing.');
+  tell(`This takes effect while this runs: ${command('run', options.home)}`);
+}
+
+export async function deposits(options: HomeOptions & { readonly limit?: string }): Promise<void> {
+  const limit = options.limit === undefined ? undefined : String(parseCoins(options.limit, '--limit'));
+  const found = await withMember(options, (call) =>
+    limit === undefined ? call('listing.deposits', {}) : call('listing.limitDeposits', { limit }),
+  );
+  addResult(found);
+  print(`Offers for your listings and feeds hold ${formatCoins(BigInt(found.locked))} coins as deposits.`);
+  print(`The limit is ${formatCoins(BigInt(found.limit))} coins.`);
 }
 
 export async function setTerms(
@@ -104,11 +236,13 @@ export function extentWords({ rows, period }: Extent): string {
   return `${rows} ${rows === 1 ? 'row' : 'rows'}${period === null ? '' : `, ${period[0]} to ${period[1]}`}`;
 }
 
-function printListing(listing: ListingView, home: string): void {
-  const { title, columns, moreColumns, keywords, terms } = listing;
+function printListing(listing: ListingView & { readonly priced?: PricedView | null }, home: string): void {
+  const { title, columns, moreColumns, keywords, terms, priced } = listing;
   const names = columns.map(nameForPeople);
   const lines = [
-    `${title}: ${extentWords(listing)}`,
+    `${title}: ${priced?.feed ? 'a feed' : extentWords(listing)}`,
+    ...(priced ? [priceLine(priced)] : []),
+    ...(priced?.description ? priced.description.split('\n') : []),
     `Columns: ${names.join(', ')}${moreColumns === 0 ? '' : ` and ${moreColumns} more`}`,
     ...(keywords.length === 0 ? [] : [`Keywords: ${keywords.join(', ')}`]),
     termsWords(hashOf(terms), home),

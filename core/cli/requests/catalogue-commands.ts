@@ -7,20 +7,41 @@ const actions = () => import('./catalogue-actions.ts');
 
 export function catalogueCommands(): Command[] {
   const catalogue = new Command('catalogue').description('see which datasets owners have listed, and list your own');
-  homeCommand(catalogue, 'list', 'show the datasets that owners have listed')
+  homeCommand(catalogue, 'list', 'show the datasets and feeds that owners have listed')
     .argument('[words...]', 'show only entries that contain all of these words')
+    .option('--quantity <name>', 'only entries that measure this, such as temperature or pressure')
+    .option('--from <day>', 'only entries with data on or after this day (UTC)')
+    .option('--to <day>', 'only entries with data on or before this day (UTC)')
+    .option('--max-price <coins>', 'only entries with a price of at most this')
+    .addOption(new Option('--kind <kind>', 'only datasets, or only feeds').choices(['dataset', 'feed']))
     .action(async (words, options) => (await actions()).list(words, options));
   homeCommand(catalogue, 'add', 'list a recorded dataset; all members then see its title, columns, period, row count, keywords and terms')
     .argument('<dataset>', 'id of the dataset')
     .option('--title <title>', 'title of the entry (default: the name of the dataset)')
     .option('--keyword <words...>', 'keywords that help buyers find the dataset', [])
+    .option('--price <coins>', 'sell it at this price, without further clicks; 0 is free')
+    .option('--description <text>', 'what the data is')
+    .addOption(new Option('--preview <level>', 'what buyers see of the readings before they pay').choices(['chart', 'rows', 'none']))
+    .option('--conditions <file>', 'the conditions that you promise, as the JSON of a request (default: round numbers from the data)')
+    .option('--check-on-delivery', 'prove only the statistics before payment, and not every reading')
+    .addOption(new Option('--ask-me', 'sell only to buyers whom you approve').conflicts(['unlisted', 'public']))
+    .addOption(new Option('--unlisted', 'show and sell it only to those who have the link').conflicts('public'))
+    .option('--public', 'sell to every member (default for a new listing)')
     .action(async (datasetId, options) => (await actions()).add(datasetId, options));
-  homeCommand(catalogue, 'remove', 'remove your dataset from the catalogue')
-    .argument('<dataset>', 'id of the dataset')
+  homeCommand(catalogue, 'remove', 'remove your dataset from the catalogue, and end its listing')
+    .argument('<dataset>', 'id of the dataset or the listing')
     .action(async (datasetId, options) => (await actions()).remove(datasetId, options));
-  homeCommand(catalogue, 'show', 'show the entry of your dataset, or the entry that it would get')
-    .argument('<dataset>', 'id of the dataset')
+  homeCommand(catalogue, 'show', 'show a listing, the entry of your dataset, or the entry that it would get')
+    .argument('<dataset>', 'id of your dataset, or the id or link of a listing')
     .action(async (datasetId, options) => (await actions()).show(datasetId, options));
+  homeCommand(catalogue, 'approve', 'let a buyer buy your listing')
+    .argument('<listing>', 'id of the listing or its dataset')
+    .argument('<buyer>', 'address of the buyer, from `catalogue show`')
+    .option('--refuse', 'make no more offers to this buyer')
+    .action(async (listing, buyer, options) => (await actions()).approve(listing, buyer, options));
+  homeCommand(catalogue, 'deposits', 'show or limit the deposits that offers for your listings and feeds hold')
+    .option('--limit <coins>', 'the most that these deposits may hold together (at first 100)')
+    .action(async (options) => (await actions()).deposits(options));
   homeCommand(catalogue, 'sales', 'show how the earlier sales of an owner ended')
     .argument('<owner>', 'address of the owner, from the catalogue or an offer')
     .action(async (owner, options) => (await actions()).sales(owner, options));

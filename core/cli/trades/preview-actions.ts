@@ -66,7 +66,7 @@ export function updateLines({ storageNodes, judges }: ResponseOf<'offer.updatesN
   ];
 }
 
-function previewLines(preview: PreviewView): string[] {
+export function previewLines(preview: PreviewView): string[] {
   const { rows, first, last, width } = preview;
   return [`${rows} rows of ${width} columns${first === null ? '' : `, from ${first} to ${last}`}`, ...readingLines(preview)];
 }

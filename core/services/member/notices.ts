@@ -6,7 +6,9 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import type { RoleName } from '../../operations/shapes.ts';
 import { isEarlierMarket } from '../../sharing/authorities/split.ts';
 import type { ChainChanges } from '../../sharing/chain-index.ts';
+import type { Order } from '../../sharing/listings/order.ts';
 import { isPast } from '../../sharing/terms.ts';
+import type { TradeOffer } from '../../sharing/trade/market.ts';
 import { roleNames } from './answers/identity.ts';
 import { bestMatch } from './answers/open-requests.ts';
 import { knownRequest, timeNow } from './answers/requests.ts';
@@ -36,6 +38,19 @@ const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>
   'owner no-verdict': [say`A sale ended without payment`, say`Nobody confirmed or checked the data in time. You have your deposit back.`],
   'owner refunded': [say`A sale ended without payment`, say`The buyer got the price back, because the data was not delivered in time.`],
 };
+
+async function orderOf({ participant }: Member, requestId: Hex): Promise<Order | null> {
+  const words = await participant.trade.requestWords(requestId);
+  return words.includes('"for"') ? (await import('../../sharing/listings/order.ts')).orderIn(words) : null;
+}
+
+/** The owner hears of a listed dataset's payment, and of a sale that went wrong. Orders and subscriptions tell their buyer themselves. */
+async function isQuiet(member: Member, { requestId, owner, state }: TradeOffer): Promise<boolean> {
+  const order = await orderOf(member, requestId);
+  if (order === null) return false;
+  const isNews = state === 'at-fault' || state === 'no-verdict' || (state === 'paid' && order.subscription === undefined);
+  return !isOwn(member, owner) || !isNews;
+}
 
 /** Finds the notices in the events of new blocks. */
 export class Notices {
@@ -77,6 +92,7 @@ export class Notices {
         this.#noteState(side, offerId, chainState);
     for (const offerId of new Set(own.flatMap(({ contract, fields }) => (contract === 'tradeMarket' && fields.offerId) || []))) {
       const offer = await trade.offer(BigInt(offerId));
+      if (offer !== null && (await isQuiet(member, offer))) continue;
       if (offer !== null && isOwn(member, offer.owner)) this.#noteState('owner', offerId, offer.state);
       else if (offer !== null && isOwn(member, offer.buyer)) this.#noteState('consumer', offerId, offer.state);
     }
@@ -92,6 +108,7 @@ export class Notices {
   }
 
   async #noteRequest(member: Member, requestId: Hex): Promise<void> {
+    if (await orderOf(member, requestId)) return;
     const known = await knownRequest(member, requestId);
     if (known === undefined || isEarlierMarket(member.participant.network, known.request.market)) return;
     const match = isPast(known.request.deadline, await timeNow(member)) ? null : await bestMatch(member, known);

@@ -40,6 +40,7 @@ import { DeletionOrders, deletionSchema } from './deletion-orders.ts';
 import { ProxyDeletions } from './deletions.ts';
 import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { type HeaderLimits, ProxyHeaders } from './headers.ts';
+import { addListingRoutes, listingTables } from './listings.ts';
 import { type PreviewLimits, previewSchema } from './previews.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './sales.ts';
 import { ProxyShares } from './shares.ts';
@@ -132,6 +133,7 @@ const statuses = {
   OFFER_EXCLUSIVE: 409,
   PROXY_ENTRY_OUTDATED: 409,
   PROXY_TERMS_UNKNOWN: 404,
+  PROXY_LISTING_UNKNOWN: 404,
   PROXY_PREVIEW_UNKNOWN: 404,
   REQUEST_RANGE_REFUSED: 416,
 };
@@ -151,6 +153,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
     catalogueSchema,
     previewSchema,
     deletionSchema,
+    listingTables,
   ]);
   try {
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
@@ -263,6 +266,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   headers.addRoutes(app);
   grants.addRoutes(app);
   addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
+  addListingRoutes(app, { ...common, network, authenticateParty });
   if (config.artifactsFolder !== undefined) addArtifactRoutes(app, new DiskBlobStore(config.artifactsFolder));
   return async () => ({ ...(await uploads.storage()), ...grants.storage() });
 }

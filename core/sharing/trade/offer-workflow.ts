@@ -19,6 +19,7 @@ import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.
 import type { ReadyDataset } from '../dataset-record.ts';
 import { contextOfDataset, datasetKeyOf } from '../dataset-workflow.ts';
 import { hexOfLength, hexUpTo } from '../enrolment.ts';
+import { deliverySchema } from '../listings/delivery.ts';
 import { proxyShareLabel } from '../proxy-messages.ts';
 import { answersOf, failureToTell } from '../service-ports.ts';
 import { bring, type Machine } from '../workflow.ts';
@@ -37,6 +38,16 @@ const facts = z.strictObject({
   /** For each column that the request asks for, the index of the matching column in the owner's dataset. */
   positions: z.array(z.int().min(0)).min(1).max(8),
   preview: previewLevel.exactOptional(),
+  /** Set if the program answers a request for a listing. The offer then has the terms of the version that the request names. */
+  listed: z
+    .strictObject({
+      listingId: hexOfLength(32),
+      terms: hexOfLength(32).nullable(),
+      delivery: deliverySchema.exactOptional(),
+      /** The owner has no exclusive trade. The search for overlaps would take longer with each delivery, and find no obstacle. */
+      skipsOverlaps: z.boolean().exactOptional(),
+    })
+    .exactOptional(),
 });
 const proved = facts.extend({ statement: provedStatementSchema, words: z.string() });
 const granted = proved.extend({
@@ -82,7 +93,7 @@ export interface SalePorts {
 /** Creates the state machine of an offer. */
 export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWork['state'], SaleWork> {
   const { documents, keysOf, trade } = tools;
-  const factsOf = ({ version, offerId, requestId, datasetId, pseudonymIndex, positions, preview }: SaleWork) => ({
+  const factsOf = ({ version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, listed }: SaleWork) => ({
     version,
     offerId,
     requestId,
@@ -90,6 +101,7 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
     pseudonymIndex,
     positions,
     ...(preview && { preview }),
+    ...(listed && { listed }),
   });
   return {
     save: (work) => documents.save(saleDocument(work.offerId), saleWorkSchema, work),
@@ -225,6 +237,8 @@ async function uploadFiles(
   });
 }
 
+const BALANCE_RETRIES_MAX = 8;
+
 async function sendOffer(
   { trade, outbox, keysOf }: TradeTools,
   { request }: SalePorts,
@@ -233,13 +247,19 @@ async function sendOffer(
 ): Promise<void> {
   const { requestId, datasetId, grantHash: hash, statement, words } = work;
   const { account } = keysOf(work.pseudonymIndex);
-  const held = await trade.balanceOf(account.address);
   const deposit = depositOf(request);
   const offer = { requestId, datasetId, grantHash: hash, statement: contractStatement(statement), receipts, words };
-  const call = { contract: 'tradeMarket', method: 'offer', arguments: [offer], value: held < deposit ? deposit - held : 0n } as const;
-  // Use `performAgain`, because an offer that ended unsold can be made again under the same id.
-  await bring(
-    async () => (await trade.offer(BigInt(work.offerId)))?.state === 'open',
-    () => outbox.performAgain(`offer-${work.offerId}`, account, call),
-  );
+  let retries = 0;
+  const send = async (): Promise<unknown> => {
+    const held = await trade.balanceOf(account.address);
+    const call = { contract: 'tradeMarket', method: 'offer', arguments: [offer], value: held < deposit ? deposit - held : 0n } as const;
+    // Use `performAgain`, because an offer that ended unsold can be made again under the same id.
+    return outbox.performAgain(`offer-${work.offerId}`, account, call).catch(async (error: unknown) => {
+      // Another transaction of this account may have used the balance while this one waited for its turn.
+      const isShort = isAppError(error, 'CHAIN_TRANSACTION_REJECTED') && String(error.data?.reason).includes('BalanceTooSmall');
+      if (!isShort || held === 0n || ++retries > BALANCE_RETRIES_MAX) throw error;
+      return send();
+    });
+  };
+  await bring(async () => (await trade.offer(BigInt(work.offerId)))?.state === 'open', send);
 }

@@ -2,6 +2,7 @@
 import type { Hex } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
+import type { ListingPage, SignedListing } from '../listings/listing.ts';
 import type { SignedFragment } from '../proxy-messages.ts';
 import type { PkgPort, ProxyPort } from '../service-ports.ts';
 import type { CataloguePage, Entry } from './catalogue.ts';
@@ -37,4 +38,11 @@ export interface CatalogueProxy {
   cataloguePage(from: Hex): Promise<CataloguePage>;
   putTerms(text: string): Promise<void>;
   terms(hash: Hex, signal?: AbortSignal): Promise<string>;
+  putListing(listing: SignedListing): Promise<void>;
+  /** Returns one version of a listing, by default the newest. Returns null if the proxy has none, or keeps no listings. */
+  listing(listingId: Hex, version?: number, signal?: AbortSignal): Promise<SignedListing | null>;
+  /** Returns the newest versions of the catalogue's listings, or of the caller's. A proxy that keeps no listings has an empty page. */
+  listingPage(whose: 'all' | 'own', from: Hex, signal?: AbortSignal): Promise<ListingPage>;
+  putListingPreview(listingId: Hex, hash: Hex, box: Uint8Array): Promise<void>;
+  listingPreview(listingId: Hex, signal?: AbortSignal): Promise<Uint8Array>;
 }

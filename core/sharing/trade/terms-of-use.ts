@@ -9,6 +9,7 @@ import { extentShape } from '../../dataset/table/extent.ts';
 import type { Answer } from '../../proofs/conditions/answer.ts';
 import { publishedWords, WORDS_BYTES_MAX } from '../../proofs/conditions/words.ts';
 import { hexOfLength } from '../enrolment.ts';
+import type { Delivery } from '../listings/delivery.ts';
 import type { PreviewClaim } from './preview-claim.ts';
 import { roundingShape, type StatedRounding } from './stated-rounding.ts';
 
@@ -45,7 +46,7 @@ export type Stated = z.infer<typeof statedShape>;
 /** Writes an offer's JSON description. The list of rounded columns is cut to fit. Returns null if the rest is too long for the market. */
 export function describedOffer(
   answer: Answer,
-  { rounding, ...stated }: Stated & { readonly rounding: StatedRounding; readonly preview?: PreviewClaim },
+  { rounding, ...stated }: Stated & { readonly rounding: StatedRounding; readonly preview?: PreviewClaim; readonly delivery?: Delivery },
 ): string | null {
   const withColumns = (length: number) =>
     publishedWords({ ...answer, ...stated, rounding: { ...rounding, columns: rounding.columns.slice(0, length) } });

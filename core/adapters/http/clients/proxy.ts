@@ -7,6 +7,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
+import type { ListingPage, SignedListing } from '../../../sharing/listings/listing.ts';
 import {
   type DeletionReceipt,
   deletionReceiptSchema,
@@ -51,6 +52,15 @@ interface FileRequest {
   readonly destination: string;
   readonly signal?: AbortSignal;
   readonly onProgress?: (bytesDone: number, bytesTotal: number) => void;
+}
+
+/** Few commands read listings, and their format would slow the start of all. */
+const listingFormat = () => import('../../../sharing/listings/listing.ts');
+
+/** A released proxy lacks the routes of listings. */
+function nullIfAbsent(error: unknown): null {
+  if (error instanceof AppError && (error.code === 'NOT_FOUND' || error.code === 'PROXY_LISTING_UNKNOWN')) return null;
+  throw error;
 }
 
 export class ProxyClient {
@@ -295,6 +305,33 @@ export class ProxyClient {
 
   async cataloguePage(from: Hex): Promise<CataloguePage> {
     return this.#connection.requestJson({ method: 'GET', path: `/v2/catalogue/${from}`, signer: this.#signer() }, pageSchema);
+  }
+
+  async putListing(listing: SignedListing): Promise<void> {
+    const value = { version: tradeMessagesVersion, listing };
+    await this.#connection.sendJson({ method: 'PUT', path: '/v2/listings', value, signer: this.#signer() });
+  }
+
+  async listing(listingId: Hex, version?: number, signal?: AbortSignal): Promise<SignedListing | null> {
+    const { listingMessageSchema } = await listingFormat();
+    const request = { method: 'GET', path: `/v2/listings/${listingId}/${version ?? 'newest'}`, signer: this.#signer(), signal };
+    return (await this.#connection.requestJson(request, listingMessageSchema).catch(nullIfAbsent))?.listing ?? null;
+  }
+
+  async listingPage(whose: 'all' | 'own', from: Hex, signal?: AbortSignal): Promise<ListingPage> {
+    const { listingPageSchema } = await listingFormat();
+    const request = { method: 'GET', path: `/v2/listing-pages/${whose}/${from}`, signer: this.#signer(), signal };
+    return (await this.#connection.requestJson(request, listingPageSchema).catch(nullIfAbsent)) ?? { version: 2, listings: [], next: null };
+  }
+
+  async putListingPreview(listingId: Hex, hash: Hex, box: Uint8Array): Promise<void> {
+    const value = { version: tradeMessagesVersion, hash, box: toHex(box) };
+    await this.#connection.sendJson({ method: 'PUT', path: `/v2/listing-previews/${listingId}`, value, signer: this.#signer() });
+  }
+
+  async listingPreview(listingId: Hex, signal?: AbortSignal): Promise<Uint8Array> {
+    const request = { method: 'GET', path: `/v2/listing-previews/${listingId}`, signer: this.#signer(), signal };
+    return fromHex((await this.#connection.requestJson(request, previewBoxSchema)).box);
   }
 
   async putTerms(text: string): Promise<void> {

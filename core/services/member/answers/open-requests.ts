@@ -102,9 +102,12 @@ async function openAt({ participant }: Member, now: bigint): Promise<Open> {
   // The count changes when a request expires, which no event says.
   const counted = await whileOnline(() => index.requests(filter, { limit: 0 }), null);
   if (counted !== null)
-    return opens(participant, [revisionsOf(participant).all, counted.total], async () =>
-      checkedOpen(participant, (await index.requests(filter)).items.toReversed()),
-    );
+    return opens(participant, [revisionsOf(participant).all, counted.total], async () => {
+      const { items } = await index.requests(filter);
+      // The owner of a listing answers its requests. Other owners would only lock a deposit in vain.
+      const { orderIn } = await import('../../../sharing/listings/order.ts');
+      return checkedOpen(participant, items.filter(({ words }) => orderIn(words) === null).reverse());
+    });
   const copies = (await copiedRequests(participant)).filter(({ deadline, market }) => !isPast(deadline, now) && markets.includes(market));
   return Promise.all(copies.map(async (request) => ({ request, requirement: await checkedWords(request) })));
 }

@@ -30,13 +30,20 @@ export async function readCatalogue(participant: Participant): Promise<ListedDat
     const listing = listingIn(words);
     return listing === null ? [] : { ...listing, datasetId, owner };
   });
+  return (await ofLiveOwners(participant, listed)).sort((left, right) => left.title.localeCompare(right.title));
+}
+
+export async function ofLiveOwners<Item extends { readonly owner: Hex }>(
+  participant: Participant,
+  items: readonly Item[],
+): Promise<Item[]> {
   const now = await participant.trade.timeSeconds();
   const live = new Set<Hex>();
-  for (const owner of new Set(listed.map((each) => each.owner))) {
+  for (const owner of new Set(items.map((each) => each.owner))) {
     const entity = await participant.chain.entity(owner);
     if (entity !== null && !entity.revoked && entity.expiry >= now) live.add(owner);
   }
-  return listed.filter(({ owner }) => live.has(owner)).sort((left, right) => left.title.localeCompare(right.title));
+  return items.filter(({ owner }) => live.has(owner));
 }
 
 /** Returns the catalogue entry of one of the user's datasets, or null if the dataset is not listed. */
@@ -91,10 +98,11 @@ export async function unlistDataset(participant: Participant, datasetId: Hex): P
 type Owned = Pick<DatasetWork, 'datasetId' | 'owner' | 'pseudonymIndex'>;
 
 /**
- * Withdraws the entry of a deleted dataset. Sends nothing if there is none, because a withdrawal counts against the owner's quota.
+ * Withdraws the entry of a deleted dataset, and ends its listing. Sends no needless withdrawal, because it counts against the quota.
  * @throws AppError `CATALOGUE_UNREACHABLE`, `STORAGE_NODES_TOO_FEW`
  */
 export async function withdrawEntry(participant: Participant, dataset: Owned): Promise<void> {
+  await (await import('../listings/own.ts')).endListingOf(participant, dataset.datasetId);
   if ((await ownEntry(participant, dataset))?.words) await replaceEntry(participant, dataset, '');
 }
 

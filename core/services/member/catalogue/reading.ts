@@ -36,7 +36,7 @@ export interface CatalogueSources {
 
 const firstId: Hex = `0x${'00'.repeat(32)}`;
 /** Time limit for reading from one proxy, which could be slow on purpose. */
-const READING_MS = 60_000;
+export const READING_MS = 60_000;
 const takenBackDocument = 'catalogue-taken-back';
 const takenBackSchema = z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) });
 /** For each open home, the entries whose signatures the last reading has checked. */
@@ -69,16 +69,7 @@ export async function readEntries(
   const answered = proxies.filter((proxy) => held.has(proxy)).length;
   // A change of the catalogue may have reached only `quorum` proxies.
   // So if `quorum` or more proxies fail to answer, this function could miss a change.
-  if (answered <= proxies.length - quorum)
-    throw new AppError(
-      'CATALOGUE_UNREACHABLE',
-      {
-        what: say`Too few storage nodes sent their copy of the catalogue: ${answered} of ${proxies.length}.`,
-        consequence: 'Nothing was changed.',
-        remedy: cause?.sentences.remedy ?? say`Try again later. If the problem persists, tell the operator of the network.`,
-      },
-      { cause },
-    );
+  if (answered <= proxies.length - quorum) throw tooFewCopies(answered, proxies.length, cause);
   const remembered = (await documents.load(takenBackDocument, takenBackSchema))?.entries ?? [];
   const newest = newestEntries([...remembered, ...[...held.values()].flat()]);
   const takenBack = [...newest.values()].filter(({ words }) => words === '').slice(-ENTRIES_MAX);
@@ -88,6 +79,18 @@ export async function readEntries(
   // If a proxy refuses a withdrawal, the next member who reads the catalogue sends that withdrawal again.
   await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, timeout)));
   return newest;
+}
+
+export function tooFewCopies(answered: number, asked: number, cause?: AppError): AppError {
+  return new AppError(
+    'CATALOGUE_UNREACHABLE',
+    {
+      what: say`Too few storage nodes sent their copy of the catalogue: ${answered} of ${asked}.`,
+      consequence: 'Nothing was changed.',
+      remedy: cause?.sentences.remedy ?? say`Try again later. If the problem persists, tell the operator of the network.`,
+    },
+    { cause },
+  );
 }
 
 /** Reads the entries of one proxy. Returns null if an entry is forged, or if the proxy sends too many pages or is too slow. */

@@ -24,6 +24,13 @@ const textDocument = (hash: Hex) => `terms-text-${hash.slice(2)}`;
 /** Sets the terms for future offers of a dataset. Passing null removes them. Works offline. @throws AppError `TERMS_OF_USE_INVALID` */
 export async function attachTerms(participant: Participant, datasetId: Hex, typed: string | null): Promise<Hex | null> {
   await requireTable(participant, datasetId);
+  const terms = await keepTerms(participant, typed);
+  await participant.documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
+  return terms;
+}
+
+/** Stores the text of an owner's terms, and returns its hash. @throws AppError `TERMS_OF_USE_INVALID` */
+export async function keepTerms(participant: Participant, typed: string | null): Promise<Hex | null> {
   // Text copied from a word processor can contain unusual line breaks and invisible characters, so normalize it.
   const text = typed
     ?.replace(/\r\n?|[\v\f\u2028\u2029]/g, '\n')
@@ -35,9 +42,7 @@ export async function attachTerms(participant: Participant, datasetId: Hex, type
       consequence: 'Nothing was changed.',
       remedy: 'Correct it and try again.',
     });
-  const terms = text === undefined ? null : await keepTermsText(participant, text);
-  await participant.documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
-  return terms;
+  return text === undefined ? null : keepTermsText(participant, text);
 }
 
 /**

@@ -7,7 +7,7 @@
 
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../adapters/chain/chain-history.ts';
 import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { DecodeError } from '../../../base/codec.ts';
 import { listed, type Sentence, say, verbatim } from '../../../base/sentence.ts';
@@ -23,10 +23,12 @@ import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../
 import { datasetIdentity } from '../../../sharing/dataset-workflow.ts';
 import { everyProxy } from '../../../sharing/network-proxies.ts';
 import { type Keyed, notRestorable } from '../../../sharing/restored.ts';
+import { findDelegates } from '../delegates/records.ts';
 import { deletionFinder } from '../deletion/nodes.ts';
 import { deletionOf, newDeletion, saveDeletion } from '../deletion/records.ts';
 import type { Participant, ParticipantConfig } from '../home/participant.ts';
 import { openParticipant } from '../home/participant-home.ts';
+import { restoreListings } from '../listings/own.ts';
 import { restoreTerms } from './terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
 
@@ -35,7 +37,7 @@ const PSEUDONYM_GAP = 20;
 
 /** The steps of a restore. */
 type RestoreStep = 'pseudonyms' | 'requirements' | 'datasets' | 'offers' | 'purchases';
-type RestoredKind = 'pseudonym' | 'requirement' | 'dataset' | 'offer' | 'purchase';
+type RestoredKind = 'pseudonym' | 'requirement' | 'dataset' | 'offer' | 'purchase' | 'delegate';
 
 /** An item that is now in the home, with its state. */
 interface RestoredItem {
@@ -98,7 +100,14 @@ export async function restoreParticipant(participant: Participant, options: Rest
   const { index } = participant;
   await participant.checkNetwork();
   await index.reading(() => findPseudonyms(participant, report, options));
+  for (const { record, isKnown } of await index.reading(() => findDelegates(participant)))
+    report.restored.push({ kind: 'delegate', id: record.address, state: record.state, known: isKnown });
   await new Restoration(participant, report, options).run();
+  if (participant.network.markets.length > 0)
+    await restoreListings(participant).catch((error: unknown) => {
+      if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
+      report.missing.push({ kind: 'dataset', id: 'listings', what: 'Your listings', why: error.text.what });
+    });
   await index.reading(() => restoreTerms(participant, (kind, id, what, why) => report.missing.push({ kind, id, what, why })));
   return report;
 }
@@ -120,6 +129,16 @@ async function findPseudonyms(participant: Participant, report: RestoreReport, o
   }
   options.onProgress?.({ step: 'pseudonyms', done: end, total: end });
   if (found.length > 0) await participant.membership.add(found);
+}
+
+/** Restores one recorded dataset. @throws AppError if the PKG or the storage nodes cannot provide it */
+export function restoreDataset(
+  participant: Participant,
+  keys: PseudonymKeys,
+  item: RecordedDataset,
+  signal?: AbortSignal,
+): Promise<{ state: string; known: boolean }> {
+  return new Restoration(participant, { restored: [], missing: [] }, signal ? { signal } : {}).dataset({ keys, item });
 }
 
 interface OwnFolder {
@@ -162,7 +181,7 @@ class Restoration {
       'dataset',
       (address) => history.records(address),
       ({ datasetId }) => datasetId,
-      this.#dataset,
+      this.dataset,
     );
     if (first) {
       await this.#each(
@@ -237,7 +256,7 @@ class Restoration {
     this.#report.missing.push({ kind, id, what, why });
   }
 
-  async #dataset({ keys, item }: Keyed<RecordedDataset>): Promise<{ state: string; known: boolean }> {
+  async dataset({ keys, item }: Keyed<RecordedDataset>): Promise<{ state: string; known: boolean }> {
     const { documents, network, engine, parameters, chain, pkg } = this.#participant;
     const { datasetId, recordedAt, blockNumber, transactionHash } = item;
     const owner = keys.account.address;

@@ -8,19 +8,22 @@ import { ownListing } from '../catalogue/catalogue.ts';
 import { attachedDocument, termsChoiceSchema } from '../catalogue/terms-of-use.ts';
 import { datasets } from '../datasets/datasets.ts';
 import type { Participant } from '../home/participant.ts';
+import { keptListings, newestOf } from '../listings/own.ts';
 
 /**
- * Attaches terms of use to each restored dataset. The terms come from the dataset's newest offer.
+ * Attaches terms of use to each restored dataset. The terms come from the dataset's listing, or from its newest offer.
  * If the dataset has no offer, or the newest offer has no terms, they come from the dataset's catalogue entry.
  */
 export async function restoreTerms(participant: Participant, miss: Miss): Promise<void> {
   const { documents } = participant;
   const attached = new Set(await documents.list(attachedDocument('0x')));
+  const listings = (await keptListings(participant)).map(newestOf);
   for (const dataset of await datasets(participant)) {
     const { datasetId, version, state } = dataset;
     if (version !== 2 || state !== 'ready' || attached.has(attachedDocument(datasetId))) continue;
     try {
-      const terms = (await termsOfNewestOffer(participant, dataset)) ?? (await ownListing(participant, datasetId))?.terms ?? null;
+      const priced = listings.find((listing) => listing.datasetId === datasetId && !listing.ended)?.terms;
+      const terms = priced ?? (await termsOfNewestOffer(participant, dataset)) ?? (await ownListing(participant, datasetId))?.terms ?? null;
       await documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
     } catch (error) {
       if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;

@@ -81,6 +81,7 @@ export interface OfferChoices {
   readonly records?: boolean;
   /** Skips the check for exclusive trades, to show that the market refuses the offer too. */
   readonly breaksExclusive?: boolean;
+  readonly listed?: SaleWork['listed'];
 }
 
 /**
@@ -102,7 +103,8 @@ export async function requireOfferable(
   await whileOnline(() => participant.membership.requireLive(pseudonymIndex, 'owner'), undefined);
   const { slots } = await tryRequest(participant, requestId, datasetId, columns, part);
   if (!isMet(slots, acceptUnits)) throw notMet(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
-  if (!breaksExclusive) await whileOnline(() => requireFree(participant, request, offered, acceptOverlap), undefined);
+  if (!breaksExclusive && !choices.listed?.skipsOverlaps)
+    await whileOnline(() => requireFree(participant, request, offered, acceptOverlap), undefined);
   if (choices.preview !== undefined) await requirePreviewNodes(participant, request.market);
   return slots.map(({ position }) => position as number);
 }
@@ -127,7 +129,7 @@ export async function draftSale(participant: Participant, requestId: Hex, datase
   const dataset = await (choices.records ? datasetNamed : readyTable)(participant, datasetId);
   const offerId = tradeOfferId(requestId, datasetId).toString();
   if (choices.acceptOverlap) await acceptOverlapOf(participant, offerId);
-  const { preview } = choices;
+  const { preview, listed } = choices;
   const known = await standingSale(participant, offerId);
   if (known !== undefined && (await keepsDraft(participant, known, preview))) return known;
   const { requirement } = await requestNamed(participant, requestId);
@@ -151,6 +153,7 @@ export async function draftSale(participant: Participant, requestId: Hex, datase
     pseudonymIndex: dataset.pseudonymIndex,
     positions,
     ...(preview && { preview }),
+    ...(listed && { listed }),
   };
   await documents.save(saleDocument(offerId), saleWorkSchema, work);
   return work;
@@ -176,7 +179,7 @@ export async function advanceSale(participant: Participant, offerId: string, wat
   const tables = await participant.tables;
   const { request } = await requestNamed(participant, work.requestId);
   const tools = tradeTools(participant, watch, request.market);
-  const guarded = { ...tools, outbox: guardedOutbox(participant, tools.outbox, request, work) };
+  const guarded = work.listed?.skipsOverlaps ? tools : { ...tools, outbox: guardedOutbox(participant, tools.outbox, request, work) };
   const machine = saleMachine(guarded, {
     dataset,
     request,
@@ -221,7 +224,7 @@ export async function sendSale(
 
 async function proveAnswer(
   participant: Participant,
-  { requestId, datasetId, offerId, positions, preview }: SaleWork,
+  { requestId, datasetId, offerId, positions, preview, listed }: SaleWork,
   commitment: Commitment,
   { signal, onProgress }: Watch,
 ): Promise<{ readonly statement: ProvedStatement; readonly words: string }> {
@@ -232,10 +235,11 @@ async function proveAnswer(
   const hash = await loadPoseidon();
   const statement = requirementStatement(commitment, encodeSlots(requirement), positions, tradeBinding(BigInt(offerId)), hash);
   const stated = {
-    terms: await termsOfDataset(participant, datasetId),
+    terms: listed ? listed.terms : await termsOfDataset(participant, datasetId),
     extent: await (await participant.tables).extent(datasetId),
     rounding: roundingOf(columns),
     ...(preview && { preview: await claimOf(participant, datasetId, preview) }),
+    ...(listed?.delivery && { delivery: listed.delivery }),
   };
   const words = describedOffer(answerOf(columns, positions), stated);
   if (words === null)

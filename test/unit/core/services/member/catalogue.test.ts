@@ -111,6 +111,11 @@ describe('a reader of the catalogue', () => {
     putEntry: async () => undefined,
     putTerms: async () => undefined,
     terms: async () => '',
+    putListing: async () => undefined,
+    listing: async () => null,
+    listingPage: async () => ({ version: 2, listings: [], next: null }),
+    putListingPreview: async () => undefined,
+    listingPreview: async () => new Uint8Array(),
   });
 
   test('gets every page', async () => {

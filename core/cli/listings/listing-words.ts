@@ -1,0 +1,39 @@
+/** Prints the price and the promises of a listing. */
+import { english } from '../../base/sentence.ts';
+import type { ListingView } from '../../operations/catalogue.ts';
+import type { OwnListingView, PricedView } from '../../operations/listings.ts';
+import { formatCoins, timeInWords } from '../arguments.ts';
+import { print, warn } from '../output.ts';
+import { checkWords } from '../requests/check-words.ts';
+import { claimWords, slotName } from '../trades/trade-words.ts';
+
+/** The fields of a listing stand beside those of its entry. */
+export function entryJson({ priced, ...entry }: ListingView & { readonly priced?: PricedView | null }) {
+  return { ...entry, terms: entry.terms?.hash ?? null, ...priced };
+}
+
+export function priceLine({ price, feed }: PricedView): string {
+  const amount = price === '0' ? 'free' : `${formatCoins(BigInt(price))} coins`;
+  if (feed === null) return `Price: ${amount}`;
+  const minutes = feed.periodSeconds / 60;
+  return `Price: ${amount} for each period of ${minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`}, from ${timeInWords(feed.firstMs)}`;
+}
+
+const admitWords = {
+  all: 'Every member may buy.',
+  approved: 'Only buyers whom the owner approves may buy.',
+  link: 'Only those who have the link may see and buy it. Its trades are public.',
+};
+
+export function printPromises({ conditions, everyReading, admits, ended, listingId, version, link }: PricedView): void {
+  print('  The owner promises:');
+  for (const slot of conditions.slots) print(`    ${slotName(slot)}`, ...slot.claims.map((claim) => `      ${claimWords(slot, claim)}`));
+  print(`  ${checkWords(!everyReading)}`, `  ${ended ? 'This listing has ended.' : admitWords[admits]}`);
+  print(`  Listing: ${listingId}, version ${version}`, `  Link: ${link}`);
+}
+
+export function printBuyers({ buyers, obstacle }: OwnListingView): void {
+  for (const { buyer, state, openOffers, paid, earned } of buyers)
+    print(`  Buyer ${buyer}: ${state}, open offers ${openOffers}, paid ${paid} (${formatCoins(BigInt(earned))} coins)`);
+  if (obstacle !== null) warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`);
+}

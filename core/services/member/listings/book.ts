@@ -1,0 +1,162 @@
+/**
+ * What the chain says about an owner's listings: who asks, what is on offer, and what was bought.
+ * The book reads the index once, and then only what a new block names. So a delivery costs the same however many came before.
+ */
+import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';
+import { deliveryIn } from '../../../sharing/listings/delivery.ts';
+import { orderIn } from '../../../sharing/listings/order.ts';
+import type { Asking } from '../../../sharing/listings/owner-rules.ts';
+import { depositOf } from '../../../sharing/trade/market.ts';
+import type { Participant } from '../home/participant.ts';
+
+export type BookedRequest = Asking & Pick<IndexedRequest, 'market' | 'blockNumber'>;
+
+/** One buyer's dealings with one listing. */
+export interface Account {
+  /** Oldest first. Requests that have lapsed are dropped from the front. */
+  requests: BookedRequest[];
+  /** When the buyer first asked for each version. */
+  readonly firstAsked: Map<number, number>;
+  /** The periods that the buyer has bought, or for a dataset the requests under which it has. The value says whether it was paid. */
+  readonly bought: Map<number | Hex, boolean>;
+  paid: number;
+  earned: bigint;
+}
+
+/** An offer for a listing that holds a deposit, or will hold one. */
+export interface Running {
+  readonly offerId: string;
+  readonly listingId: Hex;
+  readonly buyer: Hex;
+  readonly requestId: Hex;
+  readonly datasetId: Hex;
+  readonly period: number | null;
+  readonly deposit: bigint;
+  readonly isSold: boolean;
+}
+
+export interface Pages {
+  readonly listings: ReadonlyMap<Hex, { readonly accounts: Map<Hex, Account>; readonly sales: Map<number, number> }>;
+  readonly running: Map<string, Running>;
+  /** The buyers who have paid this owner, for anything. */
+  readonly payers: Set<Hex>;
+  /** For each buyer, the offers that ended unsold within the last day, and when. */
+  readonly unsold: Map<Hex, Map<string, bigint>>;
+  /** Whether this owner has an exclusive offer or sale. */
+  hasExclusive: boolean;
+}
+
+const PAGE = 500;
+export const DAY_SECONDS = 86_400n;
+
+export class Book {
+  readonly #participant: Participant;
+  readonly #requests = new Set<Hex>();
+  readonly #offers = new Set<bigint>();
+  #read: { readonly of: string; readonly pages: Pages } | undefined;
+  readonly close: () => void;
+
+  /** `onChange` is called after the index has moved. `isNews` says whether that may concern a listing. */
+  constructor(participant: Participant, onChange: (isNews: boolean) => void) {
+    this.#participant = participant;
+    this.close = participant.index.onChange(({ everything, requests, offers, accounts }) => {
+      if (everything) this.#read = undefined;
+      const isOwn = participant.pseudonyms.some(({ address }) => accounts.has(address));
+      if (this.#read !== undefined) {
+        for (const requestId of requests) this.#requests.add(requestId);
+        if (isOwn) for (const offerId of offers) this.#offers.add(offerId);
+      }
+      onChange(everything || isOwn || requests.size > 0);
+    });
+  }
+
+  /** Brings the book up to date. `listingIds` are all of the owner's listings. @throws AppError `CHAIN_UNREACHABLE` */
+  read(listingIds: readonly Hex[]): Promise<Pages> {
+    const owners = this.#participant.pseudonyms.map(({ address }) => address);
+    const of = [...owners, ...listingIds].join();
+    return this.#participant.index.read((tables, { seconds }) => {
+      const known = this.#read?.of === of ? this.#read.pages : undefined;
+      const pages = known ?? emptyPages(listingIds);
+      // After a failure below, the next call starts again.
+      this.#read = undefined;
+      const requests = known ? [...this.#requests].map((id) => tables.request(id)) : all((page) => tables.requests({}, page));
+      const offers = known ? [...this.#offers].map((id) => tables.offer(id)) : all((page) => tables.offers({ owners }, page));
+      for (const request of requests) if (request !== undefined) noteRequest(pages, request);
+      for (const offer of offers) if (offer !== undefined && owners.includes(offer.owner)) noteOffer(pages, tables, offer);
+      forgetOld(pages, BigInt(seconds));
+      this.#requests.clear();
+      this.#offers.clear();
+      this.#read = { of, pages };
+      return pages;
+    });
+  }
+}
+
+function emptyPages(listingIds: readonly Hex[]): Pages {
+  const listings = new Map(listingIds.map((listingId) => [listingId, { accounts: new Map(), sales: new Map() }]));
+  return { listings, running: new Map(), payers: new Set(), unsold: new Map(), hasExclusive: false };
+}
+
+/** Yields all items, oldest first, with one page in memory. */
+function* all<Item>(read: (page: { offset: number; limit: number }) => { items: Item[]; total: number }): Generator<Item> {
+  for (let end = read({ offset: 0, limit: 0 }).total; end > 0; end -= PAGE)
+    yield* read({ offset: Math.max(0, end - PAGE), limit: Math.min(end, PAGE) }).items.reverse();
+}
+
+function accountOf({ listings }: Pages, listingId: Hex, buyer: Hex): Account | undefined {
+  const accounts = listings.get(listingId)?.accounts;
+  if (accounts?.has(buyer) === false) accounts.set(buyer, { requests: [], firstAsked: new Map(), bought: new Map(), paid: 0, earned: 0n });
+  return accounts?.get(buyer);
+}
+
+function noteRequest(pages: Pages, { words, ...request }: IndexedRequest): void {
+  const order = orderIn(words);
+  const account = order && accountOf(pages, order.listing, request.buyer);
+  if (!order || !account) return;
+  const at = account.requests.findIndex(({ requestId }) => requestId === request.requestId);
+  account.requests[at === -1 ? account.requests.length : at] = { ...request, order };
+  account.requests.sort((left, right) => left.blockNumber - right.blockNumber);
+  account.firstAsked.set(order.version, Math.min(request.atSeconds, account.firstAsked.get(order.version) ?? request.atSeconds));
+}
+
+function noteOffer(pages: Pages, tables: IndexTables, offer: IndexedOffer): void {
+  const { buyer, requestId, datasetId, state } = offer;
+  const request = tables.request(requestId);
+  if (state === 'paid') pages.payers.add(buyer);
+  if (state !== 'unsold' && request?.exclusiveUntil !== 0n) pages.hasExclusive = true;
+  const listingId = request && orderIn(request.words)?.listing;
+  const account = listingId && accountOf(pages, listingId, buyer);
+  if (!listingId || !account) return;
+  const [offerId, period] = [String(offer.offerId), deliveryIn(offer.words)?.period ?? null];
+  if (state === 'open' || state === 'sold')
+    pages.running.set(offerId, {
+      offerId,
+      listingId,
+      buyer,
+      requestId,
+      datasetId,
+      period,
+      deposit: depositOf(offer),
+      isSold: state === 'sold',
+    });
+  else pages.running.delete(offerId);
+  if (state === 'unsold') pages.unsold.set(buyer, (pages.unsold.get(buyer) ?? new Map()).set(`${offerId} ${offer.dueAt}`, offer.dueAt));
+  if (state === 'open' || state === 'unsold' || account.bought.get(period ?? requestId)) return;
+  account.bought.set(period ?? requestId, state === 'paid');
+  if (state !== 'paid') return;
+  account.paid++;
+  account.earned += offer.price;
+  const sales = pages.listings.get(listingId)?.sales;
+  if (period !== null) sales?.set(period, (sales.get(period) ?? 0) + 1);
+}
+
+function forgetOld({ listings, unsold }: Pages, seconds: bigint): void {
+  for (const { accounts } of listings.values())
+    for (const { requests } of accounts.values()) while (requests.length > 1 && (requests[0]?.deadline ?? 0n) < seconds) requests.shift();
+  for (const [buyer, offers] of unsold) {
+    for (const [name, endedAt] of offers) if (endedAt + DAY_SECONDS < seconds) offers.delete(name);
+    if (offers.size === 0) unsold.delete(buyer);
+  }
+}

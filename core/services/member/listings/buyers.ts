@@ -1,0 +1,50 @@
+/** Applies the owner's rules to the requests in the book: which request of each buyer is answered, and whether the buyer is admitted. */
+import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { encodeSlots, requirementHash } from '../../../proofs/conditions/encoding.ts';
+import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
+import type { Listing } from '../../../sharing/listings/listing.ts';
+import { answeredRequest, brokenRule } from '../../../sharing/listings/owner-rules.ts';
+import type { Participant } from '../home/participant.ts';
+import type { Account, BookedRequest, Pages } from './book.ts';
+import { type KeptListing, knownOf } from './own.ts';
+
+export interface Buyer {
+  readonly buyer: Hex;
+  readonly account: Account;
+  readonly state: 'asking' | 'admitted' | 'refused';
+  /** The open request that keeps the rules, and the version of the listing that it names. */
+  readonly asks: { readonly request: BookedRequest; readonly listing: Listing } | undefined;
+}
+
+const hashes = new WeakMap<Listing, bigint>();
+
+export async function buyersIn(participant: Participant, kept: KeptListing, pages: Pages, now: bigint): Promise<Buyer[]> {
+  const { listing: newest, secret } = knownOf(participant, kept);
+  const accounts = [...(pages.listings.get(newest.listingId)?.accounts ?? [])];
+  if (accounts.length === 0) return [];
+  const poseidon = await loadPoseidon();
+  const versions = kept.versions.map(({ listing }) => listing);
+  const versionOf = ({ order }: BookedRequest) => versions.find(({ version }) => version === order.version);
+  const keepsRules = (request: BookedRequest, { firstAsked }: Account) => {
+    const listing = versionOf(request);
+    if (listing === undefined || isEarlierMarket(participant.network, request.market)) return false;
+    if (!hashes.has(listing)) hashes.set(listing, requirementHash(encodeSlots(listing.conditions), poseidon));
+    const promised = {
+      ...{ price: BigInt(listing.price), everyReading: listing.everyReading, isFeed: listing.feed !== null, secret },
+      requirementHash: hashes.get(listing) as bigint,
+      replacedAtSeconds: versions.find(({ version }) => version > listing.version)?.sinceSeconds ?? null,
+      firstAskedAtSeconds: firstAsked.get(listing.version) ?? request.atSeconds,
+    };
+    return brokenRule(request, promised) === null;
+  };
+  return accounts.map(([buyer, account]) => {
+    // Each order of a dataset stands for itself, so one that is cancelled or bought does not hide the one before.
+    const isWaiting = ({ deadline, requestId }: BookedRequest) => now <= deadline && !account.bought.has(requestId);
+    const requests = newest.feed === null ? account.requests.filter(isWaiting) : account.requests;
+    const request = newest.ended ? undefined : answeredRequest(requests, now, (one) => keepsRules(one, account));
+    const decided = kept.buyers[buyer];
+    const state = decided === false ? 'refused' : decided === undefined && newest.admits === 'approved' ? 'asking' : 'admitted';
+    return { buyer, account, state, asks: request && { request, listing: versionOf(request) as Listing } };
+  });
+}

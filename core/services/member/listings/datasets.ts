@@ -1,0 +1,79 @@
+/** Drafts the listing of a dataset. */
+import { AppError } from '../../../base/app-error.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { visibleText } from '../../../base/visible-text.ts';
+import { SEGMENT_CELLS } from '../../../dataset/table/constants.ts';
+import type { Column } from '../../../dataset/table/table.ts';
+import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
+import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
+import { meetsConditions, suggestedConditions } from '../../../sharing/listings/suggestion.ts';
+import { type Listing as Entry, wordsOfListing } from '../../../sharing/trade/catalogue.ts';
+import { LISTING_RULE } from '../../../sharing/trade/rules.ts';
+import { proposedListing } from '../catalogue/catalogue.ts';
+import { catalogueSources } from '../catalogue/sources.ts';
+import { requireTable } from '../catalogue/terms-of-use.ts';
+import { datasetNamed } from '../datasets/datasets.ts';
+import type { Participant } from '../home/participant.ts';
+import type { Member } from '../member.ts';
+import type { Caller } from '../progress.ts';
+import { requirementProblem } from '../trade/buying.ts';
+import { nodesKnowing } from '../trade/updates.ts';
+import { keptListings, type ListingDraft, newestOf, saltOf } from './own.ts';
+
+async function knownColumns(participant: Participant, datasetId: Hex): Promise<KnownColumn[]> {
+  await requireTable(participant, datasetId);
+  const tables = await participant.tables;
+  const { columns } = await tables.document(datasetId);
+  const facts = await tables.facts(await datasetNamed(participant, datasetId));
+  return facts.map((each, position) => ({ ...(columns[position] as Column), facts: each }));
+}
+
+export async function suggestFor(participant: Participant, datasetId: Hex): Promise<ResponseOf<'listing.suggest'>> {
+  const conditions = suggestedConditions(await knownColumns(participant, datasetId));
+  const { rows } = await (await participant.tables).extent(datasetId);
+  return { conditions, proofs: Math.ceil(rows / SEGMENT_CELLS) * conditions.slots.filter(({ kind }) => kind !== 'text').length };
+}
+
+/** Checks the owner's choice, and records the dataset if needed. @throws AppError `LISTING_NOT_MET`, `LISTING_NEEDS_UPDATE` */
+export async function draftOfDataset(
+  { participant, agenda }: Member,
+  asked: RequestOf<'listing.add'>,
+  caller: Caller,
+): Promise<ListingDraft> {
+  const datasetId = asked.datasetId as Hex;
+  const columns = await knownColumns(participant, datasetId);
+  const conditions = asked.conditions ?? suggestedConditions(columns);
+  const positions = columnsAsked(conditions, columns) as number[];
+  if (!meetsConditions(conditions, columns) || (await (await participant.tables).hasTextOfSameNumber(datasetId, conditions, positions)))
+    throw new AppError('LISTING_NOT_MET', {
+      what: 'The dataset does not meet the conditions that the listing would promise.',
+      consequence: 'Nothing was published.',
+      remedy: 'Correct the conditions, or use the suggested ones.',
+    });
+  // A buyer could not publish a request with these conditions.
+  const problem = await requirementProblem(participant, conditions);
+  if (problem !== null) throw problem;
+  const { pseudonymIndex, state } = await datasetNamed(participant, datasetId);
+  const { knowing, silent, outdated } = await nodesKnowing(participant, [LISTING_RULE]);
+  if (knowing.length + silent.length < catalogueSources(participant, pseudonymIndex).quorum)
+    throw new AppError('LISTING_NEEDS_UPDATE', {
+      what: say`These storage nodes need an update before they can keep listings: ${outdated.join(', ')}.`,
+      consequence: 'Nothing was published.',
+      remedy: 'Ask the operator of the network to update the storage nodes.',
+    });
+  if (state !== 'ready') await agenda.attend({ kind: 'dataset', id: datasetId }, caller);
+  // An entry leaves out the columns that do not fit.
+  const entry: Entry = JSON.parse(wordsOfListing(await proposedListing(participant, datasetId)));
+  const earlier = (await keptListings(participant)).find((kept) => newestOf(kept).datasetId === datasetId && !newestOf(kept).ended);
+  const { price, admits, preview: level } = asked;
+  return {
+    ...{ ...entry, pseudonymIndex, datasetId, price, admits, conditions, feed: null, everyReading: !asked.checkOnDelivery },
+    salt: earlier === undefined ? toHex(participant.random.bytes(32)) : saltOf(earlier),
+    title: visibleText(asked.title ?? entry.title),
+    description: visibleText(asked.description ?? '').trim(),
+    keywords: asked.keywords.map(visibleText),
+    preview: level === undefined ? null : { datasetId, level },
+  };
+}

@@ -1,0 +1,252 @@
+/**
+ * Keeps an owner's listings in the home, and sends them to the storage nodes.
+ * Invariant: a version is stored before any node sees it, so a retry sends the same signed version.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { takeTurnsByKey } from '../../../base/in-turn.ts';
+import { say, sentenceOf } from '../../../base/sentence.ts';
+import type { PreviewLevel } from '../../../dataset/table/preview-shape.ts';
+import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../proofs/conditions/words.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import {
+  DESCRIPTION_LENGTH_MAX,
+  type Listing,
+  listingIdOf,
+  listingIn,
+  listingSchema,
+  openListing,
+  type SignedListing,
+  sealForLink,
+  secretOf,
+  signedListingSchema,
+  signListing,
+  VERSIONS_MAX,
+} from '../../../sharing/listings/listing.ts';
+import { fitsInOrders } from '../../../sharing/listings/order.ts';
+import { whileOnline } from '../../../sharing/while-online.ts';
+import { catalogueSources, leaveAtProxies } from '../catalogue/sources.ts';
+import { leaveTerms } from '../catalogue/terms-of-use.ts';
+import type { Participant } from '../home/participant.ts';
+import { claimOf, notePreviewSent, ownPreview } from '../trade/previews.ts';
+import { tradeTools } from '../trade/tools.ts';
+import { type KnownListing, newestCopies, newestListings, unknownListing } from './reading.ts';
+
+/** What an owner chooses. The listing's id is `listingIdOf(owner, salt)`. */
+export interface ListingDraft extends Omit<Listing, 'listingId' | 'version' | 'sinceSeconds' | 'ended' | 'preview' | 'moreColumns'> {
+  readonly salt: Hex;
+  readonly pseudonymIndex: number;
+  readonly moreColumns?: number;
+  /** Without this field, a new version keeps the preview of the one before. */
+  readonly preview?: { readonly datasetId: Hex; readonly level: PreviewLevel } | null | undefined;
+}
+
+const versionSchema = z.strictObject({ listing: listingSchema, signed: signedListingSchema });
+type Version = z.infer<typeof versionSchema>;
+const keptSchema = z.strictObject({
+  version: z.literal(1),
+  pseudonymIndex: z.int().min(0),
+  /** Oldest first. */
+  versions: z.array(versionSchema).min(1),
+  /** The newest version that enough nodes have, and the market of those nodes. */
+  sent: z.strictObject({ version: z.int(), market: hexOfLength(20) }).nullable(),
+  /** The buyers whom the owner has approved (true) or refused (false). */
+  buyers: z.record(z.string(), z.boolean()),
+});
+export type KeptListing = z.infer<typeof keptSchema>;
+
+const listingDocument = (listingId: Hex) => `listing-${listingId.slice(2)}`;
+const previewPrefix = (listingId: Hex) => `listed-preview-${listingId.slice(2, 34)}-`;
+const previewDocument = (listingId: Hex, hash: Hex) => `${previewPrefix(listingId)}${hash.slice(2, 34)}`;
+const previewSchema = z.strictObject({ version: z.literal(1), text: z.string() });
+const inTurnOf = takeTurnsByKey<Participant>();
+
+export const newestOf = ({ versions }: KeptListing): Listing => (versions.at(-1) as Version).listing;
+
+export function keptListings(participant: Participant): Promise<KeptListing[]> {
+  return participant.records(listingDocument('0x'), keptSchema);
+}
+
+export function keptListing({ documents }: Participant, listingId: Hex): Promise<KeptListing | undefined> {
+  return documents.load(listingDocument(listingId), keptSchema);
+}
+
+export function knownOf({ keysOf }: Participant, kept: KeptListing): KnownListing {
+  const [listing, { account }] = [newestOf(kept), keysOf(kept.pseudonymIndex)];
+  return { listing, owner: account.address, secret: listing.admits === 'link' ? secretOf(account, listing.listingId) : null };
+}
+
+/** Whether the nodes of the newest market have the newest version. */
+export function isSent({ network }: Participant, kept: KeptListing): boolean {
+  return kept.sent?.version === newestOf(kept).version && kept.sent.market === network.contracts.tradeMarket;
+}
+
+async function save({ documents }: Participant, kept: KeptListing): Promise<KeptListing> {
+  await documents.save(listingDocument(newestOf(kept).listingId), keptSchema, kept);
+  return kept;
+}
+
+/** Changes a stored listing. @throws AppError `LISTING_UNKNOWN` */
+function change(participant: Participant, listingId: Hex, next: (kept: KeptListing) => Promise<KeptListing>): Promise<KeptListing> {
+  return inTurnOf(participant, async () => {
+    const kept = await keptListing(participant, listingId);
+    if (kept === undefined) throw unknownListing();
+    const changed = await next(kept);
+    return changed === kept ? kept : save(participant, changed);
+  });
+}
+
+/** Stores a new listing or version, unless the draft says what the newest version says. @throws AppError `LISTING_INVALID` */
+export function storeDraft(participant: Participant, { salt, pseudonymIndex, preview, ...chosen }: ListingDraft): Promise<KeptListing> {
+  const listingId = listingIdOf(participant.keysOf(pseudonymIndex).account.address, salt);
+  return inTurnOf(participant, async () => {
+    const kept = (await keptListing(participant, listingId)) ?? { version: 1, pseudonymIndex, versions: [], sent: null, buyers: {} };
+    const before = kept.versions.at(-1)?.listing;
+    const claim = preview
+      ? await claimOf(participant, preview.datasetId, preview.level)
+      : preview === null
+        ? null
+        : (before?.preview ?? null);
+    const place = { listingId, version: before?.version ?? 1, sinceSeconds: before?.sinceSeconds ?? 0, ended: false };
+    const listing = checked({ moreColumns: 0, ...chosen, ...place, preview: claim }, before);
+    if (isDeepStrictEqual(listing, before)) return kept;
+    if (preview && claim) {
+      const text = await ownPreview(participant, preview.datasetId, preview.level);
+      await participant.documents.save(previewDocument(listingId, claim.hash), previewSchema, { version: 1, text });
+      await notePreviewSent(participant, preview.datasetId, JSON.stringify({ preview: claim }));
+    }
+    return save(participant, await withVersion(participant, kept, salt, listing));
+  });
+}
+
+function checked(draft: Listing, before: Listing | undefined): Listing {
+  const refusal = { consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' };
+  if (before?.ended || (before?.version ?? 0) >= VERSIONS_MAX - 1)
+    throw new AppError('LISTING_INVALID', {
+      what: 'This listing has ended, or has too many versions.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Make a new listing.',
+    });
+  // The longest numbers leave room for all later versions.
+  const isValid = listingIn(JSON.stringify({ ...draft, version: VERSIONS_MAX, sinceSeconds: Number.MAX_SAFE_INTEGER })) !== null;
+  const listing = isValid ? listingIn(JSON.stringify(draft)) : null;
+  if (listing === null)
+    throw new AppError('LISTING_INVALID', {
+      what: say`A listing needs a title of 1 to ${TITLE_LENGTH_MAX} characters, and a price below 10^18 coins. It can have a description of ${DESCRIPTION_LENGTH_MAX} characters, and ${KEYWORDS_MAX} keywords of ${KEYWORD_LENGTH_MAX} characters each. With its columns, it must fit into 16 kB.`,
+      ...refusal,
+    });
+  if (!fitsInOrders(listing.conditions))
+    throw new AppError('LISTING_INVALID', { what: 'The conditions are too long for a request.', ...refusal });
+  return listing;
+}
+
+async function withVersion(participant: Participant, kept: KeptListing, salt: Hex, content: Listing): Promise<KeptListing> {
+  const { random, trade, clock } = participant;
+  const sinceSeconds = Number(await whileOnline(() => trade.timeSeconds(), Math.floor(clock.nowMs() / 1000)));
+  const listing = { ...content, version: (kept.versions.at(-1)?.listing.version ?? 0) + 1, sinceSeconds };
+  const { place } = catalogueSources(participant, kept.pseudonymIndex);
+  const signed = await signListing(random, participant.keysOf(kept.pseudonymIndex).account, place, salt, listing);
+  return { ...kept, versions: [...kept.versions, { listing, signed }] };
+}
+
+export const saltOf = ({ versions }: KeptListing): Hex => (versions[0] as Version).signed.salt;
+
+/** Stores the last version of a listing. The program makes no offer for it from then on. */
+export function storeEnd(participant: Participant, listingId: Hex): Promise<KeptListing> {
+  return change(participant, listingId, async (kept) =>
+    newestOf(kept).ended ? kept : withVersion(participant, kept, saltOf(kept), { ...newestOf(kept), ended: true }),
+  );
+}
+
+export function storeApproval(participant: Participant, listingId: Hex, buyer: Hex, approved: boolean): Promise<KeptListing> {
+  return change(participant, listingId, async (kept) => ({ ...kept, buyers: { ...kept.buyers, [buyer.toLowerCase()]: approved } }));
+}
+
+/** Adopts the versions that only the nodes have, and sends those that they lack. @throws AppError `STORAGE_NODES_TOO_FEW`, `CATALOGUE_*` */
+export async function sendListing(participant: Participant, listingId: Hex): Promise<KeptListing> {
+  await change(participant, listingId, (kept) => rebased(participant, kept));
+  return change(participant, listingId, async (kept) => {
+    if (isSent(participant, kept)) return kept;
+    const { documents, random } = participant;
+    const { listing, secret } = knownOf(participant, kept);
+    const sources = catalogueSources(participant, kept.pseudonymIndex);
+    const market = tradeTools(participant).place.market.address;
+    const sent = kept.sent?.market === market ? kept.sent.version : 0;
+    const missing = kept.versions.filter(({ signed }) => signed.version > sent);
+    const claim = listing.ended ? null : listing.preview;
+    const previewName = claim && previewDocument(listingId, claim.hash);
+    const text = previewName && (await documents.load(previewName, previewSchema))?.text;
+    const box = text && (await sealForLink(random, { listingId, secret }, 'listing-preview', text));
+    if (!listing.ended) await leaveTerms(participant, kept.pseudonymIndex, listing.terms);
+    const failure = await leaveAtProxies(sources, async (node) => {
+      for (const { signed } of missing)
+        await node.putListing(signed).catch((error: unknown) => {
+          // The newest version replaces an older one that differs between the nodes.
+          if (signed.version === listing.version || (error as AppError).code !== 'PROXY_ENTRY_OUTDATED') throw error;
+        });
+      if (claim && box) await node.putListingPreview(listingId, claim.hash, box);
+    });
+    if (failure !== undefined) throw notSent(failure);
+    for (const name of await documents.list(previewPrefix(listingId))) if (name !== previewName) await documents.remove(name);
+    return { ...kept, sent: { version: listing.version, market } };
+  });
+}
+
+function notSent(failure: AppError): AppError {
+  const isOld = failure.code === 'NOT_FOUND';
+  return new AppError('STORAGE_NODES_TOO_FEW', {
+    what: isOld
+      ? say`The storage nodes need an update before they can keep listings.`
+      : say`Too few storage nodes accepted the change. ${sentenceOf(failure.sentences.what)}`,
+    consequence: 'The change is stored here. Vouchsafe sends it again while it is running.',
+    remedy: isOld ? say`Ask the operator of the network to update the storage nodes.` : failure.sentences.remedy,
+  });
+}
+
+/** A home from a backup may lack versions. A change that it has not sent yet then comes after them. */
+async function rebased(participant: Participant, kept: KeptListing): Promise<KeptListing> {
+  const own = newestOf(kept);
+  const copies = await newestCopies(catalogueSources(participant, kept.pseudonymIndex), own.listingId);
+  const foreign = copies.find(({ signature }) => !kept.versions.some(({ signed }) => signed.signature === signature));
+  const sent = kept.sent?.version ?? 0;
+  if (foreign === undefined || foreign.version <= sent) return kept;
+  const found = await versionsUpTo(participant, kept.pseudonymIndex, foreign, sent + 1);
+  if (found.at(-1)?.signed !== foreign) return kept;
+  const next = { ...kept, versions: [...kept.versions.filter(({ signed }) => signed.version <= sent), ...found] };
+  if (own.version > sent && !newestOf(next).ended) return withVersion(participant, next, foreign.salt, own);
+  return { ...next, sent: kept.sent && { ...kept.sent, version: foreign.version } };
+}
+
+async function versionsUpTo(participant: Participant, pseudonymIndex: number, newest: SignedListing, first: number): Promise<Version[]> {
+  const secret = secretOf(participant.keysOf(pseudonymIndex).account, newest.listingId);
+  const versions: Version[] = [];
+  for (let version = first; version <= newest.version; version++) {
+    const [signed] =
+      version === newest.version ? [newest] : await newestCopies(catalogueSources(participant, pseudonymIndex), newest.listingId, version);
+    const listing = signed && (await openListing(signed, secret));
+    if (signed && listing) versions.push({ listing, signed });
+  }
+  return versions;
+}
+
+/** Fetches the listings that the home lacks. Approvals and refusals of buyers are not at the nodes. @throws AppError `CATALOGUE_*` */
+export async function restoreListings(participant: Participant): Promise<void> {
+  for (const { index: pseudonymIndex, address } of participant.pseudonyms)
+    for (const newest of await newestListings(catalogueSources(participant, pseudonymIndex), 'own')) {
+      if (newest.owner !== address || (await keptListing(participant, newest.listingId)) !== undefined) continue;
+      const versions = await versionsUpTo(participant, pseudonymIndex, newest, 1);
+      const sent = { version: newest.version, market: tradeTools(participant).place.market.address };
+      if (versions.at(-1)?.signed === newest) await save(participant, { version: 1, pseudonymIndex, versions, sent, buyers: {} });
+    }
+}
+
+/** Ends the listing of a dataset, if it has one. @throws the errors of {@link sendListing} */
+export async function endListingOf(participant: Participant, datasetId: Hex): Promise<void> {
+  const found = (await keptListings(participant)).filter((kept) => newestOf(kept).datasetId === datasetId);
+  for (const kept of found) {
+    const { listingId } = newestOf(kept);
+    if (!isSent(participant, await storeEnd(participant, listingId))) await sendListing(participant, listingId);
+  }
+}

@@ -1,0 +1,156 @@
+/** Reads listings from the storage nodes. One node can neither forge a listing nor hide a version that the other nodes have. */
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { previewHash } from '../../../dataset/table/preview.ts';
+import { type Preview, readPreview } from '../../../dataset/table/preview-shape.ts';
+import type { EntryView, PricedView } from '../../../operations/listings.ts';
+import { linkOf, listingNameIn } from '../../../sharing/listings/link.ts';
+import {
+  isListingSigned,
+  type Listing,
+  openListing,
+  openWithLink,
+  PAGE_LISTINGS,
+  type SignedListing,
+} from '../../../sharing/listings/listing.ts';
+import { periodRange } from '../../../sharing/listings/periods.ts';
+import { answersOf } from '../../../sharing/service-ports.ts';
+import { ENTRIES_MAX } from '../../../sharing/trade/catalogue.ts';
+import type { CatalogueProxy } from '../../../sharing/trade/ports.ts';
+import { licenceOf } from '../../../sharing/trade/terms-of-use.ts';
+import { type CatalogueSources, READING_MS, tooFewCopies } from '../catalogue/reading.ts';
+import { catalogueSources } from '../catalogue/sources.ts';
+import type { Participant } from '../home/participant.ts';
+
+export interface KnownListing {
+  readonly listing: Listing;
+  readonly owner: Hex;
+  /** The secret of the link. Null unless the listing is unlisted. */
+  readonly secret: Hex | null;
+}
+
+/**
+ * Reads one version of a listing, by default the newest. An ended listing is returned too, with `ended` set in its newest version.
+ * @throws AppError `LISTING_UNKNOWN`, `LISTING_NEEDS_LINK`, `LISTING_UNREADABLE`, `CATALOGUE_UNREACHABLE`
+ */
+export async function readListing(participant: Participant, idOrLink: string, version?: number): Promise<KnownListing> {
+  const name = listingNameIn(idOrLink);
+  const [signed, ...others] = name === null ? [] : await newestCopies(catalogueSources(participant, 0), name.listingId, version);
+  if (name === null || signed === undefined) throw unknownListing();
+  const listing = await openListing(signed, name.secret);
+  if (listing === null && signed.sealed)
+    throw new AppError('LISTING_NEEDS_LINK', {
+      what: 'This listing opens only with its complete link.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Ask its owner for the link.',
+    });
+  if (listing === null || others.some(({ words }) => words !== signed.words))
+    throw new AppError('LISTING_UNREADABLE', {
+      what: 'This listing is invalid, or its copies at the storage nodes differ.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Update Vouchsafe, or ask the owner to publish the listing again.',
+    });
+  return { listing, owner: signed.owner, secret: signed.sealed ? name.secret : null };
+}
+
+/** The error does not repeat what the user gave, because a link can hold a secret. */
+export function unknownListing(): AppError {
+  return new AppError('LISTING_UNKNOWN', {
+    what: 'There is no listing with this id or link.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Check that the link is complete, or look up the id in the catalogue.',
+  });
+}
+
+/** Returns each node's copy of one version, by default of the newest. @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function newestCopies(sources: CatalogueSources, listingId: Hex, version?: number): Promise<SignedListing[]> {
+  const copies = await fromNodes(sources, async (node, signal) => {
+    const signed = await node.listing(listingId, version, signal);
+    if (signed === null) return [];
+    return signed.listingId === listingId && signed.version === (version ?? signed.version) && isListingSigned(signed, sources.place)
+      ? [signed]
+      : null;
+  });
+  const newest = Math.max(...copies.map((copy) => copy.version));
+  return copies.filter((copy) => copy.version === newest);
+}
+
+/** For each open home, the listings whose signatures the last reading has checked. */
+const verifiedIn = new WeakMap<object, ReadonlySet<string>>();
+
+/** Returns the newest version of all listings, or of those of the pseudonym that asks. @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function newestListings(sources: CatalogueSources, whose: 'all' | 'own'): Promise<SignedListing[]> {
+  const [before, verified] = [verifiedIn.get(sources.documents), new Set<string>()];
+  const isSigned = (signed: SignedListing) => {
+    const text = JSON.stringify(signed);
+    if (!verified.has(text) && (before?.has(text) || isListingSigned(signed, sources.place))) verified.add(text);
+    return verified.has(text);
+  };
+  const copies = await fromNodes(sources, async (node, signal) => {
+    const found: SignedListing[] = [];
+    let from: Hex | null = `0x${'00'.repeat(32)}`;
+    for (let page = 0; from !== null; page++) {
+      if (page > ENTRIES_MAX / PAGE_LISTINGS) return null;
+      const { listings, next } = await node.listingPage(whose, from, signal);
+      if (!listings.every(isSigned)) return null;
+      found.push(...listings);
+      from = next;
+    }
+    return found;
+  });
+  if (whose === 'all') verifiedIn.set(sources.documents, verified);
+  return [...new Map(copies.sort((left, right) => left.version - right.version).map((copy) => [copy.listingId, copy])).values()];
+}
+
+/** Joins the answers of all nodes. `ask` returns null for a node that lies. A node that is too slow counts as silent. */
+async function fromNodes(
+  { proxies, retired = [], quorum }: CatalogueSources,
+  ask: (node: CatalogueProxy, signal: AbortSignal) => Promise<SignedListing[] | null>,
+): Promise<SignedListing[]> {
+  const timeout = AbortSignal.timeout(READING_MS);
+  const inTime = (node: CatalogueProxy) => ask(node, timeout).catch((error: unknown) => (timeout.aborted ? null : Promise.reject(error)));
+  const found: SignedListing[] = [];
+  let answered = 0;
+  let cause: AppError | undefined;
+  for await (const answer of answersOf([...proxies, ...retired], inTime)) {
+    if ('failure' in answer) cause = answer.failure;
+    else found.push(...(answer.value ?? []));
+    if ('value' in answer && answer.value !== null && answer.position < proxies.length) answered++;
+  }
+  // A version may have reached only `quorum` nodes.
+  if (answered <= proxies.length - quorum) throw tooFewCopies(answered, proxies.length, cause);
+  return found;
+}
+
+/** Fetches the preview that a listing names. Returns null if it names none. @throws AppError `PREVIEW_MISSING` */
+export async function readListingPreview(participant: Participant, { listing, secret }: KnownListing): Promise<Preview | null> {
+  const { listingId, preview: claim, ended } = listing;
+  if (claim === null || ended) return null;
+  const { proxies, retired = [] } = catalogueSources(participant, 0);
+  for await (const answer of answersOf([...proxies, ...retired], (node, _, signal) => node.listingPreview(listingId, signal))) {
+    const text = 'value' in answer ? await openWithLink({ listingId, secret }, 'listing-preview', answer.value) : null;
+    const preview = text !== null && previewHash(text) === claim.hash ? readPreview(text) : null;
+    if (preview?.level === claim.level) return preview;
+  }
+  throw new AppError('PREVIEW_MISSING', {
+    what: say`No storage node that answers has the preview of this listing.`,
+    consequence: 'The data cannot be seen before the purchase.',
+    remedy: 'Try again later. If the problem persists, tell the operator of the network.',
+  });
+}
+
+export function entryViewOf({ listing, owner, secret }: KnownListing): EntryView & { priced: PricedView } {
+  const { title, columns, moreColumns, rows, period, keywords, terms, datasetId, feed } = listing;
+  const { listingId, version, price, admits, everyReading, conditions, description, ended } = listing;
+  return {
+    ...{ title, columns, moreColumns, rows, period, keywords, owner, datasetId },
+    terms: terms && { hash: terms, licence: licenceOf(terms) },
+    priced: {
+      ...{ listingId, version, price, admits, everyReading, conditions, description, ended },
+      link: linkOf({ listingId, secret }),
+      preview: listing.preview?.level ?? null,
+      feed: feed && { ...feed.cadence, firstMs: periodRange(feed.cadence, feed.firstPeriod).fromMs },
+    },
+  };
+}

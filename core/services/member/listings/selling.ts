@@ -1,0 +1,232 @@
+/** The owner's side of listings: publishes them, and answers their requests while the program runs (docs/spec/listings.md). */
+import { type AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import { say, sentenceOf } from '../../../base/sentence.ts';
+import type { ListingBuyerView } from '../../../operations/listings.ts';
+import type { ErrorView } from '../../../operations/shapes.ts';
+import { linkOf } from '../../../sharing/listings/link.ts';
+import { chainPrice } from '../../../sharing/listings/order.ts';
+import { passingErrors } from '../../../sharing/service-ports.ts';
+import { depositOf } from '../../../sharing/trade/market.ts';
+import { viewOfError } from '../../hosting/link.ts';
+import { type Member, whileOnline } from '../member.ts';
+import type { OnFault, Part } from '../part.ts';
+import { type Repeats, withRepeats } from '../repeats.ts';
+import { Answering, type Findings } from './answering.ts';
+import { listingAnswers } from './answers.ts';
+import { Book, type Pages } from './book.ts';
+import { buyersIn } from './buyers.ts';
+import { depositLimit, limitReached } from './deposits.ts';
+import {
+  isSent,
+  type KeptListing,
+  keptListing,
+  keptListings,
+  knownOf,
+  type ListingDraft,
+  newestOf,
+  sendListing,
+  storeApproval,
+  storeDraft,
+  storeEnd,
+} from './own.ts';
+import type { KnownListing } from './reading.ts';
+import type { Stock } from './stock.ts';
+
+export interface OwnListing extends KnownListing {
+  readonly link: string;
+  /** Why the listing is not published, or why a buyer gets no offer. */
+  readonly obstacle: ErrorView | null;
+}
+
+export function openSelling(member: Member, onFault: OnFault): Selling {
+  return new Selling(member, onFault);
+}
+
+export class Selling implements Part<'listing.'> {
+  readonly answers: Part<'listing.'>['answers'];
+  readonly #member: Member;
+  readonly #onFault: OnFault;
+  readonly #book: Book;
+  readonly #answering: Answering;
+  readonly #rounds = takeTurns();
+  readonly #sending = takeTurns();
+  readonly #unsent = new Map<Hex, AppError>();
+  /** The listings that were compared with the nodes since the program began. */
+  readonly #compared = new Set<Hex>();
+  /** What the user was told, so that each trouble causes one notice. */
+  readonly #told = new Set<string>();
+  #findings: ReadonlyMap<Hex, Findings> = new Map();
+  #repeats: { readonly round: Repeats; readonly send: Repeats } | undefined;
+  #isRoundDue = false;
+  #wasOffline = false;
+
+  constructor(member: Member, onFault: OnFault) {
+    this.#member = member;
+    // A round is repeated when the chain is back, and closing the home ends a round with an error.
+    this.#onFault = (error) => (member.closing.aborted || isAppError(error, 'CHAIN_UNREACHABLE') ? undefined : onFault(error));
+    this.#book = new Book(member.participant, (isNews) => (isNews || this.#wasOffline ? this.wake() : undefined));
+    this.#answering = new Answering(member, this.#book, () => this.wake());
+    this.answers = listingAnswers(member, this);
+  }
+
+  begin(): void {
+    const { closing } = this.#member;
+    const round = withRepeats(() => {
+      if (this.#isRoundDue) return;
+      this.#isRoundDue = true;
+      this.#rounds(() => this.#round()).catch(this.#onFault);
+    }, closing);
+    const send = withRepeats(() => void this.#sending(() => this.#sendAll()).catch(this.#onFault), closing);
+    this.#repeats = { round, send };
+    send.now();
+    round.now();
+  }
+
+  async close(): Promise<void> {
+    this.#book.close();
+    await Promise.all([this.#rounds.idle(), this.#sending.idle()]);
+  }
+
+  /**
+   * Makes a listing or its next version. The same draft again changes nothing.
+   * If the nodes do not take it, the result has an obstacle, and the running program tries again. @throws AppError `LISTING_INVALID`
+   */
+  async publish(draft: ListingDraft): Promise<OwnListing> {
+    return this.#announce(await storeDraft(this.#member.participant, draft));
+  }
+
+  /** Ends a listing for good. The running program takes its open offers back. @throws AppError `LISTING_UNKNOWN` */
+  async end(listingId: Hex): Promise<OwnListing> {
+    return this.#announce(await storeEnd(this.#member.participant, listingId));
+  }
+
+  /** @throws AppError `LISTING_UNKNOWN` */
+  async approve(listingId: Hex, buyer: Hex, approved: boolean): Promise<void> {
+    await storeApproval(this.#member.participant, listingId, buyer, approved);
+    this.#member.changed('listings', 'feeds');
+    this.wake();
+  }
+
+  async own(listingId: Hex): Promise<OwnListing | undefined> {
+    const kept = await keptListing(this.#member.participant, listingId);
+    return kept && this.#viewOf(kept);
+  }
+
+  /** Returns why the nodes did not take the listing at the last attempt. */
+  unsent(listingId: Hex): AppError | undefined {
+    return this.#unsent.get(listingId);
+  }
+
+  supply(listingId: Hex, stock: Stock): void {
+    this.#answering.stocks.set(listingId, stock);
+    this.wake();
+  }
+
+  /** Looks for offers to make. A round covers all listings, because they share the limits. */
+  wake(_listingId?: Hex): void {
+    this.#repeats?.round.now();
+  }
+
+  /** Lists those who ask by the rules, have bought, or were approved or refused. Is empty while the chain was never read. */
+  async buyersOf(listingId: Hex): Promise<ListingBuyerView[]> {
+    const { participant } = this.#member;
+    const [kept, pages] = [await keptListing(participant, listingId), await this.#pages()];
+    if (kept === undefined || pages === undefined) return [];
+    const now = BigInt(Math.max(participant.index.status().blockSeconds ?? 0, Math.floor(participant.clock.nowMs() / 1000)));
+    const open = [...pages.running.values()].filter((offer) => offer.listingId === listingId && !offer.isSold);
+    return (await buyersIn(participant, kept, pages, now))
+      .filter(({ buyer, asks, account }) => asks !== undefined || account.bought.size > 0 || buyer in kept.buyers)
+      .map(({ buyer, state, asks, account: { requests, paid, earned } }) => ({
+        ...{ buyer, state, paid, earned: String(earned), isActive: asks !== undefined },
+        version: asks?.listing.version ?? requests.at(-1)?.order.version ?? 1,
+        openOffers: open.filter((offer) => offer.buyer === buyer).length,
+      }));
+  }
+
+  /** Returns the number of paid sales of each period. */
+  async salesOf(listingId: Hex): Promise<ReadonlyMap<number, number>> {
+    return (await this.#pages())?.listings.get(listingId)?.sales ?? new Map();
+  }
+
+  /** Returns the deposits that the offers for all listings hold. */
+  async locked(): Promise<bigint> {
+    return [...((await this.#pages())?.running.values() ?? [])].reduce((sum, { deposit }) => sum + deposit, 0n);
+  }
+
+  async #pages(): Promise<Pages | undefined> {
+    const { participant } = this.#member;
+    const ids = (await keptListings(participant)).map((kept) => newestOf(kept).listingId);
+    return ids.length === 0
+      ? undefined
+      : whileOnline(() => participant.index.reading(() => this.#book.read(ids), { orOld: true }), undefined);
+  }
+
+  async #viewOf(kept: KeptListing): Promise<OwnListing> {
+    const { participant } = this.#member;
+    const known = knownOf(participant, kept);
+    const { listingId, price, ended } = known.listing;
+    const isTooDear = !ended && depositOf({ price: chainPrice(price) }) > (await depositLimit(participant));
+    const unsent = isSent(participant, kept) ? undefined : this.#unsent.get(listingId);
+    const obstacle = unsent ?? (isTooDear ? limitReached() : this.#findings.get(listingId)?.obstacle);
+    return { ...known, link: linkOf({ listingId, secret: known.secret }), obstacle: obstacle ? viewOfError(obstacle) : null };
+  }
+
+  async #announce(kept: KeptListing): Promise<OwnListing> {
+    const { listingId } = newestOf(kept);
+    const sent = isSent(this.#member.participant, kept) ? kept : await this.#send(listingId);
+    if (sent === undefined) this.#repeats?.send.soon();
+    this.#member.changed('listings', 'catalogue');
+    this.wake();
+    return this.#viewOf(sent ?? kept);
+  }
+
+  async #send(listingId: Hex): Promise<KeptListing | undefined> {
+    try {
+      const kept = await sendListing(this.#member.participant, listingId);
+      this.#unsent.delete(listingId);
+      this.#compared.add(listingId);
+      return kept;
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      this.#unsent.set(listingId, error);
+      return undefined;
+    }
+  }
+
+  async #sendAll(): Promise<void> {
+    const { participant, closing, changed } = this.#member;
+    for (const kept of closing.aborted ? [] : await keptListings(participant)) {
+      const { listingId, ended } = newestOf(kept);
+      if (closing.aborted || (isSent(participant, kept) && (ended || this.#compared.has(listingId)))) continue;
+      if ((await this.#send(listingId)) === undefined) continue;
+      changed('listings', 'feeds', 'catalogue');
+      this.wake();
+    }
+  }
+
+  async #round(): Promise<void> {
+    const { participant, closing, changed, host } = this.#member;
+    this.#isRoundDue = false;
+    const listings = closing.aborted ? [] : await keptListings(participant);
+    if (listings.length === 0) return;
+    const before = this.#findings;
+    this.#wasOffline = false;
+    this.#findings = await this.#answering.round(listings).catch((error: unknown) => {
+      this.#wasOffline = isAppError(error, 'CHAIN_UNREACHABLE');
+      throw error;
+    });
+    for (const { listingId, title, datasetId } of listings.map(newestOf)) {
+      const { obstacle, asking = [], state } = this.#findings.get(listingId) ?? {};
+      if (state !== before.get(listingId)?.state || obstacle?.code !== before.get(listingId)?.obstacle?.code) changed('listings', 'feeds');
+      const about = { kind: datasetId === null ? 'listing' : 'dataset', id: datasetId ?? listingId, side: 'owner' } as const;
+      const isNew = (name: string) => !this.#told.has(`${listingId} ${name}`) && Boolean(this.#told.add(`${listingId} ${name}`));
+      if (asking.filter(isNew).length > 0)
+        host.tell('notice', { about, title: say`A buyer waits for your approval`, body: say`A buyer asks for "${title}".` });
+      if (obstacle === undefined || passingErrors.includes(obstacle.code) || !isNew(obstacle.code)) continue;
+      this.#onFault(obstacle);
+      host.tell('notice', { about, title: say`A buyer of "${title}" gets no offer`, body: sentenceOf(obstacle.sentences.what) });
+    }
+  }
+}

@@ -1,0 +1,164 @@
+/** Stores and serves listings and their previews at a proxy (docs/spec/listings.md). A stored version never changes. */
+import type { DatabaseSync } from 'node:sqlite';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
+import { AppError } from '../../base/app-error.ts';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import type { ChainEntity } from '../../sharing/chain-reader.ts';
+import {
+  isListingSigned,
+  type ListingPage,
+  listingMessageSchema,
+  PAGE_LISTINGS,
+  PRICED_BYTES_MAX,
+  type SignedListing,
+} from '../../sharing/listings/listing.ts';
+import type { CataloguePlace } from '../../sharing/trade/catalogue.ts';
+import { newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../sharing/trade/preview-claim.ts';
+import type { CatalogueLimits } from './catalogue.ts';
+import { deletePreviews, keepPreview, type PreviewLimits } from './previews.ts';
+
+/** The tables added in version 6 of the proxy's database. `shown` is 1 if any version of the listing was public. */
+export const listingTables = `
+CREATE TABLE listing (
+  listing_id TEXT PRIMARY KEY,
+  owner TEXT NOT NULL,
+  newest INTEGER NOT NULL,
+  shown INTEGER NOT NULL
+) STRICT;
+CREATE TABLE listing_version (
+  listing_id TEXT NOT NULL,
+  version INTEGER NOT NULL,
+  signed TEXT NOT NULL,
+  PRIMARY KEY (listing_id, version)
+) STRICT`;
+
+/** There is room for this many times as many versions as listings. */
+const VERSIONS_EACH = 4;
+
+interface ListingOptions {
+  readonly database: DatabaseSync;
+  readonly network: CataloguePlace;
+  readonly limits: CatalogueLimits & PreviewLimits;
+  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
+  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
+}
+
+export function addListingRoutes(app: FastifyInstance, options: ListingOptions): void {
+  const { database, network, limits, authenticateOwner, authenticateParty } = options;
+  app.put('/v2/listings', { bodyLimit: 4 * PRICED_BYTES_MAX }, async (request, reply) => {
+    const { listing } = readJsonBody(bodyBytes(request), listingMessageSchema);
+    // An owner whose enrolment has expired can still end a listing.
+    const isEnd = listing.ended && stored(database, listing.listingId) !== undefined;
+    const { pseudonym } = await (isEnd ? authenticateParty : authenticateOwner)(request);
+    if (pseudonym !== listing.owner || !isListingSigned(listing, network)) throw notTheOwner();
+    keepListing(options, listing);
+    return reply.code(204).send();
+  });
+  app.get<{ Params: { id: string; version: string } }>('/v2/listings/:id/:version', async (request) => {
+    await authenticateParty(request);
+    const { id, version } = request.params;
+    return { version: 2, listing: stored(database, id, version === 'newest' ? undefined : Number(version) || 0) ?? unknown() };
+  });
+  app.get<{ Params: { whose: string; from: string } }>('/v2/listing-pages/:whose/:from', async (request): Promise<ListingPage> => {
+    const { pseudonym } = await authenticateParty(request);
+    const { whose, from } = request.params;
+    const ids = database
+      .prepare('SELECT listing_id FROM listing WHERE listing_id >= ? AND IIF(?, owner = ?, shown) ORDER BY listing_id LIMIT ?')
+      .all(from, Number(whose === 'own'), pseudonym, PAGE_LISTINGS + 1)
+      .map((row) => row.listing_id as Hex);
+    return {
+      version: 2,
+      listings: ids.slice(0, PAGE_LISTINGS).flatMap((id) => stored(database, id) ?? []),
+      next: ids[PAGE_LISTINGS] ?? null,
+    };
+  });
+  const bodyLimit = 2 * PREVIEW_BOX_BYTES_MAX + 1024;
+  app.put<{ Params: { id: string } }>('/v2/listing-previews/:id', { bodyLimit }, async (request, reply) => {
+    const { pseudonym } = await authenticateOwner(request);
+    const { hash, box } = readJsonBody(bodyBytes(request), newPreviewSchema);
+    const { listingId, owner, ended } = stored(database, request.params.id) ?? unknown();
+    if (owner !== pseudonym) throw notTheOwner();
+    if (ended) throw outdated();
+    // The preview outlives the period that it shows, so it belongs to the listing and not to a dataset.
+    keepPreview(database, limits, { name: previewName(listingId), datasetId: listingId, owner, hash, content: fromHex(box) });
+    return reply.code(204).send();
+  });
+  app.get<{ Params: { id: string } }>('/v2/listing-previews/:id', async (request) => {
+    await authenticateParty(request);
+    const content = database.prepare('SELECT content FROM preview WHERE name = ?').get(previewName(request.params.id))?.content;
+    return { version: 2, box: toHex((content as Uint8Array | undefined) ?? unknown()) };
+  });
+}
+
+const previewName = (listingId: string) => `listing ${listingId}`;
+
+function stored(database: DatabaseSync, listingId: string, version?: number): SignedListing | undefined {
+  const row = database
+    .prepare('SELECT signed FROM listing_version JOIN listing USING (listing_id) WHERE listing_id = ? AND version = IFNULL(?, newest)')
+    .get(listingId, version ?? null);
+  return row && JSON.parse(row.signed as string);
+}
+
+function keepListing(options: ListingOptions, listing: SignedListing): void {
+  const { database } = options;
+  const { listingId, owner, version, sealed, ended } = listing;
+  const [same, newest] = [stored(database, listingId, version), stored(database, listingId)];
+  if (same?.signature === listing.signature) return;
+  const isNewest = version > (newest?.version ?? 0);
+  if (same !== undefined || (isNewest ? newest?.ended : ended)) throw outdated();
+  // There is always room for the end of a listing, because nothing can follow it.
+  if (newest === undefined || !ended) requireRoom(options, owner, newest === undefined);
+  database.exec('BEGIN');
+  try {
+    database.prepare('INSERT INTO listing_version VALUES (?, ?, ?)').run(listingId, version, JSON.stringify(listing));
+    database
+      .prepare(
+        'INSERT INTO listing VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET newest = MAX(newest, excluded.newest), shown = MAX(shown, excluded.shown)',
+      )
+      .run(listingId, owner, version, Number(!sealed));
+    // A new version may have no preview, or other readers. Its owner sends the preview again.
+    if (isNewest) deletePreviews(database, [previewName(listingId)]);
+    database.exec('COMMIT');
+  } catch (error) {
+    if (database.isTransaction) database.exec('ROLLBACK');
+    throw error;
+  }
+}
+
+function requireRoom({ database, limits }: ListingOptions, owner: Hex, isNew: boolean): void {
+  const hasRoom = (rows: string, factor: number) => {
+    const counts = database.prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${rows}`).get(owner);
+    return Number(counts?.total) < factor * limits.totalEntriesMax && Number(counts?.own) < factor * limits.ownerEntriesMax;
+  };
+  if ((!isNew || hasRoom('listing', 1)) && hasRoom('listing JOIN listing_version USING (listing_id)', VERSIONS_EACH)) return;
+  throw new AppError('PROXY_QUOTA_EXCEEDED', {
+    what: 'There is no room for more listings or versions of listings from this pseudonym.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Use another pseudonym, or tell the operator of the network.',
+  });
+}
+
+function notTheOwner(): AppError {
+  return new AppError('PROXY_NOT_THE_OWNER', {
+    what: 'The listing does not come from its owner.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Publish it under the pseudonym that owns it.',
+  });
+}
+
+function outdated(): AppError {
+  return new AppError('PROXY_ENTRY_OUTDATED', {
+    what: 'This listing has ended, or another version has the same number.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Try again.',
+  });
+}
+
+function unknown(): never {
+  throw new AppError('PROXY_LISTING_UNKNOWN', {
+    what: 'This listing or its preview is not stored here.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Try again later. If the problem persists, tell the operator of the network.',
+  });
+}

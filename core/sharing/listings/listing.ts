@@ -1,0 +1,172 @@
+/**
+ * A listing is a dataset or a feed with a price (docs/spec/listings.md). Its owner signs each version, and the storage nodes keep them all.
+ * Invariant: an id is a hash of the owner's address, so nobody else can sign a listing with that id.
+ */
+import { hmac } from '@noble/hashes/hmac.js';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { SigningKey } from 'ethers/crypto';
+import { TypedDataEncoder } from 'ethers/hash';
+import { z } from 'zod';
+import { isAppError } from '../../base/app-error.ts';
+import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { Encoder } from '../../base/codec.ts';
+import type { Random } from '../../base/ports.ts';
+import type { ChainAccount } from '../../crypto/key-derivation.ts';
+import { boxOverheadBytes, messageKeyFrom, openBox, sealBox } from '../../crypto/message-box.ts';
+import { PREVIEW_VERSION, previewLevel } from '../../dataset/table/preview-shape.ts';
+import { requirementWords } from '../../proofs/conditions/words.ts';
+import { firstRecords } from '../chain.ts';
+import { contractDomain, hexOfLength } from '../enrolment.ts';
+import type { CataloguePlace } from '../trade/catalogue.ts';
+import { listingWords } from '../trade/listing.ts';
+import { isDigestSignedBy } from '../trade/messages.ts';
+import type { ListingName } from './link.ts';
+import { cadenceSchema } from './periods.ts';
+
+export const PRICED_BYTES_MAX = 16_384;
+export const DESCRIPTION_LENGTH_MAX = 2000;
+export const VERSIONS_MAX = 1000;
+export const PAGE_LISTINGS = 20;
+/** The numbers of periods stay below this, so that their times fit into a `Date`. */
+export const periodNumber = z.int().min(0).max(9_999_999);
+
+const text = (lengthMax: number) => z.string().max(lengthMax);
+
+/** Unknown fields are ignored, so later programs can add some. */
+export const listingSchema = z
+  .object({
+    ...listingWords(text).shape,
+    listingId: hexOfLength(32),
+    version: z.int().min(1).max(VERSIONS_MAX),
+    /** The chain's time at which this version replaced the one before. */
+    sinceSeconds: z.int().min(0),
+    ended: z.boolean(),
+    description: text(DESCRIPTION_LENGTH_MAX),
+    terms: hexOfLength(32).nullable(),
+    /** In wei, for the dataset or for one period. 0 means free. A request names `chainPrice(price)`. */
+    price: z.string().regex(/^(0|[1-9][0-9]{0,35})$/),
+    admits: z.enum(['all', 'approved', 'link']),
+    everyReading: z.boolean(),
+    conditions: requirementWords(text),
+    /** The offers of a dataset carry this claim. A feed shows a past period, and its offers carry no preview. */
+    preview: z.object({ version: z.literal(PREVIEW_VERSION), level: previewLevel, hash: hexOfLength(32) }).nullable(),
+    datasetId: hexOfLength(32).nullable(),
+    /** `columns` is the `columnsHash` of the listing's columns, which a feed names in full. */
+    feed: z.object({ cadence: cadenceSchema, firstPeriod: periodNumber, columns: hexOfLength(32) }).nullable(),
+  })
+  .refine(({ datasetId, feed, moreColumns }) => (feed === null ? datasetId !== null : datasetId === null && moreColumns === 0));
+export type Listing = z.infer<typeof listingSchema>;
+export type ListedFeed = NonNullable<Listing['feed']>;
+
+/** One version of a listing as a storage node keeps it. `words` is its JSON, or for an unlisted listing a box in hexadecimal. */
+export const signedListingSchema = z.strictObject({
+  listingId: hexOfLength(32),
+  owner: hexOfLength(20),
+  salt: hexOfLength(32),
+  version: z.int().min(1).max(VERSIONS_MAX),
+  sealed: z.boolean(),
+  ended: z.boolean(),
+  words: z.string().refine((words) => words.isWellFormed() && utf8(words).length <= 2 * (PRICED_BYTES_MAX + boxOverheadBytes + 1)),
+  signature: hexOfLength(65),
+});
+export type SignedListing = z.infer<typeof signedListingSchema>;
+
+/** The body of `PUT /v2/listings`, and the answer to `GET /v2/listings/:id/:version`. */
+export const listingMessageSchema = z.object({ version: z.literal(2), listing: signedListingSchema });
+/** The answer to `GET /v2/listing-pages/:whose/:from`. `next` is the first id of the next page. */
+export const listingPageSchema = z.object({
+  version: z.literal(2),
+  listings: z.array(signedListingSchema).max(PAGE_LISTINGS),
+  next: hexOfLength(32).nullable(),
+});
+export type ListingPage = z.infer<typeof listingPageSchema>;
+
+export function listingIdOf(owner: Hex, salt: Hex): Hex {
+  return toHex(sha256(new Encoder().text('vouchsafe:listing:1').bytes(fromHex(owner)).bytes(fromHex(salt)).finish()));
+}
+
+/** Derives 32 bytes from a key. Each purpose gives independent bytes. */
+export function derived(key: Uint8Array, purpose: string, ...subjects: readonly Hex[]): Uint8Array {
+  const encoder = new Encoder().text(`vouchsafe:listing:1:${purpose}`);
+  for (const subject of subjects) encoder.bytes(fromHex(subject));
+  return hmac(sha256, key, encoder.finish());
+}
+
+/** The secret in the link of an unlisted listing. It follows from the owner's key, so a restored home has the same link. */
+export function secretOf({ privateKey }: ChainAccount, listingId: Hex): Hex {
+  return toHex(derived(privateKey, 'secret', listingId));
+}
+
+type Sealed = 'listing' | 'listing-preview';
+
+/** Without a secret, every member can derive the key. */
+const keyOf = ({ listingId, secret }: ListingName) => messageKeyFrom(derived(fromHex(secret ?? listingId), 'key'));
+
+export function sealForLink(random: Random, name: ListingName, purpose: Sealed, content: string): Promise<Uint8Array> {
+  return sealBox(random, keyOf(name).publicKey, { purpose, context: fromHex(name.listingId) }, utf8(content));
+}
+
+/** Returns null if the box was not made for this link. */
+export async function openWithLink(name: ListingName, purpose: Sealed, box: Uint8Array): Promise<string | null> {
+  const bytes = await openBox(keyOf(name), { purpose, context: fromHex(name.listingId) }, box).catch((error: unknown) => {
+    // A listing of this format comes in a box of this format.
+    if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
+    throw error;
+  });
+  return bytes && new TextDecoder().decode(bytes);
+}
+
+export async function signListing(
+  random: Random,
+  account: ChainAccount,
+  place: CataloguePlace,
+  salt: Hex,
+  listing: Listing,
+): Promise<SignedListing> {
+  const { listingId, version, ended } = listing;
+  const [sealed, json] = [listing.admits === 'link', JSON.stringify(listing)];
+  const words = sealed ? toHex(await sealForLink(random, { listingId, secret: secretOf(account, listingId) }, 'listing', json)) : json;
+  const content = { listingId, version, sealed, ended, words };
+  const signature = new SigningKey(toHex(account.privateKey)).sign(digestOf(place, content)).serialized as Hex;
+  return { ...content, owner: account.address, salt, signature };
+}
+
+export function isListingSigned(signed: SignedListing, place: CataloguePlace): boolean {
+  const { listingId, owner, salt, signature } = signed;
+  return listingId === listingIdOf(owner, salt) && isDigestSignedBy(owner, signature, digestOf(place, signed));
+}
+
+const listingTypes = {
+  Listing: [
+    { name: 'listingId', type: 'bytes32' },
+    { name: 'version', type: 'uint64' },
+    { name: 'sealed', type: 'bool' },
+    { name: 'ended', type: 'bool' },
+    { name: 'words', type: 'string' },
+  ],
+};
+
+function digestOf(place: CataloguePlace, content: Omit<SignedListing, 'owner' | 'salt' | 'signature'>): string {
+  return TypedDataEncoder.hash(contractDomain(place.chainId, firstRecords(place), '2'), listingTypes, content);
+}
+
+/** Returns what a signed listing says. Returns null if it is invalid, or if `secret` does not open it. Does not check the signature. */
+export async function openListing(signed: SignedListing, secret: Hex | null): Promise<Listing | null> {
+  const { listingId, version, sealed, ended, words } = signed;
+  if (sealed && (secret === null || !/^0x([0-9a-f]{2})+$/.test(words))) return null;
+  const json = sealed ? await openWithLink({ listingId, secret }, 'listing', fromHex(words as Hex)) : words;
+  const listing = json === null ? null : listingIn(json);
+  const isSame = listing?.listingId === listingId && listing.version === version && listing.ended === ended;
+  return isSame && (listing.admits === 'link') === sealed ? listing : null;
+}
+
+/** Parses a listing's JSON. Returns null if it is invalid or too long. */
+export function listingIn(json: string): Listing | null {
+  if (utf8(json).length > PRICED_BYTES_MAX) return null;
+  try {
+    return listingSchema.safeParse(JSON.parse(json)).data ?? null;
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}

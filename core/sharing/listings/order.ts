@@ -1,0 +1,64 @@
+/** An order is the field `for` of a request, by which a buyer asks for a listing (docs/spec/listings.md). Released programs ignore it. */
+import { z } from 'zod';
+import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { type Requirement, WORDS_BYTES_MAX } from '../../proofs/conditions/words.ts';
+import { hexOfLength } from '../enrolment.ts';
+import type { ListingName } from './link.ts';
+import { derived, type Listing, periodNumber } from './listing.ts';
+
+/** A request for a listing lasts at most this long, counted from its block (O7). A buyer leaves a margin for the clocks. */
+export const ORDER_SECONDS_MAX = 30 * 86_400;
+
+export const orderSchema = z.object({
+  listing: hexOfLength(32),
+  version: z.int().min(1),
+  /** Only for an unlisted listing. */
+  mac: hexOfLength(32).exactOptional(),
+  /** Only for a feed. `first` and `last` are periods, and both belong to the subscription. */
+  subscription: z.object({ id: hexOfLength(32), first: periodNumber, last: periodNumber }).exactOptional(),
+});
+export type Order = z.infer<typeof orderSchema>;
+
+/** Reads the order in a request's JSON. Returns null for an ordinary request. */
+export function orderIn(words: string): Order | null {
+  if (!words.includes('"for"')) return null;
+  try {
+    return orderSchema.safeParse(Object(JSON.parse(words)).for).data ?? null;
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}
+
+/** The market takes no price below 10 wei, because the deposit would be zero. */
+export function chainPrice(price: bigint | string): bigint {
+  return BigInt(price) < 10n ? 10n : BigInt(price);
+}
+
+/** Shows that a buyer has the link. It covers the buyer's address, because everybody can read a request (O3). */
+export function orderMac(secret: Hex, listingId: Hex, buyer: Hex): Hex {
+  return toHex(derived(fromHex(secret), 'order', listingId, buyer));
+}
+
+/** Returns the words of a request for a listing. They are public, so those for an unlisted listing have no title. */
+export function orderWords(
+  { listing, secret }: { readonly listing: Listing; readonly secret: ListingName['secret'] },
+  buyer: Hex,
+  subscription?: Order['subscription'],
+): Requirement & { readonly for: Order } {
+  const { listingId, version, conditions, title } = listing;
+  const order = {
+    listing: listingId,
+    version,
+    ...(secret && { mac: orderMac(secret, listingId, buyer) }),
+    ...(subscription && { subscription }),
+  };
+  return { version: 2, ...(listing.admits !== 'link' && { title }), slots: conditions.slots, keywords: [], for: order };
+}
+
+/** The room that a request needs beside the conditions: for its title, its order and a subscriber's limits. */
+const ORDER_BYTES_MAX = 1200;
+
+export function fitsInOrders({ slots }: Requirement): boolean {
+  return utf8(JSON.stringify(slots)).length <= WORDS_BYTES_MAX - ORDER_BYTES_MAX;
+}

@@ -1,0 +1,27 @@
+/** Names what a column measures, for the catalogue's filter. */
+import { unitInSi } from '../../dataset/table/units.ts';
+
+/** One unit of each quantity. */
+const examples = {
+  temperature: 'K',
+  pressure: 'Pa',
+  power: 'W',
+  energy: 'J',
+  voltage: 'V',
+  current: 'A',
+  frequency: 'Hz',
+  speed: 'm/s',
+  acceleration: 'm/s2',
+  length: 'm',
+  mass: 'kg',
+  volume: 'm3',
+  flow: 'm3/s',
+  force: 'N',
+  duration: 's',
+};
+const names = new Map(Object.entries(examples).map(([name, unit]) => [unitInSi(unit).si, name]));
+
+/** A quantity without a name goes by its unit. Returns null for a number without a unit. */
+export function quantityName(unit: string): string | null {
+  return unit === '' ? null : (names.get(unitInSi(unit).si) ?? unit);
+}

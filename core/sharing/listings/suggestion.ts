@@ -1,0 +1,68 @@
+/** Suggests the conditions that an owner promises. They are public, so they are round numbers that say little about single readings. */
+import { decimalText, placeOfFact } from '../../dataset/table/facts.ts';
+import { ceilDivide, floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
+import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
+import { UnusableClaim } from '../../proofs/conditions/encoding.ts';
+import { isMet, type KnownColumn, tryColumns } from '../../proofs/conditions/trial.ts';
+import { type Claim, type Requirement, type RequirementSlot, SLOTS_MAX } from '../../proofs/conditions/words.ts';
+import { fitsInOrders } from './order.ts';
+
+/** Widens a range of decimal numbers to multiples of a power of ten. 18.3 to 24.9 becomes 18 to 25, and 183 to 412 becomes 100 to 500. */
+export function roundRange(low: string, high: string): { readonly low: string; readonly high: string } {
+  const decimals = Math.max(...[low, high].map((text) => text.split('.')[1]?.length ?? 0));
+  const [least, greatest] = [low, high].map((text) => {
+    const [whole, part = ''] = text.split('.');
+    return BigInt(`${whole}${part.padEnd(decimals, '0')}`);
+  }) as [bigint, bigint];
+  const size = greatest > least ? greatest - least : least < 0n ? -least : least;
+  const digits = String(size).length - 1;
+  const textOf = (steps: bigint) => decimalText(steps, decimals - digits);
+  return { low: textOf(floorDivide(least, powerOfTen(digits))), high: textOf(ceilDivide(greatest, powerOfTen(digits))) };
+}
+
+/** Returns conditions that these columns meet: for the time and the first number columns, how many values they have and their range. */
+export function suggestedConditions(columns: readonly KnownColumn[]): Requirement {
+  const measured = columns.filter(({ kind }) => kind !== 'text');
+  const slots: RequirementSlot[] = [];
+  const all = (): Requirement => ({ version: 2, slots, keywords: [] });
+  for (const column of measured.length > 0 ? measured : columns) {
+    if (slots.length === SLOTS_MAX) break;
+    const slotOf = (claims: Claim[]): RequirementSlot =>
+      column.kind === 'number'
+        ? { asks: column.title, kind: 'number', unit: column.unit, claims }
+        : { asks: column.title, kind: column.kind, claims };
+    slots.push(slotOf(claimsOf(column).filter((claim) => meetsConditions({ ...all(), slots: [slotOf([claim])] }, [column]))));
+    if (!fitsInOrders(all()) || !meetsConditions(all(), columns)) slots.pop();
+  }
+  return all();
+}
+
+/** Whether the columns that the conditions find by their titles meet them. A unit in doubt counts only if it is the column's own. */
+export function meetsConditions(conditions: Requirement, columns: readonly KnownColumn[]): boolean {
+  try {
+    const tried = tryColumns(conditions, columns, columnsAsked(conditions, columns));
+    return tried.every((one) => isMet([one], one.slot.kind === 'number' && one.slot.unit === one.unit));
+  } catch (error) {
+    if (error instanceof UnusableClaim) return false;
+    throw error;
+  }
+}
+
+function claimsOf({ kind, facts, decimals }: KnownColumn): Claim[] {
+  const fact = (name: string) => facts[placeOfFact(kind, name) as number] as bigint;
+  const count = String(fact('values'));
+  const values = { fact: 'values', atLeast: count.slice(0, 2).padEnd(count.length, '0') };
+  if (kind === 'text') return [values];
+  if (kind === 'number') {
+    const { low, high } = roundRange(decimalText(fact('least'), decimals), decimalText(fact('greatest'), decimals));
+    return [values, { fact: 'least', atLeast: low }, { fact: 'greatest', atMost: high }];
+  }
+  const day = 86_400n * powerOfTen(decimals);
+  // A time beyond the range of dates gives a bound that no column meets, and the caller drops it.
+  const dateOf = (days: bigint) => new Date(Number(days) * 86_400_000).toJSON()?.slice(0, 10) ?? 'never';
+  return [
+    values,
+    { fact: 'earliest', atLeast: dateOf(floorDivide(fact('earliest'), day)) },
+    { fact: 'latest', atMost: dateOf(ceilDivide(fact('latest'), day)) },
+  ];
+}
