@@ -9,7 +9,14 @@ import { HDNodeWallet } from 'ethers';
 import { describe, expect, test } from 'vitest';
 import { isAppError } from '../../../../core/base/app-error.ts';
 import { fromHex, toHex } from '../../../../core/base/bytes.ts';
-import { applicantKey, createPhrase, parsePhrase, pseudonymKeys, seedOfPhrase } from '../../../../core/crypto/key-derivation.ts';
+import {
+  applicantKey,
+  createPhrase,
+  delegateSeed,
+  parsePhrase,
+  pseudonymKeys,
+  seedOfPhrase,
+} from '../../../../core/crypto/key-derivation.ts';
 
 interface AccountAnswer {
   index: number;
@@ -100,4 +107,13 @@ describe('phrases', () => {
   test('a wrong checksum is distinguished from an unknown word', () => {
     expect(codeOf('abandon '.repeat(24))).toMatchObject({ code: 'PHRASE_WRONG_CHECKSUM' });
   });
+});
+
+test("a delegate's seed is the HKDF of its number, and its account is none of the member's", async () => {
+  const seed = await seedOfPhrase(answers.phrase);
+  for (const { index, address } of answers.pseudonyms) {
+    const derived = delegateSeed(seed, index);
+    expect(derived).toEqual(new Uint8Array(hkdfSync('sha256', seed, '', `vouchsafe:1:delegate-seed:${index}`, 64)));
+    expect(pseudonymKeys(derived, 0).account.address).not.toBe(address);
+  }
 });
