@@ -19,6 +19,8 @@ export class DocumentMemory {
 
   /** Calls `open` once for each version of a document, and `parse` once for each schema. A failure is not kept. */
   read<Value>(name: string, schema: object, open: () => Promise<unknown>, parse: (content: unknown) => Value): Promise<Value> {
+    // A missing document leaves no entry. A feed asks for some with each period, and they would add up.
+    if (this.#names !== undefined && this.#names[placeOf(this.#names, name)] !== name) return Promise.resolve(undefined).then(parse);
     const known = this.#known.get(name) ?? { content: open(), parsed: new WeakMap() };
     this.#known.set(name, known);
     let parsed = known.parsed.get(schema) as Promise<Value> | undefined;

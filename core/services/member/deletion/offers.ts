@@ -25,7 +25,7 @@ export async function withdrawOffers(participant: Participant, datasetId: Hex, p
 /** Brings the record of one offer up to date. Returns whether the offer has ended. */
 export async function withdrawSale(participant: Participant, sale: SaleWork, signal: AbortSignal): Promise<boolean> {
   const { documents, trade } = participant;
-  const { version, offerId, requestId, datasetId, pseudonymIndex, positions, preview } = sale;
+  const { version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, listed } = sale;
   await finishSending(participant, `offer-${offerId}`, signal);
   const offer = await trade.offer(BigInt(offerId));
   if (offer === null) {
@@ -33,7 +33,16 @@ export async function withdrawSale(participant: Participant, sale: SaleWork, sig
     return isDraft(sale);
   }
   const outcome = await withdraw(participant, offer, pseudonymIndex);
-  const facts = { version, offerId, requestId, datasetId, pseudonymIndex, positions, ...(preview && { preview }) };
+  const facts = {
+    version,
+    offerId,
+    requestId,
+    datasetId,
+    pseudonymIndex,
+    positions,
+    ...(preview && { preview }),
+    ...(listed && { listed }),
+  };
   const next: SaleWork = outcome === undefined ? { ...facts, state: 'offered' } : { ...facts, state: 'ended', outcome };
   if (next.state !== sale.state) await documents.save(saleDocument(offerId), saleWorkSchema, next);
   return outcome !== undefined;

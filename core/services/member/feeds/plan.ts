@@ -4,12 +4,13 @@ import type { JournalReader } from '../../../dataset/readings/readings.ts';
 import type { MadeTable } from '../../../dataset/readings/table-of-readings.ts';
 import { SEGMENT_CELLS } from '../../../dataset/table/constants.ts';
 import { decimalText, placeOfFact } from '../../../dataset/table/facts.ts';
-import { ceilDivide, floorDivide, greater, lesser, powerOfTen } from '../../../dataset/table/integers.ts';
+import { greater, lesser, powerOfTen } from '../../../dataset/table/integers.ts';
 import type { FeedChoice, FeedPeriodView, FeedPlanView } from '../../../operations/feeds.ts';
 import { provingSeconds } from '../../../proofs/conditions/proving-time.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import { fitsInOffers } from '../../../sharing/listings/delivery.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
+import { roundRange } from '../../../sharing/listings/suggestion.ts';
 import { cadenceOf, columnsOf, conditionsOf, firstPeriodOf, invalidChoice } from './choice.ts';
 import { periodTable } from './period-table.ts';
 import type { FeedColumn, StoredFeed } from './stored.ts';
@@ -75,7 +76,7 @@ async function pastPeriods(journal: JournalReader, shape: Shape, newest: number)
   return { periods, facts, example };
 }
 
-/** Returns round bounds around all values of a column, with some room on both sides. Returns nothing without a number. */
+/** Returns round bounds around all values of a column. Returns nothing without a number. */
 function suggestedRange(title: string, periods: readonly (readonly KnownColumn[])[], position: number): FeedPlanView['suggested'] {
   const columns = periods.flatMap((known) => (known[position]?.kind === 'number' ? known[position] : []));
   if (columns.length === 0) return [];
@@ -83,11 +84,7 @@ function suggestedRange(title: string, periods: readonly (readonly KnownColumn[]
   const all = (fact: string) =>
     columns.map((column) => (column.facts[placeOfFact('number', fact) as number] as bigint) * powerOfTen(decimals - column.decimals));
   const [least, greatest] = [all('least').reduce((a, b) => lesser(a, b)), all('greatest').reduce((a, b) => greater(a, b))];
-  const size = greater(greatest - least, greater(greatest, -least) / 10n);
-  const power = String(size).length - 1;
-  const step = powerOfTen(power);
-  const [low, high] = [floorDivide(least - size / 10n, step), ceilDivide(greatest + size / 10n, step)];
-  return [{ title, low: decimalText(least >= 0n ? greater(low, 0n) : low, decimals - power), high: decimalText(high, decimals - power) }];
+  return [{ title, ...roundRange(decimalText(least, decimals), decimalText(greatest, decimals)) }];
 }
 
 function becomesPublic({ admits }: FeedChoice, hasChart: boolean): Said[] {

@@ -1,0 +1,78 @@
+import { expect, test } from 'vitest';
+import { english } from '../../../../../../core/base/sentence.ts';
+import type { JournalReader } from '../../../../../../core/dataset/readings/readings.ts';
+import type { FeedChoice } from '../../../../../../core/operations/feeds.ts';
+import { planFeed } from '../../../../../../core/services/member/feeds/plan.ts';
+import { periodOfSalt, periodSalt } from '../../../../../../core/services/member/feeds/salts.ts';
+
+const HOUR_MS = 3_600_000;
+/** Hours and values. The journal begins in the middle of hour 0, and hour 3 has no reading. */
+const readings = [
+  [0.5, 20],
+  [1, 21.5],
+  [1.5, 22],
+  [2, 23],
+  [2.5, 95.25],
+  [4, 24],
+] as const;
+const journal: JournalReader = {
+  series: async () => [{ name: 'oven', kind: 'number', unit: '°C', readings: 6, firstMs: HOUR_MS / 2, lastMs: 4 * HOUR_MS, last: '24' }],
+  arrivals: async () => ({ cursor: 0, minutes: [] }),
+  read: async (names, fromMs, toMs) =>
+    names.map((name) => {
+      const found = readings.filter(([hour]) => name === 'oven' && hour * HOUR_MS >= fromMs && hour * HOUR_MS < toMs);
+      return { name, timesNs: BigInt64Array.from(found, ([hour]) => BigInt(hour * 3.6e12)), values: found.map(([, value]) => value) };
+    }),
+};
+const range = (title: string, low: string, high: string) => ({ between: [{ title, low, high }] });
+const plan = (changes: Partial<FeedChoice>) => {
+  const choice = { name: 'oven', source: 'plant', price: '1', columns: [{ series: 'oven' }], periodSeconds: 3600, between: [] };
+  return planFeed(journal, { ...choice, checkOnDelivery: false, admits: 'all', pseudonymIndex: 0, ...changes }, 5.5 * HOUR_MS);
+};
+
+test('tells which past periods would have sold, and why the others would not', async () => {
+  const { view, columns, firstPeriod } = await plan({ ...range('oven', '0', '90'), minRows: 2 });
+  expect([firstPeriod, columns[0]?.unit, view.proofs]).toEqual([1, 'Cel', 2]);
+  expect(view.periods.map(({ state, reason }) => (reason === null ? state : english(reason)))).toEqual([
+    'waiting',
+    '"oven" rises to 95.25, and the feed promises at most 90.',
+    'no-data',
+    'The number of rows is 1, and the feed promises at least 2.',
+  ]);
+});
+
+test('all past periods meet the suggested ranges', async () => {
+  const { suggested } = (await plan({})).view;
+  expect(suggested).toHaveLength(1);
+  expect((await plan({ between: suggested })).view.periods.filter(({ state }) => state === 'outside')).toEqual([]);
+});
+
+test('a silent series misses its range', async () => {
+  const { view } = await plan({ columns: [{ series: 'oven' }, { series: 'fan', unit: '' }], ...range('fan', '0', '1') });
+  expect(english(view.periods[0]?.reason ?? '')).toBe('"fan" has no readings in this period.');
+});
+
+test.each<[string, Partial<FeedChoice>]>([
+  ['no series "ovn"', { columns: [{ series: 'ovn' }] }],
+  ['two columns with the title', { columns: [{ series: 'oven', title: 'Time' }] }],
+  ['chosen twice', { columns: [{ series: 'oven' }, { series: 'oven', title: 'again' }] }],
+  ['invisible characters', { columns: [{ series: 'oven', title: 'a\u202eb' }] }],
+  ['whole minutes', { periodSeconds: 1350 }],
+  ['Only periods of a day', { zone: 'Europe/Berlin' }],
+  ['several meanings', { periodSeconds: 86_400, zone: 'BST' }],
+  ['must divide the period', { every: { ms: 7000, take: 'mean' } }],
+  ['none could be sold', { every: { ms: 60_000, take: 'mean' }, minRows: 61 }],
+  ['no column of numbers', range('fan', '0', '1')],
+  ['the lower one first', range('oven', '2', '1')],
+  ['the lower one first', range('oven', '0', '1e3')],
+  ['between 1970', { fromMs: -1 }],
+])('refuses a choice: %s', async (words, changes) => {
+  await expect(plan(changes)).rejects.toThrow(words);
+});
+
+test('a salt names its feed and period, and is new each time', () => {
+  const [feed, other] = [`0x${'01'.repeat(32)}`, `0x${'02'.repeat(32)}`] as const;
+  const salt = (fill: number) => periodSalt(feed, 499_000, { bytes: (length) => new Uint8Array(length).fill(fill) });
+  expect(salt(1)).not.toBe(salt(2));
+  expect([periodOfSalt(feed, salt(1)), periodOfSalt(feed, salt(2)), periodOfSalt(other, salt(1))]).toEqual([499_000, 499_000, null]);
+});
