@@ -7,7 +7,7 @@ import { authoritiesCommand } from './authorities/authorities-commands.ts';
 import { ceremonyCommand } from './authorities/ceremony-commands.ts';
 import { completionCommand } from './completion.ts';
 import { delegateCommand } from './delegates/delegate-commands.ts';
-import { addSourceImportCommand, feedCommand } from './feeds/feed-commands.ts';
+import { feedCommand } from './feeds/feed-commands.ts';
 import { expandHomeFolder } from './home-folder.ts';
 import { serviceCommands } from './hosting/service-commands.ts';
 import { jsonFields, jsonSentences } from './json-fields.ts';
@@ -49,7 +49,6 @@ export function commandLine(): Command {
   const group = (name: string) => program.commands.find((command) => command.name() === name) as Command;
   group('identity').addCommand(identityRestoreCommand());
   addOrderCommands(group('catalogue'));
-  addSourceImportCommand(group('source'));
   addFeesCommand(program);
   program.addCommand(runCommand());
   program.addCommand(completionCommand(program));
