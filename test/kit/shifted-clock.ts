@@ -1,17 +1,41 @@
 /** Sets the clock of a test's process and of all processes that it starts. The clock keeps running. */
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 
 /** Makes `Date` continue from `nowMs`. */
 export function setClock(nowMs: number): void {
   const shiftMs = nowMs - Date.now();
-  const preload = `import { shiftDate } from ${JSON.stringify(import.meta.url)}; shiftDate(${shiftMs});`;
-  process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=data:text/javascript,${encodeURIComponent(preload)}`;
+  runInChildren(`shiftDate(${shiftMs})`);
   shiftDate(shiftMs);
 }
 
+/** Returns a function that moves the clock forward. Child processes read the shift from `file`. */
+export function movableClock(file: string): (byMs: number) => void {
+  let shiftMs = 0;
+  const move = (byMs: number) => {
+    shiftMs += byMs;
+    writeFileSync(`${file}.new`, String(shiftMs));
+    renameSync(`${file}.new`, file);
+  };
+  move(0);
+  runInChildren(`followClock(${JSON.stringify(file)})`);
+  shiftDate(() => shiftMs);
+  return move;
+}
+
+export function followClock(file: string): void {
+  shiftDate(() => Number(readFileSync(file, 'utf8')));
+}
+
+/** Makes each new child process call a function of this module first. */
+function runInChildren(call: string): void {
+  const preload = `import * as clock from ${JSON.stringify(import.meta.url)}; clock.${call};`;
+  process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=data:text/javascript,${encodeURIComponent(preload)}`;
+}
+
 /** Shifts `Date` in this process only. */
-export function shiftDate(shiftMs: number): void {
+export function shiftDate(shiftMs: number | (() => number)): void {
   const unshifted = Date.now;
-  const now = () => unshifted() + shiftMs;
+  const now = () => unshifted() + (typeof shiftMs === 'number' ? shiftMs : shiftMs());
   globalThis.Date = new Proxy(Date, {
     construct: (target, args, newTarget) => Reflect.construct(target, args.length === 0 ? [now()] : args, newTarget),
     get: (target, name) => (name === 'now' ? now : Reflect.get(target, name)),

@@ -10,8 +10,8 @@ import type { Participant, ParticipantConfig } from '../../../core/services/memb
 import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import { asOperator } from '../../../core/services/operator/as-operator.ts';
-import { trapdoorProof } from '../../contracts/trapdoor-proofs.ts';
-import { COIN, chainPort, g1, g2, lock, PSEUDONYMS, shape } from './settings.ts';
+import { proveByTrapdoor } from '../trapdoor.ts';
+import { COIN, chainPort, lock, PSEUDONYMS, shape } from './settings.ts';
 
 export const foldersOf = (folder: string) => networkFolders(join(folder, 'network'), shape);
 export const placeOf = (folder: string, name: string): ParticipantConfig => ({
@@ -52,10 +52,7 @@ export async function openMember(folder: string, name: string, roles: number): P
   const networkFile = readFileSync(foldersOf(folder).networkFile, 'utf8');
   const isNew = !existsSync(place.home);
   const person = isNew ? (await createParticipant({ ...place, networkFile })).participant : await openParticipant(place);
-  person.prover.prove = async (_, { publicSignals }) => {
-    const { a, b, c } = trapdoorProof(publicSignals);
-    return { protocol: 'groth16', curve: 'bn128', pi_a: g1(a), pi_b: g2(b), pi_c: g1(c) } as never;
-  };
+  person.prover.prove = proveByTrapdoor;
   if (!isNew) return person;
   const { applicationId } = await person.membership.apply({ name, contact: name, roles });
   await asOperator({ networkHome: join(folder, 'network'), lock }, async (operator) => {

@@ -45,7 +45,7 @@ function processorSeconds(): number {
   return (Number(user) + Number(system)) / TICKS_A_SECOND;
 }
 
-function descendants(id: string): string[] {
+export function descendants(id: string): string[] {
   const children = procFile(`${id}/task/${id === 'self' ? process.pid : id}/children`).match(/\d+/g) ?? [];
   return children.flatMap((child) => [child, ...descendants(child)]);
 }

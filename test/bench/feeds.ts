@@ -1,0 +1,91 @@
+/**
+ * Measures sources, feeds and subscriptions. Needs Linux's /proc. `--only ROW,ROW` chooses rows.
+ * The row `year` plays `--periods` hours, 8,760 by default, which takes hours.
+ */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { HOUR_MS, hourOfLines, ownerWithSource, type Running, running, subscriber, until } from '../kit/feed-scene.ts';
+import { ingest } from './feeds/ingest.ts';
+import { figure } from './figures.ts';
+import { startMarket } from './trade/market.ts';
+import { descendants } from './trade/meter.ts';
+
+const rows = { ingest, delivery, year };
+const { values } = parseArgs({
+  options: { only: { type: 'string', default: Object.keys(rows).join() }, periods: { type: 'string', default: '8760' } },
+});
+const only = values.only.split(',');
+if (!(Number(values.periods) >= 20) || only.some((name) => !Object.hasOwn(rows, name))) {
+  process.stderr.write(`usage: npm run bench -- feeds [--only ${Object.keys(rows).join()}] [--periods NUMBER, at least 20]\n`);
+  process.exit(2);
+}
+/** The grace that test/kit/feed-scene.ts gives its feed. The period closes after it. */
+const GRACE_SECONDS = 1;
+const REST_SECONDS = 60;
+for (const [name, row] of Object.entries(rows)) if (only.includes(name)) await row();
+
+/** Sells hours of four series at 1 Hz, first to one subscriber and then to two. The first hour of each subscriber is not counted. */
+async function delivery(): Promise<void> {
+  const market = await startMarket(mkdtempSync(join(tmpdir(), 'vouchsafe-bench-feeds-')));
+  const { owner, write, addFeed } = await ownerWithSource(market);
+  const seller = await running(owner);
+  const programs = [seller];
+  try {
+    const firstMs = (Math.floor(Date.now() / HOUR_MS) - 8) * HOUR_MS;
+    let open = 0;
+    await write(hourOfLines(firstMs, 1));
+    const link = await addFeed(firstMs);
+    const files: (() => number)[] = [];
+    const subscribe = async () => {
+      const before = open;
+      const { buyer, rows } = await subscriber(market, link, firstMs + before * HOUR_MS, '5');
+      programs.push(await running(buyer));
+      files.push(() => before + rows().length / 3600);
+    };
+    const closeHour = async () => {
+      const before = usageOf(seller).seconds;
+      await write(hourOfLines(firstMs + ++open * HOUR_MS, 1));
+      const begun = performance.now();
+      await until('all subscribers have the hour', () => files.every((hours) => hours() >= open));
+      const wall = (performance.now() - begun) / 1000 - GRACE_SECONDS;
+      await delay(2000);
+      return { wall, processor: usageOf(seller).seconds - before };
+    };
+    const secondOfTwo = () => subscribe().then(closeHour).then(closeHour);
+    const [one, two] = [await secondOfTwo(), await secondOfTwo()];
+    result("From a closed hour of 4 series at 1 Hz to the buyer's file", `${one.wall.toFixed(1)} s`, '8 s');
+    result("Each further subscriber, in the owner's processor time", `${(two.processor - one.processor).toFixed(1)} s`, '3 s');
+    await delay(REST_SECONDS * 1000);
+    const before = usageOf(seller).seconds;
+    await delay(REST_SECONDS * 1000);
+    const { seconds, megabytes } = usageOf(seller);
+    const load = `${((100 * (seconds - before)) / REST_SECONDS).toFixed(1)} % of a core`;
+    result("An owner's `run` at rest", `${load}; processes of ${megabytes.join(' + ')} MB`, '1 %; 200 MB');
+  } finally {
+    await Promise.all(programs.map((program) => program.end('SIGTERM')));
+    await market.stop();
+  }
+}
+
+/** Runs in a process of its own, because it replaces the proving keys and the clock. */
+async function year(): Promise<void> {
+  execFileSync(process.execPath, [join(import.meta.dirname, 'feeds', 'year.ts'), values.periods], { stdio: 'inherit' });
+}
+
+/** Returns the processor time and the memory of a program with its child processes. Shared pages are divided among their users. */
+function usageOf({ pid }: Running) {
+  const ids = [String(pid), ...descendants(String(pid))];
+  const read = (id: string, file: string) => readFileSync(`/proc/${id}/${file}`, 'utf8');
+  const ticks = ids.flatMap((id) => read(id, 'stat').split(') ')[1]?.split(' ').slice(11, 15) ?? []);
+  const megabytes = ids.map((id) => Math.round((Number(/^Pss:\s+(\d+)/m.exec(read(id, 'smaps_rollup'))?.[1]) * 1024) / 1e6));
+  return { seconds: ticks.reduce((sum, each) => sum + Number(each), 0) / 100, megabytes };
+}
+
+function result(what: string, text: string, goal: string): void {
+  process.stdout.write(`${what}: ${text}. Goal: ${goal}\n`);
+  figure(what, text);
+}
