@@ -20,6 +20,7 @@ import { grantHash } from '../../crypto/scheme-hashes.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import type { ChainDataRecord } from '../chain-reader.ts';
 import { hexOfLength, hexUpTo } from '../enrolment.ts';
+import type { Guard } from '../outbox.ts';
 import { answersOf, failureToTell } from '../service-ports.ts';
 import type { Watch } from '../watch.ts';
 import type { Machine } from '../workflow.ts';
@@ -61,6 +62,9 @@ export function isKept(work: BoughtWork): boolean {
 export function boughtDocument(offerId: string): string {
   return `bought-${offerId}`;
 }
+
+/** A standing rule that buys in the user's place: the {@link Guard} of a purchase whose description has the hash `described`. */
+export type BuyingRule = (described: Hex) => ReturnType<Guard>;
 
 export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
   readonly ciphertextPath: string;

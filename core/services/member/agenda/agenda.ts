@@ -7,8 +7,8 @@ import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
 import type { Clock } from '../../../base/ports.ts';
 import type { Documents } from '../../../sharing/documents.ts';
+import type { BuyingRule } from '../../../sharing/trade/purchase-workflow.ts';
 import type { Caller, Progress } from '../progress.ts';
-import type { BuyingRule } from '../trade/buying.ts';
 import { isCancelled, isDue, type JobState, type Outcome, type Rest, type RunEnd, verdictOf } from './schedule.ts';
 import { type Job, type JobName, jobDocument, loadJobs, saveJob, splitJobList } from './stored-jobs.ts';
 

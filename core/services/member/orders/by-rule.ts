@@ -5,10 +5,10 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { Said } from '../../../base/sentence.ts';
 import type { Guard } from '../../../sharing/outbox.ts';
 import { isServed } from '../../../sharing/trade/market.ts';
-import { type BoughtWork, boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
+import { type BoughtWork, type BuyingRule, boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
 import type { Member } from '../member.ts';
 import type { Caller } from '../progress.ts';
-import { type BuyingRule, boughtNamed } from '../trade/buying.ts';
+import { boughtNamed } from '../trade/buying.ts';
 
 /** B9: returns a guard that asks `objection` only after the index holds every transaction below the nonce. */
 export function guardOf({ participant }: Member, account: Hex, signal: AbortSignal, objection: () => Promise<Said | null>): Guard {

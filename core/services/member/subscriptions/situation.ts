@@ -58,7 +58,7 @@ export function warningsOf(situation: Situation): Map<string, Sentence> {
   const [state, left, end] = [stateOf(situation), periodsLeft(situation), endSeconds(situation)];
   const warnings = new Map<string, Sentence>();
   if (state === 'stopped') return warnings;
-  if (situation.isOwnerRevoked) return warnings.set('revoked', say`The owner of this feed is no member any more. No deliveries follow.`);
+  if (situation.isOwnerRevoked) return warnings.set('revoked', say`The owner of this feed is not a member any more. No deliveries follow.`);
   if (situation.isFeedEnded && state !== 'ended') warnings.set('ended', say`The owner has ended this feed.`);
   if (state === 'paused')
     warnings.set(

@@ -75,7 +75,7 @@ function named(all: readonly Subscription[], typed: string): Subscription {
 
 function requireNotStopped(situation: Situation): Situation {
   if (!situation.subscribed.isStopped && !isStoppedOnChain(situation)) return situation;
-  throw notPossible('SUBSCRIPTION_STOPPED', say`The subscription has stopped.`, say`Subscribe again. No period is bought twice.`);
+  throw notPossible('SUBSCRIPTION_STOPPED', say`The subscription has stopped.`, say`Subscribe again.`);
 }
 
 /** Stores a subscription and publishes its first request. A repeated command gets the subscription that it has made. */

@@ -23,7 +23,13 @@ import { requireFreeElsewhere } from '../../../sharing/trade/markets.ts';
 import { describedHash } from '../../../sharing/trade/messages.ts';
 import { type OfferNotes, offerNotes } from '../../../sharing/trade/offer-notes.ts';
 import { claimIn } from '../../../sharing/trade/preview-claim.ts';
-import { type BoughtWork, boughtDocument, boughtMachine, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
+import {
+  type BoughtWork,
+  type BuyingRule,
+  boughtDocument,
+  boughtMachine,
+  boughtWorkSchema,
+} from '../../../sharing/trade/purchase-workflow.ts';
 import {
   draftRequest,
   impossibleRequirement,
@@ -109,9 +115,6 @@ function guarded(tools: TradeTools, method: 'publish' | 'buy', guard: Guard | un
     tools.outbox.perform(name, account, call, signal, call.method === method ? guard : undefined);
   return { ...tools, outbox: { ...tools.outbox, perform } };
 }
-
-/** A standing rule that buys in the user's place: the {@link Guard} of a purchase whose description has the hash `described`. */
-export type BuyingRule = (described: Hex) => ReturnType<Guard>;
 
 /**
  * Whether the request is on a market that was deployed before the PKG was split into authorities.
