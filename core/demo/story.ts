@@ -20,6 +20,8 @@ const ETHER = 10n ** 18n;
 /** The starting balance of the owner and of the buyer, in wei. */
 const FUNDS = 20n * ETHER;
 
+type Place = Pick<StoryPlan, 'folder' | 'lock'>;
+
 /** Runs all stages. @throws `DataNotFitting`, and AppErrors of the steps */
 export async function tellStory(plan: StoryPlan, listener: StoryListener): Promise<void> {
   listener.stage(1, 'Join the network');
@@ -49,7 +51,7 @@ async function tellTrade(plan: StoryPlan, owner: Participant, consumer: Particip
 }
 
 /** Opens or creates a person's home, then completes any missing steps: application, approval, funding, enrolment. */
-async function person(plan: StoryPlan, folder: string, name: string, roles: number, listener: StoryListener): Promise<Participant> {
+export async function person(plan: Place, folder: string, name: string, roles: number, listener: StoryListener): Promise<Participant> {
   const home = join(plan.folder, folder);
   const networkHome = join(plan.folder, 'network');
   const participant = await joined(home, plan, await readFile(join(networkHome, 'network.json'), 'utf8'));
@@ -78,7 +80,7 @@ async function person(plan: StoryPlan, folder: string, name: string, roles: numb
   }
 }
 
-async function joined(home: string, plan: StoryPlan, networkFile: string): Promise<Participant> {
+async function joined(home: string, plan: Place, networkFile: string): Promise<Participant> {
   const { lock } = plan;
   if (await HomeStore.exists(home)) {
     try {

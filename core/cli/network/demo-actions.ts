@@ -16,6 +16,7 @@ import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { PassphraseCost } from '../../crypto/sealed-document.ts';
 import { tellAuthorities } from '../../demo/authorities.ts';
+import { tellFeed } from '../../demo/feed.ts';
 import { forceRefusals } from '../../demo/force.ts';
 import { DataNotFitting } from '../../demo/sale.ts';
 import { ready, spawnService, stopService } from '../../demo/service-processes.ts';
@@ -54,6 +55,7 @@ interface DemoOptions {
   readonly keep?: string;
   readonly force?: boolean;
   readonly authorities?: string;
+  readonly feed?: boolean;
 }
 
 export async function runDemo(options: DemoOptions): Promise<void> {
@@ -99,7 +101,8 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       await startServices(services, network.home, passphrase, report);
     }
     try {
-      await (companies === 1 ? tellStory(plan, report) : tellAuthorities(plan, network, companies, report));
+      if (options.feed) await tellFeed(plan, report);
+      else await (companies === 1 ? tellStory(plan, report) : tellAuthorities(plan, network, companies, report));
     } catch (error) {
       if (!(error instanceof DataNotFitting)) throw error;
       report.done('dry run: the data does not meet the requirement');

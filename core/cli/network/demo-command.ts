@@ -1,5 +1,5 @@
 /** Defines `vouchsafe demo`. */
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 
 export function demoCommand(): Command {
   return new Command('demo')
@@ -12,5 +12,15 @@ export function demoCommand(): Command {
     .option('--authorities <number>', 'let 5 to 7 companies create the network, and show what happens when two fail')
     .option('--keep <folder>', 'keep everything in this new folder')
     .option('--force', 'if the data does not meet the request, show that the circuit and the contract refuse it')
+    .addOption(
+      new Option('--feed', 'show a subscription: a machine writes four hours, and the buyer pays for the three good ones').conflicts([
+        'data',
+        'column',
+        'between',
+        'rows',
+        'authorities',
+        'force',
+      ]),
+    )
     .action(async (options) => (await import('./demo-actions.ts')).runDemo(options));
 }

@@ -1,0 +1,146 @@
+/**
+ * `demo --feed`: a machine writes four hours through InfluxDB's write API, one of them out of range.
+ * The owner's and the subscriber's programs do the rest by themselves. The subscriber pays for three hours, and its folder holds those.
+ */
+import { readdir, readFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { parquetReadObjects } from 'hyparquet';
+import { freePorts } from '../adapters/system/free-ports.ts';
+import { poll } from '../adapters/system/polling.ts';
+import { formatCoins } from '../base/coins.ts';
+import { english } from '../base/sentence.ts';
+import type { FeedView } from '../operations/feeds.ts';
+import type { Participant } from '../services/member/home/participant.ts';
+import type { Call } from '../services/member/member.ts';
+import { type MemberProgram, openProgram } from '../services/member/program.ts';
+import { entityRoles } from '../sharing/chain-reader.ts';
+import { person } from './story.ts';
+import type { StoryListener, StoryPlan } from './story-parts.ts';
+
+const HOUR_MS = 3_600_000;
+const EVERY_MS = 10_000;
+const HOURS = [0, 1, 2, 3];
+const HOT_HOUR = 2;
+const PRICE = 10n ** 17n;
+const NAME = 'press';
+/** A slow machine needs minutes for the proofs. */
+const patience = { everyMs: 250, forMs: 20 * 60_000 };
+
+interface Reading {
+  readonly time: Date;
+  readonly temperature: number;
+}
+
+/** Runs all stages. @throws the AppErrors of the steps */
+export async function tellFeed(plan: Pick<StoryPlan, 'folder' | 'lock'>, listener: StoryListener): Promise<void> {
+  const programs: MemberProgram[] = [];
+  const running = async (participant: Participant) => {
+    const program = await openProgram(participant, { tell: () => undefined, log: (line) => listener.progress(line), translate: english });
+    programs.push(program);
+    await program.begin();
+    return program.call;
+  };
+  try {
+    listener.stage(1, 'Join the network');
+    const owner = await running(await person(plan, 'owner', 'Ada Owner', entityRoles.owner, listener));
+    const buyer = await running(await person(plan, 'consumer', 'Carl Consumer', entityRoles.consumer, listener));
+    const fromMs = (Math.floor(Date.now() / HOUR_MS) - HOURS.length) * HOUR_MS;
+    const hours = HOURS.map((hour) => readingsOf(fromMs, hour));
+
+    listener.stage(2, 'A machine writes four hours');
+    await writeReadings(owner, hours.flat(), listener);
+
+    listener.stage(3, 'The owner sets a price once');
+    const feed = await addFeed(owner, fromMs, listener);
+
+    listener.stage(4, 'The buyer subscribes once');
+    const folder = resolve(plan.folder, 'deliveries');
+    const terms = { budget: String(20n * PRICE), fromMs, untilMs: fromMs + 48 * HOUR_MS, path: folder };
+    const { subscriptionId } = await buyer('subscription.add', { listing: feed.link, pseudonymIndex: 0, ...terms });
+    listener.done(`the budget is ${formatCoins(20n * PRICE)} coins, enough for twenty hours`);
+
+    listener.stage(5, 'Each hour is proved, delivered, checked and paid');
+    await tellPayments(owner, buyer, subscriptionId, fromMs, listener);
+
+    listener.stage(6, "Read the buyer's folder");
+    await tellFolder(folder, hours.toSpliced(HOT_HOUR, 1), listener);
+  } finally {
+    await Promise.all(programs.map((program) => program.close()));
+  }
+}
+
+/** The press runs between 60 and 80 degrees, and overheats for five minutes of one hour. */
+function readingsOf(fromMs: number, hour: number): Reading[] {
+  return Array.from({ length: HOUR_MS / EVERY_MS }, (_, row) => {
+    const heat = hour === HOT_HOUR && row >= 100 && row < 130 ? 55 : 0;
+    const temperature = Number((70 + heat + 10 * Math.sin(hour + row / 40)).toFixed(1));
+    return { time: new Date(fromMs + hour * HOUR_MS + row * EVERY_MS), temperature };
+  });
+}
+
+async function writeReadings(owner: Call, readings: readonly Reading[], listener: StoryListener): Promise<void> {
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const { token } = await owner('source.add', { name: NAME, url: `influx://${address}` });
+  await poll(async () => (await owner('source.get', { name: NAME })).state !== 'stopped' || undefined, patience);
+  listener.done(`a source listens for InfluxDB's write API at ${address}`);
+  const body = readings.map(({ time, temperature }) => `${NAME} temperature=${temperature} ${time.getTime()}\n`).join('');
+  const request = { method: 'POST', headers: { authorization: `Token ${token}` }, body };
+  // Like a machine, try again while the source is starting.
+  const send = () => fetch(`http://${address}/api/v2/write?precision=ms`, request).catch(() => undefined);
+  const answer = await poll(send, { ...patience, forMs: 60_000 });
+  listener.check(`the source has ${readings.length} readings on disk`, answer?.status === 204);
+}
+
+async function addFeed(owner: Call, fromMs: number, listener: StoryListener): Promise<FeedView> {
+  const feed = await owner('feed.add', {
+    ...{ name: NAME, source: NAME, columns: [{ series: `${NAME}.temperature`, title: 'temperature', unit: 'Cel' }] },
+    ...{ periodSeconds: HOUR_MS / 1000, fromMs, graceSeconds: 1, waitSeconds: 0 },
+    ...{ price: String(PRICE), between: [{ title: 'temperature', low: '0', high: '110' }], checkOnDelivery: false },
+    ...{ admits: 'all', pseudonymIndex: 0 },
+  });
+  listener.done(`an hour costs ${formatCoins(PRICE)} coins, and the owner promises temperatures from 0 to 110 °C`);
+  listener.done(`the listing is ${feed.link}`);
+  return feed;
+}
+
+async function tellPayments(owner: Call, buyer: Call, subscriptionId: string, fromMs: number, listener: StoryListener): Promise<void> {
+  const statesIn = (periods: readonly { readonly startMs: number; readonly state: string }[]) =>
+    HOURS.map((hour) => periods.find(({ startMs }) => startMs === fromMs + hour * HOUR_MS)?.state);
+  const expected = (good: string, hot: string) => HOURS.map((hour) => (hour === HOT_HOUR ? hot : good));
+  const told = new Set<string>();
+  const look = async () => {
+    const [feed, subscription] = [await owner('feed.get', { name: NAME }), await buyer('subscription.get', { subscriptionId })];
+    const paid = statesIn(subscription.recent).flatMap((state, hour) => (state === 'paid' ? [`hour ${hour + 1} is paid`] : []));
+    const obstacles = [feed.obstacle, subscription.obstacle].flatMap((error) => (error === null ? [] : [`waiting: ${error.code}`]));
+    for (const line of [...paid, ...obstacles]) {
+      if (!told.has(line)) listener.progress(line);
+      told.add(line);
+    }
+    return { feed, subscription, isDone: paid.length >= 3 && statesIn(feed.recent).filter((state) => state === 'sold').length >= 3 };
+  };
+  await poll(async () => (await look()).isDone || undefined, patience);
+  const { feed, subscription } = await look();
+  listener.check(
+    `hour ${HOT_HOUR + 1} misses the conditions, and the other three are sold`,
+    isDeepStrictEqual(statesIn(feed.recent), expected('sold', 'outside')),
+  );
+  listener.check(
+    `the subscriber has paid ${formatCoins(3n * PRICE)} coins for three hours, and nothing for hour ${HOT_HOUR + 1}`,
+    isDeepStrictEqual(statesIn(subscription.recent), expected('paid', 'missing')) && BigInt(subscription.spent) === 3n * PRICE,
+  );
+  listener.check(`the owner has earned ${formatCoins(3n * PRICE)} coins`, BigInt(feed.earned) === 3n * PRICE);
+}
+
+/** Reads the folder as another program would, without the home. */
+async function tellFolder(folder: string, hours: readonly (readonly Reading[])[], listener: StoryListener): Promise<void> {
+  // The log does not exist before the first delivery is written.
+  const commits = async () => (await readdir(join(folder, '_delta_log')).catch(() => [])).filter((name) => name.endsWith('.json')).length;
+  await poll(async () => (await commits()) >= hours.length || undefined, { ...patience, forMs: 60_000 });
+  listener.check('the Delta table has one commit for each paid hour', (await commits()) === hours.length);
+  const found = [];
+  for (const name of (await readdir(folder)).filter((file) => file.endsWith('.parquet')).sort())
+    found.push(await parquetReadObjects({ file: new Uint8Array(await readFile(join(folder, name))).buffer }));
+  listener.check(`it holds exactly the ${hours.flat().length} readings of those three hours`, isDeepStrictEqual(found, hours));
+  listener.done(`with --keep, pandas reads it: pandas.read_parquet(${JSON.stringify(folder)})`);
+}
