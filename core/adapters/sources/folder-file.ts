@@ -48,7 +48,8 @@ export async function takeFile(context: SourceContext, file: FolderFile, onMark:
   const copy = { path: join(context.place.folder, `.copy${partialSuffix}`), key: randomKey(), name: basename(file.path) };
   try {
     await rm(copy.path, { force: true });
-    const { hasGrown, ...copied } = await KeyedFile.write(copy.path, copy.key, (target) => copyLines(file, target));
+    const target = await KeyedFile.create(copy.path, copy.key);
+    const { hasGrown, ...copied } = await copyLines(file, target).finally(() => target.close());
     if (copied.length === 0) throw noRows();
     let line = hasGrown ? (file.mark?.line ?? 0) : 0;
     if (file.mark?.sha256 !== copied.sha256 || file.mark.version === '') {
@@ -86,6 +87,7 @@ async function copyLines({ path, isWhole, mark }: FolderFile, target: KeyedFile)
       at += piece.length;
       if (at === mark?.length) hasGrown = hash.copy().digest('hex') === mark.sha256;
     }
+    target.finishTemporary();
     return { length, sha256: hash.digest('hex'), hasGrown };
   } finally {
     await file.close();

@@ -192,8 +192,13 @@ export class KeyedFile {
 
   /** Ends a new file, and waits until everything is on the disk. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
   async finish(): Promise<void> {
-    this.#writeTail(true);
+    this.finishTemporary();
     await writing(this.#place.path, () => this.#file.sync());
+  }
+
+  /** Ends a new file without waiting for the disk. A file that is soon removed then causes no wear. */
+  finishTemporary(): void {
+    this.#writeTail(true);
   }
 
   /**

@@ -1,0 +1,66 @@
+/** The sources of a home that has no network. The sources run in their real processes. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { NS_PER_MS, textOfReading } from '../../core/dataset/readings/readings.ts';
+import { sourceOperations } from '../../core/operations/sources.ts';
+import type { RequestOf, ResponseOf } from '../../core/operations/table.ts';
+import type { Member, Notice } from '../../core/services/member/member.ts';
+import { openSources } from '../../core/services/member/sources/sources.ts';
+import { MemoryDocuments } from './services-scene.ts';
+
+export async function sourceScene(parent = tmpdir()) {
+  const home = mkdtempSync(join(parent, 'vouchsafe-sources-'));
+  const documents = new MemoryDocuments();
+  const notices: Notice[] = [];
+  const faults: unknown[] = [];
+  const open = async () => {
+    const closing = new AbortController();
+    const host = { log: () => undefined, tell: (_: string, notice: Notice) => notices.push(notice) };
+    const member = { participant: { home, documents }, host, closing: closing.signal, changed: () => undefined };
+    const part = openSources(member as unknown as Member, (error) => faults.push(error));
+    await part.begin();
+    const close = () => {
+      closing.abort();
+      return part.close();
+    };
+    return { part, close };
+  };
+  let opened = await open();
+  const call = async <Name extends keyof typeof sourceOperations>(name: Name, request: RequestOf<Name>) =>
+    sourceOperations[name].response.parse(await opened.part.answers[name](request as never, {} as never)) as ResponseOf<Name>;
+  return {
+    home,
+    documents,
+    notices,
+    call,
+    sources: () => opened.part,
+    /** Kills the processes of the sources, and starts them again. */
+    async restart() {
+      await opened.close();
+      opened = await open();
+    },
+    async listener(name: string, more: Partial<RequestOf<'source.add'>> = {}) {
+      const { address, token } = await call('source.add', { name, url: 'influx://127.0.0.1:0', ...more });
+      const url = address.replace('influx', more.tls ? 'https' : 'http');
+      const write = (body: string | Uint8Array, headers: Record<string, string> = {}, path = '/api/v2/write?precision=s') =>
+        fetch(url + path, { method: 'POST', body: body as string, headers: { authorization: `Token ${token}`, ...headers } });
+      return { url, token: token as string, write };
+    },
+    /** Returns a series as `[milliseconds, value]`. */
+    async read(name: string, series: string) {
+      const [found] = await (await opened.part.journalOf(name)).read([series], 0, Number.MAX_SAFE_INTEGER);
+      return (found?.values ?? []).map((value, index) => [Number((found?.timesNs[index] as bigint) / NS_PER_MS), textOfReading(value)]);
+    },
+    async until(holds: () => Promise<boolean>) {
+      while (!(await holds())) await delay(100);
+    },
+    async close() {
+      await opened.close();
+      rmSync(home, { recursive: true });
+      if (faults.length > 0) throw faults[0];
+    },
+  };
+}
+export type SourceScene = Awaited<ReturnType<typeof sourceScene>>;

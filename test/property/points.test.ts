@@ -1,0 +1,109 @@
+/** Tests the parser of InfluxDB's write API with examples, with lines from InfluxData's own client, and with damaged lines. */
+import { Point } from '@influxdata/influxdb-client';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { type Precision, readPoints } from '../../core/dataset/import/formats/points.ts';
+import type { ReadingValue } from '../../core/dataset/readings/readings.ts';
+
+function parse(text: string, precision: Precision = 'ns') {
+  const readings: [name: string, ms: number, ns: number, value: ReadingValue][] = [];
+  let bad = 0;
+  const sink = {
+    add: ({ name }: { name: string }, ...rest: [number, number, ReadingValue]) => readings.push([name, ...rest]),
+    setAside: () => bad++,
+  };
+  const line = readPoints(text, { precision, nowMs: 7 }, sink);
+  return { readings, bad, line };
+}
+
+test('reads every type, escapes, comments, blanks and line breaks in texts', () => {
+  const text = '# note\r\n\n  a\\ b,z=1,k=x\\,y f=1e+21,i=-3i,u=18446744073709551615u,b=T,s="x\n\\"y\\\\" 1706601600123456789\r\nm v=.5';
+  const at = [1706601600123, 456789];
+  expect(parse(text)).toEqual({
+    bad: 0,
+    line: null,
+    readings: [
+      ['a b.f x,y 1', ...at, 1e21],
+      ['a b.i x,y 1', ...at, -3],
+      ['a b.u x,y 1', ...at, { digits: 18446744073709551615n, exponent: 0 }],
+      ['a b.b x,y 1', ...at, 1],
+      ['a b.s x,y 1', ...at, 'x\n"y\\'],
+      ['m.v', 7, 0, 0.5],
+    ],
+  });
+});
+
+test.each([
+  ['us', '1706601600123456', 1706601600123, 456000],
+  ['ms', '1706601600123', 1706601600123, 0],
+  ['s', '1706601600', 1706601600000, 0],
+  ['h', '474056', 1706601600000, 0],
+  ['ns', '12', 0, 12],
+] as const)('reads a time in %s', (precision, stamp, ms, ns) => {
+  expect(parse(`m v=1 ${stamp}`, precision).readings).toEqual([['m.v', ms, ns, 1]]);
+});
+
+const badFields = [
+  '',
+  'v',
+  'v=',
+  '=1',
+  'v=1,',
+  'v=0x10',
+  'v=1,w=abc',
+  'v=1.5i',
+  'v=-1u',
+  'v="open',
+  'v="a"5',
+  'v=1 1.5',
+  'v=1 1 2',
+  'v=1,5',
+];
+test.each([
+  ...badFields.map((fields) => `m ${fields}`),
+  'm, v=1',
+  'm,t v=1',
+  'm,t=1, v=1',
+  'm,t=1,t=2 v=1',
+  ',t=1 v=1',
+  'm,t s="a\nm v=9\n"',
+])('takes nothing of %j, and keeps its neighbours', (line) => {
+  const { readings, ...rest } = parse(`a v=1\n${line}\nb v=2\n`);
+  expect([readings.map(([name]) => name), rest]).toEqual([['a.v', 'b.v'], { bad: 1, line: 2 }]);
+});
+
+const name = fc.string({ unit: fc.constantFrom(...'ab ,="é😀'), minLength: 1, maxLength: 6 });
+const text = fc.string({ unit: fc.constantFrom(...'a ,="\\\n#é'), maxLength: 8 });
+const double = fc.double({ noNaN: true, noDefaultInfinity: true }).map((value) => value + 0);
+const points = fc.tuple(name, name, name, name, fc.oneof(text, double), fc.bigInt(10n ** 18n, 2n * 10n ** 18n));
+const lineOf = ([measurement, tag, tagValue, field, value, time]: typeof points extends fc.Arbitrary<infer Each> ? Each : never) => {
+  const point = new Point(measurement).tag(tag, tagValue).timestamp(String(time));
+  return (typeof value === 'string' ? point.stringField(field, value) : point.floatField(field, value)).toLineProtocol();
+};
+
+test("reads back what InfluxData's client writes", () => {
+  const property = fc.property(fc.array(points, { maxLength: 4 }), (all) => {
+    expect(parse(all.map(lineOf).join('\n')).readings).toEqual(
+      all.map(([m, , tag, field, value, time]) => [`${m}.${field} ${tag}`, Number(time / 1000000n), Number(time % 1000000n), value]),
+    );
+  });
+  fc.assert(property, { numRuns: 500 });
+});
+
+test('a damaged line never throws, and never changes the line before it', () => {
+  const edits = fc.array(fc.tuple(fc.nat(), fc.nat(2), fc.constantFrom('', ...' ,="\\\n\r\0-ei9')), { maxLength: 5 });
+  const property = fc.property(points, edits, (point, changes) => {
+    const characters = [...(lineOf(point) as string)];
+    for (const [at, count, inserted] of changes) characters.splice(at % (characters.length + 1), count, inserted);
+    const { readings, bad, line } = parse(`a v=1\n${characters.join('')}`);
+    expect(readings[0]).toEqual(['a.v', 7, 0, 1]);
+    expect(line === null).toBe(bad === 0);
+    expect(readings.every(([, ms, ns]) => Number.isInteger(ms) && ns >= 0 && ns < 1e6)).toBe(true);
+  });
+  fc.assert(property, { numRuns: 3000 });
+});
+
+test.each(['\\', '"', ',', '1', ' ', 'a=', 'm v="a\n'])('ends on a million characters of %j', (unit) => {
+  const flood = unit.repeat(1e6 / unit.length);
+  for (const body of [`m${flood}x`, `m v=${flood}x y`]) expect(parse(body).readings).toEqual([]);
+});
