@@ -5,7 +5,7 @@
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
-import { type Said, say } from '../../../base/sentence.ts';
+import { english, type Said, say } from '../../../base/sentence.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import {
   isStoppedOnChain,
@@ -212,7 +212,7 @@ export class Subscription {
 
   /** Tells the user what is new, and returns the pause before the next round. */
   async #rest(): Promise<number | null> {
-    const { agenda, participant } = this.#member;
+    const { agenda, participant, host } = this.#member;
     const situation = await this.situation();
     const { subscribed, books } = situation;
     const [state, period, nowMs] = [stateOf(situation), lastEnded(situation), participant.clock.nowMs()];
@@ -222,7 +222,11 @@ export class Subscription {
     const warnings = warningsOf({ ...situation, isFeedEnded: this.#listing.isEnded });
     const fresh = [...warnings].filter(([key]) => !this.record.told.includes(key));
     if (fresh.length > 0) await this.save({ told: [...new Set([...this.record.told, ...warnings.keys()])].slice(-TOLD_MAX) });
-    for (const [, warning] of fresh) this.#tell(warning);
+    for (const [, warning] of fresh) {
+      // The log of `vouchsafe run` shows only the title of a notice.
+      host.log(english(warning));
+      this.#tell(warning);
+    }
     if (state === 'stopped') return null;
     const isEarly = ({ delivery }: FeedOffer) => delivery !== null && delivery.to > 1000 * situation.blockSeconds && delivery.to <= nowMs;
     if (openOffers(situation).some(isEarly)) return PAUSE_MS.waiting;
