@@ -40,6 +40,7 @@ const networkFileOf = ({ home }: Participant) => readFileSync(join(home, 'networ
 describe('with one authority', () => {
   let net: TradeNetwork;
   let ada: MemberProgram;
+  let page = '';
   beforeAll(async () => {
     net = await startTradeNetwork();
     ada = await programOf(net.owner);
@@ -172,8 +173,7 @@ describe('with one authority', () => {
       await running.says('ready: ');
       expect(JSON.parse((await create(own)).output)).toMatchObject({ toppedUp: '3' });
       expect((await create(own, join(net.folder, 'twin', 'press'))).errors).toContain('exists with another folder');
-      const page = await (await fetch(/metrics at (\S+)/.exec(running.said())?.[1] ?? '')).text();
-      expect(spawnSync('promtool', ['check', 'metrics'], { input: page, encoding: 'utf8' })).toMatchObject({ status: 0 });
+      page = await (await fetch(/metrics at (\S+)/.exec(running.said())?.[1] ?? '')).text();
       const mentioned = ['resources/prometheus/alerts.yml', 'docs/operate/monitor.md'].map(readProjectFile).join();
       for (const [name] of mentioned.matchAll(/vouchsafe_member_\w+/g)) expect(page).toContain(`# TYPE ${name} `);
       expect(page).toContain('vouchsafe_member_delegate_balance_coins{home="typist",delegate="0"} 3');
@@ -185,6 +185,13 @@ describe('with one authority', () => {
     }
     expect((await vouchsafe(['identity', 'phrase', '--home', folder], { passphrase: own })).errors).toContain('This home is a delegate');
     expect((await vouchsafe(['identity', 'show', '--home', folder], { passphrase: own })).output).toContain('ended by its member');
+  });
+
+  test('promtool accepts that page', () => {
+    const { error, status, stderr } = spawnSync('promtool', ['check', 'metrics'], { input: page, encoding: 'utf8' });
+    expect(error, 'This test needs promtool. On Debian: apt-get install prometheus').toBeUndefined();
+    expect(page).toContain('# TYPE');
+    expect(status, stderr).toBe(0);
   });
 
   test("a delegate warns before its enrolment ends, and its member's program renews it", async () => {

@@ -75,6 +75,6 @@ async function endTrades(participant: Participant, account: ChainAccount, signal
     signal.throwIfAborted();
     if (state === 'sold' && now <= dueAt) continue;
     const call = { contract: 'tradeMarket', address: market, method: now > dueAt ? 'settle' : 'takeBack', arguments: [offerId] } as const;
-    await outbox.performAgain(`end-delegate-offer-${offerId}`, account, call).catch(unlessOvertaken);
+    await outbox.performAgain(`expire-${offerId}`, account, call).catch(unlessOvertaken);
   }
 }
