@@ -167,7 +167,7 @@ test('offers one period to a buyer who has never paid, all to one who has, and m
   await selling.close();
 }, 600_000);
 
-test('restores the listings and their links from the recovery phrase', async () => {
+test('restores the listings and their links from the recovery phrase, and adopts the versions of another home', async () => {
   const { participant } = owner.member;
   const folder = join(net.folder, 'network');
   const config = { home: join(net.folder, 'restored'), lock: net.lock };
@@ -177,7 +177,18 @@ test('restores the listings and their links from the recovery phrase', async () 
   const listingsOf = async (home: Participant) => (await keptListings(home)).map((kept) => [knownOf(home, kept), kept.versions]);
   expect(await listingsOf(restored)).toHaveLength(3);
   expect(await listingsOf(restored)).toEqual(await listingsOf(participant));
-  await restored.close();
+
+  // The first home now lacks a version, like a home from a backup.
+  const second = await programOf(restored);
+  const datasetId = (await second.call('listing.mine', {}, asCommand)).items[0]?.datasetId as Hex;
+  const add = (program: MemberProgram, description: string) =>
+    program.call('listing.add', { ...plain, datasetId, admits: 'all', price: '0', description }, asCommand);
+  expect((await add(second, 'theirs')).priced).toMatchObject({ version: 3 });
+  await second.close();
+  expect((await add(owner, 'ours')).priced).toMatchObject({ version: 4, description: 'ours' });
+  const filters = [{ search: 'ours' }, { to: '2026-01-01' }, { from: '2026-01-02' }, { kind: 'feed' as const }, { quantity: 'pressure' }];
+  const totals = filters.map(async (filter) => (await buyer.call('listing.search', filter)).total);
+  expect(await Promise.all(totals)).toEqual([1, 1, 0, 0, 0]);
 }, 600_000);
 
 test('the commands list, show, change and end a listing', async () => {
@@ -191,7 +202,7 @@ test('the commands list, show, change and end a listing', async () => {
   const { link, listingId } = await types('add', datasetId, '--price', '5', '--unlisted', '--preview', 'chart', '--json');
   expect(await types('add', datasetId, '--price', '6', '--json')).toMatchObject({ link, version: 2, admits: 'link', preview: 'chart' });
   expect(await types('show', link)).toContain('Price: 6 coins');
-  expect(await types('list', '--max-price', '0', '--json')).toMatchObject([{ price: '0', version: 2 }]);
+  expect(await types('list', '--max-price', '0', '--json')).toMatchObject([{ price: '0', version: 4 }]);
   expect(await types('approve', datasetId, addressOf(eve), '--refuse', '--json')).toMatchObject({ listingId, approved: false });
   expect(await types('deposits', '--limit', '3', '--json')).toEqual({ limit: String(3n * COIN), locked: '0' });
   expect(await types('remove', datasetId, '--json')).toEqual({ datasetId, listingId, removed: true });

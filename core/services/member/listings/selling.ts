@@ -81,6 +81,8 @@ export class Selling implements Part<'listing.'> {
     const send = withRepeats(() => void this.#sending(() => this.#sendAll()).catch(this.#onFault), closing);
     this.#repeats = { round, send };
     send.now();
+    // A home from a backup must learn of newer versions before it answers anybody.
+    void this.#rounds(() => this.#sending.idle());
     round.now();
   }
 
