@@ -16,7 +16,8 @@ export function priceLine({ price, feed }: PricedView): string {
   const amount = price === '0' ? 'free' : `${formatCoins(BigInt(price))} coins`;
   if (feed === null) return `Price: ${amount}`;
   const minutes = feed.periodSeconds / 60;
-  return `Price: ${amount} for each period of ${minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`}, from ${timeInWords(feed.firstMs)}`;
+  const length = minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;
+  return `Price: ${amount} for each period of ${length}, from ${timeInWords(feed.firstMs)}`;
 }
 
 const admitWords = {

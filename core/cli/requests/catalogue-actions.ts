@@ -48,10 +48,8 @@ export async function list(words: readonly string[], options: ListOptions): Prom
     return words.every((word) => text.includes(word.toLowerCase()));
   });
   addEntries(found.map(entryJson));
-  if (found.length === 0 && Object.values(filters).some((filter) => filter !== undefined))
-    print(
-      `No entry passes these filters.${quantity === undefined ? '' : ` The catalogue has these quantities: ${quantities.join(', ') || 'none'}.`}`,
-    );
+  const hint = quantity === undefined ? '' : ` The catalogue has these quantities: ${quantities.join(', ') || 'none'}.`;
+  if (found.length === 0 && Object.values(filters).some((filter) => filter !== undefined)) print(`No entry passes these filters.${hint}`);
   else if (found.length === 0) print(words.length === 0 ? 'The catalogue is empty.' : 'No entry has these words.');
   for (const listed of found) {
     print(`${listed.priced?.listingId ?? listed.datasetId}  by ${listed.owner}`);

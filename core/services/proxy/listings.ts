@@ -114,7 +114,8 @@ function keepListing(options: ListingOptions, listing: SignedListing): void {
     database.prepare('INSERT INTO listing_version VALUES (?, ?, ?)').run(listingId, version, JSON.stringify(listing));
     database
       .prepare(
-        'INSERT INTO listing VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET newest = MAX(newest, excluded.newest), shown = MAX(shown, excluded.shown)',
+        `INSERT INTO listing VALUES (?, ?, ?, ?)
+         ON CONFLICT DO UPDATE SET newest = MAX(newest, excluded.newest), shown = MAX(shown, excluded.shown)`,
       )
       .run(listingId, owner, version, Number(!sealed));
     // A new version may have no preview, or other readers. Its owner sends the preview again.
