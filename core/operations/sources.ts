@@ -1,7 +1,6 @@
 /** A member's operations on sources, which bring a machine's readings into a journal (docs/spec/sources.md). */
 
 import { z } from 'zod';
-import { presetView } from './datasets.ts';
 import { action, query } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
 import { done, errorView, line, nothing, path, said, shortName } from './shapes.ts';
@@ -60,8 +59,6 @@ export const sourceOperations = {
     sourceRef.extend({
       url: path,
       preset: z.string().optional(),
-      /** Presets of another home, which this home stores too. The app passes those of the profile to its delegate. */
-      presets: z.array(presetView).max(1000).optional(),
       keepDays: z.int().min(1).optional(),
       keepBytes: z.int().min(1).optional(),
       tls: z.strictObject({ certificate: path, key: path }).optional(),

@@ -8,7 +8,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import type { Documents } from '../../../sharing/documents.ts';
-import { importPresets, presetNamed, savePreset } from '../datasets/import-presets.ts';
+import { importPresets, presetNamed } from '../datasets/import-presets.ts';
 import { type StoredSource, storedSources } from './stored-sources.ts';
 
 const KEEP_DAYS = 30;
@@ -33,7 +33,6 @@ export async function newSource(documents: Documents, request: RequestOf<'source
   const kind = sourceKindNames.find((each) => sourceKinds[each].takes(url));
   if (kind === undefined)
     throw addressInvalid('This kind of address is not known.', 'Give a folder, or an address like influx://127.0.0.1:8086.');
-  for (const each of request.presets ?? []) await savePreset(documents, each);
   if (preset !== undefined) presetNamed(await importPresets(documents), preset);
   const address = await (await sourceKinds[kind].load()).source.check({ address: url, tls });
   const twin = others.find((other) => other.address === address && other.preset === preset);
