@@ -86,8 +86,7 @@ async function writeReadings(owner: Call, readings: readonly Reading[], listener
   listener.done(`a source listens for InfluxDB's write API at ${address}`);
   const body = readings.map(({ time, temperature }) => `${NAME} temperature=${temperature} ${time.getTime()}\n`).join('');
   const request = { method: 'POST', headers: { authorization: `Token ${token}` }, body };
-  // Like a machine, try again while the source is starting.
-  const send = () => fetch(`http://${address}/api/v2/write?precision=ms`, request).catch(() => undefined);
+  const send = () => fetch(`http://${address}/api/v2/write?precision=ms`, request).catch(() => undefined); // the source is starting
   const answer = await poll(send, { ...patience, forMs: 60_000 });
   listener.check(`the source has ${readings.length} readings on disk`, answer?.status === 204);
 }

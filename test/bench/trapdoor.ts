@@ -5,7 +5,7 @@ import { trapdoorKey, trapdoorProof } from '../contracts/trapdoor-proofs.ts';
 import { g1, g2 } from './growth/settings.ts';
 
 /** Gives each network that this process creates the trapdoor's verifying keys. Call it before importing the code that creates networks. */
-export async function useTrapdoorKeys(): Promise<void> {
+export async function installTrapdoorKeys(): Promise<void> {
   // The query gives the module another address, so that the hook below can still replace it.
   const real = await import(`${import.meta.resolve('../../core/adapters/proving/circuit-artifacts.ts')}?real`);
   const circuits: Record<string, unknown> = {};

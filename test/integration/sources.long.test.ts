@@ -198,11 +198,11 @@ test('the commands add, show and remove a source, whose process ends with a kill
     fetch(`${url.replace('influx', 'http')}/write?precision=s&p=${shown}`, { method: 'POST', body: lines(0, 2) });
   const program = begin(['run', '--home', home], run);
   await program.says('ready: ');
-  await scene.until(async () => (await write(token).catch(() => undefined))?.status === 204);
+  await scene.until(async () => (await write(token).catch(() => undefined))?.status === 204); // no listener answers
   const renewed = await types('token', 'press');
   expect([state, renewed.state, (await write(token)).status]).toEqual(['stopped', 'receiving', 401]);
   await program.end('SIGKILL');
-  await scene.until(async () => (await write(renewed.token).catch(() => undefined)) === undefined);
+  await scene.until(async () => (await write(renewed.token).catch(() => undefined)) === undefined); // no listener answers
   expect(await types('show', 'press')).toMatchObject({ state: 'stopped', keepBytes: 5e6, series: [{ name: 'm.v', last: '1' }] });
   await types('remove', 'press');
   expect(await types('list')).toEqual([]);

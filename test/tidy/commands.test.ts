@@ -179,9 +179,9 @@ test("the command line calls every action of a member's program", () => {
     .map(({ text }) => text)
     .join('');
   const actions = Object.entries(operations).flatMap(([name, { kind }]) => (kind === 'action' ? [name] : []));
-  // `purchase fetch` puts its operation's name together, and 'ceremony.check' includes the check of the keys.
-  // `purchase fetch` puts its operation's name together, and 'ceremony.check' includes the check of the keys.
-  expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual(['purchase.fetch', 'network.checkKeys']);
+  const putTogether = ['purchase.fetch', 'feed.pause', 'feed.resume', 'feed.end', 'subscription.resume', 'subscription.stop'];
+  // 'ceremony.check' includes the check of the keys.
+  expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual([...putTogether, 'network.checkKeys']);
 });
 
 test('commands reach the trade only through the table, so they work while `vouchsafe run` holds the home', () => {

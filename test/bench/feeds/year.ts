@@ -8,9 +8,9 @@ import { join } from 'node:path';
 import { english } from '../../../core/base/sentence.ts';
 import { movableClock } from '../../kit/shifted-clock.ts';
 import { figure } from '../figures.ts';
-import { proveByTrapdoor, useTrapdoorKeys } from '../trapdoor.ts';
+import { installTrapdoorKeys, proveByTrapdoor } from '../trapdoor.ts';
 
-await useTrapdoorKeys();
+await installTrapdoorKeys();
 const { releaseGarbage } = await import('../../../core/adapters/system/small-heap.ts');
 const { openProgram } = await import('../../../core/services/member/program.ts');
 const { HOUR_MS, hourOfLines, until } = await import('../../kit/feed-scene.ts');

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { isAppError } from '../../../core/base/app-error.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { testGenesis, testWallet } from '../../kit/ledger-network.ts';
-import { useTrapdoorKeys } from '../trapdoor.ts';
+import { installTrapdoorKeys } from '../trapdoor.ts';
 import { COIN, chainPort, lock, shape } from './settings.ts';
 
 const [folder] = process.argv.slice(2);
 if (folder === undefined) throw new Error('usage: create-network.ts <folder>');
-await useTrapdoorKeys();
+await installTrapdoorKeys();
 const { createNetwork } = await import('../../../core/services/operator/founding/creation.ts');
 const { ChainProvider } = await import('../../../core/adapters/chain/ethers-provider.ts');
 const externalChain = { rpcUrl: `http://127.0.0.1:${chainPort}`, confirmations: 0 };

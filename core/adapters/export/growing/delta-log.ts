@@ -59,8 +59,7 @@ export async function checkpointIfDue(folder: string, version: number, metaData:
 }
 
 async function addsUpTo(folder: string, version: number, checkpoint: number): Promise<z.output<typeof addShape>[]> {
-  // The commits hold everything, so a checkpoint that is missing or damaged only costs time.
-  const known = await addsOfCheckpoint(folder, checkpoint).catch(() => null);
+  const known = await addsOfCheckpoint(folder, checkpoint).catch(() => null); // the commits hold everything, so this only costs time
   const adds = new Map(known?.map((add) => [add.path, add]));
   for (let next = known === null ? 0 : checkpoint + 1; next <= version; next++) {
     const add = actionIn(await jsonLines(commitPath(folder, next)), 'add', addShape);

@@ -32,7 +32,7 @@ async function withGrowing<Result>(target: GrowingTarget, work: (table: GrowingT
   const { path } = target;
   const isCsv = extname(path).toLowerCase() === '.csv';
   try {
-    const found = await stat(path).catch(() => null); // `mkdir` reports a path that cannot be examined
+    const found = await stat(path).catch(() => null); // creating the folder reports a path that cannot be examined
     if (found !== null && !(isCsv ? found.isFile() : found.isDirectory())) throw holdsOtherData(path);
     const folder = isCsv ? dirname(path) : path;
     await mkdir(folder, { recursive: true, mode: 0o700 });

@@ -64,6 +64,6 @@ export function termsFor({ price, everyReading }: Listing, deadline: number): St
 }
 
 /** The error for a choice of the user that cannot be followed. */
-export function notPossible(code: string, what: Sentence, remedy = say`Correct it and try again.`): AppError {
+export function cannotBuy(code: string, what: Sentence, remedy = say`Correct it and try again.`): AppError {
   return new AppError(code, { what, consequence: 'Nothing was changed.', remedy });
 }

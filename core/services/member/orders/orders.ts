@@ -13,7 +13,7 @@ import type { Member } from '../member.ts';
 import type { OnFault, Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
 import { askFor } from '../trade/buying.ts';
-import { notPossible, readAccepted, termsFor } from './accepted.ts';
+import { cannotBuy, readAccepted, termsFor } from './accepted.ts';
 import { failedCheck, Order, type OrderRecord, orderDocument, orderRecordSchema } from './order.ts';
 
 /** While a user waits, the chain is asked at this pace. */
@@ -48,7 +48,7 @@ export async function openOrders(member: Member, onFault: OnFault): Promise<Part
       'order.cancel': async ({ requestId }, caller) => {
         const order = orders.get(requestId);
         if (order === undefined)
-          throw notPossible('ORDER_UNKNOWN', say`You have no such order.`, say`Look up the id in the list, and try again.`);
+          throw cannotBuy('ORDER_UNKNOWN', say`You have no such order.`, say`Look up the id in the list, and try again.`);
         await order.cancel();
         member.changed('orders');
         await order.rounds.inTurn(() => order.round(caller)).finally(() => order.rounds.wake());
@@ -77,7 +77,7 @@ async function orderFor(
   const { participant } = member;
   const known = await readAccepted(member, asked, signal);
   const { listing } = known;
-  if (listing.feed !== null) throw notPossible('LISTING_IS_FEED', say`This listing is a feed.`, say`Subscribe to it instead.`);
+  if (listing.feed !== null) throw cannotBuy('LISTING_IS_FEED', say`This listing is a feed.`, say`Subscribe to it instead.`);
   for (const order of orders.filter(({ record }) => record.listing.listingId === listing.listingId)) {
     const { state, offerId } = await order.view();
     const isSame = order.record.listing.version === listing.version;

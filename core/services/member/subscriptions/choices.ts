@@ -7,10 +7,10 @@ import type { ListedFeed, Listing } from '../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../sharing/listings/order.ts';
 import { type Cadence, periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import type { Member } from '../member.ts';
-import { notPossible } from '../orders/accepted.ts';
+import { cannotBuy } from '../orders/accepted.ts';
 import { writeDeliveries } from '../trade/delivery-folder.ts';
 
-const invalid = (what: Sentence) => notPossible('SUBSCRIPTION_INVALID', what);
+const invalid = (what: Sentence) => cannotBuy('SUBSCRIPTION_INVALID', what);
 /** Every period before this time has a number that fits into a request. */
 const TIME_MS_MAX = Date.UTC(4000, 0);
 

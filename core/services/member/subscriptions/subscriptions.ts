@@ -6,7 +6,7 @@ import type { RequestOf } from '../../../operations/table.ts';
 import { isStoppedOnChain, limitsOf } from '../../../sharing/listings/buyer-rules.ts';
 import { agreeToTerms } from '../catalogue/terms-of-use.ts';
 import type { Member } from '../member.ts';
-import { notPossible, readAccepted } from '../orders/accepted.ts';
+import { cannotBuy, readAccepted } from '../orders/accepted.ts';
 import type { OnFault, Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
 import { requirementProblem } from '../trade/buying.ts';
@@ -70,12 +70,12 @@ function named(all: readonly Subscription[], typed: string): Subscription {
   const [found, other] = start === '0x' ? [] : all.filter(({ record }) => record.subscriptionId.startsWith(start));
   if (found !== undefined && other === undefined) return found;
   const what = found === undefined ? say`You have no such subscription.` : say`The ids of several subscriptions begin like this.`;
-  throw notPossible('SUBSCRIPTION_UNKNOWN', what, say`Look up the id in the list, and try again.`);
+  throw cannotBuy('SUBSCRIPTION_UNKNOWN', what, say`Look up the id in the list, and try again.`);
 }
 
 function requireNotStopped(situation: Situation): Situation {
   if (!situation.subscribed.isStopped && !isStoppedOnChain(situation)) return situation;
-  throw notPossible('SUBSCRIPTION_STOPPED', say`The subscription has stopped.`, say`Subscribe again.`);
+  throw cannotBuy('SUBSCRIPTION_STOPPED', say`The subscription has stopped.`, say`Subscribe again.`);
 }
 
 /** Stores a subscription and publishes its first request. A repeated command gets the subscription that it has made. */
@@ -95,7 +95,7 @@ async function add(
     const { last, budget } = limitsOf(situation);
     const isSameTime = last === record.limits.last && (asked.fromMs === undefined || known.record.first === record.first);
     if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || known.record.into !== record.into)
-      throw notPossible(
+      throw cannotBuy(
         'SUBSCRIPTION_EXISTS',
         say`You have subscribed to this feed already: ${known.record.subscriptionId}.`,
         say`Change that subscription, or stop it first.`,
@@ -123,7 +123,7 @@ async function newRecord(member: Member, asked: RequestOf<'subscription.add'>, {
   const { participant } = member;
   const known = await readAccepted(member, asked, signal);
   const { listing } = known;
-  if (listing.feed === null) throw notPossible('LISTING_IS_DATASET', say`This listing is a dataset, and not a feed.`, say`Buy it instead.`);
+  if (listing.feed === null) throw cannotBuy('LISTING_IS_DATASET', say`This listing is a dataset, and not a feed.`, say`Buy it instead.`);
   const sinceMs = participant.clock.nowMs();
   const first = firstPeriodOf(listing.feed, asked.fromMs ?? sinceMs);
   const limits = { revision: 1, last: lastPeriodOf(listing.feed.cadence, first, asked.untilMs), budget: budgetOf(listing, asked.budget) };
