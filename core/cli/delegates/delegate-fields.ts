@@ -1,7 +1,7 @@
 /** Declares the JSON of the commands on delegates (../json-fields.ts). */
 
-const delegate =
-  'number name address state balance workingBalance toppedUp topUpsLeft payout earned sales spent purchases expires obstacle(code what remedy)';
+const coins = 'balance workingBalance toppedUp topUpsLeft payout earned sales spent purchases';
+const delegate = `number name address state ${coins} expires obstacle(code what remedy)`;
 const note = 'The state is `starting`, `working`, `ending` or `ended`.';
 
 export const delegateFields = {

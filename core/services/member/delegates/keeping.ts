@@ -1,6 +1,6 @@
 /**
  * What a member's home does for a delegate: it reserves, enrols, funds and renews it (docs/spec/delegates.md).
- * Invariant: nothing that a delegate does can raise `topUpsMax`. A thief can make any loss look like a purchase, so spending earns no credit.
+ * Invariant: nothing that a delegate does can raise `topUpsMax`. Not even purchases do, because a thief can buy from an accomplice.
  */
 import { least, most } from '../../../adapters/chain/fees.ts';
 import { AppError } from '../../../base/app-error.ts';
