@@ -46,6 +46,8 @@ export async function change(
     const { source } = await call('feed.get', { name: nameOf(name) });
     const addColumns = await columnsOf(call, source, options.addColumns ?? [], options.unit);
     report(await call('feed.change', { name, ...promises, addColumns }), options);
+    if (addColumns.length > 0)
+      warn('Present subscribers get added columns too, at their old price. To sell a series apart, use a new feed.');
   });
 }
 

@@ -42,7 +42,13 @@ export function feedCommand(): Command {
     .option('--dry-run', 'only show what the feed would do')
     .action(async (name, options) => (await actions()).add(name, options));
   const change = named('change', 'make a new version of the listing; subscribers keep their price and terms');
-  withPromises(withColumns(change.option('--price <coins>', 'the new price of one period'), '--add-columns', 'further series'))
+  withPromises(
+    withColumns(
+      change.option('--price <coins>', 'the new price of one period'),
+      '--add-columns',
+      'further series, which present subscribers get too',
+    ),
+  )
     .addOption(new Option('--no-terms', 'remove the terms of use').conflicts(['licence', 'termsFile']))
     .action(async (name, options) => (await actions()).change(name, options));
   homeCommand(feed, 'list', 'list your feeds').action(async (options) => (await actions()).list(options));

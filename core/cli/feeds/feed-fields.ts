@@ -16,7 +16,7 @@ export const feedFields = {
   'feed list': { list: feed, note: states },
   'feed show': {
     fields: `${feed} ${periods}`,
-    note: "A period's state is `open`, `no-data`, `outside` (it misses the conditions), `waiting` (for sale) or `sold`. `late` counts readings.",
+    note: "A period's state is `open`, `no-data`, `outside` (it misses the conditions), `waiting` (for sale) or `sold`.",
   },
   'feed pause': { fields: feed },
   'feed resume': { fields: feed },

@@ -48,7 +48,10 @@ export async function adoptPeriods(adopting: Adopting): Promise<boolean> {
   for (const datasetId of await datasetIdsIn(documents)) {
     const work = named.has(datasetId) || (await deletionOf(documents, datasetId)) !== undefined ? undefined : await load(datasetId);
     const period = work === undefined ? null : periodOfSalt(feed.listingId, work.salt);
-    if (period !== null) await adopt(adopting, period, datasetId);
+    if (period === null) continue;
+    // A crash has interrupted the closing. The journal still has the readings, and the dataset has never left the home.
+    if (work?.state === 'imported') await deletePeriodDataset(member, datasetId);
+    else await adopt(adopting, period, datasetId);
   }
   return isComplete;
 }

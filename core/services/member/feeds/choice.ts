@@ -19,7 +19,7 @@ import type { FeedColumn } from './stored.ts';
 /** The limits of the table format, for a text in JSON. */
 const [TITLE_BYTES_MAX, UNIT_BYTES_MAX] = [300, 100];
 
-export function invalidChoice(what: Said, remedy: Said = 'Correct it and try again.'): AppError {
+export function invalidChoice(what: Said, remedy: Said = say`Correct it and try again.`): AppError {
   return new AppError('FEED_INVALID', { what, consequence: 'Nothing was changed.', remedy });
 }
 
@@ -37,7 +37,7 @@ export function columnsOf(
   earlier: readonly FeedColumn[] = [],
 ): FeedColumn[] {
   if (earlier.length + chosen.length >= COLUMNS_MAX)
-    throw invalidChoice(say`A table can have at most ${COLUMNS_MAX - 1} series.`, 'Choose fewer series.');
+    throw invalidChoice(say`A table can have at most ${COLUMNS_MAX - 1} series.`, say`Choose fewer series.`);
   const byName = new Map(known.map((series) => [series.name, series]));
   const columns = [...earlier];
   for (const { series, ...given } of chosen) {
@@ -45,7 +45,7 @@ export function columnsOf(
     if (found === undefined && known.length > 0 && given.unit === undefined)
       throw invalidChoice(
         say`The source has no series "${series}".`,
-        "Look up the name in the source's list of series. To add a series that has no readings yet, give its unit.",
+        say`Look up the name in the source's list of series. To add a series that has no readings yet, give its unit.`,
       );
     const [title, kind] = [(given.title ?? series).normalize('NFC').trim(), found?.kind ?? 'number'];
     if (kind === 'text' && given.unit) throw invalidChoice(say`The series "${series}" holds texts, so it has no unit.`);
@@ -54,7 +54,7 @@ export function columnsOf(
     if (title === '' || !isStorable(title, TITLE_BYTES_MAX) || !isStorable(unit, UNIT_BYTES_MAX))
       throw invalidChoice(say`The title or the unit of the series "${series}" is empty, too long, or has invisible characters.`);
     if ([TIME_TITLE, ...columns.map((column) => plain(column.title))].includes(plain(title)))
-      throw invalidChoice(say`The table would have two columns with the title "${title}".`, 'Give the series another title.');
+      throw invalidChoice(say`The table would have two columns with the title "${title}".`, say`Give the series another title.`);
     if (columns.some((column) => column.series === series)) throw invalidChoice(say`The series "${series}" is chosen twice.`);
     columns.push({ series, title, unit, kind });
   }
@@ -67,7 +67,7 @@ export function cadenceOf({ periodSeconds, zone: typed, every }: Pick<FeedChoice
     throw invalidChoice('A period must last from 15 minutes to 1 day, in whole minutes that divide a day.');
   const read = typed === undefined ? undefined : readZone(typed);
   if (read?.ok === false)
-    throw invalidChoice(say`The time zone "${typed ?? ''}" is unknown, or has several meanings.`, 'Use a name such as Europe/Berlin.');
+    throw invalidChoice(say`The time zone "${typed ?? ''}" is unknown, or has several meanings.`, say`Use a name such as Europe/Berlin.`);
   const zone = read === undefined || read.value.name === 'UTC' ? null : read.value.name;
   if (zone !== null && periodSeconds !== DAY_SECONDS)
     throw invalidChoice('Only periods of a day can follow a time zone. Shorter periods count from midnight UTC.');

@@ -6,6 +6,7 @@ import { isAppError } from '../../../base/app-error.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
 import { say } from '../../../base/sentence.ts';
 import type { ErrorView } from '../../../operations/shapes.ts';
+import { periodRange } from '../../../sharing/listings/periods.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import { POLL_MS } from '../chain-watch.ts';
 import { keptListing, newestOf } from '../listings/own.ts';
@@ -187,7 +188,7 @@ export class Feed {
         const facts = { datasetId, rows: table?.rows ?? 0, series: feed.columns.length, reason, late: 0, cursor };
         await this.closed.save({ version: 1, period, closedAtMs: member.participant.clock.nowMs(), ...facts });
       } catch (error) {
-        // This attempt may have left a dataset, which the next one adopts.
+        // This attempt may have left a dataset, which the next one removes.
         this.#adoption = { atMs: 0, isComplete: false };
         throw error;
       }
@@ -196,6 +197,21 @@ export class Feed {
     this.open.delete(period);
     member.changed('feeds');
     await this.#savePlace();
+    await this.#recordForAbsent(period);
+  }
+
+  /**
+   * The job of an offer records its period. A subscriber that has not bought its open offers may get no new one for a long time.
+   * A current period is then recorded without an offer, because the record shows how early the data existed.
+   */
+  async #recordForAbsent(period: number): Promise<void> {
+    const { member, selling } = this.#ports;
+    const { listingId, cadence, graceMs, waitMs } = this.#stored;
+    const { datasetId, reason, closedAtMs = 0 } = this.closed.get(period) ?? {};
+    if (!datasetId || reason !== null || periodRange(cadence, period + 1).toMs + graceMs + waitMs < closedAtMs) return;
+    const subscribers = (await selling.buyersOf(listingId)).filter(({ isActive, state }) => isActive && state === 'admitted');
+    if (subscribers.length > 0 && subscribers.every(({ openOffers }) => openOffers > 0))
+      await member.agenda.add({ kind: 'dataset', id: datasetId });
   }
 
   async #retain(): Promise<void> {

@@ -18,7 +18,7 @@ import { requireUpgraded } from '../trade/tools.ts';
 import { columnsOf, invalidChoice } from './choice.ts';
 import { Feed, type FeedPorts } from './feed.ts';
 import { importStretch } from './importing.ts';
-import { publishFeed, removeExample } from './listing.ts';
+import { lostColumn, publishFeed, removeExample } from './listing.ts';
 import { type Plan, planFeed, requireRoom } from './plan.ts';
 import { feedDocument, feedSchema, periodsKept, type StoredFeed } from './stored.ts';
 import { feedViewOf, periodViews } from './views.ts';
@@ -149,7 +149,7 @@ class Feeds implements Part<Operation> {
     if (owner === undefined)
       throw invalidChoice(
         say`The pseudonym ${pseudonymIndex} is not enrolled.`,
-        'Finish joining the network, or choose another pseudonym.',
+        say`Finish joining the network, or choose another pseudonym.`,
       );
     const { columns, cadence, conditions, firstPeriod, typicalRows: rows, example } = await this.#plan(choice);
     const terms = await keepTerms(participant, choice.terms ?? null);
@@ -189,6 +189,8 @@ class Feeds implements Part<Operation> {
     const { price = before.price, description = before.description, keywords = before.keywords, addColumns = [] } = asked;
     const known = await (await sources.journalOf(stored.source)).series();
     const revised = { ...stored, columns: requireRoom(columnsOf(addColumns, known, stored.columns)) };
+    const lost = lostColumn(revised, before);
+    if (lost !== null) throw lost;
     const terms = asked.terms === undefined ? before.terms : await keepTerms(member.participant, asked.terms);
     await publishFeed(member.participant, selling, revised, { ...before, price, description, keywords, terms });
     return revised;

@@ -1,4 +1,7 @@
 /** Publishes the listing of a feed. The listing alone holds the price, the description and the terms. */
+
+import { AppError } from '../../../base/app-error.ts';
+import { say } from '../../../base/sentence.ts';
 import { type MadeTable, TIME_TITLE } from '../../../dataset/readings/table-of-readings.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
@@ -33,6 +36,17 @@ export async function publishFeed(
   } finally {
     await removeExample(participant, feed);
   }
+}
+
+/** Returns an error if the listing has a column that the feed lacks. A backup from before that column was added causes this. */
+export function lostColumn({ columns }: StoredFeed, listing: Listing): AppError | null {
+  const lost = listing.columns.slice(1).find(({ title, unit }, place) => columns[place]?.title !== title || columns[place].unit !== unit);
+  if (lost === undefined) return null;
+  return new AppError('FEED_COLUMN_LOST', {
+    what: say`The listing has the column "${lost.title}", but this home does not know its series.`,
+    consequence: 'Subscribers who were promised this column get no deliveries.',
+    remedy: 'Add the column to the feed again, with the same title and unit.',
+  });
 }
 
 /** The example is a dataset only while its chart is made. It is never recorded. */

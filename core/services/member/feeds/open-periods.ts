@@ -49,10 +49,7 @@ export class OpenPeriods {
     }
     let found = await arrivals(since);
     // A backup does not hold the journal, so a restored home has a new one.
-    if (found.cursor < since) {
-      for (const closed of [...this.#closed.all]) if (closed.cursor > 0) await this.#closed.save({ ...closed, cursor: 0 });
-      found = await arrivals(0);
-    }
+    if (found.cursor < since) found = await arrivals(0);
     const late = this.#note(feed, found.minutes, nowMs);
     for (const [period, count] of late) {
       const closed = this.#closed.get(period);

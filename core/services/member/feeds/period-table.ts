@@ -1,8 +1,9 @@
 /** Makes the table of a period, and checks it against the conditions that its feed promises. */
 import { isAppError } from '../../../base/app-error.ts';
 import { type Said, say } from '../../../base/sentence.ts';
-import type { Cursor, JournalReader } from '../../../dataset/readings/readings.ts';
+import { type Cursor, type JournalReader, type SeriesReadings, textOfReading } from '../../../dataset/readings/readings.ts';
 import { type MadeTable, readableTable, tableOfReadings } from '../../../dataset/readings/table-of-readings.ts';
+import { decimalText } from '../../../dataset/table/facts.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
 import { sampleColumns } from '../../../proofs/conditions/sample-trial.ts';
 import { type KnownColumn, tryColumns } from '../../../proofs/conditions/trial.ts';
@@ -28,14 +29,31 @@ export async function periodTable(
   const { fromMs, toMs } = periodRange(cadence, period);
   const names = columns.map(({ series }) => series);
   try {
-    const table = tableOfReadings(columns, await journal.read(names, fromMs, toMs, untilCursor), { ...cadence, fromMs });
+    const readings = await journal.read(names, fromMs, toMs, untilCursor);
+    const table = tableOfReadings(columns, readings, { ...cadence, fromMs });
     if (table === null) return null;
     const known = await sampleColumns(readableTable(table));
-    return { table, known, reason: firstMiss(conditions, known) };
+    return { table, known, reason: firstMiss(conditions, known) ?? grossRounding(table, readings) };
   } catch (error) {
     if (isAppError(error) && lasting.includes(error.code)) return { table: null, reason: error.sentences.what };
     throw error;
   }
+}
+
+/** A rounded column must keep this many digits after the first one of a typical value. */
+const DIGITS_KEPT = 3;
+
+/** One extreme value, such as a device's error code, can force steps that ruin all other values of its column. */
+function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings[]): Said | null {
+  for (const [place, { title, decimals, rounded }] of columns.slice(1).entries()) {
+    if (!rounded) continue;
+    const values = readings[place]?.values.map((value) => Math.abs(typeof value === 'number' ? value : Number(textOfReading(value))));
+    // Each size counts once, because a broken sensor repeats its error code.
+    const sizes = Float64Array.from(new Set(values?.filter((size) => size > 0))).sort();
+    if ((sizes[(sizes.length - 1) >> 1] ?? Infinity) >= Number(`1e${DIGITS_KEPT - decimals}`)) continue;
+    return say`The values of "${title}" lie so far apart that they would be rounded to steps of ${{ decimal: decimalText(1n, decimals) }}.`;
+  }
+  return null;
 }
 
 /** Describes the first condition that the columns miss. A feed's conditions are a number of rows, and ranges of values. */

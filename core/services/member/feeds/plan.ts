@@ -56,7 +56,7 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
 /** @throws AppError `FEED_INVALID` */
 export function requireRoom(columns: FeedColumn[]): FeedColumn[] {
   if (fitsInOffers(columns)) return columns;
-  throw invalidChoice('An offer has no room for the units of so many columns.', 'Choose fewer series.');
+  throw invalidChoice('An offer has no room for the units of so many columns.', say`Choose fewer series.`);
 }
 
 async function pastPeriods(journal: JournalReader, shape: Shape, newest: number) {

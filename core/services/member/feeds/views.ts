@@ -3,8 +3,10 @@ import type { FeedPeriodView, FeedView } from '../../../operations/feeds.ts';
 import type { Page, PageRequest } from '../../../operations/page.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { licenceOf } from '../../../sharing/trade/terms-of-use.ts';
+import { viewOfError } from '../../hosting/link.ts';
 import { unknownListing } from '../listings/reading.ts';
 import type { Feed, FeedPorts } from './feed.ts';
+import { lostColumn } from './listing.ts';
 import { PERIODS_SHOWN } from './plan.ts';
 import { periodsKept } from './stored.ts';
 
@@ -15,6 +17,7 @@ export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView
   if (own === undefined) throw unknownListing();
   const { version, price, admits, everyReading, description, terms } = own.listing;
   const subscribers = await ports.selling.buyersOf(listingId);
+  const lost = state === 'ended' ? null : lostColumn(feed.stored, own.listing);
   return {
     ...{ name, source, state, listingId, link: own.link, version, price, admits, everyReading, description, conditions, columns, keepDays },
     terms: terms && { hash: terms, licence: licenceOf(terms) },
@@ -24,7 +27,7 @@ export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView
     late: feed.closed.all.reduce((sum, { late }) => sum + late, 0),
     recent,
     isKeptGoing: feed.hasBegun,
-    obstacle: feed.obstacle ?? own.obstacle,
+    obstacle: feed.obstacle ?? own.obstacle ?? (lost && viewOfError(lost)),
   };
 }
 

@@ -1,3 +1,4 @@
+/** Tests how readings become a table: exact values, intervals, rounding and limits. */
 import { expect, test } from 'vitest';
 import type { ReadingValue } from '../../../../core/dataset/readings/readings.ts';
 import { type MadeTable, type RowRule, readableTable, tableOfReadings } from '../../../../core/dataset/readings/table-of-readings.ts';

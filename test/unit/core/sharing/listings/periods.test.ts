@@ -1,3 +1,4 @@
+/** Tests the periods of feeds, also on days when the clocks change, and when they close. */
 import { expect, test } from 'vitest';
 import { cadenceSchema, closingTime, periodAt, periodRange } from '../../../../../core/sharing/listings/periods.ts';
 

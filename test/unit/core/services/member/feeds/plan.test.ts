@@ -1,7 +1,9 @@
+/** Tests a feed's plan, the refusal of bad choices, and the salts of its periods. */
 import { expect, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
 import type { JournalReader } from '../../../../../../core/dataset/readings/readings.ts';
 import type { FeedChoice } from '../../../../../../core/operations/feeds.ts';
+import { periodTable } from '../../../../../../core/services/member/feeds/period-table.ts';
 import { planFeed } from '../../../../../../core/services/member/feeds/plan.ts';
 import { periodOfSalt, periodSalt } from '../../../../../../core/services/member/feeds/salts.ts';
 
@@ -50,6 +52,18 @@ test('all past periods meet the suggested ranges', async () => {
 test('a silent series misses its range', async () => {
   const { view } = await plan({ columns: [{ series: 'oven' }, { series: 'fan', unit: '' }], ...range('fan', '0', '1') });
   expect(english(view.periods[0]?.reason ?? '')).toBe('"fan" has no readings in this period.');
+});
+
+test.each([
+  [[21.53, 24.91, 0.37, 4_294_967_295], false],
+  [[21.53, 4_294_967_295, 4_294_967_295, 4_294_967_295], false],
+  [[0.1 + 0.2, 100, 1e-17], true],
+  [[0, 0, 1], true],
+])('the rounded readings %j are for sale: %s', async (values, isForSale) => {
+  const timesNs = BigInt64Array.from(values, (_, row) => BigInt(row * 1e9));
+  const holding: JournalReader = { ...journal, read: async () => [{ name: 'oven', timesNs, values }] };
+  const made = await periodTable(holding, await plan(values[0] === 0 ? { every: { ms: 3000, take: 'mean' } } : {}), 0);
+  expect([made?.table?.columns[1]?.rounded, made?.reason === null]).toEqual([true, isForSale]);
 });
 
 test.each<[string, Partial<FeedChoice>]>([
