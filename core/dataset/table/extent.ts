@@ -25,10 +25,15 @@ export async function extentOf(table: Table): Promise<Extent> {
     first ??= block.find((time) => time !== EMPTY);
     last = block.findLast((time) => time !== EMPTY) ?? last;
   }
+  return { rows, period: periodOf(first, last, column.decimals) };
+}
+
+/** Returns the days of two cells of a time column. */
+export function periodOf(first: bigint | undefined, last: bigint | undefined, decimals: number): Extent['period'] {
   const days = [first, last].map((time) =>
-    time === undefined ? null : new Date(Number(floorDivide(time, powerOfTen(column.decimals))) * 1000).toJSON()?.slice(0, 10),
+    time === undefined ? null : new Date(Number(floorDivide(time, powerOfTen(decimals))) * 1000).toJSON()?.slice(0, 10),
   );
-  return { rows, period: extentShape.shape.period.safeParse(days).data ?? null };
+  return extentShape.shape.period.safeParse(days).data ?? null;
 }
 
 export function isSameExtent(left: Extent, right: Extent): boolean {

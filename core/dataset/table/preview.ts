@@ -168,7 +168,7 @@ function integerText(cell: bigint): string | null {
   return cell === EMPTY ? null : String(cell);
 }
 
-function cutText(text: string): string {
+export function cutText(text: string): string {
   let [cut, bytes] = ['', 0];
   for (const character of text) {
     bytes += utf8(character).length;

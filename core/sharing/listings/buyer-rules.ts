@@ -5,8 +5,10 @@
  */
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
+import { isSameExtent } from '../../dataset/table/extent.ts';
 import { claimIn } from '../trade/preview-claim.ts';
 import { statedIn } from '../trade/terms-of-use.ts';
+import { isProvedAsListed, type Promised, provedIn } from './as-listed.ts';
 import type { FeedBooks, FeedOffer, FeedRequest, Limits } from './feed-books.ts';
 import type { ListedFeed, Listing } from './listing.ts';
 import { ORDER_SECONDS_MAX } from './order.ts';
@@ -18,6 +20,7 @@ export interface Subscribed extends Pick<ListedFeed, 'cadence' | 'columns'> {
   readonly listingId: Hex;
   readonly owner: Hex;
   readonly terms: Hex | null;
+  readonly promised: Promised;
   /** The price of a period on the chain. */
   readonly price: bigint;
   readonly first: number;
@@ -76,16 +79,20 @@ export type PurchaseRules = Readonly<Record<string, (purchase: Purchase, standin
 const unless = (holds: boolean, objection: Sentence) => (holds ? null : objection);
 const otherOwner = say`The offer is not from the owner of the listing.`;
 const otherTerms = say`The offer has other terms of use than those that you accepted.`;
+const otherColumns = say`The offer proves the conditions on other columns than the listing names.`;
 export const offerReplaced = say`The owner has changed the offer.`;
 
 export const purchaseRules = {
   B1: ({ offer }, { subscribed }) =>
     unless(offer.owner === subscribed.owner, otherOwner) ??
     unless(offer.delivery?.listing === subscribed.listingId, say`The offer is not a delivery of this feed.`),
-  B4: ({ offer: { delivery } }, { subscribed }) => {
+  B4: ({ offer: { delivery, proved } }, { subscribed }) => {
     const range = delivery && periodRange(subscribed.cadence, delivery.period);
     const holds = delivery?.columns === subscribed.columns && delivery.from === range?.fromMs && delivery.to === range.toMs;
-    return unless(holds, say`The offer names other times or columns than this period of the feed has.`);
+    return (
+      unless(holds, say`The offer names other times or columns than this period of the feed has.`) ??
+      unless(isProvedAsListed(proved, subscribed.promised), otherColumns)
+    );
   },
   B5: ({ offer }, { subscribed }) => unless(offer.terms === subscribed.terms, otherTerms),
   B2: ({ offer }, standing) => {
@@ -186,14 +193,25 @@ export function requestStep(standing: Standing, times: RequestTimes = requestTim
 /** Returns why an offer for an ordered dataset must not be bought, or null. */
 export function objectionToOrdered(
   offer: { readonly owner: Hex; readonly datasetId: Hex; readonly words: string },
-  { owner, listing }: { readonly owner: Hex; readonly listing: Pick<Listing, 'datasetId' | 'terms' | 'preview'> },
+  {
+    owner,
+    listing,
+  }: { readonly owner: Hex; readonly listing: Promised & Pick<Listing, 'datasetId' | 'terms' | 'preview' | 'rows' | 'period'> },
 ): Sentence | null {
   const [claim, listed] = [claimIn(offer.words), listing.preview];
+  const { terms, extent } = statedIn(offer.words);
   const isAsPreviewed = claim !== 'unknown' && claim?.hash === listed?.hash && claim?.level === listed?.level;
   return (
     unless(offer.owner === owner, otherOwner) ??
     unless(offer.datasetId === listing.datasetId, say`The offer is for another dataset than the listing.`) ??
-    unless(statedIn(offer.words).terms === listing.terms, otherTerms) ??
-    unless(isAsPreviewed, say`The offer has another preview than the listing.`)
+    unless(terms === listing.terms, otherTerms) ??
+    unless(isAsPreviewed, say`The offer has another preview than the listing.`) ??
+    unless(extent !== null && isSameExtent(extent, listing), say`The offer states other rows or another period than the listing.`) ??
+    unless(isProvedAsListed(provedIn(offer.words), listing), otherColumns)
   );
+}
+
+/** Whether a paid order answers a repeated one. It does while the data is in the home, or has yet to be fetched and still can be. */
+export function answersAgain(paid: { readonly hasData: boolean; readonly wasReceived: boolean; readonly isServed: boolean }): boolean {
+  return paid.hasData || (!paid.wasReceived && paid.isServed);
 }

@@ -4,6 +4,7 @@
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { SaleState } from '../trade/market.ts';
+import type { Proved } from './as-listed.ts';
 import type { Delivery } from './delivery.ts';
 
 /** What a buyer can change in a subscription. Each change raises `revision`. */
@@ -35,10 +36,11 @@ export interface FeedOffer {
   readonly owner: Hex;
   readonly price: bigint;
   readonly dueAt: number;
-  /** The hash of the description from which `terms` and `delivery` were read. */
+  /** The hash of the description from which `terms`, `delivery` and `proved` were read. */
   readonly described: Hex;
   readonly terms: Hex | null;
   readonly delivery: Delivery | null;
+  readonly proved: Proved;
 }
 
 export interface PaidPeriod {

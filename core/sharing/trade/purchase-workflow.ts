@@ -24,6 +24,7 @@ import type { Guard } from '../outbox.ts';
 import { answersOf, failureToTell } from '../service-ports.ts';
 import type { Watch } from '../watch.ts';
 import type { Machine } from '../workflow.ts';
+import { fromBalance } from './from-balance.ts';
 import { readHeader } from './header-check.ts';
 import { marketOutcomes, type TradeOffer } from './market.ts';
 import type { SaleProxy } from './ports.ts';
@@ -260,10 +261,9 @@ async function buy({ trade, outbox, keysOf, transfer }: TradeTools, work: Bought
   const request = await trade.request(offer.requestId);
   assert(request !== null, 'an offer must answer a request');
   const { account } = keysOf(work.pseudonymIndex);
-  const held = await trade.balanceOf(account.address);
-  const value = held < request.price ? request.price - held : 0n;
-  const call = { contract: 'tradeMarket', method: 'buy', arguments: [work.offerId, described], value } as const;
-  await outbox.perform(`buy-${work.offerId}-${offer.dueAt}`, account, call, transfer.signal).catch((cause: unknown) => {
+  const call = { contract: 'tradeMarket', method: 'buy', arguments: [work.offerId, described] } as const;
+  const send = (value: bigint) => outbox.perform(`buy-${work.offerId}-${offer.dueAt}`, account, { ...call, value }, transfer.signal);
+  await fromBalance(request.price, () => trade.balanceOf(account.address), send).catch((cause: unknown) => {
     if (!isAppError(cause, 'CHAIN_TRANSACTION_REJECTED') || !String(cause.data.reason).startsWith('OfferChanged')) throw cause;
     throw offerChanged(cause);
   });

@@ -66,7 +66,7 @@ function inspectPaid({ broken, isHonest, meets }: Scene, paid: readonly Offer[],
     const { period, columns } = table;
     const isInTime = period === words.delivery?.period && period >= FIRST && period <= LAST && (period + 1) * PERIOD <= boughtAt;
     const isListed = owner === ADA && words.delivery?.listing === LISTING && words.terms === firstVersion.terms && columns === COLUMNS;
-    if (!isInTime || !isListed || !passes(offer)) broken.add('outside');
+    if (!isInTime || !isListed || words.hasDecoy || !passes(offer)) broken.add('outside');
   }
   const isMissed = meets.some((isGood, period) => isGood && period >= FIRST && period <= LAST && !periods.has(period));
   if (isHonest && wantsAll && isMissed) broken.add('stuck');

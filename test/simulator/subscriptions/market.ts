@@ -1,4 +1,4 @@
-/** The state table of TradeMarket for the games of subscriptions. Time is in ticks. A call that the contract would refuse changes nothing. */
+/** The state table of TradeMarket for the games. Time is in ticks. A call that the contract would refuse changes nothing. */
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { Delivery } from '../../../core/sharing/listings/delivery.ts';
 import type { Limits } from '../../../core/sharing/listings/feed-books.ts';
@@ -24,6 +24,8 @@ export interface Table {
 export interface Words {
   readonly terms: Hex;
   readonly delivery: Delivery | null;
+  /** Whether the conditions were proved on a column that the listing does not name. */
+  readonly hasDecoy?: boolean;
 }
 
 export interface Asked {

@@ -143,6 +143,7 @@ export function cheat(scene: Scene, owner: Hex): void {
     'one period under the number of another': () => send(old, { delivery: { ...deliveryFor(old.period), period: ended } }),
     'one period under the times of another': () => send(old, { delivery: deliveryFor(ended) }),
     'other columns': () => send(fresh({ columns: hex('other') })),
+    'a proof on a decoy column': () => send(fresh(), { hasDecoy: true }),
     'other words': () =>
       send(
         fresh(),

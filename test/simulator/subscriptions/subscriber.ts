@@ -1,5 +1,6 @@
 /** The subscriber in the games: one or two computers with one phrase, which follow buyer-rules.ts, crash, sleep and restore backups. */
 import type { Hex } from '../../../core/base/bytes.ts';
+import type { Promised } from '../../../core/sharing/listings/as-listed.ts';
 import {
   doubtsOf,
   limitsOf,
@@ -17,6 +18,12 @@ import { isCharged, type Offer, passes, type Request, TICK_SECONDS } from './mar
 import { ADA, CARL, COLUMNS, cadence, FIRST, firstVersion, LAST, LIFE, LISTING, type Scene, SUBSCRIPTION } from './scene.ts';
 
 const times = { life: LIFE * TICK_SECONDS, longest: LIFE * TICK_SECONDS, ahead: 10 * TICK_SECONDS, late: 1000 * TICK_SECONDS };
+
+const promised: Promised = {
+  conditions: { version: 2, slots: [{ asks: 'heat', kind: 'number', unit: '', claims: [] }], keywords: [] },
+  columns: [{ kind: 'number', title: 'heat', unit: '' }],
+  moreColumns: 0,
+};
 
 interface Transaction {
   readonly call: () => void;
@@ -132,6 +139,7 @@ export class Subscriber {
           state,
           owner,
           described,
+          proved: [{ position: words.hasDecoy ? 1 : 0, title: 'heat', unit: '' }],
           price: request.price,
           dueAt: market.dueAt(subject) * TICK_SECONDS,
         });
@@ -141,7 +149,7 @@ export class Subscriber {
       }
     }
     computer.eventsRead = market.events.length;
-    const listed = { listingId: LISTING, owner: ADA, ...firstVersion, cadence, columns: COLUMNS };
+    const listed = { listingId: LISTING, owner: ADA, ...firstVersion, cadence, columns: COLUMNS, promised };
     const subscribed = { ...listed, subscriptionId: SUBSCRIPTION, first: FIRST, limits: home.limits, isStopped: home.isStopped };
     const nowSeconds = market.now * TICK_SECONDS;
     return { subscribed, books, cleared: home.cleared, market: market.address, blockSeconds: nowSeconds, nowSeconds };

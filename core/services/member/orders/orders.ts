@@ -6,14 +6,18 @@ import { say } from '../../../base/sentence.ts';
 import type { OrderView } from '../../../operations/listings.ts';
 import { matches, pageOf } from '../../../operations/page.ts';
 import type { RequestOf } from '../../../operations/table.ts';
-import { requestTimes } from '../../../sharing/listings/buyer-rules.ts';
+import { isPreviewAsListed } from '../../../sharing/listings/as-listed.ts';
+import { answersAgain, requestTimes } from '../../../sharing/listings/buyer-rules.ts';
 import { orderWords } from '../../../sharing/listings/order.ts';
+import { isServed } from '../../../sharing/trade/market.ts';
 import { agreeToTerms } from '../catalogue/terms-of-use.ts';
+import { readListingPreview } from '../listings/reading.ts';
 import type { Member } from '../member.ts';
 import type { OnFault, Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
-import { askFor } from '../trade/buying.ts';
+import { askFor, boughtNamed } from '../trade/buying.ts';
 import { cannotBuy, readAccepted, termsFor } from './accepted.ts';
+import { hasPassed } from './by-rule.ts';
 import { failedCheck, Order, type OrderRecord, orderDocument, orderRecordSchema } from './order.ts';
 
 /** While a user waits, the chain is asked at this pace. */
@@ -66,7 +70,7 @@ export async function openOrders(member: Member, onFault: OnFault): Promise<Part
   };
 }
 
-/** Returns the order that runs or has brought the data, so that a repeated command does not pay twice. Otherwise stores a new one. */
+/** Returns the order that runs or is paid, so that a repeated command does not pay twice. Otherwise stores a new one. */
 async function orderFor(
   member: Member,
   asked: RequestOf<'order.place'>,
@@ -82,11 +86,18 @@ async function orderFor(
     const { state, offerId } = await order.view();
     const isSame = order.record.listing.version === listing.version;
     if (state === 'buying' || (state === 'waiting' && isSame)) return order;
-    if (state === 'paid' && offerId !== null && existsSync(participant.receivedFolder(offerId))) return order;
+    if (state === 'paid' && offerId !== null && (await isStillGood(member, offerId))) return order;
     if (state !== 'waiting') continue;
     await order.cancel();
     order.rounds.wake();
   }
+  const preview = await readListingPreview(participant, known);
+  if (preview !== null && !isPreviewAsListed(preview, listing))
+    throw cannotBuy(
+      'LISTING_FALSE',
+      say`The listing names other rows, days or columns than its preview has.`,
+      say`Look for other data in the catalogue.`,
+    );
   const { pseudonymIndex } = asked;
   const deadline = Number(await participant.trade.timeSeconds()) + requestTimes.life;
   const words = orderWords(known, participant.keysOf(pseudonymIndex).account.address);
@@ -95,6 +106,15 @@ async function orderFor(
   const record = { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false } as const;
   await participant.documents.save(orderDocument(requestId), orderRecordSchema, record);
   return take(record);
+}
+
+async function isStillGood({ participant }: Member, offerId: string): Promise<boolean> {
+  const offer = await participant.trade.offer(BigInt(offerId));
+  return answersAgain({
+    hasData: existsSync(participant.receivedFolder(offerId)),
+    wasReceived: hasPassed(await boughtNamed(participant, offerId)),
+    isServed: offer !== null && isServed(offer, await participant.trade.timeSeconds()),
+  });
 }
 
 /** Publishes the order, and takes its steps while the user waits. */

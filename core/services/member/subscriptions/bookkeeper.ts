@@ -3,6 +3,7 @@ import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts'
 import type { Hex } from '../../../base/bytes.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';
+import { provedIn } from '../../../sharing/listings/as-listed.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import { FeedBooks, type FeedOffer } from '../../../sharing/listings/feed-books.ts';
 import { limitsIn } from '../../../sharing/listings/limits.ts';
@@ -18,6 +19,7 @@ export function feedOffer(offer: IndexedOffer, subscriptionId: Hex): FeedOffer {
     described: describedHash(answer, words),
     terms: statedIn(words).terms,
     delivery: deliveryIn(words),
+    proved: provedIn(words),
   };
 }
 

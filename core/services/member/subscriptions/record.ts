@@ -32,6 +32,7 @@ export function subscribedIn({ subscriptionId, listing, owner, first, limits, is
   assert(feed !== null, 'a subscription is for a feed');
   return {
     ...{ subscriptionId, listingId, owner, terms, first, isStopped },
+    promised: listing,
     price: chainPrice(price),
     cadence: feed.cadence,
     columns: feed.columns,

@@ -46,6 +46,11 @@ export function stateOf(situation: Situation): SubscriptionView['state'] {
   return periodsLeft(situation) === 0 && !isBuying ? 'used-up' : 'running';
 }
 
+/** Whether a subscription keeps its feed from getting another. A used-up one does, or a repeated command would renew its budget. */
+export function holdsFeed(situation: Situation): boolean {
+  return !['stopped', 'ended'].includes(stateOf(situation));
+}
+
 /** Returns the last period of the subscription that has ended. It is below `first` if none has. */
 export function lastEnded(standing: Standing): number {
   return Math.min(limitsOf(standing).last, periodAt(standing.subscribed.cadence, 1000 * standing.nowSeconds) - 1);

@@ -12,7 +12,7 @@ import type { Caller } from '../progress.ts';
 import { requirementProblem } from '../trade/buying.ts';
 import { budgetOf, firstPeriodOf, lastPeriodOf, requireUsable } from './choices.ts';
 import { recordDocument, recordSchema, type SubscriptionRecord } from './record.ts';
-import { failedDeliveries, type Situation, stateOf } from './situation.ts';
+import { failedDeliveries, holdsFeed, type Situation } from './situation.ts';
 import { Subscription } from './subscription.ts';
 import { periodsOf, viewOf } from './views.ts';
 
@@ -91,7 +91,7 @@ async function add(
   const { listing } = record;
   for (const known of all.filter((one) => one.record.listing.listingId === listing.listingId)) {
     const situation = await known.situation();
-    if (!['running', 'paused'].includes(stateOf(situation))) continue;
+    if (!holdsFeed(situation)) continue;
     const { last, budget } = limitsOf(situation);
     const isSameTime = last === record.limits.last && (asked.fromMs === undefined || known.record.first === record.first);
     if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || known.record.into !== record.into)

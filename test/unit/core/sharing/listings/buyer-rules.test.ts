@@ -1,15 +1,19 @@
 /** Tests when a subscription publishes and ends, its encrypted budget, and the rule of an order. The simulator plays the other rules. */
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
+import { holdsFeed, stateOf } from '../../../../../core/services/member/subscriptions/situation.ts';
+import { isPreviewAsListed, type Promised } from '../../../../../core/sharing/listings/as-listed.ts';
 import {
+  answersAgain,
   isOver,
   limitsOf,
   nextDeadline,
+  objectionTo,
   objectionToOrdered,
   requestStep,
   type Standing,
 } from '../../../../../core/sharing/listings/buyer-rules.ts';
-import { FeedBooks, type FeedRequest } from '../../../../../core/sharing/listings/feed-books.ts';
+import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../core/sharing/listings/feed-books.ts';
 import { BUDGET_MAX, limitsField, limitsIn } from '../../../../../core/sharing/listings/limits.ts';
 import { seededRandom } from '../../../../kit/seeded-random.ts';
 
@@ -17,8 +21,16 @@ const DAY = 86_400;
 const id = (byte: string): Hex => `0x${byte.repeat(32)}`;
 /** The periods are days, and the subscription ends with day 99. */
 const limits = { revision: 1, last: 99, budget: 1000n };
+const promised: Promised = {
+  conditions: { version: 2, slots: [{ asks: 'heat', kind: 'number', unit: 'K', claims: [] }], keywords: [] },
+  columns: [
+    { kind: 'time', title: 'time', unit: '' },
+    { kind: 'number', title: 'heat', unit: 'K' },
+  ],
+  moreColumns: 0,
+};
 const subscribed = {
-  ...{ subscriptionId: id('01'), listingId: id('02'), owner: id('03'), columns: id('04'), terms: null },
+  ...{ subscriptionId: id('01'), listingId: id('02'), owner: id('03'), columns: id('04'), terms: null, promised },
   ...{ cadence: { periodSeconds: DAY, zone: null, every: null }, price: 10n, first: 0, limits, isStopped: false },
 };
 
@@ -80,14 +92,79 @@ test.for([null, 10n, BUDGET_MAX])('only the buyer reads the budget %s in a reque
   expect(JSON.parse(first).limits.budget === JSON.parse(second).limits.budget).toBe(budget === null);
 });
 
+const listing = {
+  ...promised,
+  ...{ datasetId: id('08'), terms: id('09'), rows: 40, period: ['1970-01-01', '1970-01-02'] as [string, string] },
+  preview: { version: 1, level: 'chart', hash: id('0a') } as const,
+};
+const heat = { position: 1, title: 'heat', unit: 'K' };
+const decoys = [[], [{ ...heat, position: 2 }], [{ ...heat, title: 'decoy' }], [{ ...heat, unit: 'Cel' }]];
+
+function objects(offer: object, words: object = {}, listed: object = {}): boolean {
+  const { terms, preview, rows, period } = listing;
+  const described = JSON.stringify({ terms, preview, extent: { rows, period }, columns: [heat], ...words });
+  const ordered = { owner: id('03'), listing: { ...listing, ...listed } };
+  return objectionToOrdered({ owner: id('03'), datasetId: id('08'), words: described, ...offer }, ordered) !== null;
+}
+
 test("an order buys only the listing's owner, dataset, terms and preview", () => {
-  const listing = { datasetId: id('08'), terms: id('09'), preview: { version: 1, level: 'chart', hash: id('0a') } } as const;
-  const objects = (offer: object, words: object = {}) => {
-    const described = JSON.stringify({ terms: listing.terms, preview: listing.preview, ...words });
-    return objectionToOrdered({ owner: id('03'), datasetId: id('08'), words: described, ...offer }, { owner: id('03'), listing }) !== null;
-  };
   expect(objects({})).toBe(false);
   expect([objects({ owner: id('ff') }), objects({ datasetId: id('ff') })]).toEqual([true, true]);
   const previews = [null, { ...listing.preview, hash: id('ff') }, { ...listing.preview, version: 2 }].map((preview) => ({ preview }));
   expect([{ terms: null }, { terms: id('ff') }, ...previews].filter((words) => !objects({}, words))).toEqual([]);
+});
+
+test("an order buys only the listing's rows and period", () => {
+  const extents = [null, { rows: 39, period: listing.period }, { rows: 40, period: null }];
+  expect(extents.filter((extent) => !objects({}, { extent }))).toEqual([]);
+});
+
+const open: FeedOffer = {
+  ...{ offerId: '1', subscriptionId: id('01'), market: id('05'), state: 'open', owner: id('03'), price: 10n, dueAt: DAY },
+  ...{ described: id('0b'), terms: null, proved: [heat] },
+  delivery: { version: 1, listing: id('02'), period: 0, from: 0, to: 1000 * DAY, columns: id('04'), units: [] },
+};
+
+test('orders and subscriptions buy no proof on a decoy column', () => {
+  expect(objectionTo(open, on(1, [0, 28]))).toBeNull();
+  expect(decoys.filter((proved) => objectionTo({ ...open, proved }, on(1, [0, 28])) === null)).toEqual([]);
+  expect([...decoys, 'none'].filter((columns) => !objects({}, { columns }))).toEqual([]);
+});
+
+test('a column that the listing leaves out must have the title of its condition', () => {
+  const listed = { columns: promised.columns.slice(0, 1), moreColumns: 1 };
+  const offered = [heat, { ...heat, title: 'decoy' }, { ...heat, position: 0 }, { ...heat, position: 2 }];
+  expect(offered.map((column) => objects({}, { columns: [column] }, listed))).toEqual([false, true, true, true]);
+});
+
+test("a preview must have the listing's rows, period and columns", () => {
+  const time = { decimals: 3, first: '0', last: String(1000 * DAY), starts: [] };
+  const columns = promised.columns.map((column) => ({ ...column, unit: column.unit || 's', decimals: 0 }));
+  const preview = { rows: 40, width: 2, time, columns };
+  const changed = (change: object) => ({ columns: columns.map((column, position) => (position ? { ...column, ...change } : column)) });
+  const others = [
+    ...[{ rows: 41 }, { width: 3 }, { time: null }, { time: { ...time, last: '1' } }, { columns: columns.slice(0, 1) }],
+    ...[{ title: 'decoy' }, { unit: 'Cel' }, { kind: 'text' }].map(changed),
+  ];
+  expect(isPreviewAsListed(preview, listing)).toBe(true);
+  expect(others.filter((other) => isPreviewAsListed({ ...preview, ...other }, listing))).toEqual([]);
+  const long = { ...listing, ...changed({ title: 'ä'.repeat(60) }) };
+  expect(isPreviewAsListed({ ...preview, ...changed({ title: 'ä'.repeat(50) }) }, long)).toBe(true);
+});
+
+test.for([
+  ['is in the home', { hasData: true, wasReceived: true, isServed: false }, true],
+  ['was never fetched', { hasData: false, wasReceived: false, isServed: true }, true],
+  ['was deleted', { hasData: false, wasReceived: true, isServed: true }, false],
+  ['is gone at the nodes', { hasData: false, wasReceived: false, isServed: false }, false],
+] as const)('a repeated order, when the paid data %s', ([, paid, isAnswered]) => {
+  expect(answersAgain(paid)).toBe(isAnswered);
+});
+
+test('a used-up subscription holds its feed, and a stopped one does not', () => {
+  const standing = on(1, [0, 28]);
+  standing.books.noteOffer({ ...open, state: 'paid', price: limits.budget });
+  const situation = { ...standing, refused: new Set<string>(), isOwnerRevoked: false, isFeedEnded: false };
+  expect([stateOf(situation), holdsFeed(situation)]).toEqual(['used-up', true]);
+  expect(holdsFeed({ ...situation, ...stopped(standing) })).toBe(false);
 });

@@ -1,0 +1,52 @@
+/** Compares what an offer or a preview says about a table with what its listing shows (docs/spec/subscriptions.md). */
+import { z } from 'zod';
+import { isSameExtent, periodOf } from '../../dataset/table/extent.ts';
+import { cutText } from '../../dataset/table/preview.ts';
+import type { Preview } from '../../dataset/table/preview-shape.ts';
+import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
+import type { Listing } from './listing.ts';
+
+const provedShape = z.array(z.object({ position: z.int().min(0), title: z.string(), unit: z.string() }));
+/** For each slot of the conditions, the column that an offer names. No purchase begins unless the offer's proof has these columns. */
+export type Proved = Readonly<z.infer<typeof provedShape>>;
+export type Promised = Pick<Listing, 'conditions' | 'columns' | 'moreColumns'>;
+
+/** Returns no columns if the description is malformed. */
+export function provedIn(words: string): Proved {
+  try {
+    return provedShape.safeParse(Object(JSON.parse(words)).columns).data ?? [];
+  } catch (error) {
+    if (error instanceof SyntaxError) return [];
+    throw error;
+  }
+}
+
+/** Whether the conditions were proved on the columns that they name in the listing. The request's hash has no titles. */
+export function isProvedAsListed(proved: Proved, { conditions, columns, moreColumns }: Promised): boolean {
+  const positions = columnsAsked(conditions, columns);
+  return conditions.slots.every((slot, index) => {
+    const [offered, position] = [proved[index], positions[index] ?? null];
+    if (offered === undefined) return false;
+    if (position === null) {
+      const isLeftOut = offered.position >= columns.length && offered.position < columns.length + moreColumns;
+      return isLeftOut && columnsAsked({ ...conditions, slots: [slot] }, [{ ...offered, kind: slot.kind }])[0] === 0;
+    }
+    const listed = columns[position];
+    return offered.position === position && offered.title === listed?.title && (slot.kind !== 'number' || offered.unit === listed.unit);
+  });
+}
+
+/** Whether a preview has the listing's rows, period and columns. The judges hold the table to the preview, and so to the listing. */
+export function isPreviewAsListed(
+  { rows, width, time, columns }: Pick<Preview, 'rows' | 'width' | 'time' | 'columns'>,
+  listing: Pick<Listing, 'rows' | 'period' | 'columns' | 'moreColumns'>,
+): boolean {
+  const cell = (text: string | null) => (text === null ? undefined : BigInt(text));
+  const period = time && periodOf(cell(time.first), cell(time.last), time.decimals);
+  if (!isSameExtent({ rows, period }, listing) || width !== listing.columns.length + listing.moreColumns) return false;
+  // A preview has room for more columns than a listing, so it must describe each listed one.
+  return listing.columns.every(({ kind, title, unit }, position) => {
+    const shown = columns[position];
+    return shown?.kind === kind && shown.title === cutText(title) && (kind !== 'number' || shown.unit === cutText(unit));
+  });
+}
