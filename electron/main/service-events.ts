@@ -56,7 +56,10 @@ export function eventsOfServices(listeners: Listeners) {
     const profile = installation.state.profiles.find(({ id }) => vaultId(id) === service)?.id;
     const delegateOf = installation.state.profiles.find(({ id }) => delegateId(id) === service)?.id;
     if (event === 'ended') tasks.forgetWork(service);
-    if (delegateOf !== undefined) return hearDelegate(listeners, notices, delegateOf, { event, value });
+    if (delegateOf !== undefined) {
+      hearDelegate(listeners, notices, delegateOf, { event, value });
+      return;
+    }
     if (event === 'work') tasks.noteWork(service, value, (id) => void services.call(service, 'cancelWork', { id }).catch(() => undefined)); // the vault may have stopped
     if (event === 'renewed' && profile !== undefined) void reopen(profile).catch(() => undefined); // the service's state shows the error
     if (event === 'watching' && profile !== undefined && installation.profile(profile).watchesFolder !== value)

@@ -11,7 +11,6 @@ import { fileURLToPath } from 'node:url';
 import type { Page } from '@playwright/test';
 import { z } from 'zod';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';
-import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../core/base/bytes.ts';
 import { createPhrase } from '../../core/crypto/key-derivation.ts';
@@ -93,7 +92,7 @@ class AppRun {
     this.#onNote('two people have joined');
     await this.#import(owner.id);
     // This starts the owner's delegate. No allowed place gives it the sealing key or a key of the owner.
-    await ask(window, 'source.add', { name: 'Planted source', url: `influx://127.0.0.1:${(await freePorts(1))[0]}` });
+    await ask(window, 'source.add', { name: 'Planted source', url: 'influx://127.0.0.1:0' });
     const { offerId } = await tradeSample(window, { owner: owner.id, consumer: consumer.id }, rows);
     this.#onNote('the consumer has received the data');
     const homeOf = (id: string) => this.#path(join('user-data', 'profiles', id));

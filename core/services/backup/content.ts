@@ -10,7 +10,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import { systemSealing } from '../../adapters/home/argon2id.ts';
 import type { BackupInput, BackupOwner } from '../../adapters/home/backup-file.ts';
-import { type HomeKind, isValidatorHome } from '../../adapters/home/backup-manifest.ts';
+import { delegateBackup, type HomeKind, isValidatorHome } from '../../adapters/home/backup-manifest.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import { copyServiceDatabase } from '../../adapters/home/service-database.ts';
 import { copyLedger, openLedgerFolder } from '../../adapters/ledger/ledger-folder.ts';
@@ -193,6 +193,7 @@ async function settled(home: string, documents: readonly string[]): Promise<void
 async function personsFiles(home: string, documents: ReadonlyMap<string, unknown>): Promise<Source[]> {
   await settled(home, [...documents.keys()]);
   const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }, ...(await filesIn(home, 'ciphertexts'))];
+  if (existsSync(join(home, delegateBackup))) found.push({ path: delegateBackup, place: join(home, delegateBackup) });
   for (const kind of ['datasets', 'received'])
     for (const folder of await namesIn(join(home, kind))) {
       // An interrupted import counts as complete if the dataset's document was saved.
