@@ -106,7 +106,11 @@ function Priced({ entry, onClose }: Closable & { readonly entry: PricedEntry }) 
   return (
     <DetailPane
       title={entry.title}
-      lead={<strong>{priceOf(priced.price, feed)}</strong>}
+      lead={
+        <Text as="span" size="large" strong>
+          {priceOf(priced.price, feed)}
+        </Text>
+      }
       onClose={onClose}
       actions={!ended && !current && action}
     >

@@ -1,6 +1,6 @@
 /** The form of a new feed, and how it becomes a choice for `feed.plan` and `feed.add`. */
 import type { Take } from '../../../core/dataset/table/cut-choice.ts';
-import { readNumber } from '../../../core/dataset/typed/numbers.ts';
+import { readNumber, readWhole } from '../../../core/dataset/typed/numbers.ts';
 import type { FeedChoice } from '../../../core/operations/feeds.ts';
 import type { Admitted } from '../../../core/operations/listings.ts';
 import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
@@ -26,6 +26,9 @@ export interface FeedDraft {
   readonly take: Take;
   /** Null sells all that the source still holds. */
   readonly fromMs: number | null;
+  /** Null until the user chooses. */
+  readonly keepDays: number | null;
+  readonly minRows: string;
   readonly price: string;
   readonly admits: Admitted;
   readonly checkOnDelivery: boolean;
@@ -36,10 +39,13 @@ export interface FeedDraft {
 
 export function emptyFeed(source: string): FeedDraft {
   return {
-    ...{ name: source, source, columns: [], periodSeconds: 3600, everyMs: 0, take: 'mean', fromMs: null },
+    ...{ name: source, source, columns: [], periodSeconds: 3600, everyMs: 0, take: 'mean', fromMs: null, keepDays: null, minRows: '' },
     ...{ price: '', admits: 'all', checkOnDelivery: true, chart: true, description: '', terms: null },
   };
 }
+
+/** The storage nodes have room for a limited number of periods, so short periods are kept for fewer days. */
+export const keepDaysOf = ({ keepDays, periodSeconds }: FeedDraft) => keepDays ?? (periodSeconds < 3600 ? 30 : 90);
 
 const titleOf = ({ series, title }: ColumnDraft) => title.trim() || series;
 
@@ -52,7 +58,8 @@ export function columnChoiceOf(column: ColumnDraft): FeedChoice['columns'][numbe
 export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoice, 'pseudonymIndex'> | null {
   const { source, columns, periodSeconds, everyMs, take, fromMs, admits, checkOnDelivery, chart } = draft;
   const name = draft.name.trim();
-  if (name === '' || columns.length === 0) return null;
+  const minRows = readWhole(draft.minRows, 1);
+  if (name === '' || columns.length === 0 || (!minRows.ok && minRows.problem !== 'empty')) return null;
   const between: FeedChoice['between'] = [];
   for (const column of columns.filter(({ low, high }) => `${low}${high}`.trim() !== '')) {
     const [low, high] = [column.low, column.high].map((typed) => readNumber(typed, decimalMarkOf(language)));
@@ -62,6 +69,8 @@ export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoi
   return {
     ...{ name, source, periodSeconds, between, admits, checkOnDelivery, chart, price: weiOf(draft.price, language) ?? '0' },
     columns: columns.map(columnChoiceOf),
+    keepDays: keepDaysOf(draft),
+    ...(minRows.ok && { minRows: minRows.value }),
     ...(periodSeconds === 86_400 && { zone: localZone() }),
     ...(everyMs > 0 && { every: { ms: everyMs, take } }),
     ...(fromMs !== null && { fromMs }),

@@ -3,6 +3,7 @@ import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-quer
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import { takes } from '../../../core/dataset/table/cut-choice.ts';
+import { readWhole } from '../../../core/dataset/typed/numbers.ts';
 import type { FeedPlanView } from '../../../core/operations/feeds.ts';
 import { call, useTask } from '../../api/client.ts';
 import { feedRoute } from '../../app/places.ts';
@@ -28,10 +29,10 @@ import {
   useSettled,
 } from '../../ui/index.ts';
 import { Lines, useFacts } from '../listings/facts.tsx';
-import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from '../listings/fields.tsx';
+import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields, useProblem } from '../listings/fields.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
 import { localZone, weiOf } from '../listings/typed.ts';
-import { emptyFeed, type FeedDraft, plannedChoice, withRanges } from './feed-draft.ts';
+import { emptyFeed, type FeedDraft, keepDaysOf, plannedChoice, withRanges } from './feed-draft.ts';
 import { shownPeriod } from './periods.ts';
 import { SeriesPicker } from './series-picker.tsx';
 import { TermsField } from './terms-field.tsx';
@@ -39,6 +40,7 @@ import { TermsField } from './terms-field.tsx';
 const periodsSeconds = [900, 1800, 3600, 21_600, 86_400];
 /** Each of these divides every period above. */
 const rowsMs = [1000, 10_000, 60_000, 300_000];
+const keptDays = [2, 7, 30, 90, 365];
 
 interface Editing {
   readonly draft: FeedDraft;
@@ -74,7 +76,9 @@ export function NewFeed({ sources, first }: { readonly sources: readonly string[
   );
 }
 
-function Rhythm({ draft: { periodSeconds, everyMs, take, fromMs }, change }: Editing) {
+function Rhythm({ draft, change }: Editing) {
+  const { periodSeconds, everyMs, take, fromMs, minRows } = draft;
+  const problemOf = useProblem();
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const language = useLanguage();
@@ -111,6 +115,19 @@ function Rhythm({ draft: { periodSeconds, everyMs, take, fromMs }, change }: Edi
             options={takes.map((id) => ({ id, label: ofListings(`take.${id}`) }))}
           />
         )}
+        <TextField
+          label={t('minRows')}
+          value={minRows}
+          onChange={(typed) => change({ minRows: typed })}
+          placeholder="1"
+          problem={problemOf(readWhole(minRows, 1), 'whole')}
+        />
+        <Select
+          label={t('keepDays')}
+          value={String(keepDaysOf(draft))}
+          onChange={(id) => change({ keepDays: Number(id) })}
+          options={keptDays.map((days) => ({ id: String(days), label: localDuration(days * 86_400_000, language) }))}
+        />
       </Fields>
     </Section>
   );
@@ -172,7 +189,7 @@ function Start({ draft, change }: Editing) {
         {choice !== null && <ErrorPanel error={plan.error} compact />}
         {choice !== null && plan.error === null && (plan.data ? <Plan plan={plan.data} /> : <Skeleton lines={4} />)}
         <TaskProgress task={adding} />
-        <Text tone="quiet">{t(missing ?? 'plan.consequence')}</Text>
+        {plan.error === null && <Text tone="quiet">{t(missing ?? 'plan.consequence')}</Text>}
         <Row justify="end" wrap>
           {ranged.some((column, place) => column !== columns[place]) && (
             <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>

@@ -42,7 +42,13 @@ export function Sources({ name, startsAdding }: { readonly name: string | null; 
     await result.refetch();
   };
   const columns: DataColumn<SourceView>[] = [
-    { id: 'name', header: t('source'), cell: (source) => <TitleCell title={source.name}>{t(`source.${source.kind}`)}</TitleCell> },
+    {
+      id: 'name',
+      header: t('source'),
+      cell: (source) => (
+        <TitleCell title={source.name}>{source.kind === 'folder' ? t('source.folder') : source.address.replace(/^\w+:\/\//, '')}</TitleCell>
+      ),
+    },
     { id: 'series', header: t('series'), width: '6rem', secondary: true, cell: ({ series }) => <Count value={series} /> },
     {
       id: 'last',

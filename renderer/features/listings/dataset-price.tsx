@@ -4,7 +4,20 @@ import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OwnListingView } from '../../../core/operations/listings.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Amount, Button, ConfirmDialog, Copyable, ErrorPanel, formatCoins, KeyValueList, Menu, Row, Stack, Text } from '../../ui/index.ts';
+import {
+  Amount,
+  Button,
+  ConfirmDialog,
+  ErrorPanel,
+  formatCoins,
+  KeyValueList,
+  Menu,
+  Row,
+  Stack,
+  Text,
+  toast,
+  toastError,
+} from '../../ui/index.ts';
 import styles from '../catalogue/catalogue.module.css';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Buyers } from './buyers.tsx';
@@ -72,7 +85,10 @@ function Listed({ listed: { priced, buyers, earned } }: { readonly listed: OwnLi
         ]}
       />
       {buyers.length > 0 && (
-        <Buyers buyers={buyers} admits={admits} onDecide={(decision) => call('listing.approve', { listingId, ...decision })} />
+        <div>
+          <Text strong>{t('buyers')}</Text>
+          <Buyers buyers={buyers} admits={admits} onDecide={(decision) => call('listing.approve', { listingId, ...decision })} />
+        </div>
       )}
     </>
   );
@@ -80,10 +96,11 @@ function Listed({ listed: { priced, buyers, earned } }: { readonly listed: OwnLi
 
 export function ListingLink({ link }: { readonly link: string }) {
   const t = useTexts('listings');
+  const copy = () => call('app.copy', { text: link }).then(() => toast({ text: t('link.copied'), kind: 'success' }), toastError);
   return (
-    <Copyable text={link} label={t('link')}>
-      <span>vouchsafe://listing/…</span>
-    </Copyable>
+    <Button size="small" onPress={() => void copy()}>
+      {t('link.copy')}
+    </Button>
   );
 }
 

@@ -1,9 +1,10 @@
 /** The facts that owners and buyers both read about a listing: its price, its rhythm and its promises. */
 import type { CadenceView, PricedView } from '../../../core/operations/listings.ts';
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import { boundOf } from '../../../core/proofs/conditions/words.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { requirementSentence } from '../../model/requirement-sentence.ts';
+import { type Claim, figureText, requirementSentence, type Slot } from '../../model/requirement-sentence.ts';
 import { formatCoins, type KeyValue } from '../../ui/index.ts';
 import styles from './listings.module.css';
 
@@ -17,7 +18,7 @@ export function usePriceText(): (price: string, cadence?: CadenceView | null) =>
     if (cadence === null) return t('price.once', { price });
     if (cadence.periodSeconds === 3600) return t('price.hour', { price });
     if (cadence.periodSeconds === 86_400) return t('price.day', { price });
-    return t('price.period', { price, period: localDuration(cadence.periodSeconds * 1000, language) });
+    return t('price.period', { price, period: localDuration(cadence.periodSeconds * 1000, language).replaceAll(' ', '\u00a0') });
   };
 }
 
@@ -25,8 +26,18 @@ export function usePriceText(): (price: string, cadence?: CadenceView | null) =>
 export function useClauses(): (words: RequirementWordsView) => string[] {
   const t = useTexts('open-requests');
   const language = useLanguage();
-  return (words) =>
-    requirementSentence({ ...words, keywords: [] }, (key, values) => t(key, values ?? {}), language).map(({ text }) => text);
+  return (words) => {
+    // A count of times is a count of rows, and people read it as that.
+    const isRows = ({ kind }: Slot, claim: Claim) => kind === 'time' && claim.fact === 'values' && 'atLeast' in claim;
+    const rows = words.slots.flatMap((slot) => slot.claims.filter((claim) => isRows(slot, claim)));
+    const slots = words.slots.flatMap((slot) => {
+      const claims = slot.claims.filter((claim) => !isRows(slot, claim));
+      return claims.length === 0 && slot.claims.length > 0 ? [] : { ...slot, claims };
+    });
+    const parts = requirementSentence({ ...words, slots, keywords: [] }, (key, values) => t(key, values ?? {}), language);
+    const counts = rows.map((claim) => t('sentence.rows', { rows: figureText(claim, '', language), count: Number(boundOf(claim)) }));
+    return [...new Set([...parts.map(({ text }) => text), ...counts])];
+  };
 }
 
 export function Lines({ lines }: { readonly lines: readonly string[] }) {

@@ -14,7 +14,7 @@ export function Fields({ children, narrow = false }: { readonly children: ReactN
 }
 
 /** Returns a function that says why a typed text is refused. An empty field has no problem yet. */
-export function useProblem(): (read: Typed<unknown>, kind: 'amount' | 'number' | 'day') => string | null {
+export function useProblem(): (read: Typed<unknown>, kind: 'amount' | 'number' | 'whole' | 'day') => string | null {
   const t = useTexts('listings');
   const language = useLanguage();
   return (read, kind) => {

@@ -41,7 +41,7 @@ export default function Subscriptions() {
       header: t('feed'),
       cell: ({ title, paid }) => <TitleCell title={title}>{t('deliveries.count', { count: paid })}</TitleCell>,
     },
-    { id: 'until', header: t('until'), width: '10rem', secondary: true, cell: ({ untilMs }) => <Time ms={untilMs} /> },
+    { id: 'until', header: t('until'), width: '10rem', secondary: true, cell: ({ untilMs }) => <Time ms={untilMs - 1} /> },
     { id: 'spent', header: t('spent'), width: '8rem', secondary: true, cell: ({ spent }) => <Amount wei={spent} /> },
     { id: 'state', header: ofListings('state'), width: '7.5rem', cell: ({ state }) => <StateBadge state={state} /> },
   ];

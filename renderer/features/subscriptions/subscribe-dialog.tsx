@@ -91,7 +91,11 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
             label={t('budget')}
             value={shownBudget}
             onChange={setBudget}
-            help={t('budget.covers', { count: periods, covered: formatCount(covered, language), all: formatCount(periods, language) })}
+            help={t(covered === periods ? 'budget.coversAll' : 'budget.covers', {
+              count: periods,
+              covered: formatCount(covered, language),
+              all: formatCount(periods, language),
+            })}
           />
         )}
       </Fields>

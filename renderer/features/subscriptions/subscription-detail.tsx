@@ -149,7 +149,7 @@ function Overview({ subscription }: Shown) {
         items={[
           { label: ofListings('price'), value: priceOf(price, cadence) },
           { label: t('from'), value: <Time ms={subscription.fromMs} /> },
-          { label: t('until'), value: <Time ms={subscription.untilMs} /> },
+          { label: t('until'), value: <Time ms={subscription.untilMs - 1} /> },
           { label: t('into'), value: into ?? t('into.none'), ...(into === null && { help: t('into.none.help') }) },
           { label: ofCatalogue('owner'), value: <PersonName address={subscription.owner} side="owner" /> },
           facts.promises(subscription.conditions),
@@ -186,7 +186,7 @@ function Periods({ subscription: { subscriptionId } }: Shown) {
             ...period,
             facts: [
               rows !== null && ofListings('rows.count', { count: rows, rows: formatCount(rows, language) }),
-              after !== null && after >= 0 && t('recordedAfter', { time: localDuration(Math.max(1, after) * 1000, language) }),
+              after !== null && after >= 0 && t('recordedAfter', { time: localDuration(Math.max(1, after) * 1000, language, 1) }),
             ],
           }))}
         />
