@@ -1,12 +1,14 @@
 /** Follows one buyer's order and subscription through two computers, a false delivery, an absence, a new market and a restored backup. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
+import { keepTerms } from '../../core/services/member/catalogue/terms-of-use.ts';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
+import type { ListingDraft } from '../../core/services/member/listings/own.ts';
 import { openSelling, type Selling } from '../../core/services/member/listings/selling.ts';
 import type { Notice } from '../../core/services/member/member.ts';
 import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
@@ -49,27 +51,17 @@ async function open(name: string, participant?: Participant): Promise<MemberProg
   return home(name);
 }
 
+const draft: ListingDraft = {
+  ...{ salt: `0x${'01'.repeat(32)}`, pseudonymIndex: 0, title: 'Press', description: '', keywords: [], rows: ROWS, period: null },
+  ...{ columns: [...columns], terms: null, price: String(PRICE), admits: 'link', everyReading: false, conditions, datasetId: null },
+  feed: { cadence, firstPeriod: FIRST, columns: columnsHash(columns) },
+};
+
 /** The owner's program sells from `stock`, which lets it lie about a period. */
 async function startOwner(participant?: Participant): Promise<void> {
   const { member } = await open('owner', participant);
   selling = openSelling(member, (error) => void faults.push(String(error)));
-  const { listing, link: shared } = await selling.publish({
-    ...{ salt: `0x${'01'.repeat(32)}`, pseudonymIndex: 0, title: 'Press', description: '', keywords: [], rows: ROWS, period: null },
-    ...{ columns: [...columns], terms: null, price: String(PRICE), admits: 'link', everyReading: false, conditions, datasetId: null },
-    feed: { cadence, firstPeriod: FIRST, columns: columnsHash(columns) },
-  });
-  link = shared;
-  const item = ([period, datasetId]: [number, Hex]) => ({
-    datasetId,
-    delivery: deliveryOf(listing.listingId, period, periodRange(cadence, period), columns),
-  });
-  selling.supply(listing.listingId, {
-    next: ({ isDue, count }) =>
-      [...stock]
-        .filter(([period]) => isDue(period))
-        .slice(0, count)
-        .map(item),
-  });
+  link = (await publishFeed(draft, stock)).link;
   member.agenda.begin();
   const follow = setInterval(
     () => void member.participant.index.catchUp().catch((error) => member.closing.aborted || faults.push(String(error))),
@@ -77,6 +69,23 @@ async function startOwner(participant?: Participant): Promise<void> {
   );
   member.closing.addEventListener('abort', () => clearInterval(follow));
   selling.begin();
+}
+
+async function publishFeed(feed: ListingDraft, periods: ReadonlyMap<number, Hex>) {
+  const own = await selling.publish(feed);
+  const { listingId } = own.listing;
+  const item = ([period, datasetId]: [number, Hex]) => ({
+    datasetId,
+    delivery: deliveryOf(listingId, period, periodRange(cadence, period), columns),
+  });
+  selling.supply(listingId, {
+    next: ({ isDue, count }) =>
+      [...periods]
+        .filter(([period]) => isDue(period))
+        .slice(0, count)
+        .map(item),
+  });
+  return own;
 }
 
 async function close(...names: string[]): Promise<void> {
@@ -142,6 +151,7 @@ test('two computers with one phrase pay each period once, and stop at the budget
     await expect.poll(() => shown(name), patiently).toMatchObject({ state: 'used-up', paid: 2, spent: String(2n * PRICE), obstacle: null });
     await expect.poll(() => rowsOf(name), patiently).toHaveLength(2 * ROWS);
   }
+  expect(await add({ budget: String(2n * PRICE) })).toMatchObject({ subscriptionId, state: 'used-up' });
   expect(await paidOnChain()).toBe(2);
   expect(rowsOf('second').toSorted()).toEqual(rowsOf('buyer').toSorted());
   expect(await home('buyer').call('requirement.mine', {})).toMatchObject({ total: 0 });
@@ -224,7 +234,7 @@ test('a restored backup does not revive a stopped subscription', async () => {
 
 test('an order waits for its owner, and a repeated order pays once', async () => {
   const dataset = { datasetId: await recordHour(8), keywords: [], price: String(PRICE), admits: 'all' as const, checkOnDelivery: true };
-  const { priced } = await home('owner').call('listing.add', dataset);
+  const { priced } = await home('owner').call('listing.add', { ...dataset, preview: 'chart' });
   await close('owner');
   const { call } = home('restored');
   const place = (waitSeconds: number) => call('order.place', { listing: priced.link, pseudonymIndex: 0, waitSeconds });
@@ -238,5 +248,58 @@ test('an order waits for its owner, and a repeated order pays once', async () =>
   expect(await place(600)).toEqual(paid);
   expect(await paidOnChain()).toBe(7);
   expect((await call('received.list', { offerId: paid.offerId ?? '' })).items).toMatchObject([{ rows: ROWS }]);
-  expect(faults.filter((line) => !/: (The budget is|A delivery failed)/.test(line))).toEqual([]);
+});
+
+describe('a free feed with terms of use', () => {
+  const periods = new Map<number, Hex>();
+  let free: ListingDraft;
+  let own: Awaited<ReturnType<typeof publishFeed>>;
+  const asked = () => ({ listing: own.link, pseudonymIndex: 0, fromMs: 0, untilMs: Date.now() + 2000 * DAY_MS, path: table('free') });
+  const deliver = async (hour: number) => {
+    periods.set(FIRST + hour, await recordHour(hour));
+    selling.wake();
+    await expect.poll(() => shown('restored'), patiently).toMatchObject({ state: 'running', paid: periods.size, spent: '0' });
+    await expect.poll(() => rowsOf('free'), patiently).toHaveLength(periods.size * ROWS);
+  };
+
+  test('needs agreement to its terms, and no budget', async () => {
+    const terms = await keepTerms(home('owner').member.participant, 'For research only.');
+    free = { ...draft, salt: `0x${'02'.repeat(32)}`, price: '0', terms };
+    own = await publishFeed(free, periods);
+    const add = (more: object) => home('restored').call('subscription.add', { ...asked(), ...more });
+    for (const agreed of [{}, { terms: free.salt }]) await expect(add(agreed)).rejects.toMatchObject({ code: 'TERMS_OF_USE_NOT_AGREED' });
+    ({ subscriptionId } = await add({ terms }));
+    await deliver(10);
+    expect(await shown('restored')).toMatchObject({ budget: '0', terms: { hash: terms, licence: null } });
+  });
+
+  test('goes on after both memberships are renewed', async () => {
+    const ends = () =>
+      Promise.all(['owner', 'restored'].map(async (name) => (await home(name).member.participant.membership.terms())[0]?.expires ?? 0));
+    const before = await ends();
+    await close('restored', 'owner');
+    const seconds = Math.ceil(Math.max(...before) - (Date.now() + 40 * DAY_MS) / 1000);
+    shiftDate(1000 * seconds);
+    await net.wait(seconds);
+    await startOwner();
+    await home('owner').call('identity.renew', {});
+    await publishFeed(free, periods);
+    await (await open('restored')).begin();
+    await deliver(11);
+    expect(Math.min(...(await ends()))).toBeGreaterThan(Math.max(...before));
+  });
+
+  test('tells its subscriber when it has ended, and takes no new one', async () => {
+    await close('restored');
+    await selling.end(own.listing.listingId);
+    const { begin, call } = await open('restored');
+    await begin();
+    await expect.poll(async () => (await shown('restored')).warnings.map(english), patiently).toContain('The owner has ended this feed.');
+    await call('subscription.stop', { subscriptionId });
+    await expect(call('subscription.add', asked())).rejects.toMatchObject({ code: 'LISTING_ENDED' });
+  });
+});
+
+test('no program has logged a fault', () => {
+  expect(faults.filter((line) => !/: (The budget is|A delivery failed|The owner has ended)/.test(line))).toEqual([]);
 });
