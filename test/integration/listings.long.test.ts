@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { isAppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
@@ -125,14 +126,17 @@ test('waits for approval and for room below the limit, keeps the terms asked for
   await vi.waitFor(async () => expect(await statesOf(eve)).toEqual(['unsold']), patience);
 }, 600_000);
 
-test('offers one period to a buyer who has never paid, all to one who has, and moves offers to a newer request', async () => {
+test('offers one period to a buyer who has never paid, all to one who has, moves offers to a newer request, and makes room', async () => {
   await owner.close();
   const participant = await net.reopen('owner');
   owner = await programOf(participant);
   const periods = [await imported(), await imported(), await imported()];
-  const selling = openSelling(owner.member, (error) => faults.push(String(error)));
+  const selling = openSelling(owner.member, (error) => faults.push(isAppError(error) ? error.code : String(error)));
   const cadence = { periodSeconds: 3600, zone: null, every: null };
-  const columns = [{ kind: 'number' as const, title: 'temperature', unit: '' }];
+  const columns = [
+    { kind: 'time' as const, title: 'time', unit: 's' },
+    { kind: 'number' as const, title: 'temperature', unit: '' },
+  ];
   const conditions = { version: 2 as const, keywords: [], slots: [{ asks: 'temperature', kind: 'number' as const, unit: '', claims: [] }] };
   const own = await selling.publish({
     ...{ salt: `0x${'07'.repeat(32)}`, pseudonymIndex: 0, title: 'Oven', description: '', keywords: [], columns, rows: 40, period: null },
@@ -147,8 +151,10 @@ test('offers one period to a buyer who has never paid, all to one who has, and m
   selling.supply(listingId, { next: ({ isDue, count }) => items.filter(({ delivery }) => isDue(delivery.period)).slice(0, count) });
   owner.member.agenda.begin();
   selling.begin();
+  // The title in a request does not choose the column.
+  const slots = conditions.slots.map((slot) => ({ ...slot, asks: 'another column' }));
   const subscribe = (person: Participant, first: number) =>
-    ask(person, orderWords(own, addressOf(person), { id: listingId, first, last: 9 }));
+    ask(person, { ...orderWords(own, addressOf(person), { id: listingId, first, last: 9 }), slots });
   const deliveries = async (person: Participant) => {
     await participant.index.catchUp();
     return (await offersTo(person))
@@ -161,6 +167,14 @@ test('offers one period to a buyer who has never paid, all to one who has, and m
   await vi.waitFor(async () => expect(await deliveries(mallory)).toEqual(['0 open']), patience);
   await subscribe(mallory, 2);
   await vi.waitFor(async () => expect(await deliveries(mallory)).toEqual(['0 unsold', '2 open']), patience);
+
+  // The four open offers now fill the limit. After an hour, the oldest makes room for a new buyer.
+  const dora = await net.person('dora', entityRoles.consumer);
+  await owner.call('listing.limitDeposits', { limit: String((4n * COIN) / 10n) });
+  await net.wait(3700);
+  await subscribe(dora, 0);
+  await vi.waitFor(async () => expect(await deliveries(dora)).toEqual(['0 open']), patience);
+  expect((await deliveries(net.buyer)).map((line) => line.slice(2)).sort()).toEqual(['open', 'open', 'unsold']);
   await selling.end(listingId);
   await vi.waitFor(async () => expect(await selling.locked()).toBe(0n), patience);
   await vi.waitFor(async () => expect((await sales(participant)).filter(({ listed }) => listed?.delivery)).toEqual([]), patience);

@@ -20,6 +20,7 @@ import { contractDomain, hexOfLength } from '../enrolment.ts';
 import type { CataloguePlace } from '../trade/catalogue.ts';
 import { listingWords } from '../trade/listing.ts';
 import { isDigestSignedBy } from '../trade/messages.ts';
+import { columnsHash } from './delivery.ts';
 import type { ListingName } from './link.ts';
 import { cadenceSchema } from './periods.ts';
 
@@ -54,7 +55,12 @@ export const listingSchema = z
     /** `columns` is the `columnsHash` of the listing's columns, which a feed names in full. */
     feed: z.object({ cadence: cadenceSchema, firstPeriod: periodNumber, columns: hexOfLength(32) }).nullable(),
   })
-  .refine(({ datasetId, feed, moreColumns }) => (feed === null ? datasetId !== null : datasetId === null && moreColumns === 0));
+  .refine(({ datasetId, feed, moreColumns }) => (feed === null ? datasetId !== null : datasetId === null && moreColumns === 0))
+  // A buyer sees `columns`, but deliveries are checked against the hash. The hash leaves out time columns, so only the first may be one.
+  .refine(
+    ({ feed, columns }) =>
+      feed === null || (feed.columns === columnsHash(columns) && columns.slice(1).every(({ kind }) => kind !== 'time')),
+  );
 export type Listing = z.infer<typeof listingSchema>;
 export type ListedFeed = NonNullable<Listing['feed']>;
 

@@ -3,7 +3,9 @@
  * The functions take the rules as a parameter, so that a test can show what happens without one of them.
  */
 import type { Hex } from '../../base/bytes.ts';
+import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
 import type { TradeRequest } from '../trade/market.ts';
+import type { Listing } from './listing.ts';
 import { chainPrice, ORDER_SECONDS_MAX, type Order, orderMac } from './order.ts';
 
 /** A request for a listing. `atSeconds` is the time of its block. */
@@ -22,7 +24,7 @@ export interface Promised {
   readonly secret: Hex | null;
   /** When the next version replaced this one. Null for the newest. */
   readonly replacedAtSeconds: number | null;
-  /** When this buyer first asked for this version. */
+  /** When this order or subscription first asked for this version. See {@link firstAskedAt}. */
   readonly firstAskedAtSeconds: number;
 }
 
@@ -46,8 +48,7 @@ export const requestRules = {
     (order.subscription !== undefined) === promised.isFeed,
   O3: ({ order, buyer }, { secret }) => secret === null || order.mac === orderMac(secret, order.listing, buyer),
   /** A subscriber keeps its version. An order of a dataset keeps it only for that one request. */
-  O6: ({ atSeconds }, { replacedAtSeconds, firstAskedAtSeconds, isFeed }) =>
-    replacedAtSeconds === null || (isFeed ? firstAskedAtSeconds : atSeconds) <= replacedAtSeconds,
+  O6: (_, { replacedAtSeconds, firstAskedAtSeconds }) => replacedAtSeconds === null || firstAskedAtSeconds <= replacedAtSeconds,
   /** A receipt binds a storage node until the request's deadline. */
   O7: ({ deadline, atSeconds }, _, { requestSeconds }) => deadline <= BigInt(atSeconds + requestSeconds),
 } as const satisfies Record<string, RequestRule>;
@@ -60,6 +61,35 @@ export function brokenRule(
   rules: Readonly<Record<string, RequestRule>> = requestRules,
 ): string | null {
   return Object.entries(rules).find(([, holds]) => !holds(request, promised, limits))?.[0] ?? null;
+}
+
+/** A version's time may come from the owner's clock, which may be this far ahead of the chain. */
+const CLOCK_AHEAD_SECONDS = 60;
+
+/**
+ * O6: returns when an order or subscription first asked for a version, or Infinity. `requests` are its requests for that version.
+ * A request counts only if it keeps the rules, and if the version existed. Otherwise cheap requests could secure every future price.
+ */
+export function firstAskedAt(requests: Iterable<Asking>, promised: Omit<Promised, 'firstAskedAtSeconds'>, sinceSeconds: number): number {
+  let first = Infinity;
+  for (const request of requests) {
+    const { atSeconds } = request;
+    if (atSeconds >= first || atSeconds < sinceSeconds - CLOCK_AHEAD_SECONDS) continue;
+    if (brokenRule(request, { ...promised, firstAskedAtSeconds: atSeconds }) === null) first = atSeconds;
+  }
+  return first;
+}
+
+/**
+ * O2: returns the positions of the columns on which an offer proves the conditions, or null if one is missing.
+ * The hash of a request has no titles, so its titles must not choose. Columns of a feed's later versions do not count.
+ */
+export function promisedColumns(
+  listing: Pick<Listing, 'conditions' | 'columns' | 'feed'>,
+  table: Readonly<Listing['columns']>,
+): number[] | null {
+  const positions = columnsAsked(listing.conditions, listing.feed === null ? table : listing.columns);
+  return positions.every((position) => position !== null) ? [...positions] : null;
 }
 
 /** O4: of one buyer's requests for a listing, oldest first, only the newest that keeps the rules is answered, while it is open. */
@@ -77,6 +107,11 @@ export function staleOffers<Offer extends { readonly requestId: Hex }>(open: rea
   return open.filter(({ requestId }) => requestId !== answered);
 }
 
+/** O4: a buyer counts as one who has paid only after a sale at this price or more. So a free sample unlocks no dear offers. */
+export function hasPaidFor(price: bigint, highestPaid: bigint | undefined): boolean {
+  return highestPaid !== undefined && highestPaid >= price;
+}
+
 /** Each new request costs the owner proofs and fees. So in one day, a buyer may leave only this many times its open offers unsold. */
 const UNSOLD_ROUNDS = 10;
 
@@ -92,6 +127,41 @@ export function roomForOffers(open: number, hasPaid: boolean, limits = ownerLimi
 /** How many more offers fit below the owner's limit of deposits. */
 export function roomForDeposits(deposit: bigint, locked: bigint, limit: bigint): number {
   return locked >= limit ? 0 : Number((limit - locked) / deposit);
+}
+
+/** An open offer keeps its deposit for this long, even if another buyer needs the room. */
+const HELD_SECONDS = 3600;
+/** A buyer who has never paid, and has left an offer unsold, displaces nobody for this long. One who has paid waits `HELD_SECONDS`. */
+const UNPAID_WAIT_SECONDS = 86_400;
+
+/** A buyer whose next offer does not fit below the limit of deposits. `open` counts its open offers. */
+export interface Waiting {
+  readonly open: number;
+  readonly hasPaid: boolean;
+  readonly lastUnsoldAtSeconds: number | null;
+}
+
+/**
+ * Returns the oldest open offers whose deposits free `lacking` wei for a waiting buyer. Returns none if the buyer must wait on.
+ * Without this, buyers who never buy could hold all deposits until their requests lapse.
+ */
+export function displacedOffers<Offer extends { readonly deposit: bigint; readonly atSeconds: number }>(
+  open: readonly Offer[],
+  lacking: bigint,
+  buyer: Waiting,
+  nowSeconds: number,
+): Offer[] {
+  const waitSeconds = buyer.hasPaid ? HELD_SECONDS : UNPAID_WAIT_SECONDS;
+  if (buyer.open > 0 || nowSeconds < (buyer.lastUnsoldAtSeconds ?? -Infinity) + waitSeconds) return [];
+  const overdue = open.filter(({ atSeconds }) => atSeconds + HELD_SECONDS < nowSeconds);
+  const displaced: Offer[] = [];
+  let freed = 0n;
+  for (const offer of overdue.sort((left, right) => left.atSeconds - right.atSeconds)) {
+    if (freed >= lacking) break;
+    displaced.push(offer);
+    freed += offer.deposit;
+  }
+  return freed >= lacking ? displaced : [];
 }
 
 /** O5: a period is offered unless it is on offer, or this buyer has bought it under any request, whatever came of that purchase. */

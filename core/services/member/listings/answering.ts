@@ -4,13 +4,23 @@
  */
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { isPeriodDue, ownerLimits, roomForDeposits, roomForOffers, staleOffers } from '../../../sharing/listings/owner-rules.ts';
+import {
+  displacedOffers,
+  hasPaidFor,
+  isPeriodDue,
+  ownerLimits,
+  promisedColumns,
+  roomForDeposits,
+  roomForOffers,
+  staleOffers,
+} from '../../../sharing/listings/owner-rules.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
+import { requireTable } from '../catalogue/terms-of-use.ts';
 import { isDraft, withdrawSale } from '../deletion/offers.ts';
 import type { Member } from '../member.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
-import { draftSale, sales } from '../trade/selling.ts';
+import { draftSale, notMet, sales } from '../trade/selling.ts';
 import { type Book, DAY_SECONDS, type Pages, type Running } from './book.ts';
 import { type Buyer, buyersIn } from './buyers.ts';
 import { depositLimit, limitReached } from './deposits.ts';
@@ -30,6 +40,9 @@ export interface Findings {
 }
 
 interface Round {
+  readonly listings: readonly KeptListing[];
+  /** The buyers whose offers this round took back to make room. The book does not know that yet. */
+  readonly displaced: Set<Hex>;
   readonly pages: Pages;
   /** The offers on the chain, and those that are being made. */
   readonly running: Map<string, Running>;
@@ -39,6 +52,10 @@ interface Round {
 }
 
 const jobOf = (id: string) => ({ kind: 'offer', id }) as const;
+const isAutomaticIn = ({ works }: Round, { offerId }: Running) => !works.has(offerId) || works.get(offerId)?.listed !== undefined;
+const lockedIn = ({ running }: Round) => [...running.values()].reduce((sum, { deposit }) => sum + deposit, 0n);
+const hasPaidIn = ({ pages }: Round, { buyer, asks }: Buyer) =>
+  asks !== undefined && hasPaidFor(asks.request.price, pages.highestPaid.get(buyer));
 
 export class Answering {
   readonly stocks = new Map<Hex, Stock>();
@@ -63,7 +80,9 @@ export class Answering {
     for (const kept of listings) {
       const findings: Findings = { obstacle: undefined, asking: [], state: '' };
       all.set(newestOf(kept).listingId, findings);
-      for (const buyer of await buyersIn(participant, kept, round.pages, round.now)) {
+      const buyers = await buyersIn(participant, kept, round.pages, round.now);
+      // Those who have paid get the room below the limit of deposits first.
+      for (const buyer of buyers.sort((left, right) => Number(hasPaidIn(round, right)) - Number(hasPaidIn(round, left)))) {
         closing.throwIfAborted();
         const open = [...round.pages.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
         findings.state += `${buyer.asks?.request.requestId} ${buyer.account.paid} ${open.length} `;
@@ -85,7 +104,7 @@ export class Answering {
     // The documents come first. An offer that moves on meanwhile is then in the book.
     const works = new Map((await sales(participant)).map((work) => [work.offerId, work]));
     const pages = await this.#book.read(listings.map((kept) => newestOf(kept).listingId));
-    const running = new Map(pages.running);
+    const [running, now] = [new Map(pages.running), await participant.trade.timeSeconds()];
     for (const work of works.values()) {
       const { offerId, requestId, datasetId, listed } = work;
       if (listed === undefined) continue;
@@ -93,9 +112,9 @@ export class Answering {
       if (!isDraft(work) || running.has(offerId)) continue;
       const { request } = await requestNamed(participant, requestId);
       const made = { offerId, requestId, datasetId, listingId: listed.listingId, period: listed.delivery?.period ?? null };
-      running.set(offerId, { ...made, buyer: request.buyer, deposit: depositOf(request), isSold: false });
+      running.set(offerId, { ...made, buyer: request.buyer, deposit: depositOf(request), isSold: false, atSeconds: Number(now) });
     }
-    return { pages, running, works, limit: await depositLimit(participant), now: await participant.trade.timeSeconds() };
+    return { listings, displaced: new Set(), pages, running, works, limit: await depositLimit(participant), now };
   }
 
   /** The chain tells the story of a delivery, and of an offer that nobody bought. A sold dataset keeps its document like any sale. */
@@ -105,9 +124,10 @@ export class Answering {
   }
 
   async #serve(round: Round, kept: KeptListing, buyer: Buyer): Promise<void> {
+    if (round.displaced.has(buyer.buyer)) return;
     const { listingId } = newestOf(kept);
     const asks = buyer.state === 'admitted' ? buyer.asks : undefined;
-    const isAutomatic = ({ offerId }: Running) => !round.works.has(offerId) || round.works.get(offerId)?.listed !== undefined;
+    const isAutomatic = (offer: Running) => isAutomaticIn(round, offer);
     const open = () => [...round.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
     const own = () => open().filter((offer) => offer.listingId === listingId);
     const stale = staleOffers(own().filter(isAutomatic), asks?.request.requestId);
@@ -116,9 +136,9 @@ export class Answering {
     if (stale.length > 0 || asks === undefined) return;
     const errors: unknown[] = [];
     for (const offer of own().filter(isAutomatic)) errors.push(await this.#keepGoing(round, offer));
-    const { payers, unsold } = round.pages;
+    const { unsold } = round.pages;
     const unsoldToday = [...(unsold.get(buyer.buyer)?.values() ?? [])].filter((at) => at + DAY_SECONDS >= round.now).length;
-    const room = roomForOffers(open().length, payers.has(buyer.buyer), ownerLimits, unsoldToday);
+    const room = roomForOffers(open().length, hasPaidIn(round, buyer), ownerLimits, unsoldToday);
     const deposit = depositOf(asks.request);
     const nameOf = (period: number | null) => `${asks.request.requestId} ${period}`;
     const isPaused = (period: number | null) => {
@@ -128,8 +148,7 @@ export class Answering {
     };
     const items = room === 0 ? [] : await this.#dueItems(asks, buyer, own(), room, isPaused);
     for (const item of items.length > 0 && (await this.#isLive(buyer.buyer, round.now)) ? items : []) {
-      const locked = [...round.running.values()].reduce((sum, offer) => sum + offer.deposit, 0n);
-      if (roomForDeposits(deposit, locked, round.limit) === 0) throw limitReached();
+      await this.#makeRoom(round, buyer, deposit);
       await this.#offer(round, asks, item).catch((error: unknown) => {
         if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
         this.#failed.set(nameOf(item.delivery?.period ?? null), { atMs: this.#member.participant.clock.nowMs(), error });
@@ -138,6 +157,25 @@ export class Answering {
     }
     const error = errors.find((each) => isAppError(each));
     if (error !== undefined) throw error;
+  }
+
+  /** Takes back old offers of other buyers, if the deposit does not fit otherwise. @throws AppError `LISTING_DEPOSIT_LIMIT` */
+  async #makeRoom(round: Round, buyer: Buyer, deposit: bigint): Promise<void> {
+    const fits = () => roomForDeposits(deposit, lockedIn(round), round.limit) > 0;
+    if (fits()) return;
+    const open = [...round.running.values()].filter(({ isSold }) => !isSold);
+    const unsoldAt = [...(round.pages.unsold.get(buyer.buyer)?.values() ?? [])].map(Number);
+    const waiting = {
+      open: open.filter((offer) => offer.buyer === buyer.buyer).length,
+      hasPaid: hasPaidIn(round, buyer),
+      lastUnsoldAtSeconds: unsoldAt.length === 0 ? null : Math.max(...unsoldAt),
+    };
+    const automatic = open.filter((offer) => isAutomaticIn(round, offer));
+    for (const offer of displacedOffers(automatic, lockedIn(round) + deposit - round.limit, waiting, Number(round.now))) {
+      round.displaced.add(offer.buyer);
+      await this.#takeBack(round, round.listings.find((kept) => newestOf(kept).listingId === offer.listingId) as KeptListing, offer);
+    }
+    if (!fits()) throw limitReached();
   }
 
   #recentFailure(name: string): { readonly error: unknown } | undefined {
@@ -171,11 +209,15 @@ export class Answering {
     const { participant, agenda } = this.#member;
     const [{ listingId, terms }, { requestId, buyer }] = [listing, request];
     const listed = { listingId, terms, ...(delivery && { delivery, skipsOverlaps: !round.pages.hasExclusive }) };
+    await requireTable(participant, datasetId);
+    const columns = promisedColumns(listing, (await (await participant.tables).document(datasetId)).columns);
+    if (columns === null) throw notMet();
     // The owner has promised these conditions, so their units are not in doubt.
-    const choices = { listed, records: true, acceptUnits: true, preview: delivery === null ? listing.preview?.level : undefined };
+    const choices = { listed, columns, records: true, acceptUnits: true, preview: delivery === null ? listing.preview?.level : undefined };
     const { offerId } = await draftSale(participant, requestId, datasetId, choices);
     const period = delivery?.period ?? null;
-    round.running.set(offerId, { offerId, listingId, buyer, requestId, datasetId, period, deposit: depositOf(request), isSold: false });
+    const made = { offerId, listingId, buyer, requestId, datasetId, period };
+    round.running.set(offerId, { ...made, deposit: depositOf(request), isSold: false, atSeconds: Number(round.now) });
     await agenda.add(jobOf(offerId));
   }
 

@@ -6,7 +6,7 @@ import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts'
 import type { Hex } from '../../../base/bytes.ts';
 import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
-import { orderIn } from '../../../sharing/listings/order.ts';
+import { type Order, orderIn } from '../../../sharing/listings/order.ts';
 import type { Asking } from '../../../sharing/listings/owner-rules.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import type { Participant } from '../home/participant.ts';
@@ -17,8 +17,8 @@ export type BookedRequest = Asking & Pick<IndexedRequest, 'market' | 'blockNumbe
 export interface Account {
   /** Oldest first. Requests that have lapsed are dropped from the front. */
   requests: BookedRequest[];
-  /** When the buyer first asked for each version. */
-  readonly firstAsked: Map<number, number>;
+  /** All requests of each subscription for each version, also those that have lapsed. The key is {@link historyKey}. */
+  readonly history: Map<string, Map<Hex, Asking>>;
   /** The periods that the buyer has bought, or for a dataset the requests under which it has. The value says whether it was paid. */
   readonly bought: Map<number | Hex, boolean>;
   paid: number;
@@ -35,13 +35,15 @@ export interface Running {
   readonly period: number | null;
   readonly deposit: bigint;
   readonly isSold: boolean;
+  /** The time of its block, or when this round saw its draft. */
+  readonly atSeconds: number;
 }
 
 export interface Pages {
   readonly listings: ReadonlyMap<Hex, { readonly accounts: Map<Hex, Account>; readonly sales: Map<number, number> }>;
   readonly running: Map<string, Running>;
-  /** The buyers who have paid this owner, for anything. */
-  readonly payers: Set<Hex>;
+  /** The highest price that each buyer has paid this owner, for anything. */
+  readonly highestPaid: Map<Hex, bigint>;
   /** For each buyer, the offers that ended unsold within the last day, and when. */
   readonly unsold: Map<Hex, Map<string, bigint>>;
   /** Whether this owner has an exclusive offer or sale. */
@@ -50,6 +52,8 @@ export interface Pages {
 
 const PAGE = 500;
 export const DAY_SECONDS = 86_400n;
+
+export const historyKey = ({ version, subscription }: Order): string => `${version} ${subscription?.id}`;
 
 export class Book {
   readonly #participant: Participant;
@@ -96,7 +100,7 @@ export class Book {
 
 function emptyPages(listingIds: readonly Hex[]): Pages {
   const listings = new Map(listingIds.map((listingId) => [listingId, { accounts: new Map(), sales: new Map() }]));
-  return { listings, running: new Map(), payers: new Set(), unsold: new Map(), hasExclusive: false };
+  return { listings, running: new Map(), highestPaid: new Map(), unsold: new Map(), hasExclusive: false };
 }
 
 /** Yields all items, oldest first, with one page in memory. */
@@ -107,7 +111,7 @@ function* all<Item>(read: (page: { offset: number; limit: number }) => { items: 
 
 function accountOf({ listings }: Pages, listingId: Hex, buyer: Hex): Account | undefined {
   const accounts = listings.get(listingId)?.accounts;
-  if (accounts?.has(buyer) === false) accounts.set(buyer, { requests: [], firstAsked: new Map(), bought: new Map(), paid: 0, earned: 0n });
+  if (accounts?.has(buyer) === false) accounts.set(buyer, { requests: [], history: new Map(), bought: new Map(), paid: 0, earned: 0n });
   return accounts?.get(buyer);
 }
 
@@ -118,13 +122,15 @@ function noteRequest(pages: Pages, { words, ...request }: IndexedRequest): void 
   const at = account.requests.findIndex(({ requestId }) => requestId === request.requestId);
   account.requests[at === -1 ? account.requests.length : at] = { ...request, order };
   account.requests.sort((left, right) => left.blockNumber - right.blockNumber);
-  account.firstAsked.set(order.version, Math.min(request.atSeconds, account.firstAsked.get(order.version) ?? request.atSeconds));
+  if (order.subscription === undefined) return;
+  const key = historyKey(order);
+  account.history.set(key, (account.history.get(key) ?? new Map()).set(request.requestId, { ...request, order }));
 }
 
 function noteOffer(pages: Pages, tables: IndexTables, offer: IndexedOffer): void {
   const { buyer, requestId, datasetId, state } = offer;
   const request = tables.request(requestId);
-  if (state === 'paid') pages.payers.add(buyer);
+  if (state === 'paid' && offer.price > (pages.highestPaid.get(buyer) ?? 0n)) pages.highestPaid.set(buyer, offer.price);
   if (state !== 'unsold' && request?.exclusiveUntil !== 0n) pages.hasExclusive = true;
   const listingId = request && orderIn(request.words)?.listing;
   const account = listingId && accountOf(pages, listingId, buyer);
@@ -140,6 +146,7 @@ function noteOffer(pages: Pages, tables: IndexTables, offer: IndexedOffer): void
       period,
       deposit: depositOf(offer),
       isSold: state === 'sold',
+      atSeconds: offer.atSeconds,
     });
   else pages.running.delete(offerId);
   if (state === 'unsold') pages.unsold.set(buyer, (pages.unsold.get(buyer) ?? new Map()).set(`${offerId} ${offer.dueAt}`, offer.dueAt));

@@ -4,9 +4,9 @@ import type { Hex } from '../../../base/bytes.ts';
 import { encodeSlots, requirementHash } from '../../../proofs/conditions/encoding.ts';
 import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
-import { answeredRequest, brokenRule } from '../../../sharing/listings/owner-rules.ts';
+import { answeredRequest, brokenRule, firstAskedAt } from '../../../sharing/listings/owner-rules.ts';
 import type { Participant } from '../home/participant.ts';
-import type { Account, BookedRequest, Pages } from './book.ts';
+import { type Account, type BookedRequest, historyKey, type Pages } from './book.ts';
 import { type KeptListing, knownOf } from './own.ts';
 
 export interface Buyer {
@@ -26,7 +26,9 @@ export async function buyersIn(participant: Participant, kept: KeptListing, page
   const poseidon = await loadPoseidon();
   const versions = kept.versions.map(({ listing }) => listing);
   const versionOf = ({ order }: BookedRequest) => versions.find(({ version }) => version === order.version);
-  const keepsRules = (request: BookedRequest, { firstAsked }: Account) => {
+  /** Many requests of one subscription cause only one search of its history. */
+  const firstAsked = new Map<object, number>();
+  const keepsRules = (request: BookedRequest, { history }: Account) => {
     const listing = versionOf(request);
     if (listing === undefined || isEarlierMarket(participant.network, request.market)) return false;
     if (!hashes.has(listing)) hashes.set(listing, requirementHash(encodeSlots(listing.conditions), poseidon));
@@ -34,9 +36,11 @@ export async function buyersIn(participant: Participant, kept: KeptListing, page
       ...{ price: BigInt(listing.price), everyReading: listing.everyReading, isFeed: listing.feed !== null, secret },
       requirementHash: hashes.get(listing) as bigint,
       replacedAtSeconds: versions.find(({ version }) => version > listing.version)?.sinceSeconds ?? null,
-      firstAskedAtSeconds: firstAsked.get(listing.version) ?? request.atSeconds,
     };
-    return brokenRule(request, promised) === null;
+    const requests = history.get(historyKey(request.order)) ?? request;
+    if (!firstAsked.has(requests))
+      firstAsked.set(requests, firstAskedAt(requests instanceof Map ? requests.values() : [request], promised, listing.sinceSeconds));
+    return brokenRule(request, { ...promised, firstAskedAtSeconds: firstAsked.get(requests) as number }) === null;
   };
   return accounts.map(([buyer, account]) => {
     // Each order of a dataset stands for itself, so one that is cancelled or bought does not hide the one before.

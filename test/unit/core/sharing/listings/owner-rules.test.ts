@@ -1,15 +1,22 @@
 /** Tests the owner's rules, and the formats that they read. */
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
+import { columnsHash } from '../../../../../core/sharing/listings/delivery.ts';
 import { linkOf, listingNameIn } from '../../../../../core/sharing/listings/link.ts';
+import { type Listing, listingIn } from '../../../../../core/sharing/listings/listing.ts';
 import { ORDER_SECONDS_MAX, orderIn, orderMac } from '../../../../../core/sharing/listings/order.ts';
 import {
   type Asking,
   answeredRequest,
   brokenRule,
+  displacedOffers,
+  firstAskedAt,
+  hasPaidFor,
   ownerLimits,
   type Promised,
+  promisedColumns,
   roomForOffers,
+  type Waiting,
 } from '../../../../../core/sharing/listings/owner-rules.ts';
 import { quantityName } from '../../../../../core/sharing/listings/quantities.ts';
 import { roundRange } from '../../../../../core/sharing/listings/suggestion.ts';
@@ -32,7 +39,7 @@ test.each<[string | null, Partial<Asking>, Partial<Promised>]>([
   ['O2', {}, { isFeed: true }],
   ['O3', { buyer: hex('dd', 20) }, {}],
   ['O3', { order: { listing, version: 1 } }, {}],
-  ['O6', {}, { replacedAtSeconds: 99 }],
+  ['O6', {}, { replacedAtSeconds: 99, firstAskedAtSeconds: 100 }],
   [null, subscribed, { isFeed: true, replacedAtSeconds: 99 }],
   ['O6', subscribed, { isFeed: true, replacedAtSeconds: 9 }],
   [null, { deadline: BigInt(100 + ORDER_SECONDS_MAX) }, {}],
@@ -50,6 +57,55 @@ test('answers no request after the newest was closed', () => {
 test('limits the open offers of a buyer, and those that it leaves unsold', () => {
   expect([roomForOffers(0, false), roomForOffers(1, false), roomForOffers(1, true), roomForOffers(30, true)]).toEqual([1, 0, 23, 0]);
   expect([9, 10].map((unsold) => roomForOffers(0, false, ownerLimits, unsold))).toEqual([1, 0]);
+});
+
+const time = { kind: 'time', title: 'time', unit: 's' } as const;
+const column = (title: string) => ({ kind: 'number', title, unit: '' }) as const;
+const columns = [time, column('humidity'), column('heat [K]')];
+const feed: Listing = {
+  ...{ listingId: listing, version: 1, sinceSeconds: 0, ended: false, title: 'Oven', description: '', keywords: [], terms: null },
+  ...{ columns, moreColumns: 0, rows: 9, period: null, datasetId: null, price: '50', admits: 'all', everyReading: true, preview: null },
+  conditions: { version: 2, slots: [{ asks: 'heat', kind: 'number', unit: '', claims: [] }], keywords: [] },
+  feed: { cadence: { periodSeconds: 3600, zone: null, every: null }, firstPeriod: 0, columns: columnsHash(columns) },
+};
+
+test('refuses a feed that shows other columns than its hash binds', () => {
+  expect(listingIn(JSON.stringify(feed))).toEqual(feed);
+  for (const shown of [
+    [time, column('pressure')],
+    [...columns, column('pressure')],
+    [...columns, { ...time, title: 'pressure' }],
+  ])
+    expect(listingIn(JSON.stringify({ ...feed, columns: shown }))).toBeNull();
+});
+
+test('proves the conditions on the listed columns, and on none of a later version', () => {
+  expect(promisedColumns(feed, [...columns, column('heat')])).toEqual([2]);
+  const dataset = { ...feed, feed: null, columns: [time] };
+  expect([promisedColumns(dataset, columns), promisedColumns(dataset, [time, column('humidity')])]).toEqual([[2], null]);
+});
+
+test('keeps a version only for a request that kept the rules while that version was the newest', () => {
+  const replaced = { ...promised, isFeed: true, replacedAtSeconds: 2000 };
+  const at = (atSeconds: number, more: Partial<Asking> = {}) => ({ ...request, ...subscribed, atSeconds, ...more });
+  const verdict = (...earlier: Asking[]) =>
+    brokenRule(at(3000), { ...replaced, firstAskedAtSeconds: firstAskedAt([at(3000), ...earlier], replaced, 1000) });
+  expect([verdict(at(1000)), verdict(at(940)), verdict(at(100), at(2000))]).toEqual([null, null, null]);
+  expect([verdict(), verdict(at(939)), verdict(at(2001)), verdict(at(1500, { price: 10n }))]).toEqual(['O6', 'O6', 'O6', 'O6']);
+});
+
+test('counts a buyer as one who has paid only up to the price that it has paid', () => {
+  expect([undefined, 10n, 50n, 51n].map((highest) => hasPaidFor(50n, highest))).toEqual([false, false, true, true]);
+});
+
+test('takes back the oldest offers for a waiting buyer, after an hour and only if that makes room', () => {
+  const now = 100_000;
+  const open = [3601, 9000, 3600].map((age) => ({ age, atSeconds: now - age, deposit: 5n }));
+  const ages = (lacking: bigint, more: Partial<Waiting> = {}) =>
+    displacedOffers(open, lacking, { open: 0, hasPaid: false, lastUnsoldAtSeconds: null, ...more }, now).map(({ age }) => age);
+  expect([ages(5n), ages(6n), ages(11n), ages(5n, { open: 1 })]).toEqual([[9000], [9000, 3601], [], []]);
+  const after = (seconds: number, hasPaid: boolean) => ages(5n, { hasPaid, lastUnsoldAtSeconds: now - seconds }).length;
+  expect([after(86_399, false), after(86_400, false), after(3599, true), after(3600, true)]).toEqual([0, 1, 0, 1]);
 });
 
 test('reads links and orders, and nothing that only looks like one', () => {
