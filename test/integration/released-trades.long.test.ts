@@ -3,7 +3,7 @@
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { networkShape } from '../../core/services/operator/founding/creation.ts';
 import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
@@ -45,6 +45,7 @@ describe('on a network that the released program made', () => {
   let nina: Member;
   let sold: Awaited<ReturnType<typeof draft>>;
   let unsold: typeof sold;
+  const ritasEntry = expect.objectContaining({ title: 'Cooling' });
   const nodesAfterDeleting = async ({ datasetId }: typeof sold) => [
     ...new Set((await nina.types('dataset', 'delete', datasetId)).nodes.map(({ state }: { state: string }) => state)),
   ];
@@ -71,6 +72,13 @@ describe('on a network that the released program made', () => {
     await nina.types('dataset', 'publish', unsold.datasetId, '--no-proofs');
     expect([await nodesAfterDeleting(sold), await nodesAfterDeleting(unsold)]).toEqual([['outdated'], ['file-deleted']]);
     expect(await rita.types('catalogue', 'list')).not.toContainEqual(expect.objectContaining({ datasetId: sold.datasetId }));
+  });
+
+  test('with released storage nodes, the catalogue is read, and a price needs their update', async () => {
+    const priced = await draft(nina);
+    expect(await nina.types('catalogue', 'list')).toContainEqual(ritasEntry);
+    const { errors } = await vouchsafe(['catalogue', 'add', priced.datasetId, '--price', '1', '--home', nina.home], current);
+    expect(errors).toMatch(/LISTING_NEEDS_UPDATE.*need an update.*1, 2, 3, 4/s);
   });
 
   test('a preview needs one updated storage node, is not called checked under a released judge, and disturbs no released party', async () => {
@@ -121,6 +129,19 @@ describe('on a network that the released program made', () => {
   });
 
   test('a released owner sells through updated services', async () => sell(rita, nina, await draft(rita)));
+
+  test('a new buyer buys a listed dataset, while a released member reads the catalogue and the open requests', async () => {
+    const ada = memberAt(join(folder, 'Ada'), current);
+    const { datasetId } = await draft(nina);
+    const { listingId } = await nina.types('catalogue', 'add', datasetId, '--price', '1', '--check-on-delivery');
+    // The order stays open until Nina's program runs.
+    const { requestId } = await ada.types('catalogue', 'buy', listingId, '--wait', '0');
+    expect(await rita.types('catalogue', 'list')).toContainEqual(ritasEntry);
+    expect(await rita.types('requirement', 'open')).toContainEqual(expect.objectContaining({ requestId }));
+    const selling = await serve(['run', '--home', nina.home], 1, current);
+    onTestFinished(() => selling.stop());
+    expect(await ada.types('catalogue', 'buy', listingId, '--wait', '600')).toMatchObject({ requestId, datasetId, order: 'paid' });
+  });
 });
 
 test('a released member joins a network that this program made, and publishes a request there', async () => {
