@@ -78,6 +78,9 @@ async function lock(): Promise<void> {
 async function unlock(): Promise<void> {
   await hands.press('Unlock');
   await running.window.getByRole('navigation').first().waitFor();
+  // A switch of profiles opens Home only once that profile's vault runs, which would interrupt the next steps.
+  const services = () => ask(running.window, 'app.services', {});
+  await waitFor('the vaults', services, (all) => all.filter(({ kind, state }) => kind === 'vault' && state === 'running').length === 2);
 }
 
 test('a newcomer subscribes to the sample machine, and its deliveries fill a folder', async () => {
