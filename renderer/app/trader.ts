@@ -47,8 +47,10 @@ export function useSwitch(): { readonly to: (profileId: string) => void; readonl
   const [, navigate] = useLocation();
   const { run, running } = useAction('profile.switch');
   const to = (profileId: string) => {
+    // The new profile's screens appear before the switch has ended. A user who has opened one of them stays there.
+    const from = location.hash;
     if (profileId === activeProfile) navigate('/');
-    else run({ profileId }).then(() => navigate('/'), toastError);
+    else run({ profileId }).then(() => location.hash === from && navigate('/'), toastError);
   };
   return { to, running };
 }
