@@ -113,12 +113,16 @@ export class ServiceConnection {
     const body = request.body ?? empty;
     const unsigned = { method: request.method, url: this.addressOf(request.path), headers: request.headers ?? {}, body };
     const headers = request.signer === undefined ? unsigned.headers : await signRequest(unsigned, request.signer, clock, random);
-    const silent = new AbortController();
-    const signals = [AbortSignal.timeout(timeoutMs), silent.signal, ...(request.signal === undefined ? [] : [request.signal])];
+    request.signal?.throwIfAborted();
+    // A signal from `AbortSignal.any` would stay in memory until its timeout, long after the request.
+    const stop = new AbortController();
+    const { signal } = stop;
+    const cancel = () => stop.abort(request.signal?.reason);
+    const timeOut = () => stop.abort(new DOMException('the request timed out', 'TimeoutError'));
+    request.signal?.addEventListener('abort', cancel);
     const slow = setTimeout(() => tellSlowService(say`The ${this.serviceName} has not answered for ${slowMs / 1000} seconds.`), slowMs);
     const answerMs = request.isSlow || body.length > quickBodyBytesMax ? timeoutMs : answerMsMax;
-    const giveUp = setTimeout(() => silent.abort(new DOMException('the request timed out', 'TimeoutError')), answerMs);
-    const signal = AbortSignal.any(signals);
+    const [giveUp, limit] = [setTimeout(timeOut, answerMs), setTimeout(timeOut, timeoutMs)];
     try {
       const destination = { url: unsigned.url, authority, acceptsAnyCertificate };
       const response = await send(destination, { method: request.method, headers, body, signal }).finally(() => {
@@ -132,6 +136,9 @@ export class ServiceConnection {
       return { status, headers: new Map(fields), body: answer };
     } catch (error) {
       throw signal.aborted ? signal.reason : error;
+    } finally {
+      clearTimeout(limit);
+      request.signal?.removeEventListener('abort', cancel);
     }
   }
 
