@@ -23,6 +23,7 @@ import { deliverySchema } from '../listings/delivery.ts';
 import { proxyShareLabel } from '../proxy-messages.ts';
 import { answersOf, failureToTell } from '../service-ports.ts';
 import { bring, type Machine } from '../workflow.ts';
+import { fromBalance } from './from-balance.ts';
 import { depositOf, marketOutcomes, type TradeRequest } from './market.ts';
 import { isReceiptOf } from './messages.ts';
 import type { SaleProxy } from './ports.ts';
@@ -237,8 +238,6 @@ async function uploadFiles(
   });
 }
 
-const BALANCE_RETRIES_MAX = 8;
-
 async function sendOffer(
   { trade, outbox, keysOf }: TradeTools,
   { request }: SalePorts,
@@ -247,19 +246,12 @@ async function sendOffer(
 ): Promise<void> {
   const { requestId, datasetId, grantHash: hash, statement, words } = work;
   const { account } = keysOf(work.pseudonymIndex);
-  const deposit = depositOf(request);
   const offer = { requestId, datasetId, grantHash: hash, statement: contractStatement(statement), receipts, words };
-  let retries = 0;
-  const send = async (): Promise<unknown> => {
-    const held = await trade.balanceOf(account.address);
-    const call = { contract: 'tradeMarket', method: 'offer', arguments: [offer], value: held < deposit ? deposit - held : 0n } as const;
-    // Use `performAgain`, because an offer that ended unsold can be made again under the same id.
-    return outbox.performAgain(`offer-${work.offerId}`, account, call).catch(async (error: unknown) => {
-      // Another transaction of this account may have used the balance while this one waited for its turn.
-      const isShort = isAppError(error, 'CHAIN_TRANSACTION_REJECTED') && String(error.data?.reason).includes('BalanceTooSmall');
-      if (!isShort || held === 0n || ++retries > BALANCE_RETRIES_MAX) throw error;
-      return send();
-    });
-  };
-  await bring(async () => (await trade.offer(BigInt(work.offerId)))?.state === 'open', send);
+  // Use `performAgain`, because an offer that ended unsold can be made again under the same id.
+  const send = (value: bigint) =>
+    outbox.performAgain(`offer-${work.offerId}`, account, { contract: 'tradeMarket', method: 'offer', arguments: [offer], value });
+  await bring(
+    async () => (await trade.offer(BigInt(work.offerId)))?.state === 'open',
+    () => fromBalance(depositOf(request), () => trade.balanceOf(account.address), send),
+  );
 }
