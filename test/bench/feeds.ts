@@ -25,7 +25,7 @@ if (!(Number(values.periods) >= 20) || only.some((name) => !Object.hasOwn(rows, 
 }
 /** The grace that test/kit/feed-scene.ts gives its feed. The period closes after it. */
 const GRACE_SECONDS = 1;
-const REST_SECONDS = 60;
+const REST_SECONDS = 65;
 for (const [name, row] of Object.entries(rows)) if (only.includes(name)) await row();
 
 /** Sells hours of four series at 1 Hz, first to one subscriber and then to two. The first hour of each subscriber is not counted. */
@@ -57,7 +57,6 @@ async function delivery(): Promise<void> {
     };
     const secondOfTwo = () => subscribe().then(closeHour).then(closeHour);
     const [one, two] = [await secondOfTwo(), await secondOfTwo()];
-    result("From a closed hour of 4 series at 1 Hz to the buyer's file", `${one.wall.toFixed(1)} s`, '8 s');
     result("Each further subscriber, in the owner's processor time", `${(two.processor - one.processor).toFixed(1)} s`, '3 s');
     await delay(REST_SECONDS * 1000);
     const before = usageOf(seller).seconds;
@@ -65,6 +64,9 @@ async function delivery(): Promise<void> {
     const { seconds, megabytes } = usageOf(seller);
     const load = `${((100 * (seconds - before)) / REST_SECONDS).toFixed(1)} % of a core`;
     result("An owner's `run` at rest", `${load}; processes of ${megabytes.join(' + ')} MB`, '1 %; 200 MB');
+    const rested = await closeHour();
+    const times = `${one.wall.toFixed(1)} s; after a rest, to two buyers: ${rested.wall.toFixed(1)} s`;
+    result("From a closed hour of 4 series at 1 Hz to the buyer's file", times, '8 s');
   } finally {
     await Promise.all(programs.map((program) => program.end('SIGTERM')));
     await market.stop();

@@ -16,6 +16,8 @@ import type { ProverRequest, ProverResponse } from './prover-process.ts';
 /** The maximum number of pending jobs. */
 const JOBS_MAX = 1024;
 const STDERR_TAIL = 2048;
+/** An idle child is ended after this time. It holds about 150 MB, and starts again within a second or two. */
+const IDLE_MS = 60_000;
 
 /**
  * Finds a circuit's files, and downloads them if needed.
@@ -72,11 +74,13 @@ export async function withSoundFiles<Result>(prove: (options?: { readonly compar
 class ChildRunner implements JobRunner {
   #child: ChildProcess | undefined;
   #next = 0;
+  #idle: NodeJS.Timeout | undefined;
   readonly #waiting = new Map<number, { resolve(answer: ProofAnswer): void; reject(reason: unknown): void }>();
 
   async run(job: ProofJob, signal?: AbortSignal): Promise<ProofAnswer> {
     signal?.throwIfAborted();
     if (this.#waiting.size >= JOBS_MAX) throw queueFull();
+    clearTimeout(this.#idle);
     const child = this.#started();
     const id = this.#next++;
     const { promise, resolve, reject } = Promise.withResolvers<ProofAnswer>();
@@ -93,9 +97,18 @@ class ChildRunner implements JobRunner {
     } finally {
       signal?.removeEventListener('abort', onAbort);
       this.#waiting.delete(id);
-      // Unreference the channel when no job is pending, so that an idle prover does not prevent the program from exiting.
-      if (this.#waiting.size === 0) child.channel?.unref();
+      if (this.#waiting.size === 0) this.#rest(child);
     }
+  }
+
+  /** Neither an idle child nor its timer prevents the program from exiting. */
+  #rest(child: ChildProcess): void {
+    child.channel?.unref();
+    clearTimeout(this.#idle);
+    this.#idle = setTimeout(() => {
+      if (this.#child === child) this.#child = undefined;
+      child.kill('SIGKILL');
+    }, IDLE_MS).unref();
   }
 
   /** Kills the child process. This is safe, because the child has no state to save. */
@@ -130,7 +143,9 @@ class ChildRunner implements JobRunner {
     child.on('message', ({ id, answer }: ProverResponse) => this.#waiting.get(id)?.resolve(answer));
     child.on('error', (error) => this.#fail(crashed(verbatim(error.message), error)));
     child.on('exit', (code, killedBy) => {
-      if (this.#child === child) this.#child = undefined;
+      // The pending jobs belong to the next child if this one was ended as idle.
+      if (this.#child !== child) return;
+      this.#child = undefined;
       this.#fail(crashed(say`it ended with ${killedBy ?? say`code ${code ?? 0}`}${stderr === '' ? '' : `: ${stderr}`}`));
     });
     child.unref();
