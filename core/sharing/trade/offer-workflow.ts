@@ -91,19 +91,14 @@ export interface SalePorts {
   leavePreview(words: string): Promise<void>;
 }
 
+/** Returns the fields that an offer has in every state. */
+export function saleFacts({ version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, listed }: SaleWork) {
+  return { version, offerId, requestId, datasetId, pseudonymIndex, positions, ...(preview && { preview }), ...(listed && { listed }) };
+}
+
 /** Creates the state machine of an offer. */
 export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWork['state'], SaleWork> {
   const { documents, keysOf, trade } = tools;
-  const factsOf = ({ version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, listed }: SaleWork) => ({
-    version,
-    offerId,
-    requestId,
-    datasetId,
-    pseudonymIndex,
-    positions,
-    ...(preview && { preview }),
-    ...(listed && { listed }),
-  });
   return {
     save: (work) => documents.save(saleDocument(work.offerId), saleWorkSchema, work),
     stages: {
@@ -133,14 +128,14 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
             await ports.leavePreview(work.words);
             await sendOffer(tools, ports, work, receipts);
           }
-          return { ...factsOf(work), state: 'offered' };
+          return { ...saleFacts(work), state: 'offered' };
         },
       },
       offered: {
         waitsFor: 'consumer',
         step: async (work) => {
           const outcome = await endOf(tools, BigInt(work.offerId), keysOf(work.pseudonymIndex).account);
-          return outcome && { ...factsOf(work), state: 'ended', outcome };
+          return outcome && { ...saleFacts(work), state: 'ended', outcome };
         },
       },
       ended: { waitsFor: 'nobody' },

@@ -1,7 +1,7 @@
 /** Ends the offers of a deleted dataset. An offer that is sold runs to its end, because the storage nodes deliver it without the owner. */
 import type { Hex } from '../../../base/bytes.ts';
 import type { MarketOutcome, TradeOffer } from '../../../sharing/trade/market.ts';
-import { type SaleWork, saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
+import { type SaleWork, saleDocument, saleFacts, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { endOf } from '../../../sharing/trade/tools.ts';
 import { bring } from '../../../sharing/workflow.ts';
 import type { Participant } from '../home/participant.ts';
@@ -25,7 +25,7 @@ export async function withdrawOffers(participant: Participant, datasetId: Hex, p
 /** Brings the record of one offer up to date. Returns whether the offer has ended. */
 export async function withdrawSale(participant: Participant, sale: SaleWork, signal: AbortSignal): Promise<boolean> {
   const { documents, trade } = participant;
-  const { version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, listed } = sale;
+  const { offerId, pseudonymIndex } = sale;
   await finishSending(participant, `offer-${offerId}`, signal);
   const offer = await trade.offer(BigInt(offerId));
   if (offer === null) {
@@ -33,16 +33,7 @@ export async function withdrawSale(participant: Participant, sale: SaleWork, sig
     return isDraft(sale);
   }
   const outcome = await withdraw(participant, offer, pseudonymIndex);
-  const facts = {
-    version,
-    offerId,
-    requestId,
-    datasetId,
-    pseudonymIndex,
-    positions,
-    ...(preview && { preview }),
-    ...(listed && { listed }),
-  };
+  const facts = saleFacts(sale);
   const next: SaleWork = outcome === undefined ? { ...facts, state: 'offered' } : { ...facts, state: 'ended', outcome };
   if (next.state !== sale.state) await documents.save(saleDocument(offerId), saleWorkSchema, next);
   return outcome !== undefined;
