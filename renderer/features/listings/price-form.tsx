@@ -4,16 +4,19 @@ import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts'
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { Admitted, OwnListingView } from '../../../core/operations/listings.ts';
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
-import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import { type RequirementSlot, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import { Checkbox, Query, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import styles from '../feeds/feeds.module.css';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { PreviewChoice } from '../previews/preview-choice.tsx';
+import { type Bound, boundsOf, readBound, type TypedBounds, typedBound, withBounds } from './bounds.ts';
 import { useClauses } from './facts.tsx';
-import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from './fields.tsx';
+import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields, useProblem } from './fields.tsx';
 import { typedCoins, weiOf } from './typed.ts';
 
 interface PriceFormProps {
@@ -36,15 +39,19 @@ export function PriceForm({ dataset: { datasetId, name }, listed, onClose }: Pri
   const [checkOnDelivery, setCheck] = useState(listed?.priced.everyReading === false);
   const [preview, setPreview] = useState<PreviewLevel | null>(listed?.priced.preview ?? null);
   const [leftOut, setLeftOut] = useState<readonly number[]>([]);
+  const [typed, setTyped] = useState<PromisesProps['typed']>({});
   const offered = listed?.priced.conditions ?? suggested.data?.conditions;
+  const slots = (offered?.slots ?? [])
+    .map((slot, place) => withBounds(slot, typed[place] ?? {}, decimalMarkOf(language)))
+    .filter((_, place) => !leftOut.includes(place));
   const price = weiOf(typedPrice, language);
   const publish =
-    price === null || offered === undefined || title.trim() === ''
+    price === null || offered === undefined || title.trim() === '' || !slots.every((slot) => slot !== null)
       ? null
       : () =>
           adding.run({
             ...{ datasetId, title, description, price, admits, checkOnDelivery, keywords: keywordsOf(keywords) },
-            conditions: { ...offered, slots: offered.slots.filter((_, place) => !leftOut.includes(place)) },
+            conditions: { ...offered, slots },
             ...(preview !== null && { preview }),
           });
   return (
@@ -64,7 +71,7 @@ export function PriceForm({ dataset: { datasetId, name }, listed, onClose }: Pri
       {offered === undefined ? (
         <Query result={suggested}>{() => null}</Query>
       ) : (
-        <Promises words={offered} leftOut={leftOut} onChange={setLeftOut} />
+        <Promises words={offered} leftOut={leftOut} onChange={setLeftOut} typed={typed} onType={setTyped} />
       )}
       <PreviewChoice datasetId={datasetId} level={preview} onChange={setPreview} />
       <Disclosure title={t('more')}>
@@ -83,12 +90,33 @@ interface PromisesProps {
   /** The places of the columns about which the owner promises nothing. */
   readonly leftOut: readonly number[];
   readonly onChange: (leftOut: readonly number[]) => void;
+  /** The changed bounds, by the place of their column. */
+  readonly typed: Readonly<Record<number, TypedBounds>>;
+  readonly onType: (typed: PromisesProps['typed']) => void;
 }
 
-function Promises({ words, leftOut, onChange }: PromisesProps) {
+const boundLabels = { least: 'column.low', greatest: 'column.high', values: 'column.values' } as const;
+
+function Promises({ words, leftOut, onChange, typed, onType }: PromisesProps) {
   const t = useTexts('listings');
+  const ofFeeds = useTexts('feeds');
+  const mark = decimalMarkOf(useLanguage());
   const clausesOf = useClauses();
+  const problemOf = useProblem();
   const isLast = leftOut.length === words.slots.length - 1;
+  const field = (slot: RequirementSlot, place: number, bound: Bound) => {
+    const changed = typed[place]?.[bound];
+    return (
+      <TextField
+        key={bound}
+        label={ofFeeds(boundLabels[bound])}
+        value={changed ?? typedBound(slot, bound, mark)}
+        maxLength={100}
+        onChange={(value) => onType({ ...typed, [place]: { ...typed[place], [bound]: value } })}
+        problem={problemOf(readBound(bound, changed ?? '', mark), bound === 'values' ? 'whole' : 'number')}
+      />
+    );
+  };
   return (
     <Stack gap={2}>
       <div>
@@ -98,15 +126,21 @@ function Promises({ words, leftOut, onChange }: PromisesProps) {
         </Text>
       </div>
       {[...words.slots.entries()].map(([place, slot]) => (
-        <Checkbox
-          key={place}
-          isSelected={!leftOut.includes(place)}
-          isDisabled={isLast && !leftOut.includes(place)}
-          onChange={(isTicked) => onChange(isTicked ? leftOut.filter((other) => other !== place) : [...leftOut, place])}
-          help={clausesOf({ ...words, slots: [slot] }).join(', ')}
-        >
-          {slot.asks}
-        </Checkbox>
+        <fieldset key={place} aria-label={slot.asks} className={styles.series}>
+          <Checkbox
+            isSelected={!leftOut.includes(place)}
+            isDisabled={isLast && !leftOut.includes(place)}
+            onChange={(isTicked) => onChange(isTicked ? leftOut.filter((other) => other !== place) : [...leftOut, place])}
+            help={clausesOf({ ...words, slots: [withBounds(slot, typed[place] ?? {}, mark) ?? slot] }).join(', ')}
+          >
+            {slot.asks}
+          </Checkbox>
+          {!leftOut.includes(place) && (
+            <div className={styles.column}>
+              <Fields narrow>{boundsOf(slot).map((bound) => field(slot, place, bound))}</Fields>
+            </div>
+          )}
+        </fieldset>
       ))}
     </Stack>
   );

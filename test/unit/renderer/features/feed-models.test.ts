@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type ColumnDraft, emptyFeed, plannedChoice, withRanges } from '../../../../renderer/features/feeds/feed-draft.ts';
 import { withoutShortGaps } from '../../../../renderer/features/feeds/short-gaps.ts';
 import { telegrafConfiguration } from '../../../../renderer/features/feeds/telegraf.ts';
+import { typedBound, withBounds } from '../../../../renderer/features/listings/bounds.ts';
 import { endOf, typedCoins, typedDay, weiOf } from '../../../../renderer/features/listings/typed.ts';
 import { periodsBetween, suggestedBudget } from '../../../../renderer/features/subscriptions/budget.ts';
 import { routePart, textOfPart } from '../../../../renderer/model/route-part.ts';
@@ -69,4 +70,19 @@ test('any name or link fits into one segment of a route', () => {
   expect(texts.map(routePart).filter((part) => /[/%?#]/.test(part))).toEqual([]);
   expect(texts.map((text) => textOfPart(routePart(text)))).toEqual(texts);
   expect(textOfPart('~E0')).toBeNull();
+});
+
+test('a typed bound replaces only its own claim, and an empty one promises nothing', () => {
+  const other = { fact: 'least', atMost: '5' };
+  const claims = [other, { fact: 'least', atLeast: '0.5' }, { fact: 'values', atLeast: '10' }];
+  const slot = { asks: 'heat', kind: 'number' as const, unit: '', claims };
+  expect(typedBound(slot, 'least', ',')).toBe('0,5');
+  expect(withBounds(slot, {}, ',')).toEqual(slot);
+  expect(withBounds(slot, { least: '-1,5', greatest: '9', values: '' }, ',')?.claims).toEqual([
+    other,
+    { fact: 'least', atLeast: '-1.5' },
+    { fact: 'greatest', atMost: '9' },
+  ]);
+  expect(withBounds(slot, { greatest: '1.000' }, ',')).toBeNull();
+  expect(slot.claims).toHaveLength(3);
 });
