@@ -404,6 +404,8 @@ export const contract = {
     ),
     task: { cancellable: false },
   },
+  /** The delegate reads the source, and the dataset lands in the profile's vault. `pseudonymIndex` is one of the profile's. */
+  ...ofMember('delegate', ['source.import']),
   'feed.plan': ofDelegate('feed.plan', ownFeedChoice, operations['feed.plan'].response),
   'feed.add': ofDelegate('feed.add', ownFeedChoice, feedView),
   /** With `into`, these two channels show a dialog first. The answer is null if the user cancels. */

@@ -122,6 +122,8 @@ export const feedOperations = {
       fromMs: z.int(),
       toMs: z.int(),
       columns: z.array(columnChoice).optional(),
+      /** The intervals count from `fromMs`. */
+      every: feedChoice.shape.every,
       datasetName: z.string().optional(),
       pseudonymIndex: z.int().min(0),
     }),

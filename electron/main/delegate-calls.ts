@@ -1,6 +1,7 @@
 /**
  * Answers the window's calls about sources, feeds and subscriptions, which go to the active profile's delegate.
  * This module adds the paths from dialogs, and gives the delegate the coins that a call commits it to.
+ * It also carries the table of `source.import` from the delegate to the profile's vault, in memory.
  */
 
 import { AppError } from '../../core/base/app-error.ts';
@@ -45,6 +46,10 @@ export async function askDelegate(
   const complete = await withPaths(ports, name, request);
   if (complete === null) return null;
   const delegate = await delegates.of(profile);
+  if (name === 'source.import') {
+    const table = await ports.ask(delegate, 'tableOfStretch', request, context);
+    return ports.ask(await ports.vaultOf(profile), 'addStretch', { request, table }, context);
+  }
   // A folder's files are read with the presets that the user has saved in the profile.
   if (name === 'source.add' && request.url === null)
     await ports.ask(delegate, 'savePresets', await ports.ask(await ports.vaultOf(profile), 'presets', {}, context), context);

@@ -392,6 +392,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'source.series': { name },
   'source.recent': { name, series: [], spanMs: 1000, steps: 1 },
   'source.remove': { name },
+  'source.import': { name, fromMs: 0, toMs: 1, pseudonymIndex: 0 },
   'feed.plan': feed,
   'feed.add': feed,
   'feed.change': { name },

@@ -72,6 +72,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'source show': ['source.get', 'source.series'],
   'source token': ['source.renewToken'],
   'source remove': ['source.remove'],
+  'source import': ['source.import'],
   'feed add': ['feed.add', 'feed.plan'],
   'feed change': ['feed.change'],
   'feed list': ['feed.list'],

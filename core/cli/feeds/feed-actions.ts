@@ -5,6 +5,7 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FeedPeriodView, FeedPlanView, FeedView } from '../../operations/feeds.ts';
 import { addressArgument, argumentInvalid, formatCoins, parseCoins, timeArgument, wholeNumber } from '../arguments.ts';
+import { everyOf } from '../datasets/cut-action.ts';
 import { addEntries, addResult, print, printFields, tell, warn } from '../output.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
 import { claimWords, slotName } from '../trades/trade-words.ts';
@@ -88,13 +89,13 @@ export async function approve(name: string, buyer: string, options: HomeOptions 
 
 export async function importStretch(
   source: string,
-  options: Pick<AddOptions, keyof HomeOptions | 'unit' | 'pseudonym'> &
+  options: Pick<AddOptions, keyof HomeOptions | 'unit' | 'pseudonym' | 'every' | 'take'> &
     Record<'from' | 'to', string> & { columns?: string[]; name?: string },
 ): Promise<void> {
   const [fromMs, toMs] = [timeArgument(options.from, '--from', 'start').atMs, timeArgument(options.to, '--to', 'start').atMs];
   if (fromMs >= toMs) throw argumentInvalid('--to must lie after --from. A date alone means the start of that day');
   if (options.unit !== undefined && options.columns === undefined) throw argumentInvalid('--unit needs --columns');
-  const asked = { name: nameOf(source), fromMs, toMs, datasetName: options.name || undefined };
+  const asked = { name: nameOf(source), fromMs, toMs, every: everyOf(options), datasetName: options.name || undefined };
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
   const { datasetId, name, rows, columns, rounded } = await withMember(options, async (call) => {
     const chosen = options.columns && (await columnsOf(call, source, options.columns, options.unit));

@@ -74,6 +74,8 @@ export function addSourceImportCommand(source: Command): void {
     .requiredOption('--from <time>', 'the start of the stretch')
     .requiredOption('--to <time>', 'the end of the stretch, which is left out');
   withColumns(command, '--columns', 'the series (default: all)')
+    .option('--every <length>', 'make one row for each interval, such as 10s')
+    .option('--take <which>', 'the value of an interval: mean, min, max or last')
     .option('--name <name>', 'name of the dataset')
     .option('--pseudonym <index>', 'the pseudonym that owns the dataset', '0')
     .action(async (name, options) => (await actions()).importStretch(name, options));

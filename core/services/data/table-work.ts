@@ -47,7 +47,7 @@ const keyed = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4
 const input = z.union([path, keyed]);
 const inputs = z.union([input, z.array(input).min(1).max(10_000)]);
 const proved = z.custom<ProvedStatement>((value) => provedStatementSchema.safeParse(value).success);
-const madeTable = z.object({
+export const madeTable = z.object({
   columns: z.array(columnShape).max(1024),
   rows: z.int().positive(),
   cells: z.array(z.union([z.instanceof(BigInt64Array), z.array(z.string())])).max(1024),

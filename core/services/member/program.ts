@@ -4,6 +4,7 @@
  */
 
 import { isAppError } from '../../base/app-error.ts';
+import type { JournalReader } from '../../dataset/readings/readings.ts';
 import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
 import { isDroppedFromKeys } from '../ceremony/member.ts';
@@ -38,6 +39,8 @@ import { Matcher } from './trade/matcher.ts';
 export interface MemberProgram {
   readonly member: Member;
   readonly call: Call;
+  /** Opens the journal of a source for reading. */
+  journalOf(source: string): Promise<JournalReader>;
   /** Starts the background work. Without it, the program does only what its calls ask for. */
   begin(): Promise<void>;
   /** Pauses the background work that has this task id. */
@@ -77,6 +80,7 @@ export async function openProgram(
   return {
     member,
     call: await callOf(member, { ...watched.answers, ...standing.answers }, watched, chainWatch),
+    journalOf: standing.journalOf,
     async begin() {
       // Opening the tables cleans up the dataset folders after a crash. That must finish before any job uses those folders.
       await participant.tables;

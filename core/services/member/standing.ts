@@ -9,13 +9,14 @@ import { sourceOperations } from '../../operations/sources.ts';
 import { subscriptionOperations } from '../../operations/subscriptions.ts';
 import type { Answers, Member } from './member.ts';
 import type { OnFault, Part } from './part.ts';
+import type { Sources } from './sources/sources.ts';
 
 type Running = Pick<Part<never>, 'begin' | 'close'>;
 
 export function openStanding(
   member: Member,
   onFault: OnFault,
-): Part<'listing.' | 'order.' | 'source.' | 'feed.' | 'subscription.' | 'delegate.'> {
+): Part<'listing.' | 'order.' | 'source.' | 'feed.' | 'subscription.' | 'delegate.'> & Pick<Sources, 'journalOf'> {
   const all: (() => Promise<Running>)[] = [];
   const opened: Promise<Running>[] = [];
   const lazily = <Opened extends Running>(open: () => Promise<Opened>) => {
@@ -45,6 +46,7 @@ export function openStanding(
       ...answeredBy(subscriptionOperations, subscriptions),
       ...answeredBy(delegateOperations, delegates),
     },
+    journalOf: async (name) => (await sources()).journalOf(name),
     async begin() {
       // All parts are open before any begins, because a feed tells its source what it still needs, and supplies its listing.
       for (const part of await Promise.allSettled(all.map((get) => get())))

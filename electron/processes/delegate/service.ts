@@ -54,6 +54,11 @@ function serve(program: MemberProgram, machine: SampleMachine | undefined): Star
         for (const preset of presets) await savePreset(participant.documents, preset);
         return {};
       },
+      tableOfStretch: async (value: unknown) => {
+        const request = operations['source.import'].request.parse(value);
+        const { fitForMessage, tableOfStretch } = await import('../../../core/services/member/feeds/importing.ts');
+        return fitForMessage(await tableOfStretch(await program.journalOf(request.name), request));
+      },
       setUpSample: async (price: unknown, { signal }: CallContext) => {
         await machine?.setUp({ price: wei.parse(price), pseudonymIndex }, signal);
         return {};

@@ -11,6 +11,7 @@ import { say } from '../../../core/base/sentence.ts';
 import { shortName, wei } from '../../../core/operations/shapes.ts';
 import { type OperationName, operations } from '../../../core/operations/table.ts';
 import { tablePlace } from '../../../core/operations/tables.ts';
+import { madeTable } from '../../../core/services/data/table-work.ts';
 import type { CallContext, Link } from '../../../core/services/hosting/link.ts';
 import type { Agenda } from '../../../core/services/member/agenda/agenda.ts';
 import { roleNames } from '../../../core/services/member/answers/identity.ts';
@@ -70,6 +71,11 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
       }),
       leaveReadings: () => leaveReadings(participant, agenda, () => connected(surroundings, 'data')),
       presets: () => importPresets(participant.documents),
+      addStretch: async (value: unknown, { signal }: CallContext) => {
+        const { request, table } = z.strictObject({ request: operations['source.import'].request, table: madeTable }).parse(value);
+        const { addStretch } = await import('../../../core/services/member/feeds/importing.ts');
+        return addStretch(member, request, table, signal);
+      },
       grantDelegate: async (value: unknown) => {
         const { name, coins } = z.strictObject({ name: shortName, coins: wei }).parse(value);
         const { grantDelegate } = await import('../../../core/services/member/delegates/creation.ts');

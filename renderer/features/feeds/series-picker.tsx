@@ -1,16 +1,21 @@
 /** Lets an owner tick the series of a feed, name them, and promise a range for each. */
 import { useState } from 'react';
 import { readNumber } from '../../../core/dataset/typed/numbers.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { SourceSeriesView } from '../../../core/operations/sources.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
+import { localDecimal } from '../../model/figures.ts';
 import { Checkbox, Pager, Query, SearchField, Stack, Text, TextField, usePage } from '../../ui/index.ts';
 import { Fields, useProblem } from '../listings/fields.tsx';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 import type { ColumnDraft } from './feed-draft.ts';
 import styles from './feeds.module.css';
-import { lastValueText } from './source-detail.tsx';
 
 const SERIES_SHOWN = 8;
+
+export function lastValueText({ kind, last, unit }: SourceSeriesView, language: string): string {
+  return kind === 'number' ? `${localDecimal(last, language)} ${unitForPeople(unit ?? '')}`.trim() : last;
+}
 
 interface PickerProps {
   readonly source: string;

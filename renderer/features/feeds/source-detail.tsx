@@ -1,11 +1,10 @@
 /** The detail pane of a source: how a machine reaches it, and what has arrived. */
 import { Plus } from 'lucide-react';
 import { useState } from 'react';
-import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
-import type { SourceSeriesView, SourceView } from '../../../core/operations/sources.ts';
+import type { SourceView } from '../../../core/operations/sources.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
-import { localDecimal, localDuration } from '../../model/figures.ts';
+import { localDuration } from '../../model/figures.ts';
 import { routePart } from '../../model/route-part.ts';
 import {
   Button,
@@ -32,14 +31,12 @@ import {
 import shared from '../listings/listings.module.css';
 import type { AddedSource } from './add-source.tsx';
 import styles from './feeds.module.css';
+import { MakeDataset } from './make-dataset.tsx';
+import { lastValueText } from './series-picker.tsx';
 import { telegrafConfiguration } from './telegraf.ts';
 
 /** Readings arrive without an event. */
 export const SOURCE_REFRESH_MS = 3000;
-
-export function lastValueText({ kind, last, unit }: SourceSeriesView, language: string): string {
-  return kind === 'number' ? `${localDecimal(last, language)} ${unitForPeople(unit ?? '')}`.trim() : last;
-}
 
 interface DetailProps {
   readonly source: SourceView;
@@ -53,7 +50,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
   const t = useTexts('feeds');
   const inWords = useSaid();
   const language = useLanguage();
-  const [open, setOpen] = useState<'renew' | 'remove' | null>(null);
+  const [open, setOpen] = useState<'renew' | 'remove' | 'dataset' | null>(null);
   const { name, kind, state, series, setAside } = source;
   const steps = {
     renew: () => call('source.renewToken', { name }).then(onToken),
@@ -67,6 +64,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
           {t('new')}
         </LinkButton>
       )}
+      {series > 0 && <Button onPress={() => setOpen('dataset')}>{t('dataset')}</Button>}
       <Menu
         label={t('source.more')}
         items={offered.map((id) => ({ id, label: t(`source.${id}`), danger: id === 'remove', onAction: () => setOpen(id) }))}
@@ -89,6 +87,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
         <Facts source={source} />
         {series > 0 && <Series name={name} />}
       </Stack>
+      {open === 'dataset' && <MakeDataset source={source} onClose={() => setOpen(null)} />}
       {offered.map((step) => (
         <ConfirmDialog
           key={step}

@@ -23,6 +23,11 @@ export function typedDay(ms: number): string {
   return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
 }
 
+/** Reads a start in this computer's zone. */
+export function readBeginning(typed: string) {
+  return readTime(typed, 'start', Zone.named(localZone()) ?? undefined);
+}
+
 /** Reads an end in this computer's zone. A day ends at its last midnight. */
 export function readEnd(typed: string) {
   return readTime(typed, 'end', Zone.named(localZone()) ?? undefined);

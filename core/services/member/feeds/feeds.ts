@@ -6,7 +6,6 @@ import { say } from '../../../base/sentence.ts';
 import type { FeedChoice, FeedView, feedOperations } from '../../../operations/feeds.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import { listingIdOf } from '../../../sharing/listings/listing.ts';
-import { datasetGet } from '../answers/datasets.ts';
 import { keepTerms } from '../catalogue/terms-of-use.ts';
 import { keptListing, newestOf } from '../listings/own.ts';
 import { unknownListing } from '../listings/reading.ts';
@@ -17,7 +16,7 @@ import type { Sources } from '../sources/sources.ts';
 import { requireUpgraded } from '../trade/tools.ts';
 import { columnsOf, invalidChoice } from './choice.ts';
 import { Feed, type FeedPorts } from './feed.ts';
-import { importStretch } from './importing.ts';
+import { addStretch, tableOfStretch } from './importing.ts';
 import { lostColumn, publishFeed, removeExample } from './listing.ts';
 import { type Plan, planFeed, requireRoom } from './plan.ts';
 import { feedDocument, feedSchema, periodsKept, type StoredFeed } from './stored.ts';
@@ -67,10 +66,7 @@ class Feeds implements Part<Operation> {
     },
     'source.import': async (asked, { signal }) => {
       const { member, sources } = this.#ports;
-      const { datasetId } = await importStretch(member.participant, await sources.journalOf(asked.name), asked, signal);
-      member.changed('datasets');
-      const { columns } = await (await member.participant.tables).document(datasetId);
-      return { ...(await datasetGet(member, datasetId)), rounded: columns.flatMap(({ rounded, title }) => (rounded ? title : [])) };
+      return addStretch(member, asked, await tableOfStretch(await sources.journalOf(asked.name), asked), signal);
     },
   };
 

@@ -1,0 +1,123 @@
+/** The dialog that makes an ordinary dataset from a stretch of a source's readings. */
+import { useState } from 'react';
+import { useLocation } from 'wouter';
+import { type Take, takes } from '../../../core/dataset/table/cut-choice.ts';
+import type { SourceView } from '../../../core/operations/sources.ts';
+import { useCall, useTask } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { localDuration } from '../../model/figures.ts';
+import { Select, shortHex, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { Fields, useProblem } from '../listings/fields.tsx';
+import { endOf, localZone, readBeginning, readEnd, typedDay } from '../listings/typed.ts';
+import { type ColumnDraft, columnChoiceOf } from './feed-draft.ts';
+import { SeriesPicker } from './series-picker.tsx';
+
+const rowsMs = [1000, 10_000, 60_000, 300_000, 900_000, 3_600_000];
+
+interface Stretch {
+  readonly from: string;
+  readonly to: string;
+  /** 0 keeps the readings as they came. */
+  readonly everyMs: number;
+  readonly take: Take;
+}
+
+export function MakeDataset({ source, onClose }: { readonly source: SourceView; readonly onClose: () => void }) {
+  const t = useTexts('feeds');
+  const ofDatasets = useTexts('datasets');
+  const [, navigate] = useLocation();
+  const importing = useTask('source.import');
+  const pseudonyms = useCall('identity.get', {}).data?.pseudonyms ?? [];
+  const [pseudonym, setPseudonym] = useState('0');
+  const [name, setName] = useState('');
+  const [columns, setColumns] = useState<readonly ColumnDraft[]>([]);
+  const [stretch, setStretch] = useState<Stretch>(() => ({
+    ...{ from: typedDay(source.firstMs ?? Date.now()), to: typedDay(source.lastMs ?? Date.now()) },
+    ...{ everyMs: 0, take: 'mean' },
+  }));
+  const range = rangeOf(stretch);
+  const make = async (times: NonNullable<typeof range>) => {
+    const { datasetId, rounded } = await importing.run({
+      ...{ ...times, name: source.name, pseudonymIndex: Number(pseudonym) },
+      ...(columns.length > 0 && { columns: columns.map(columnChoiceOf) }),
+      ...(stretch.everyMs > 0 && { every: { ms: stretch.everyMs, take: stretch.take } }),
+      ...(name.trim() !== '' && { datasetName: name.trim() }),
+    });
+    if (rounded.length > 0) toast({ text: t('dataset.rounded', { titles: rounded.join(', ') }), stays: true });
+    navigate(`/datasets/${datasetId}`);
+  };
+  return (
+    <DecisionDialog title={t('dataset')} confirmLabel={t('dataset.confirm')} onConfirm={range && (() => make(range))} onClose={onClose}>
+      {importing.running && <TaskProgress task={importing} />}
+      <TextField label={t('name')} value={name} onChange={setName} maxLength={200} help={t('dataset.name.help')} />
+      <StretchFields stretch={stretch} onChange={(changed) => setStretch({ ...stretch, ...changed })} />
+      {pseudonyms.length > 1 && (
+        <Select
+          label={ofDatasets('naming.pseudonym')}
+          value={pseudonym}
+          onChange={setPseudonym}
+          help={ofDatasets('naming.pseudonym-help')}
+          options={pseudonyms.map(({ index, address }) => ({ id: String(index), label: shortHex(address) }))}
+        />
+      )}
+      <div>
+        <Text strong>{t('series')}</Text>
+        <Text size="small" tone="quiet">
+          {t('dataset.series')}
+        </Text>
+        <SeriesPicker source={source.name} columns={columns} onChange={setColumns} taken={[]} />
+      </div>
+    </DecisionDialog>
+  );
+}
+
+/** Returns null if a time is unclear, or if the end is not after the start. */
+function rangeOf({ from, to }: Stretch) {
+  const [start, toMs] = [readBeginning(from), endOf(to)];
+  return start.ok && toMs !== null && start.value.atMs < toMs ? { fromMs: start.value.atMs, toMs } : null;
+}
+
+function StretchFields({ stretch, onChange }: { readonly stretch: Stretch; readonly onChange: (changed: Partial<Stretch>) => void }) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  const problemOf = useProblem();
+  const { from, to, everyMs, take } = stretch;
+  const [start, end] = [readBeginning(from), readEnd(to)];
+  return (
+    <Fields>
+      <TextField
+        label={t('dataset.from')}
+        value={from}
+        onChange={(typed) => onChange({ from: typed })}
+        help={t('dataset.from.help', { zone: localZone() })}
+        problem={problemOf(start, 'day')}
+      />
+      <TextField
+        label={t('dataset.to')}
+        value={to}
+        onChange={(typed) => onChange({ to: typed })}
+        help={t('dataset.to.help')}
+        problem={start.ok && end.ok && rangeOf(stretch) === null ? t('dataset.to.early') : problemOf(end, 'day')}
+      />
+      <Select
+        label={ofListings('rows')}
+        value={String(everyMs)}
+        onChange={(id) => onChange({ everyMs: Number(id) })}
+        options={[
+          { id: '0', label: ofListings('rows.all') },
+          ...rowsMs.map((ms) => ({ id: String(ms), label: t('rows.every', { every: localDuration(ms, language) }) })),
+        ]}
+      />
+      {everyMs > 0 && (
+        <Select
+          label={t('take')}
+          value={take}
+          onChange={(id) => onChange({ take: takes.find((each) => each === id) ?? take })}
+          options={takes.map((id) => ({ id, label: ofListings(`take.${id}`) }))}
+        />
+      )}
+    </Fields>
+  );
+}
