@@ -262,7 +262,7 @@ export class Agenda {
 
   async #settle(item: Item, ran: Job, end: RunEnd): Promise<RunEnd> {
     const { state, againMs } = verdictOf(end, item.tries);
-    const dueAt = end.kind === 'waits' ? end.dueAt : null;
+    const dueAt = 'dueAt' in end ? end.dueAt : null;
     item.run = undefined;
     item.rest = { state: state === 'gone' ? 'waiting-for-other' : state, sinceMs: this.#ports.clock.nowMs(), againMs, dueAt };
     item.tries = end.kind === 'error' ? item.tries + 1 : 0;

@@ -17,8 +17,14 @@ const changingErrors = ['CHAIN_FEE_TOO_HIGH', 'CHAIN_ACCOUNT_IN_USE'];
 /** A failed job runs again when the user retries it or the program restarts. If money is locked, the agenda retries it too. */
 export type JobState = 'running' | 'waiting-for-network' | 'waiting-for-other' | 'failed' | 'paused';
 
-/** `done`: no automatic step is left. `waits`: another party must act before `dueAt`, a time of the chain. It is null if unknown or past. */
-export type Outcome = { readonly kind: 'done' } | { readonly kind: 'waits'; readonly dueAt: number | null };
+/**
+ * `done`: no automatic step is left. `waits`: another party must act before `dueAt`, a time of the chain. It is null if unknown or past.
+ * `sleeps`: nothing can be done before `dueAt`.
+ */
+export type Outcome =
+  | { readonly kind: 'done' }
+  | { readonly kind: 'waits'; readonly dueAt: number | null }
+  | { readonly kind: 'sleeps'; readonly dueAt: number };
 export type RunEnd = Outcome | { readonly kind: 'error'; readonly error: unknown };
 
 /** `gone` means that the job is finished. `againMs` is the time until the next run, or null if only the user starts one. */
@@ -31,6 +37,7 @@ interface Verdict {
 export function verdictOf(end: RunEnd, tries: number): Verdict {
   if (end.kind === 'done') return { state: 'gone', againMs: null };
   if (end.kind === 'waits') return { state: 'waiting-for-other', againMs: end.dueAt === null ? LOOK_MS : LOOK_LATE_MS };
+  if (end.kind === 'sleeps') return { state: 'waiting-for-other', againMs: Infinity };
   if (isCancelled(end.error)) return { state: 'paused', againMs: null };
   const againMs = Math.min(RETRY_MS.first * 2 ** Math.min(tries, 10), RETRY_MS.most);
   // Without a retry, an offer could miss its deadline, and the owner would lose the deposit.

@@ -90,7 +90,10 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
   if (left.length === 0) return { kind: 'done' };
   const now = Number(await trade.timeSeconds());
   const pause = Math.min(Math.max(Math.floor(ageMs / 1000), PAUSE_SECONDS.least), PAUSE_SECONDS.most);
-  return { kind: 'waits', dueAt: Math.min(now + pause, ...left.flatMap(({ until }) => (until !== null && until > now ? until : []))) };
+  const ends = left.flatMap(({ until }) => (until !== null && until > now ? until : []));
+  // A feed has hundreds of such deletions, and nobody waits for them. So it does not ask whether a node lets go early.
+  if (deletion.ofFeed && ends.length === left.length) return { kind: 'sleeps', dueAt: Math.min(...ends) };
+  return { kind: 'waits', dueAt: Math.min(now + pause, ...ends) };
 }
 
 /** Stops the work on the dataset, and removes its files and documents. Works offline. */

@@ -55,6 +55,12 @@ describe('a job is due', () => {
     expect(isDue(waiting, { ...now, ms: 129_000 })).toBe(true);
   });
 
+  it('only after its deadline, if it sleeps', () => {
+    const asleep = { ...waiting, againMs: verdictOf({ kind: 'sleeps', dueAt: 500 }, 0).againMs };
+    expect(isDue(asleep, { ...now, ms: 29 * 86_400_000 })).toBe(false);
+    expect(isDue(asleep, { ...now, seconds: 501 })).toBe(true);
+  });
+
   it('when it waits for the network, and the chain answers again', () => {
     expect(isDue({ ...waiting, state: 'waiting-for-network' }, { ...now, isBackOnline: true })).toBe(true);
   });
