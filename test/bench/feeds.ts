@@ -28,14 +28,14 @@ const GRACE_SECONDS = 1;
 const REST_SECONDS = 65;
 for (const [name, row] of Object.entries(rows)) if (only.includes(name)) await row();
 
-/** Sells hours of four series at 1 Hz, first to one subscriber and then to two. The first hour of each subscriber is not counted. */
+/** Sells hours of four series at 1 Hz, first to one subscriber and then to two. Takes the median of three hours, after a first one. */
 async function delivery(): Promise<void> {
   const market = await startMarket(mkdtempSync(join(tmpdir(), 'vouchsafe-bench-feeds-')));
   const { owner, write, addFeed } = await ownerWithSource(market);
   const seller = await running(owner);
   const programs = [seller];
   try {
-    const firstMs = (Math.floor(Date.now() / HOUR_MS) - 8) * HOUR_MS;
+    const firstMs = (Math.floor(Date.now() / HOUR_MS) - 12) * HOUR_MS;
     let open = 0;
     await write(hourOfLines(firstMs, 1));
     const link = await addFeed(firstMs);
@@ -55,8 +55,13 @@ async function delivery(): Promise<void> {
       await delay(2000);
       return { wall, processor: usageOf(seller).seconds - before };
     };
-    const secondOfTwo = () => subscribe().then(closeHour).then(closeHour);
-    const [one, two] = [await secondOfTwo(), await secondOfTwo()];
+    const withOneMore = async () => {
+      await subscribe().then(closeHour);
+      const hours = [await closeHour(), await closeHour(), await closeHour()];
+      const median = (key: 'wall' | 'processor') => hours.map((hour) => hour[key]).sort((left, right) => left - right)[1] as number;
+      return { wall: median('wall'), processor: median('processor') };
+    };
+    const [one, two] = [await withOneMore(), await withOneMore()];
     result("Each further subscriber, in the owner's processor time", `${(two.processor - one.processor).toFixed(1)} s`, '3 s');
     await delay(REST_SECONDS * 1000);
     const before = usageOf(seller).seconds;

@@ -131,7 +131,10 @@ export async function startAnvil(): Promise<Service & { readonly url: string }> 
     child.stdout?.on('data', (chunk: Buffer) => {
       text += chunk.toString();
       const port = /Listening on 127\.0\.0\.1:(\d+)/.exec(text)?.[1];
-      if (port !== undefined) resolve(`http://127.0.0.1:${port}`);
+      if (port === undefined) return;
+      // Anvil logs every call. Keeping that would make each call dearer than the one before.
+      child.stdout?.removeAllListeners('data');
+      resolve(`http://127.0.0.1:${port}`);
     });
     child.once('exit', (code) => reject(new Error(`anvil ended with ${code}: ${text}`)));
   });

@@ -57,10 +57,16 @@ try {
     moveClock(STEP * HOUR_MS);
     await scene.wait(STEP * 3600);
     for (let hour = paid - STEP; hour < paid; hour++) await write(hour);
-    await until(`${paid} periods are paid`, async () => (await buyer.call('subscription.get', { subscriptionId })).paid >= paid);
+    // The whole view of a subscription is too dear to be asked for ten times a second.
+    await until(`${paid} periods are paid`, async () => {
+      const { total } = await buyer.call('subscription.periods', { subscriptionId, limit: 0 });
+      const { items } = await buyer.call('subscription.periods', { subscriptionId, offset: Math.max(0, total - paid), limit: 1 });
+      return total >= paid && items[0]?.state === 'paid';
+    });
     marks.push({ paid, ...usage() });
     console.log(marks.at(-1));
   }
+  assert.equal((await buyer.call('subscription.get', { subscriptionId })).paid, marks.at(-1)?.paid);
   const steps = Math.floor(compared / STEP);
   const mark = (place: number) => marks.at(place) as (typeof marks)[number];
   const ratio = (mark(-1).seconds - mark(-1 - steps).seconds) / (mark(1 + steps).seconds - mark(1).seconds);
@@ -84,5 +90,5 @@ function usage() {
   const own = process.cpuUsage(before);
   const seconds = (before.user + before.system - measuring) / 1e6;
   measuring += own.user + own.system;
-  return { seconds, heap: Math.round(process.memoryUsage().heapUsed / 1e6), files: files.length };
+  return { seconds, heap: Math.round(process.memoryUsage().heapUsed / 1e5) / 10, files: files.length };
 }
