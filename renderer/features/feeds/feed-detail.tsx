@@ -52,12 +52,12 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const [tab, setTab] = useState('overview');
-  const { name, state, subscribers, admits } = feed;
+  const { name, state, subscribers } = feed;
   const buyers =
     subscribers.length === 0 ? (
       <Text tone="quiet">{t('subscribers.none')}</Text>
     ) : (
-      <Buyers buyers={subscribers} admits={admits} onDecide={(decision) => call('feed.approve', { name, ...decision })} />
+      <Buyers buyers={subscribers} onDecide={(decision) => call('feed.approve', { name, ...decision })} />
     );
   return (
     <DetailPane title={name} badge={<StateBadge state={state} />} onClose={onClose} actions={state !== 'ended' && <Actions feed={feed} />}>
@@ -150,8 +150,9 @@ function Overview({ feed }: Shown) {
         items={[
           { label: ofListings('price'), value: priceOf(feed.price, cadence) },
           { label: ofListings('admits'), value: ofListings(`admits.${feed.admits}`) },
-          { label: ofListings('link'), value: <ListingLink link={feed.link} /> },
-          { label: t('source'), value: <Link to={sourceRoute(source)}>{source}</Link> },
+          ...(state === 'ended' ? [] : [{ label: ofListings('link'), value: <ListingLink link={feed.link} /> }]),
+          // The source of an ended feed may have been removed.
+          { label: t('source'), value: state === 'ended' ? source : <Link to={sourceRoute(source)}>{source}</Link> },
           { label: ofCatalogue('columns'), value: columns.map(columnName).join(', ') },
           ...facts.cadence(cadence),
           facts.promises(feed.conditions),

@@ -4,7 +4,7 @@ import type { DelegateView } from '../../../core/operations/delegates.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, ConfirmDialog, ErrorPanel, formatCoins, Text } from '../../ui/index.ts';
+import { Button, ConfirmDialog, ErrorPanel, formatCoins, Stack, Text } from '../../ui/index.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
 export function DelegateSettings() {
@@ -37,13 +37,13 @@ function DelegateRow({ delegate: { number, name, balance, workingBalance, obstac
   // A failure is in `fill.error`, which the panel below shows.
   const fillUp = () => void fill.run({ number, workingBalance }).then(onChanged, () => undefined);
   return (
-    <div>
+    <Stack gap={3}>
       <SettingRow
         title={isHere ? t('aside.here') : t('aside.elsewhere', { name })}
         help={t(isHere ? 'aside.here.help' : 'aside.elsewhere.help')}
       >
         <Text>{t('aside.amount', { amount: formatCoins(balance, language) })}</Text>
-        {obstacle !== null && BigInt(balance) < BigInt(workingBalance) && (
+        {obstacle !== null && obstacle.code !== 'DELEGATE_ENDED' && BigInt(balance) < BigInt(workingBalance) && (
           <Button busy={fill.running} onPress={fillUp}>
             {t('aside.fill', { amount: formatCoins(workingBalance, language) })}
           </Button>
@@ -61,6 +61,6 @@ function DelegateRow({ delegate: { number, name, balance, workingBalance, obstac
       >
         <p>{t('aside.end.text')}</p>
       </ConfirmDialog>
-    </div>
+    </Stack>
   );
 }

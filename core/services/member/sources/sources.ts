@@ -150,12 +150,11 @@ class HomeSources implements Sources {
 
   async #remove(name: string): Promise<Record<string, never>> {
     const source = await sourceNamed(this.#documents, name);
-    const [use] = source.uses;
-    if (use !== undefined)
+    if (source.uses.length > 0)
       throw new AppError('SOURCE_IN_USE', {
-        what: say`The feed "${use.feed}" uses this source.`,
+        what: 'A feed uses this source.',
         consequence: 'Nothing was removed.',
-        remedy: 'End that feed first.',
+        remedy: 'End the feeds of this source first.',
       });
     await this.#running.get(source.id)?.child.stop();
     this.#running.delete(source.id);

@@ -1,0 +1,345 @@
+/**
+ * Uses the rarer controls of sources, feeds, subscriptions and delegates in the real window, and ends with the question when quitting.
+ * feeds.test.ts follows the deliveries.
+ */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { request } from 'node:https';
+import { join } from 'node:path';
+import { Wallet } from 'ethers';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
+import { issueCertificate, makeAuthority } from '../../core/adapters/http/certificates/certificate-authority.ts';
+import { freePorts } from '../../core/adapters/system/free-ports.ts';
+import { toHex } from '../../core/base/bytes.ts';
+import { networkOf } from '../../core/cli/network/network-source.ts';
+import { delegateSeed, pseudonymKeys, seedOfPhrase } from '../../core/crypto/key-derivation.ts';
+import { launch, newFolder, picture, type RunningApp } from './app.ts';
+import { ask, until } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { lookAt } from './look.ts';
+import { answered, enterPhrase, secretPage } from './secret-page.ts';
+import { willChoose } from './system-dialogs.ts';
+
+/** The timeout for transactions on a busy machine. */
+const PATIENCE_MS = 60_000;
+const patient = { timeout: PATIENCE_MS };
+const HOUR_MS = 3_600_000;
+const coin = 10n ** 18n;
+const folder = newFolder();
+
+let running: RunningApp;
+let hands: ReturnType<typeof handsAt>;
+const faults: string[] = [];
+
+beforeAll(async () => {
+  // The autostart file must not reach the desktop of the person who runs the test.
+  running = await launch({ environment: { XDG_CONFIG_HOME: folder } });
+  const { window } = running;
+  window.setDefaultTimeout(20_000);
+  hands = handsAt(window);
+  await window.getByRole('button', { name: /^Try with sample data/ }).click();
+  await hands.press('Continue');
+  await hands.press('Set it up');
+  await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: 240_000 });
+});
+afterEach(async ({ task }) => {
+  const { app, window } = running;
+  if (task.result?.state !== 'fail' || window.isClosed()) return;
+  await picture(app, `menus-stopped-${task.name.slice(0, 30).replaceAll(/\W/g, '-')}`);
+  process.stdout.write(`${await window.locator('body').innerText()}\n`);
+  await window.keyboard.press('Escape');
+});
+afterAll(() => running.close());
+
+const look = async (name: string) => void faults.push(...(await lookAt(running, `menus-${name}`)));
+/** Only saves a picture, because `look` takes several seconds. */
+const snap = (name: string) => picture(running.app, `menus-${name}`);
+const see = (text: string) => running.window.getByText(text, { exact: true }).first().waitFor();
+const row = (name: RegExp) => running.window.getByRole('row', { name });
+const waitFor = <Value>(what: string, read: () => Promise<Value>, wanted: (value: Value) => boolean) =>
+  until(what, read, wanted, PATIENCE_MS);
+
+/** Confirms the open dialog, and waits until it has closed. */
+async function confirm(label: string): Promise<void> {
+  await hands.agree(label);
+  await running.window.getByRole('dialog').waitFor({ state: 'detached', ...patient });
+}
+
+async function openSources(): Promise<void> {
+  await hands.open('Feeds');
+  await hands.press('Sources');
+}
+
+async function openSettings(part: string): Promise<void> {
+  await hands.open('Settings');
+  await hands.press(part);
+}
+
+test('a source with TLS takes readings, and only with its newest token', async () => {
+  const { app, window } = running;
+  const [authority, [port]] = [makeAuthority(), await freePorts(1)];
+  const pair = issueCertificate(authority, '127.0.0.1');
+  const write = (token: string) =>
+    new Promise<number | string | undefined>((resolve) => {
+      const options = { method: 'POST', ca: authority.cert, headers: { authorization: `Token ${token}` } };
+      request(`https://127.0.0.1:${port}/api/v2/write`, options, (answer) => resolve(answer.resume().statusCode))
+        .on('error', ({ message }) => resolve(message))
+        .end('press force=12.5');
+    });
+  const configuration = window.getByRole('article', { name: 'Telegraf configuration' });
+  const shownToken = async () => /token = "(.*?)"/.exec(await configuration.innerText())?.[1] ?? '';
+  await openSources();
+  await hands.press('Add a source');
+  await hands.type({ Name: 'Press', Address: `0.0.0.0:${port}` });
+  expect(await window.getByRole('dialog').getByRole('button', { name: 'Add the source' }).isDisabled()).toBe(true);
+  for (const [name, text] of Object.entries({ certificate: pair.cert, key: pair.key })) {
+    writeFileSync(join(folder, `${name}.pem`), text);
+    await willChoose(app, join(folder, `${name}.pem`));
+    await hands.press(`Choose the ${name}`);
+    await window.getByText(`${name}.pem`).waitFor();
+  }
+  await look('add-tls');
+  await confirm('Add the source');
+  expect(await configuration.innerText()).toContain(`https://THIS-COMPUTER:${port}`);
+  const first = await shownToken();
+  await waitFor(
+    'the source',
+    () => write(first),
+    (status) => status === 204,
+  );
+  await see('press.force');
+  await hands.pick('More for this source', 'Replace the token');
+  await snap('replace-token');
+  await confirm('Replace the token');
+  const second = await waitFor('the new token', shownToken, (token) => token !== first);
+  expect([await write(first), await write(second)]).toEqual([401, 204]);
+  await hands.pick('More for this source', 'Remove the source');
+  await confirm('Remove the source');
+  await row(/Press/).waitFor({ state: 'detached' });
+  expect(await write(second)).toMatch(/ECONNREFUSED|ECONNRESET|hang up/);
+});
+
+test('a folder source reads a file', async () => {
+  const { app, window } = running;
+  const files = newFolder();
+  const lines = Array.from({ length: 10 }, (_, at) => `${new Date(Date.now() - (10 - at) * 60_000).toISOString()},${200 + at}.5,${at}`);
+  writeFileSync(join(files, 'oven.csv'), `time,heat,fan\n${lines.join('\n')}\n`);
+  await openSources();
+  await hands.press('Add a source');
+  await hands.type({ Name: 'Oven' });
+  await window.getByText('Reads files that appear or grow.').click();
+  await snap('add-folder');
+  await willChoose(app, files);
+  await confirm('Choose the folder');
+  await see('209.5');
+  await snap('folder');
+  expect(await ask(window, 'source.get', { name: 'Oven' })).toMatchObject({ kind: 'folder', series: 2, readings: 20 });
+});
+
+test("a source's readings become a dataset", async () => {
+  const { window } = running;
+  await hands.press('Make a dataset');
+  await hands.type({ Name: 'Oven readings' });
+  await snap('make-dataset');
+  await confirm('Make the dataset');
+  await window.getByRole('heading', { name: 'Oven readings' }).waitFor();
+  await snap('dataset');
+  expect((await ask(window, 'dataset.list', {})).items).toContainEqual(expect.objectContaining({ name: 'Oven readings', rows: 10 }));
+});
+
+test('an owner changes, extends, pauses and resumes a feed', async () => {
+  const { window } = running;
+  const name = 'Oven heat';
+  const choice = { name, source: 'Oven', price: String(coin), columns: [{ series: 'heat' }], periodSeconds: 3600, between: [] };
+  await ask(window, 'feed.add', { ...choice, checkOnDelivery: true, chart: false, admits: 'all' });
+  await hands.open('Feeds');
+  await hands.choose(/Oven heat/);
+  await hands.pick('More for this feed', 'Change price or terms');
+  await hands.type({ 'Price per period': '0.25' });
+  await snap('change-feed');
+  await confirm('Publish');
+  await see('0.25 coins per hour');
+  await hands.pick('More for this feed', 'Add series');
+  await window.getByRole('dialog').getByText('fan', { exact: true }).click();
+  await snap('add-series');
+  await confirm('Publish');
+  await see('heat, fan');
+  await hands.pick('More for this feed', 'Pause');
+  await row(/Oven heat.*Paused/).waitFor();
+  await snap('paused');
+  await hands.press('Resume');
+  await row(/Oven heat.*Running/).waitFor();
+  expect(await ask(window, 'feed.get', { name })).toMatchObject({ state: 'running', version: 3, price: String(coin / 4n) });
+});
+
+test('a source can be removed only after its feed has ended', async () => {
+  const { window } = running;
+  const askToRemove = async () => {
+    await openSources();
+    await hands.choose(/Oven/);
+    await hands.pick('More for this source', 'Remove the source');
+  };
+  await askToRemove();
+  await hands.agree('Remove the source');
+  await window.getByRole('dialog').getByText('A feed uses this source.').waitFor();
+  await snap('source-in-use');
+  await confirm('Cancel');
+  await hands.open('Feeds');
+  await hands.choose(/Oven heat/);
+  await hands.pick('More for this feed', 'End the feed');
+  await snap('end-feed');
+  await confirm('End the feed');
+  await row(/Oven heat.*Ended/).waitFor();
+  await askToRemove();
+  await confirm('Remove the source');
+  await row(/Oven/).waitFor({ state: 'detached' });
+  await hands.open('Feeds');
+  await hands.choose(/Oven heat/);
+  await snap('ended-feed');
+  expect(await window.getByRole('alert').allInnerTexts()).toEqual([]);
+});
+
+test('a subscriber changes the budget and the end, and stops the subscription', async () => {
+  const { window } = running;
+  const isSample = ({ name }: { readonly name: string }) => name.startsWith('Sample machine');
+  const feeds = await waitFor(
+    'the sample feed',
+    () => ask(window, 'feed.list', {}),
+    (all) => all.some(isSample),
+  );
+  await hands.become('Carl');
+  // It begins in an hour, so nothing is bought during the test.
+  const time = { fromMs: Date.now() + HOUR_MS, untilMs: Date.now() + 24 * HOUR_MS };
+  await ask(window, 'subscription.add', { listing: feeds.find(isSample)?.link ?? '', budget: String(coin), ...time });
+  await hands.open('Subscriptions');
+  await hands.choose(/Sample machine/);
+  await hands.pick('More for this subscription', 'Change budget or end');
+  await hands.type({ Budget: '3', Until: new Date(Date.now() + 120 * HOUR_MS).toISOString().slice(0, 10) });
+  await snap('change-subscription');
+  await confirm('Save');
+  const [changed] = await ask(window, 'subscription.list', {});
+  expect(changed?.budget).toBe(String(3n * coin));
+  expect(changed?.untilMs).toBeGreaterThan(time.untilMs + 48 * HOUR_MS);
+  expect(await ask(window, 'delegate.list', {})).toMatchObject([{ workingBalance: String(4n * coin) }]);
+  await hands.pick('More for this subscription', 'Stop the subscription');
+  await snap('stop-subscription');
+  await confirm('Stop the subscription');
+  await row(/Sample machine.*Stopped/).waitFor();
+  expect(await ask(window, 'delegate.list', {})).toMatchObject([{ workingBalance: String(coin) }]);
+});
+
+async function shownPhrase(): Promise<string> {
+  const showing = ask(running.window, 'profile.showPhrase', {});
+  const page = await secretPage(running.app);
+  const words = await page.getByRole('listitem').allTextContents();
+  await answered(page, () => page.getByRole('button', { name: 'Close' }).last().click());
+  await showing;
+  return words.map((word) => word.replace(/^\d+/, '').trim()).join(' ');
+}
+
+/** Pays most coins of the active profile's delegate to that profile, as if the delegate had spent them. */
+async function emptyDelegate(phrase: string): Promise<void> {
+  const { window, userData } = running;
+  const { network } = await networkOf(join(userData, 'profiles', (await ask(window, 'app.get', {})).activeProfile ?? ''));
+  const [delegate] = await ask(window, 'delegate.list', {});
+  const { account } = pseudonymKeys(delegateSeed(await seedOfPhrase(phrase), 0), 0);
+  const provider = providerOf(network);
+  try {
+    const payment = { to: delegate?.payout ?? '', value: (BigInt(delegate?.balance ?? 0) * 9n) / 10n };
+    await (await new Wallet(toHex(account.privateKey), provider).sendTransaction(payment)).wait();
+  } finally {
+    provider.destroy();
+  }
+}
+
+test('a delegate that has used its top-ups is filled up', async () => {
+  const { window } = running;
+  const phrase = await shownPhrase();
+  const delegate = async () => (await ask(window, 'delegate.list', {}))[0];
+  // The limit is one coin, which two top-ups use up. A vault looks at its delegate when it starts.
+  for (const left of [coin / 2n, 0n]) {
+    await emptyDelegate(phrase);
+    await hands.press('Lock now');
+    await hands.press('Unlock');
+    await window.getByRole('navigation').first().waitFor();
+    await waitFor('a top-up', delegate, (now) => BigInt(now?.topUpsLeft ?? coin) <= left);
+  }
+  await openSettings('Identity and coins');
+  const fillUp = window.getByRole('button', { name: /^Fill up to 1\scoin/ });
+  await fillUp.scrollIntoViewIfNeeded();
+  await look('fill-up');
+  await fillUp.click();
+  await fillUp.waitFor({ state: 'detached', ...patient });
+  expect(await delegate()).toMatchObject({ balance: String(coin), obstacle: null });
+});
+
+test('a profile that is restored from its phrase ends the delegate of the lost computer', async () => {
+  const { app, window } = running;
+  await hands.become('Carl');
+  // A source gives Carl a delegate, if he has none yet.
+  await ask(window, 'source.add', { name: 'Meter', url: 'influx://127.0.0.1:0' });
+  const phrase = await shownPhrase();
+  const own = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
+  const profile = { name: 'Carla', realName: 'Carl', contact: 'sample', network: { own }, restore: true };
+  await Promise.all([ask(window, 'profile.create', { ...profile, roles: ['consumer'] }), enterPhrase(app, phrase)]);
+  await hands.become('Carla');
+  await openSettings('Identity and coins');
+  await hands.button('End for good').scrollIntoViewIfNeeded();
+  await snap('elsewhere');
+  await hands.press('End for good');
+  await snap('end-delegate');
+  await confirm('End for good');
+  await window.getByText(/^On another computer/).waitFor({ state: 'detached', ...patient });
+  expect(await ask(window, 'delegate.list', {})).toMatchObject([{ state: 'ended' }]);
+  await hands.become('Carl');
+  await openSettings('Identity and coins');
+  await window
+    .getByText(/was ended or revoked/)
+    .first()
+    .scrollIntoViewIfNeeded();
+  await snap('ended-delegate');
+  expect(await window.getByRole('button', { name: /^Fill up/ }).count()).toBe(0);
+});
+
+test('"Start when I log in" writes the autostart file, and removes it again', async () => {
+  const file = join(folder, 'autostart', 'vouchsafe.desktop');
+  const toggle = async (isOn: boolean) => {
+    await running.window.getByText('Start when I log in', { exact: true }).click();
+    await running.window.getByRole('switch', { name: /^Start when I log in/, checked: isOn }).waitFor({ state: 'attached' });
+  };
+  await openSettings('Lock');
+  await toggle(true);
+  expect(readFileSync(file, 'utf8')).toMatch(/^Exec=".*electron" "/m);
+  await snap('at-login');
+  await toggle(false);
+  expect(existsSync(file)).toBe(false);
+});
+
+test('quitting asks first while feeds keep running', async () => {
+  const { app, window } = running;
+  await openSettings('Lock');
+  await window.getByText('Keep running while locked', { exact: true }).click();
+  await window.getByRole('switch', { name: /^Keep running while locked/, checked: true }).waitFor({ state: 'attached' });
+  // A test can click neither the system's menu nor its message box.
+  const quit = (answer: string) =>
+    app.evaluate(({ dialog, Menu }, label) => {
+      let asked = '';
+      Reflect.set(dialog, 'showMessageBox', async ({ message, buttons = [] }: Electron.MessageBoxOptions) => {
+        asked = message;
+        return { response: buttons.indexOf(label) };
+      });
+      const entries = Menu.getApplicationMenu()?.items.flatMap(({ submenu }) => submenu?.items ?? []);
+      entries?.find((entry) => entry.label === 'Quit')?.click();
+      return asked;
+    }, answer);
+  expect(await quit('Keep running')).toBe('Quit Vouchsafe?');
+  await hands.become('Ada');
+  expect(await ask(window, 'feed.list', {})).not.toEqual([]);
+  const closed = app.waitForEvent('close', patient);
+  expect(await quit('Quit')).toBe('Quit Vouchsafe?');
+  await closed;
+});
+
+test('the screens are accessible, and nothing overflows', () => {
+  expect(faults).toEqual([]);
+});
