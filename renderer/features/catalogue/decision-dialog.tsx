@@ -17,6 +17,9 @@ interface DecisionProps {
   readonly children: ReactNode;
 }
 
+/** The user may have scrolled far down in a long form. */
+const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ block: 'nearest' });
+
 export function DecisionDialog({ title, confirmLabel, onConfirm, onClose, children }: DecisionProps) {
   const t = useTexts('ui');
   const deciding = useMutation({ mutationFn: async () => onConfirm?.(), onSuccess: onClose });
@@ -31,7 +34,11 @@ export function DecisionDialog({ title, confirmLabel, onConfirm, onClose, childr
   return (
     <Dialog isOpen isDismissable={false} onClose={onClose} title={title} footer={footer}>
       <Stack gap={4}>
-        <ErrorPanel error={deciding.error} compact />
+        {deciding.isError && (
+          <div ref={reveal}>
+            <ErrorPanel error={deciding.error} compact />
+          </div>
+        )}
         {children}
       </Stack>
     </Dialog>

@@ -1,17 +1,16 @@
-/** The buyers of a listing or a feed. The owner approves or refuses those who ask. */
+/** The buyers of a listing or a feed. The owner approves those who ask, and can refuse any. */
 import { useMutation } from '@tanstack/react-query';
-import type { Admitted, ListingBuyerView } from '../../../core/operations/listings.ts';
+import type { ListingBuyerView } from '../../../core/operations/listings.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Badge, Button, ErrorPanel, formatCoins, Notice, PersonName, Stack, Text } from '../../ui/index.ts';
 import styles from './listings.module.css';
 
 interface BuyersProps {
   readonly buyers: readonly ListingBuyerView[];
-  readonly admits: Admitted;
   readonly onDecide: (decision: { readonly buyer: string; readonly approved: boolean }) => Promise<unknown>;
 }
 
-export function Buyers({ buyers, admits, onDecide }: BuyersProps) {
+export function Buyers({ buyers, onDecide }: BuyersProps) {
   const t = useTexts('listings');
   const language = useLanguage();
   const deciding = useMutation({ mutationFn: onDecide });
@@ -36,7 +35,7 @@ export function Buyers({ buyers, admits, onDecide }: BuyersProps) {
             {state !== 'admitted' && <Badge tone={state === 'asking' ? 'warning' : 'neutral'}>{t(`buyer.${state}`)}</Badge>}
             {state === 'admitted' && isActive && <Badge tone="success">{t('buyer.active')}</Badge>}
             {state !== 'admitted' && decision(buyer, true)}
-            {state !== 'refused' && admits === 'approved' && decision(buyer, false)}
+            {state !== 'refused' && decision(buyer, false)}
           </li>
         ))}
       </ul>

@@ -72,6 +72,7 @@ export function DatasetPrice({ dataset }: { readonly dataset: DatasetView }) {
 function Listed({ listed: { priced, buyers, earned } }: { readonly listed: OwnListingView }) {
   const t = useTexts('listings');
   const facts = useFacts();
+  const [limit, setLimit] = useState<string | null>(null);
   const { listingId, admits, link } = priced;
   return (
     <>
@@ -81,13 +82,14 @@ function Listed({ listed: { priced, buyers, earned } }: { readonly listed: OwnLi
           { label: t('link'), value: <ListingLink link={link} /> },
           facts.promises(priced.conditions),
           { label: t('earned'), value: <Amount wei={earned} /> },
-          { label: t('deposits'), value: <Deposits /> },
+          { label: t('deposits'), value: <Deposits onChange={setLimit} /> },
         ]}
       />
+      {limit !== null && <LimitForm current={limit} onClose={() => setLimit(null)} />}
       {buyers.length > 0 && (
         <div>
           <Text strong>{t('buyers')}</Text>
-          <Buyers buyers={buyers} admits={admits} onDecide={(decision) => call('listing.approve', { listingId, ...decision })} />
+          <Buyers buyers={buyers} onDecide={(decision) => call('listing.approve', { listingId, ...decision })} />
         </div>
       )}
     </>
@@ -104,29 +106,35 @@ export function ListingLink({ link }: { readonly link: string }) {
   );
 }
 
-function Deposits() {
+/** `onChange` gets the current limit when the user wants to change it. */
+function Deposits({ onChange }: { readonly onChange: (limit: string) => void }) {
   const t = useTexts('listings');
   const language = useLanguage();
   const { data, error } = useCall('listing.deposits', {});
-  const [typed, setTyped] = useState<string | null>(null);
   if (data === undefined) return <ErrorPanel error={error} compact />;
-  const limit = weiOf(typed ?? '', language);
   return (
     <Row wrap>
       {t('deposits.locked', { locked: formatCoins(data.locked, language), limit: formatCoins(data.limit, language) })}
-      <Button size="small" onPress={() => setTyped(typedCoins(data.limit, language))}>
+      <Button size="small" onPress={() => onChange(data.limit)}>
         {t('deposits.change')}
       </Button>
-      {typed !== null && (
-        <DecisionDialog
-          title={t('deposits.change')}
-          confirmLabel={t('save')}
-          onConfirm={limit === null ? null : () => call('listing.limitDeposits', { limit })}
-          onClose={() => setTyped(null)}
-        >
-          <CoinsField label={t('deposits.limit')} value={typed} onChange={setTyped} help={t('deposits.help')} autoFocus />
-        </DecisionDialog>
-      )}
     </Row>
+  );
+}
+
+function LimitForm({ current, onClose }: { readonly current: string; readonly onClose: () => void }) {
+  const t = useTexts('listings');
+  const language = useLanguage();
+  const [typed, setTyped] = useState(typedCoins(current, language));
+  const limit = weiOf(typed, language);
+  return (
+    <DecisionDialog
+      title={t('deposits.change')}
+      confirmLabel={t('save')}
+      onConfirm={limit === null ? null : () => call('listing.limitDeposits', { limit })}
+      onClose={onClose}
+    >
+      <CoinsField label={t('deposits.limit')} value={typed} onChange={setTyped} help={t('deposits.help')} autoFocus />
+    </DecisionDialog>
   );
 }
