@@ -7,7 +7,7 @@ import { SEGMENT_CELLS } from '../../../dataset/table/constants.ts';
 import type { Column } from '../../../dataset/table/table.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
-import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
+import { isMet, type KnownColumn, tryColumns } from '../../../proofs/conditions/trial.ts';
 import { meetsConditions, suggestedConditions } from '../../../sharing/listings/suggestion.ts';
 import { type Listing as Entry, wordsOfListing } from '../../../sharing/trade/catalogue.ts';
 import { LISTING_RULE } from '../../../sharing/trade/rules.ts';
@@ -46,12 +46,16 @@ export async function draftOfDataset(
   const columns = await knownColumns(participant, datasetId);
   const conditions = asked.conditions ?? suggestedConditions(columns);
   const positions = columnsAsked(conditions, columns) as number[];
-  if (!meetsConditions(conditions, columns) || (await (await participant.tables).hasTextOfSameNumber(datasetId, conditions, positions)))
+  if (!meetsConditions(conditions, columns) || (await (await participant.tables).hasTextOfSameNumber(datasetId, conditions, positions))) {
+    const missed = tryColumns(conditions, columns, positions).find((tried) => !isMet([tried], true));
     throw new AppError('LISTING_NOT_MET', {
-      what: 'The dataset does not meet the conditions that the listing would promise.',
+      what: missed
+        ? say`The dataset does not meet the conditions that the listing would promise for "${missed.slot.asks}".`
+        : say`The dataset does not meet the conditions that the listing would promise.`,
       consequence: 'Nothing was published.',
       remedy: 'Correct the conditions, or use the suggested ones.',
     });
+  }
   // A buyer could not publish a request with these conditions.
   const problem = await requirementProblem(participant, conditions);
   if (problem !== null) throw problem;
