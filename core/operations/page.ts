@@ -7,6 +7,7 @@ export const pageRequest = z.strictObject({ offset: z.int().min(0).optional(), l
 export type PageRequest = z.infer<typeof pageRequest>;
 /** The same, for a list that can be searched with {@link matches}. */
 export const searchRequest = pageRequest.extend({ search: z.string().optional() });
+export type SearchRequest = z.infer<typeof searchRequest>;
 
 /** The schema of a page. `total` counts all entries that pass the filters, so a request with `limit: 0` is a count. */
 export const pageView = <Item extends z.ZodType>(item: Item) => z.strictObject({ items: z.array(item), total: z.int() });

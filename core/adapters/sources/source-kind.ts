@@ -3,6 +3,8 @@
 import { AppError } from '../../base/app-error.ts';
 import type { Said } from '../../base/sentence.ts';
 import type { Preset } from '../../dataset/import/preset.ts';
+import type { LiveValueView, MachineItemView } from '../../operations/machines.ts';
+import type { Page, SearchRequest } from '../../operations/page.ts';
 import type { JournalWriter } from '../journal/journal-writer.ts';
 import type { JournalPlace } from '../journal/segment.ts';
 
@@ -13,7 +15,46 @@ export interface SourceAddress {
   readonly tls?: { readonly certificate: string; readonly key: string } | undefined;
 }
 
+/** A certificate and its private key, both in PEM. They are in memory only: no library may write them to a file. */
+export interface KeyPair {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+/** How to reach a machine. `machineAccess` in operations/machines.ts describes the fields; here the files' content replaces their paths. */
+export interface MachineTarget {
+  readonly address: string;
+  readonly user?: string | undefined;
+  readonly password?: string | undefined;
+  readonly identity?: KeyPair | undefined;
+  readonly authority?: string | undefined;
+  readonly fingerprint?: string | undefined;
+  readonly unencrypted?: boolean | undefined;
+  readonly timeField?: string | undefined;
+  /** This home's certificate, if the kind has {@link SourceKind.makeOwnCertificate}. */
+  readonly own?: KeyPair | undefined;
+}
+
+/** A change to these settings restarts the source's process. */
+export interface MachineSettings extends MachineTarget {
+  /** 16 hexadecimal digits that stay the same for the source's life. */
+  readonly id: string;
+  readonly picks: readonly string[];
+  readonly historyFromMs?: number | undefined;
+}
+
+/** An open connection for looking around. It stores nothing, and leaves no session at the machine. */
+export interface Explorer {
+  readonly isEncrypted: boolean;
+  /** `note` says so if the list is incomplete. @throws AppError `MACHINE_*` if the connection is lost */
+  browse(parent: string | null, asked: SearchRequest): Promise<Page<MachineItemView> & { readonly note: Said | null }>;
+  watch(ids: readonly string[]): Promise<LiveValueView[]>;
+  close(): Promise<void>;
+}
+
 export interface SourceSettings extends SourceAddress {
+  /** Set for the kinds that connect to a machine. */
+  readonly machine?: MachineSettings | undefined;
   /** The SHA-256 of the token that writers must show, in hex. */
   readonly tokenHash: string | null;
   readonly presets: readonly Preset[];
@@ -35,6 +76,10 @@ export interface SourceKind {
   check(given: SourceAddress): Promise<string>;
   /** Runs in the source's own process. Resolves when the source works; it then goes on until the process ends. */
   start(context: SourceContext): Promise<void>;
+  /** Runs in a source's process that has no journal. @throws AppError of machine-errors.ts */
+  explore?(target: MachineTarget): Promise<Explorer>;
+  /** Runs in a source's process, once for each home. */
+  makeOwnCertificate?(): Promise<KeyPair>;
 }
 
 export function addressInvalid(what: Said, remedy: Said): AppError {

@@ -1,0 +1,20 @@
+/** What the decoders of a machine's messages give their readings to (docs/spec/machines.md). */
+
+import type { ReadingSink, ReadingValue, SeriesName } from './readings.ts';
+
+/** Also takes the values of a source that reports only changes. */
+export interface ChangeSink extends ReadingSink {
+  /** Like `add`, but the value holds until the series' next change, or until it is lost. */
+  change(series: SeriesName, ms: number, ns: number, value: ReadingValue): void;
+  /** The series has no value from now on: its quality is bad, its device has died, or a message was missed. */
+  lose(series: SeriesName): void;
+}
+
+/** One message from a broker. */
+export interface Message {
+  readonly topic: string;
+  readonly payload: Uint8Array;
+  readonly arrivalMs: number;
+  /** Whether the broker had kept the message from before the subscription. Its age is unknown, unless it has a time of its own. */
+  readonly isRetained: boolean;
+}

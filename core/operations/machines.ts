@@ -1,0 +1,107 @@
+/** A member's operations that connect to a broker or an OPC UA server, and show what it has (docs/spec/machines.md). */
+
+import { z } from 'zod';
+import { action, query } from './operation.ts';
+import { pageView, searchRequest } from './page.ts';
+import { done, errorView, line, localId, path, said, shortName } from './shapes.ts';
+
+export const fingerprint = z.string().regex(/^[0-9a-f]{64}$/);
+/** Names a place in a machine's tree: the id of an OPC UA node, or a topic or series of a broker. */
+export const itemId = z.string().min(1).max(4200);
+
+/** How to log in at a machine, and whom to trust. The files are read once, and their content is sealed. */
+export const machineAccess = z.strictObject({
+  user: z.string().min(1).max(256).optional(),
+  password: z.string().max(1024).optional(),
+  /** The certificate that stands for the user, and its private key. */
+  identity: z.strictObject({ certificate: path, key: path }).optional(),
+  /** The certificates of the plant's own authority. */
+  authority: path.optional(),
+  /** The SHA-256 of the server's certificate, which the user has confirmed. */
+  fingerprint: fingerprint.optional(),
+  /** Allows an OPC UA connection that is neither signed nor encrypted, and a password over `mqtt://` beyond this computer. */
+  unencrypted: z.boolean().optional(),
+});
+
+/** What a source takes from a machine. */
+export const machineChoice = z.strictObject({
+  /** The ids of the ticked values. A broker's source without any takes all that arrives under its topic. */
+  picks: z.array(itemId).max(10_000).optional(),
+  /** The field of a JSON message that holds its time, with dots between nested names. `arrival` is the time of arrival. */
+  timeField: z.string().min(1).max(300).optional(),
+  /** Reads an OPC UA server's history from this time on. */
+  historyFromMs: z.int().min(0).optional(),
+});
+
+export const connectionSteps = ['name', 'port', 'certificate', 'password', 'permission'] as const;
+export type ConnectionStep = (typeof connectionSteps)[number];
+
+export const certificateView = z.strictObject({
+  fingerprint,
+  subject: line(500),
+  issuer: line(500),
+  fromMs: z.int(),
+  untilMs: z.int(),
+});
+export type CertificateView = z.infer<typeof certificateView>;
+
+export const connectionView = z.strictObject({
+  /** It lasts for ten minutes after its last use, also if the connection has failed. */
+  connectionId: localId,
+  kind: z.enum(['mqtt', 'opcua']),
+  address: line(4096),
+  /** The steps before the failed one have passed. The error's remedy says what to ask the plant's administrator for. */
+  failure: z.strictObject({ step: z.enum(connectionSteps), error: errorView }).nullable(),
+  /** The server's certificate, if the user must confirm it. */
+  toConfirm: certificateView.nullable(),
+  isEncrypted: z.boolean(),
+  /** This home's certificate, which an OPC UA server's administrator must trust. */
+  own: certificateView.extend({ pem: z.string().max(16_384) }).nullable(),
+});
+export type ConnectionView = z.infer<typeof connectionView>;
+
+export const liveValueView = z.strictObject({
+  id: itemId,
+  /** Null if there is none now. `note` then says why. */
+  value: line(300).nullable(),
+  atMs: z.int().nullable(),
+  /** For example, that the value is a retained message of unknown age, or that its quality is bad. */
+  note: said.nullable(),
+  /** The latest numbers since the connection began, oldest first. */
+  recent: z.array(z.number()).max(60),
+});
+export type LiveValueView = z.infer<typeof liveValueView>;
+
+export const machineItemView = liveValueView.extend({
+  name: line(300),
+  hasChildren: z.boolean(),
+  /** The series that the item becomes. Null if it cannot be ticked. */
+  series: z.strictObject({ name: line(300), kind: z.enum(['number', 'text']), unit: line(100).nullable() }).nullable(),
+  /** The fields of the item's JSON message that could be its time. */
+  timeFields: z.array(line(300)).max(20),
+});
+export type MachineItemView = z.infer<typeof machineItemView>;
+
+export const connectionRef = z.strictObject({ connectionId: localId });
+
+export const machineOperations = {
+  /**
+   * Tries to connect. `to` is an address, a stored source, or an earlier connection, which this one replaces.
+   * `access` adds to what that source or connection has, so a password is asked for only once.
+   */
+  'source.connect': action(
+    z.strictObject({
+      to: z.union([z.strictObject({ url: path }), z.strictObject({ source: shortName }), connectionRef]),
+      access: machineAccess,
+      timeField: machineChoice.shape.timeField,
+    }),
+    connectionView,
+  ),
+  /** Lists the children of `parent`, or the top of the tree. With `search`, it lists the values below that have all its words. */
+  'source.browse': query(
+    searchRequest.extend({ ...connectionRef.shape, parent: itemId.nullable() }),
+    pageView(machineItemView).extend({ note: said.nullable() }),
+  ),
+  'source.watch': query(connectionRef.extend({ ids: z.array(itemId).max(200) }), z.array(liveValueView)),
+  'source.disconnect': action(connectionRef, done),
+} as const;
