@@ -5,6 +5,8 @@ import { routePart } from '../model/route-part.ts';
 /** Returns the route at which a buyer sees a listing, given its id or its link. */
 export const listingRoute = (listing: string) => `/catalogue/${routePart(listing)}`;
 export const sourceRoute = (name: string) => `/feeds/sources/${routePart(name)}`;
+/** Returns the route of "Connect a machine". With a source's name, the page changes that source. */
+export const machineRoute = (name?: string) => (name === undefined ? '/feeds/connect' : `/feeds/connect/${routePart(name)}`);
 export const feedRoute = (name: string) => `/feeds/feed/${routePart(name)}`;
 
 /** Returns the route of the screen that shows an item. Owners and buyers have different screens. */

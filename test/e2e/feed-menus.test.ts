@@ -90,6 +90,7 @@ test('a source with TLS takes readings, and only with its newest token', async (
   const shownToken = async () => /token = "(.*?)"/.exec(await configuration.innerText())?.[1] ?? '';
   await openSources();
   await hands.press('Add a source');
+  await window.getByText('Telegraf or InfluxDB client').click();
   await hands.type({ Name: 'Press', Address: `0.0.0.0:${port}` });
   expect(await window.getByRole('dialog').getByRole('button', { name: 'Add the source' }).isDisabled()).toBe(true);
   for (const [name, text] of Object.entries({ certificate: pair.cert, key: pair.key })) {
@@ -126,8 +127,8 @@ test('a folder source reads a file', async () => {
   writeFileSync(join(files, 'oven.csv'), `time,heat,fan\n${lines.join('\n')}\n`);
   await openSources();
   await hands.press('Add a source');
-  await hands.type({ Name: 'Oven' });
   await window.getByText('Reads files that appear or grow.').click();
+  await hands.type({ Name: 'Oven' });
   await snap('add-folder');
   await willChoose(app, files);
   await confirm('Choose the folder');

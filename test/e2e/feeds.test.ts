@@ -140,6 +140,7 @@ test('an owner adds a source, and starts a feed', async () => {
   await hands.open('Feeds');
   await hands.press('Sources');
   await hands.press('Add a source');
+  await window.getByText('Telegraf or InfluxDB client').click();
   await hands.type({ Name: 'Oven', Address: `127.0.0.1:${(await freePorts(1))[0]}` });
   await look('add-source');
   await hands.agree('Add the source');

@@ -28,6 +28,7 @@ const screens: readonly Screen[] = [
   { name: 'datasets', route: '/datasets', as: 'owner' },
   { name: 'dataset', route: '/datasets/:datasetId', as: 'owner' },
   { name: 'import', route: '/datasets/import', as: 'owner' },
+  { name: 'connect-machine', route: '/feeds/connect', as: 'owner' },
   { name: 'open-requirements', route: '/open-requirements', as: 'owner' },
   { name: 'open-requirement', route: '/open-requirements/:requestId', as: 'owner' },
   { name: 'grants', route: '/grants', as: 'owner' },

@@ -1,22 +1,25 @@
 /** The dialog that adds a source. */
 import { useState } from 'react';
+import { useLocation } from 'wouter';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
+import { machineRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, KeyValueList, RadioCards, Row, Select, TaskProgress, Text, TextField, toastError } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { isLoopback } from './telegraf.ts';
 
 export type AddedSource = NonNullable<ResponseOf<'source.add'>>;
-const kinds = ['influx', 'folder'] as const;
+const kinds = ['machine', 'influx', 'folder'] as const;
 
 export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: AddedSource) => void; readonly onClose: () => void }) {
   const t = useTexts('feeds');
+  const [, navigate] = useLocation();
   const adding = useTask('source.add');
   const presets = useCall('preset.list', {}).data ?? [];
   const [name, setName] = useState('');
-  const [kind, setKind] = useState<(typeof kinds)[number]>('influx');
+  const [kind, setKind] = useState<(typeof kinds)[number]>('machine');
   const [typedAddress, setAddress] = useState('127.0.0.1:8086');
   const [preset, setPreset] = useState<string | null>(null);
   const [certificate, setCertificate] = useState<FileView>();
@@ -31,17 +34,19 @@ export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: Add
     if (added !== null) onAdded(added);
   };
   const isComplete = name.trim() !== '' && (kind === 'folder' || (address !== '' && tls !== undefined));
+  const next = kind === 'machine' ? () => navigate(machineRoute()) : isComplete ? add : null;
   return (
-    <DecisionDialog title={t('source.add')} confirmLabel={t(`source.add.${kind}`)} onConfirm={isComplete ? add : null} onClose={onClose}>
+    <DecisionDialog title={t('source.add')} confirmLabel={t(`source.add.${kind}`)} onConfirm={next} onClose={onClose}>
       {adding.running && <TaskProgress task={adding} />}
-      <TextField label={t('name')} value={name} onChange={setName} maxLength={80} placeholder={t('source.example')} autoFocus />
       <RadioCards
         label={t('source.kind')}
-        columns={2}
         value={kind}
         onChange={setKind}
         options={kinds.map((id) => ({ id, title: t(`source.${id}`), detail: t(`source.${id}.help`) }))}
       />
+      {kind !== 'machine' && (
+        <TextField label={t('name')} value={name} onChange={setName} maxLength={80} placeholder={t('source.example')} />
+      )}
       {kind === 'influx' && (
         <TextField
           label={t('address')}
@@ -78,7 +83,7 @@ interface PemProps {
   readonly onChange: (file: FileView) => void;
 }
 
-function PemFile({ label, file, onChange }: PemProps) {
+export function PemFile({ label, file, onChange }: PemProps) {
   const choosing = useAction('file.choose');
   const choose = () => choosing.run({ kind: 'pem' }).then(([chosen]) => chosen && onChange(chosen), toastError);
   return (

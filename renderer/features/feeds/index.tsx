@@ -4,9 +4,9 @@ import { useState } from 'react';
 import { Redirect, useLocation, useRoute } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { useCall } from '../../api/client.ts';
-import { feedRoute } from '../../app/places.ts';
+import { feedRoute, machineRoute, sourceRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
-import { textOfPart } from '../../model/route-part.ts';
+import { routePart, textOfPart } from '../../model/route-part.ts';
 import {
   Amount,
   Count,
@@ -20,11 +20,13 @@ import {
   Query,
   Row,
   SplitView,
+  Stack,
   StateBadge,
   TitleCell,
 } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
 import { SampleStart } from '../listings/sample-start.tsx';
+import { ConnectMachine, type TickedSeries } from '../machines/connect-machine.tsx';
 import { activeSubscribers, FeedDetail } from './feed-detail.tsx';
 import { NewFeed } from './new-feed.tsx';
 import { Sources } from './sources.tsx';
@@ -32,11 +34,18 @@ import { Sources } from './sources.tsx';
 /** A period begins without an event. */
 const REFRESH_MS = 15_000;
 
-/** Routes: `/feeds`, and below it `feed/:name`, `new/:source?`, `sources/:name?`, `new-source` and `listing/:listingId`. */
+/** Routes below `/feeds`: `feed/:name`, `new/:source?`, `sources/:name?`, `new-source`, `connect/:source?` and `listing/:listingId`. */
 export default function Feeds() {
   const [, params] = useRoute('/feeds/:view/:name?');
   const sources = useCall('source.list', {});
   const [view, name] = [params?.view, textOfPart(params?.name)];
+  const [, navigate] = useLocation();
+  const [connected, setConnected] = useState<{ readonly source: string; readonly series: readonly TickedSeries[] }>();
+  const toFeed = (source: string, series: readonly TickedSeries[]) => {
+    setConnected({ source, series });
+    navigate(`/feeds/new/${routePart(source)}`, { replace: true });
+  };
+  if (view === 'connect') return name === null ? <ConnectMachine source={undefined} onStored={toFeed} /> : <ChangeMachine name={name} />;
   if (view === 'sources' || view === 'new-source') return <Sources name={name} startsAdding={view === 'new-source'} />;
   if (view === 'listing') return <OwnListing listingId={name} />;
   if (view !== 'new') return <FeedList name={name} hasSource={sources.data?.length !== 0} />;
@@ -44,8 +53,27 @@ export default function Feeds() {
     <Query result={sources}>
       {(all) => {
         const first = all.find((source) => source.name === name) ?? all[0];
-        if (first === undefined) return <Redirect to="/feeds/new-source" replace />;
-        return <NewFeed sources={all.map((source) => source.name)} first={first.name} />;
+        if (first === undefined) return <Redirect to={machineRoute()} replace />;
+        return (
+          <NewFeed
+            sources={all.map((source) => source.name)}
+            first={first.name}
+            ticked={connected?.source === name ? connected.series : []}
+          />
+        );
+      }}
+    </Query>
+  );
+}
+
+function ChangeMachine({ name }: { readonly name: string }) {
+  const [, navigate] = useLocation();
+  return (
+    <Query result={useCall('source.list', {})}>
+      {(all) => {
+        const source = all.find((each) => each.name === name && each.machine !== null);
+        if (source === undefined) return <Redirect to="/feeds/sources" replace />;
+        return <ConnectMachine key={name} source={source} onStored={() => navigate(sourceRoute(name))} />;
       }}
     </Query>
   );
@@ -90,8 +118,8 @@ function FeedList({ name, hasSource }: { readonly name: string | null; readonly 
   const close = () => navigate('/feeds');
   const isEmpty = result.data?.length === 0;
   const next = (
-    <LinkButton to={hasSource ? '/feeds/new' : '/feeds/new-source'} kind={selected === undefined ? 'primary' : 'secondary'} icon={<Plus />}>
-      {t(hasSource ? 'new' : 'source.add')}
+    <LinkButton to={hasSource ? '/feeds/new' : machineRoute()} kind={selected === undefined ? 'primary' : 'secondary'} icon={<Plus />}>
+      {t(hasSource ? 'new' : 'source.add.machine')}
     </LinkButton>
   );
   const action = (
@@ -129,7 +157,18 @@ function FeedList({ name, hasSource }: { readonly name: string | null; readonly 
                     icon={<Activity />}
                     title={isEmpty ? t('empty') : ofListings('noMatch')}
                     text={t('empty.text')}
-                    action={isEmpty && next}
+                    action={
+                      isEmpty && (
+                        <Stack gap={2}>
+                          {next}
+                          {!hasSource && (
+                            <LinkButton to="/feeds/new-source" kind="quiet">
+                              {t('source.other')}
+                            </LinkButton>
+                          )}
+                        </Stack>
+                      )
+                    }
                   />
                 }
               />

@@ -5,7 +5,7 @@ import { useLocation } from 'wouter';
 import { takes } from '../../../core/dataset/table/cut-choice.ts';
 import { readWhole } from '../../../core/dataset/typed/numbers.ts';
 import type { FeedPlanView } from '../../../core/operations/feeds.ts';
-import { call, useTask } from '../../api/client.ts';
+import { call, useCall, useTask } from '../../api/client.ts';
 import { feedRoute } from '../../app/places.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
@@ -16,6 +16,7 @@ import {
   Checkbox,
   ErrorPanel,
   KeyValueList,
+  Notice,
   Page,
   PageHeader,
   Row,
@@ -32,26 +33,40 @@ import { Lines, useFacts } from '../listings/facts.tsx';
 import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields, useProblem } from '../listings/fields.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
 import { localZone, weiOf } from '../listings/typed.ts';
+import type { TickedSeries } from '../machines/connect-machine.tsx';
 import { emptyFeed, type FeedDraft, keepDaysOf, plannedChoice, withRanges } from './feed-draft.ts';
 import { shownPeriod } from './periods.ts';
-import { SeriesPicker } from './series-picker.tsx';
+import { draftOf, SERIES_REFRESH_MS, SeriesPicker } from './series-picker.tsx';
 import { TermsField } from './terms-field.tsx';
 
 const periodsSeconds = [900, 1800, 3600, 21_600, 86_400];
 /** Each of these divides every period above. */
 const rowsMs = [1000, 10_000, 60_000, 300_000];
 const keptDays = [2, 7, 30, 90, 365];
+/** Each ticked series has four fields. With more series than this, the form begins without ticks. */
+const TICKED_MAX = 100;
 
 interface Editing {
   readonly draft: FeedDraft;
   readonly change: (change: Partial<FeedDraft>) => void;
 }
 
-export function NewFeed({ sources, first }: { readonly sources: readonly string[]; readonly first: string }) {
+interface NewFeedProps {
+  readonly sources: readonly string[];
+  readonly first: string;
+  /** What the user has just ticked at the machine. */
+  readonly ticked: readonly TickedSeries[];
+}
+
+export function NewFeed({ sources, first, ticked }: NewFeedProps) {
   const t = useTexts('feeds');
-  const [draft, setDraft] = useState(() => emptyFeed(first));
+  const [draft, setDraft] = useState<FeedDraft>(() => ({
+    ...emptyFeed(first),
+    columns: ticked.length > TICKED_MAX ? [] : ticked.map(draftOf),
+  }));
   const change = (changed: Partial<FeedDraft>) => setDraft((before) => ({ ...before, ...changed }));
   const { name, source, columns } = draft;
+  const awaited = useAwaited(draft, ticked.length > 0 && ticked.length <= TICKED_MAX && source === first);
   return (
     <Page width="narrow">
       <PageHeader title={t('new')} back={{ to: '/feeds', label: t('title') }} />
@@ -70,10 +85,21 @@ export function NewFeed({ sources, first }: { readonly sources: readonly string[
         </Section>
         <Rhythm draft={draft} change={change} />
         <Sale draft={draft} change={change} />
-        <Start draft={draft} change={change} />
+        {awaited.length === 0 ? (
+          <Start draft={draft} change={change} />
+        ) : (
+          <Notice title={t('plan.waiting', { names: awaited.join(', ') })}>{t('plan.waiting.text')}</Notice>
+        )}
       </Stack>
     </Page>
   );
+}
+
+/** Returns the ticked series that have no reading yet. A feed learns only from a reading whether a series holds numbers or texts. */
+function useAwaited({ source, columns }: FeedDraft, isNew: boolean): string[] {
+  const { data, isError } = useCall('source.series', { name: source }, { enabled: isNew, everyMs: SERIES_REFRESH_MS });
+  if (!isNew || isError) return [];
+  return columns.map(({ series }) => series).filter((series) => !data?.items.some(({ name }) => name === series));
 }
 
 function Rhythm({ draft, change }: Editing) {

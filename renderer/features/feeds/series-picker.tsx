@@ -12,6 +12,8 @@ import type { ColumnDraft } from './feed-draft.ts';
 import styles from './feeds.module.css';
 
 const SERIES_SHOWN = 8;
+/** The series of a new source appear only with their first readings. */
+export const SERIES_REFRESH_MS = 3000;
 
 export function lastValueText({ kind, last, unit }: SourceSeriesView, language: string): string {
   return kind === 'number' ? `${localDecimal(last, language)} ${unitForPeople(unit ?? '')}`.trim() : last;
@@ -25,7 +27,7 @@ interface PickerProps {
   readonly taken?: readonly string[];
 }
 
-const draftOf = ({ name, kind, unit }: SourceSeriesView): ColumnDraft => ({
+export const draftOf = ({ name, kind, unit }: Pick<SourceSeriesView, 'name' | 'kind' | 'unit'>): ColumnDraft => ({
   series: name,
   kind,
   title: name,
@@ -39,7 +41,7 @@ export function SeriesPicker({ source, columns, onChange, taken }: PickerProps) 
   const ofListings = useTexts('listings');
   const language = useLanguage();
   const [search, setSearch] = useState('');
-  const { result, pager } = usePage('source.series', { name: source, search }, { limit: SERIES_SHOWN });
+  const { result, pager } = usePage('source.series', { name: source, search }, { limit: SERIES_SHOWN, everyMs: SERIES_REFRESH_MS });
   const row = (blank: ColumnDraft, help?: string) => {
     const { series } = blank;
     const column = columns.find((each) => each.series === series);

@@ -1,8 +1,10 @@
 /** The detail pane of a source: how a machine reaches it, and what has arrived. */
 import { Plus } from 'lucide-react';
 import { useState } from 'react';
+import { useLocation } from 'wouter';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { call } from '../../api/client.ts';
+import { machineRoute } from '../../app/places.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import { routePart } from '../../model/route-part.ts';
@@ -51,7 +53,9 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
   const inWords = useSaid();
   const language = useLanguage();
   const [open, setOpen] = useState<'renew' | 'remove' | 'dataset' | null>(null);
-  const { name, kind, state, series, setAside } = source;
+  const [, navigate] = useLocation();
+  const { name, kind, state, series, setAside, machine } = source;
+  const needsRepair = machine !== null && source.obstacle !== null && state !== 'full';
   const steps = {
     renew: () => call('source.renewToken', { name }).then(onToken),
     remove: () => call('source.remove', { name }).then(onClose),
@@ -59,15 +63,23 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
   const offered = kind === 'influx' ? (['renew', 'remove'] as const) : (['remove'] as const);
   const actions = (
     <>
+      {needsRepair && (
+        <LinkButton to={machineRoute(name)} kind="primary">
+          {t('source.repair')}
+        </LinkButton>
+      )}
       {series > 0 && (
-        <LinkButton to={`/feeds/new/${routePart(name)}`} kind="primary" icon={<Plus />}>
+        <LinkButton to={`/feeds/new/${routePart(name)}`} kind={needsRepair ? 'secondary' : 'primary'} icon={<Plus />}>
           {t('new')}
         </LinkButton>
       )}
       {series > 0 && <Button onPress={() => setOpen('dataset')}>{t('dataset')}</Button>}
       <Menu
         label={t('source.more')}
-        items={offered.map((id) => ({ id, label: t(`source.${id}`), danger: id === 'remove', onAction: () => setOpen(id) }))}
+        items={[
+          ...(machine === null ? [] : [{ id: 'change', label: t('source.change'), onAction: () => navigate(machineRoute(name)) }]),
+          ...offered.map((id) => ({ id, label: t(`source.${id}`), danger: id === 'remove', onAction: () => setOpen(id) })),
+        ]}
       />
     </>
   );

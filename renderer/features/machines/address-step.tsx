@@ -1,0 +1,167 @@
+/** The first step: the machine's address, how to log in, and the test. The secret window asks for the password. */
+import { useEffect, useRef, useState } from 'react';
+import type { SourceView } from '../../../core/operations/sources.ts';
+import type { FileView } from '../../../electron/views.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Checkbox, ErrorPanel, KeyValueList, ProgressBar, Row, Select, Stack, TextField } from '../../ui/index.ts';
+import { PemFile } from '../feeds/add-source.tsx';
+import { Fields } from '../listings/fields.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
+import { TestResult } from './test-result.tsx';
+import type { Connecting } from './use-connection.ts';
+
+const logins = ['none', 'password', 'certificate'] as const;
+
+interface Form {
+  readonly address: string;
+  /** `stored` keeps the certificate that the source has. */
+  readonly login: (typeof logins)[number] | 'stored';
+  readonly user: string;
+  readonly certificate?: FileView;
+  readonly key?: FileView;
+  readonly authority?: FileView;
+  readonly unencrypted: boolean;
+}
+
+function formOf(source: SourceView | undefined): Form {
+  const { user = null, hasIdentity = false, unencrypted = false } = source?.machine ?? {};
+  return {
+    address: source?.address ?? '',
+    login: user !== null ? 'password' : hasIdentity ? 'stored' : 'none',
+    user: user ?? '',
+    unencrypted,
+  };
+}
+
+/** Returns null while the login is incomplete. */
+function accessOf({ login, user, certificate, key, authority, unencrypted }: Form) {
+  const shared = { unencrypted, ...(authority && { authority: authority.token }) };
+  if (login === 'password') return user.trim() === '' ? null : { ...shared, user: user.trim() };
+  if (login !== 'certificate') return shared;
+  return certificate && key ? { ...shared, identity: { certificate: certificate.token, key: key.token } } : null;
+}
+
+/** A connection hands its password on only while these stay the same. */
+const whoOf = ({ address, login, user }: Form) => JSON.stringify([address.trim(), login, user.trim()]);
+
+interface StepProps {
+  /** Set if the user changes a source that exists. Its connection is tested at once. */
+  readonly source: SourceView | undefined;
+  readonly connecting: Connecting;
+  readonly onConnected: () => void;
+}
+
+function useTest(form: Form, { source, connecting: { connection, connect }, onConnected }: StepProps) {
+  const [tested, setTested] = useState<{ readonly form: Form; readonly fingerprint: string | null | undefined }>();
+  const isSame = tested !== undefined && whoOf(tested.form) === whoOf(form);
+  const access = accessOf(form);
+  const test = (confirmed?: string) => {
+    if (access === null) return;
+    // The address is the same, so a certificate that the user has confirmed needs no second question.
+    const fingerprint = confirmed ?? (tested?.form.address === form.address ? tested.fingerprint : source?.machine?.fingerprint);
+    const stored = source !== undefined && whoOf(formOf(source)) === whoOf(form) ? { source: source.name } : null;
+    const earlier = isSame && connection !== null ? { connectionId: connection.connectionId } : stored;
+    const askPassword = form.login === 'password' && (earlier === null || (isSame && connection?.failure?.step === 'password'));
+    connect(
+      { to: earlier ?? { url: form.address.trim() }, access: { ...access, ...(fingerprint && { fingerprint }) }, askPassword },
+      {
+        onSuccess(next) {
+          if (next !== null) setTested({ form, fingerprint });
+          if (next?.failure === null) onConnected();
+        },
+        // The earlier connection may have ended, so the next test begins without it.
+        onError: () => setTested(undefined),
+      },
+    );
+  };
+  const hasBegun = useRef(source === undefined);
+  useEffect(() => {
+    if (!hasBegun.current) test();
+    hasBegun.current = true;
+  });
+  return { test, isComplete: access !== null && form.address.trim() !== '', result: isSame ? connection : null };
+}
+
+export function AddressStep(props: StepProps) {
+  const { source, connecting } = props;
+  const t = useTexts('machines');
+  const [form, setForm] = useState(() => formOf(source));
+  const change = (changed: Partial<Form>) => setForm((before) => ({ ...before, ...changed }));
+  const { test, isComplete, result } = useTest(form, props);
+  const { isRunning, error } = connecting;
+  const hasScheme = /^(?:opc\.tcp|mqtts?):\/\//i.test(form.address.trim());
+  const [isSent, setSent] = useState(false);
+  const failure = isRunning ? null : result?.failure;
+  return (
+    <Stack gap={5}>
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          setSent(true);
+          if (isComplete && hasScheme && !isRunning) test();
+        }}
+      >
+        <Stack gap={4}>
+          <TextField
+            label={t('address')}
+            value={form.address}
+            onChange={(address) => change({ address })}
+            help={t(source === undefined ? 'address.help' : 'address.fixed')}
+            problem={isSent && !hasScheme ? t('address.scheme') : null}
+            maxLength={4096}
+            isDisabled={source !== undefined}
+            autoFocus
+          />
+          <Login form={form} change={change} hasStored={formOf(source).login === 'stored'} />
+          <Row justify="end">
+            <Button type="submit" kind={failure && result?.toConfirm ? 'secondary' : 'primary'} busy={isRunning} isDisabled={!isComplete}>
+              {t(failure?.step === 'password' && form.login === 'password' ? 'test.password' : 'test')}
+            </Button>
+          </Row>
+        </Stack>
+      </form>
+      {isRunning && <ProgressBar label={t('testing')} value={null} />}
+      <ErrorPanel error={error} compact />
+      {result && failure && <TestResult connection={result} failure={failure} onTrust={test} />}
+    </Stack>
+  );
+}
+
+interface LoginProps {
+  readonly form: Form;
+  readonly change: (change: Partial<Form>) => void;
+  readonly hasStored: boolean;
+}
+
+function Login({ form, change, hasStored }: LoginProps) {
+  const t = useTexts('machines');
+  const offered = hasStored ? (['stored', ...logins] as const) : logins;
+  const file = (name: 'certificate' | 'key' | 'authority') => ({
+    label: t(`file.${name}`),
+    value: <PemFile label={t(`file.${name}.choose`)} file={form[name]} onChange={(chosen) => change({ [name]: chosen })} />,
+  });
+  return (
+    <>
+      <Fields>
+        <Select
+          label={t('login')}
+          value={form.login}
+          onChange={(id) => change({ login: offered.find((each) => each === id) ?? form.login })}
+          options={offered.map((id) => ({ id, label: t(`login.${id}`) }))}
+        />
+        {form.login === 'password' && (
+          <TextField label={t('user')} value={form.user} onChange={(user) => change({ user })} maxLength={256} help={t('user.help')} />
+        )}
+      </Fields>
+      {form.login === 'certificate' && <KeyValueList items={[file('certificate'), file('key')]} />}
+      <Disclosure title={t('security')}>
+        <Stack gap={3}>
+          <KeyValueList items={[file('authority')]} />
+          <Checkbox isSelected={form.unencrypted} onChange={(unencrypted) => change({ unencrypted })} help={t('unencrypted.help')}>
+            {t('unencrypted')}
+          </Checkbox>
+        </Stack>
+      </Disclosure>
+    </>
+  );
+}

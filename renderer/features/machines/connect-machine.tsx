@@ -1,0 +1,59 @@
+/** The page "Connect a machine". For a source that exists, it changes the login, the confirmed certificate and the ticks. */
+import { useState } from 'react';
+import type { MachineItemView } from '../../../core/operations/machines.ts';
+import type { SourceView } from '../../../core/operations/sources.ts';
+import { sourceRoute } from '../../app/places.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Page, PageHeader } from '../../ui/index.ts';
+import { AddressStep } from './address-step.tsx';
+import { useConnection } from './use-connection.ts';
+import { type Picks, storedPick } from './value-picker.tsx';
+import { ValuesStep } from './values-step.tsx';
+
+export type TickedSeries = NonNullable<MachineItemView['series']>;
+
+interface PageProps {
+  readonly source: SourceView | undefined;
+  readonly onStored: (name: string, series: readonly TickedSeries[]) => void;
+}
+
+export function ConnectMachine({ source, onStored }: PageProps) {
+  const t = useTexts('machines');
+  const ofFeeds = useTexts('feeds');
+  const connecting = useConnection();
+  const { connection } = connecting;
+  const [isPicking, setPicking] = useState(false);
+  // Ticks outlive a new test, but belong to one address.
+  const [ticked, setTicked] = useState<{ readonly address: string | undefined; readonly picks: Picks }>(() => ({
+    address: source?.address,
+    picks: new Map(source?.machine?.picks.map((id) => [id, storedPick(id)])),
+  }));
+  const picks: Picks = source !== undefined || ticked.address === connection?.address ? ticked.picks : new Map();
+  return (
+    <Page width="narrow">
+      <PageHeader
+        title={source === undefined ? t('title') : t('title.change', { name: source.name })}
+        lead={t(isPicking ? 'lead.values' : 'lead')}
+        back={source === undefined ? { to: '/feeds', label: ofFeeds('title') } : { to: sourceRoute(source.name), label: source.name }}
+      />
+      <div hidden={isPicking}>
+        <AddressStep source={source} connecting={connecting} onConnected={() => setPicking(true)} />
+      </div>
+      {isPicking && connection !== null && (
+        <ValuesStep
+          source={source}
+          connection={connection}
+          picks={picks}
+          onPicks={(next) => setTicked({ address: connection.address, picks: next })}
+          onBack={() => setPicking(false)}
+          onStored={(name) =>
+            onStored(
+              name,
+              [...picks.values()].flatMap(({ series }) => series ?? []),
+            )
+          }
+        />
+      )}
+    </Page>
+  );
+}

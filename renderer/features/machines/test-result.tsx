@@ -1,0 +1,107 @@
+/** Shows how far a connection came, and what to do about the step that failed. */
+import { type CertificateView, type ConnectionView, connectionSteps } from '../../../core/operations/machines.ts';
+import { useAction } from '../../api/client.ts';
+import { useSaid, useTexts } from '../../app/texts.ts';
+import {
+  Button,
+  Card,
+  ErrorPanel,
+  KeyValueList,
+  Notice,
+  ProgressList,
+  type ProgressStep,
+  Row,
+  Stack,
+  Text,
+  Time,
+  toast,
+  toastError,
+} from '../../ui/index.ts';
+import styles from './machines.module.css';
+
+/** The result can lie below the edge of a small window. */
+const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ block: 'nearest' });
+
+interface ResultProps {
+  readonly connection: ConnectionView;
+  readonly failure: NonNullable<ConnectionView['failure']>;
+  readonly onTrust: (fingerprint: string) => void;
+}
+
+export function TestResult({ connection: { address, toConfirm, own }, failure: { step, error }, onTrust }: ResultProps) {
+  const t = useTexts('machines');
+  const inWords = useSaid();
+  const failedAt = connectionSteps.indexOf(step);
+  const steps = connectionSteps
+    .map((id, place): ProgressStep => {
+      const state = place < failedAt ? 'done' : place === failedAt && toConfirm === null ? 'failed' : 'waiting';
+      return { id, label: t(`step.${id}`), state };
+    })
+    .filter(({ id }) => id !== 'certificate' || id === step || !address.startsWith('mqtt://'));
+  return (
+    <div ref={reveal}>
+      <Card title={t('result')}>
+        <div className={styles.test}>
+          <ProgressList label={t('steps')} steps={steps} />
+          {toConfirm === null ? (
+            <Stack gap={4}>
+              <ErrorPanel error={error} compact />
+              {own !== null && step === 'certificate' && <OwnCertificate own={own} />}
+            </Stack>
+          ) : (
+            <Stack gap={4}>
+              <div role="alert">
+                <Notice kind="warning" title={inWords(error.what)}>
+                  {inWords(error.remedy)}
+                </Notice>
+              </div>
+              <Certificate certificate={toConfirm} />
+              <Row justify="end">
+                <Button kind="primary" onPress={() => onTrust(toConfirm.fingerprint)}>
+                  {t('trust')}
+                </Button>
+              </Row>
+            </Stack>
+          )}
+        </div>
+      </Card>
+    </div>
+  );
+}
+
+/** Writes a fingerprint in pairs, as servers and OpenSSL show it, in groups of eight that do not break. */
+function Fingerprint({ fingerprint }: { readonly fingerprint: string }) {
+  const groups = fingerprint.toUpperCase().match(/.{16}/g) ?? [];
+  return <span className={styles.fingerprint}>{groups.map((group) => group.replaceAll(/..(?!$)/g, '$&:')).join(' ')}</span>;
+}
+
+function Certificate({ certificate: { subject, issuer, untilMs, fingerprint } }: { readonly certificate: CertificateView }) {
+  const t = useTexts('machines');
+  return (
+    <KeyValueList
+      items={[
+        { label: t('fingerprint'), value: <Fingerprint fingerprint={fingerprint} /> },
+        { label: t('subject'), value: subject },
+        { label: t('issuer'), value: issuer === subject ? t('issuer.self') : issuer },
+        { label: t('until'), value: <Time ms={untilMs} /> },
+      ]}
+    />
+  );
+}
+
+function OwnCertificate({ own }: { readonly own: CertificateView }) {
+  const t = useTexts('machines');
+  const saving = useAction('source.certificate');
+  const save = () => saving.run({}).then((saved) => saved !== null && toast({ text: t('own.saved'), kind: 'success' }), toastError);
+  return (
+    <Stack gap={2}>
+      <Text>{t('own')}</Text>
+      <KeyValueList items={[{ label: t('fingerprint'), value: <Fingerprint fingerprint={own.fingerprint} /> }]} />
+      <Row>
+        <Button busy={saving.running} onPress={() => void save()}>
+          {t('own.save')}
+        </Button>
+      </Row>
+    </Stack>
+  );
+}

@@ -1,0 +1,77 @@
+/** Lets the user browse and search a machine's values, and tick them. */
+import { useState } from 'react';
+import type { ConnectionView, MachineItemView } from '../../../core/operations/machines.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
+import { Button, Checkbox, ErrorPanel, formatCount, matches, Notice, Row, SearchField, Stack, Text, useSettled } from '../../ui/index.ts';
+import styles from './machines.module.css';
+import { rowsOf, TOP } from './tree-rows.ts';
+import { useTree } from './use-tree.ts';
+import { ValueTree } from './value-tree.tsx';
+
+export type Picks = ReadonlyMap<string, MachineItemView>;
+
+/** A source stores only the ids of its ticks. */
+export function storedPick(id: string): MachineItemView {
+  const series = { name: id, kind: 'text', unit: null } as const;
+  return { id, name: id, series, hasChildren: false, timeFields: [], value: null, atMs: null, note: null, recent: [] };
+}
+
+interface PickerProps {
+  readonly connection: ConnectionView;
+  readonly picks: Picks;
+  readonly onChange: (picks: Picks) => void;
+}
+
+export function ValuePicker({ connection, picks, onChange }: PickerProps) {
+  const t = useTexts('machines');
+  const language = useLanguage();
+  const inWords = useSaid();
+  const [typed, setTyped] = useState('');
+  // The list of ticks stays as it was when the user opened it, so a tick that is removed by mistake can be set again.
+  const [listed, setListed] = useState<readonly MachineItemView[] | null>(null);
+  const search = useSettled(typed.trim());
+  const tree = useTree(connection, listed === null ? search : '');
+  const items = listed?.map((item) => ({ ...item, name: item.series?.name ?? item.name, hasChildren: false }));
+  const found = items?.filter(({ name }) => matches(search, name));
+  const rows = found ? rowsOf(new Map([[TOP, { items: found, total: found.length }]])) : tree.rows;
+  const unticked = rows.flatMap(({ item }) => (item?.series && !picks.has(item.id) ? [item] : []));
+  const add = (added: readonly MachineItemView[]) => onChange(new Map([...picks, ...added.map((item) => [item.id, item] as const)]));
+  const tick = (item: MachineItemView) =>
+    picks.has(item.id) ? onChange(new Map([...picks].filter(([id]) => id !== item.id))) : add([item]);
+  const why = tree.isLoading ? 'loading' : search !== '' || found ? 'noMatch' : `empty.${connection.kind}`;
+  return (
+    <Stack gap={3}>
+      <Row wrap>
+        <div className={styles.search}>
+          <SearchField label={t('search')} value={typed} onChange={setTyped} autoFocus />
+        </div>
+        <Button isDisabled={unticked.length === 0} onPress={() => add(unticked)}>
+          {t('tickAll')}
+        </Button>
+      </Row>
+      {rows.length === 0 ? (
+        <div role="status" aria-busy={tree.isLoading} className={styles.noRows}>
+          {tree.error === null && <Text tone="quiet">{t(why)}</Text>}
+        </div>
+      ) : (
+        <ValueTree key={search} connectionId={connection.connectionId} rows={rows} picks={picks} onTick={tick} onUnfold={tree.unfold} />
+      )}
+      <ErrorPanel error={tree.error} compact />
+      {tree.note !== null && <Notice>{inWords(tree.note)}</Notice>}
+      <Row justify="between" wrap>
+        <div role="status">
+          <Text tone="quiet">
+            {picks.size === 0
+              ? t(`ticked.none.${connection.kind}`)
+              : t('ticked', { count: picks.size, ticked: formatCount(picks.size, language) })}
+          </Text>
+        </div>
+        {(picks.size > 0 || listed !== null) && (
+          <Checkbox isSelected={listed !== null} onChange={(isOn) => setListed(isOn ? [...picks.values()] : null)}>
+            {t('ticked.only')}
+          </Checkbox>
+        )}
+      </Row>
+    </Stack>
+  );
+}

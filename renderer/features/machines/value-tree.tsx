@@ -1,0 +1,157 @@
+/** A virtualized tree with live values. Arrow keys move, open and close, and Space ticks. Only the rows in sight are watched. */
+import { useVirtualizer } from '@tanstack/react-virtual';
+import { Check, ChevronDown, ChevronRight } from 'lucide-react';
+import { type CSSProperties, type KeyboardEvent, useId, useRef, useState } from 'react';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import type { LiveValueView, MachineItemView } from '../../../core/operations/machines.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
+import { localDecimal } from '../../model/figures.ts';
+import { rowOfKey } from '../../ui/grid-keys.ts';
+import { classNames, ErrorPanel, formatCount, useSettled } from '../../ui/index.ts';
+import styles from './machines.module.css';
+import type { TreeRow } from './tree-rows.ts';
+
+const ROW_HEIGHT = 36;
+const ROWS_IN_A_PAGE = 8;
+const VALUES_REFRESH_MS = 1000;
+const WATCHED_MAX = 200;
+
+interface TreeProps {
+  readonly connectionId: string;
+  readonly rows: readonly TreeRow[];
+  readonly picks: ReadonlyMap<string, unknown>;
+  readonly onTick: (item: MachineItemView) => void;
+  readonly onUnfold: (row: TreeRow) => void;
+}
+
+export function ValueTree({ connectionId, rows, picks, onTick, onUnfold }: TreeProps) {
+  const t = useTexts('machines');
+  const scroller = useRef<HTMLDivElement>(null);
+  const prefix = useId();
+  // The key keeps the place while a broker's rows arrive. The index takes over when the row is gone.
+  const [active, setActive] = useState({ key: '', index: 0 });
+  const found = rows.findIndex(({ key }) => key === active.key);
+  const current = found < 0 ? Math.min(active.index, rows.length - 1) : found;
+  const virtual = useVirtualizer({
+    count: rows.length,
+    getScrollElement: () => scroller.current,
+    estimateSize: () => ROW_HEIGHT,
+    getItemKey: (index) => rows[index]?.key ?? index,
+    overscan: 6,
+    useFlushSync: false,
+  });
+  const shown = virtual.getVirtualItems();
+  const inSight = new Set(shown.flatMap(({ index }) => (rows[index]?.item?.series ? [rows[index].item.id] : [])));
+  const ids = useSettled([...inSight].slice(0, WATCHED_MAX));
+  // Without ids, the call still keeps the connection from ending.
+  const live = useCall('source.watch', { connectionId, ids }, { everyMs: VALUES_REFRESH_MS, keepPrevious: true });
+  const go = (wanted: number) => {
+    const index = Math.max(0, Math.min(rows.length - 1, wanted));
+    setActive({ key: rows[index]?.key ?? '', index });
+    virtual.scrollToIndex(index);
+  };
+  const press = (row: TreeRow) => (row.item?.series ? onTick(row.item) : (row.item?.hasChildren ?? true) && onUnfold(row));
+  const onKeyDown = (event: KeyboardEvent) => {
+    const [row, target] = [rows[current], rowOfKey(event.key, current, ROWS_IN_A_PAGE, rows.length - 1)];
+    if (row === undefined) return;
+    if (target !== undefined) go(target);
+    else if (event.key === ' ' || event.key === 'Enter') press(row);
+    else if (event.key === 'ArrowRight' && row.isOpen) go(current + 1);
+    else if (event.key === 'ArrowRight' ? row.item?.hasChildren : event.key === 'ArrowLeft' && row.isOpen) onUnfold(row);
+    else if (event.key === 'ArrowLeft' && row.level > 1) go(rows.findIndex(({ key }) => key === row.parent));
+    else return;
+    event.preventDefault();
+  };
+  return (
+    <>
+      <div
+        role="tree"
+        aria-label={t('values')}
+        aria-multiselectable
+        aria-activedescendant={shown.some(({ index }) => index === current) ? `${prefix}${current}` : undefined}
+        tabIndex={0}
+        ref={scroller}
+        className={styles.tree}
+        onKeyDown={onKeyDown}
+      >
+        <div className={styles.rows} style={{ height: virtual.getTotalSize() }}>
+          {shown.map(({ index, start }) => {
+            const row = rows[index] as TreeRow;
+            const { item } = row;
+            return (
+              // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/useFocusableInteractive: the tree has the focus and handles the keys.
+              <div
+                key={row.key}
+                id={`${prefix}${index}`}
+                role="treeitem"
+                aria-level={row.level}
+                aria-posinset={row.place}
+                aria-setsize={row.among}
+                aria-expanded={item?.hasChildren ? row.isOpen : undefined}
+                aria-checked={item?.series ? picks.has(item.id) : undefined}
+                className={classNames(styles.row, index === current && styles.current)}
+                style={{ top: start, '--level': row.level - 1 } as CSSProperties}
+                ref={virtual.measureElement}
+                data-index={index}
+                onClick={({ target }) => {
+                  setActive({ key: row.key, index });
+                  if ((target as Element).closest('[data-unfolds="true"]')) onUnfold(row);
+                  else press(row);
+                }}
+              >
+                <Cells row={row} live={live.data?.find(({ id }) => id === item?.id)} isStale={live.isError} />
+              </div>
+            );
+          })}
+        </div>
+      </div>
+      <ErrorPanel error={live.error} compact />
+    </>
+  );
+}
+
+interface CellsProps {
+  readonly row: TreeRow;
+  readonly live: LiveValueView | undefined;
+  /** The connection is lost, so the last values must not look current. */
+  readonly isStale: boolean;
+}
+
+function Cells({ row: { item, isOpen, among, place }, live, isStale }: CellsProps) {
+  const t = useTexts('machines');
+  const language = useLanguage();
+  const inWords = useSaid();
+  if (item === null) return <span className={styles.more}>{t('more', { left: formatCount(among - place + 1, language) })}</span>;
+  const { name, series, hasChildren } = item;
+  const { value, note, recent } = live ?? item;
+  const text = series?.kind === 'number' && value !== null ? `${localDecimal(value, language)} ${unitForPeople(series.unit ?? '')}` : value;
+  return (
+    <>
+      <span className={styles.chevron} data-unfolds={hasChildren}>
+        {hasChildren && (isOpen ? <ChevronDown /> : <ChevronRight />)}
+      </span>
+      {series !== null && (
+        <span className={styles.tick}>
+          <Check />
+        </span>
+      )}
+      <span className={styles.name}>
+        {name} {note !== null && <span className={styles.note}>{inWords(note)}</span>}
+      </span>{' '}
+      <span className={styles.value}>{series !== null && isStale ? '–' : text}</span>
+      <Trend values={recent} />
+    </>
+  );
+}
+
+/** The row also shows the value as text, so screen readers skip the chart. */
+function Trend({ values }: { readonly values: readonly number[] }) {
+  const [least, greatest] = [Math.min(...values), Math.max(...values)];
+  const points = values.map((value, index) => `${index},${least === greatest ? 0.5 : (greatest - value) / (greatest - least)}`);
+  return (
+    <svg aria-hidden="true" className={styles.trend} viewBox={`0 0 ${Math.max(1, values.length - 1)} 1`} preserveAspectRatio="none">
+      <polyline points={points.join(' ')} />
+    </svg>
+  );
+}

@@ -1,0 +1,119 @@
+/** The second step: the user ticks values, and the source is stored. */
+import { useMutation, useQueryClient } from '@tanstack/react-query';
+import { Lock, LockOpen } from 'lucide-react';
+import { useState } from 'react';
+import type { ConnectionView } from '../../../core/operations/machines.ts';
+import type { SourceView } from '../../../core/operations/sources.ts';
+import { call } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { localDuration } from '../../model/figures.ts';
+import { Badge, Button, ErrorPanel, Row, Select, Stack, Text, TextField } from '../../ui/index.ts';
+import { Fields } from '../listings/fields.tsx';
+import styles from './machines.module.css';
+import { type Picks, ValuePicker } from './value-picker.tsx';
+
+const DAY_MS = 86_400_000;
+const pastsMs = [3_600_000, DAY_MS, 7 * DAY_MS, 30 * DAY_MS];
+/** No field has an empty name. */
+const FOUND_TIME = '';
+
+interface StepProps {
+  readonly source: SourceView | undefined;
+  readonly connection: ConnectionView;
+  readonly picks: Picks;
+  readonly onPicks: (picks: Picks) => void;
+  readonly onBack: () => void;
+  readonly onStored: (name: string) => void;
+}
+
+export function ValuesStep({ source, connection, picks, onPicks, onBack, onStored }: StepProps) {
+  const t = useTexts('machines');
+  const queries = useQueryClient();
+  const { connectionId, address, kind, isEncrypted } = connection;
+  const [name, setName] = useState(source?.name ?? '');
+  const [timeField, setTimeField] = useState(source?.machine?.timeField ?? FOUND_TIME);
+  const [pastMs, setPastMs] = useState(0);
+  const storing = useMutation({
+    mutationFn: async () => {
+      const choice = { name: name.trim(), connectionId, picks: [...picks.keys()] };
+      const time = timeField !== FOUND_TIME && { timeField };
+      if (source !== undefined) await call('source.change', { ...choice, timeField: null, ...time });
+      else await call('source.add', { ...choice, ...time, url: address, ...(pastMs > 0 && { historyFromMs: Date.now() - pastMs }) });
+      await queries.invalidateQueries({ queryKey: ['source.list'] });
+      return choice.name;
+    },
+  });
+  const missing = picks.size === 0 && kind === 'opcua' ? 'missing.ticks' : name.trim() === '' ? 'missing.name' : null;
+  return (
+    <Stack gap={4}>
+      <Row justify="between" wrap>
+        <Row wrap>
+          <span className={styles.address}>{address}</span>
+          <Badge tone={isEncrypted ? 'success' : 'warning'} icon={isEncrypted ? <Lock /> : <LockOpen />}>
+            {t(isEncrypted ? 'encrypted' : 'notEncrypted')}
+          </Badge>
+        </Row>
+        <Button size="small" kind="quiet" onPress={onBack}>
+          {t('back')}
+        </Button>
+      </Row>
+      <ValuePicker key={connectionId} connection={connection} picks={picks} onChange={onPicks} />
+      <Fields>
+        {source === undefined && (
+          <TextField label={t('name')} value={name} onChange={setName} maxLength={80} placeholder={t('name.example')} />
+        )}
+        {kind === 'opcua' && source === undefined && <PastField value={pastMs} onChange={setPastMs} />}
+        {kind === 'mqtt' && <TimeField picks={picks} stored={source?.machine?.timeField} value={timeField} onChange={setTimeField} />}
+      </Fields>
+      <ErrorPanel error={storing.error} compact />
+      <Row justify="end" gap={4} wrap>
+        {missing !== null && <Text tone="quiet">{t(missing)}</Text>}
+        <Button
+          kind="primary"
+          busy={storing.isPending}
+          isDisabled={missing !== null}
+          onPress={() => storing.mutate(undefined, { onSuccess: onStored })}
+        >
+          {t(source === undefined ? 'store' : 'store.change')}
+        </Button>
+      </Row>
+    </Stack>
+  );
+}
+
+function PastField({ value, onChange }: { readonly value: number; readonly onChange: (ms: number) => void }) {
+  const t = useTexts('machines');
+  const language = useLanguage();
+  return (
+    <Select
+      label={t('past')}
+      value={String(value)}
+      onChange={(id) => onChange(Number(id))}
+      options={[{ id: '0', label: t('past.none') }, ...pastsMs.map((ms) => ({ id: String(ms), label: localDuration(ms, language) }))]}
+      help={t('past.help')}
+    />
+  );
+}
+
+interface TimeProps {
+  readonly picks: Picks;
+  readonly stored: string | null | undefined;
+  readonly value: string;
+  readonly onChange: (field: string) => void;
+}
+
+/** Offers the fields that the messages of the ticked values have. */
+function TimeField({ picks, stored, value, onChange }: TimeProps) {
+  const t = useTexts('machines');
+  const fields = new Set([FOUND_TIME, 'arrival', stored ?? value, value, ...[...picks.values()].flatMap(({ timeFields }) => timeFields)]);
+  const labelOf = (field: string) =>
+    field === FOUND_TIME ? t('time.found') : field === 'arrival' ? t('time.arrival') : t('time.field', { field });
+  return (
+    <Select
+      label={t('time')}
+      value={`field:${value}`}
+      onChange={(id) => onChange(id.slice('field:'.length))}
+      options={[...fields].map((field) => ({ id: `field:${field}`, label: labelOf(field) }))}
+    />
+  );
+}

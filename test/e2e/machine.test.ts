@@ -1,0 +1,202 @@
+/** Connects an OPC UA server and an MQTT broker by following the screen alone, through mistakes and their cures, to a feed. */
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { type Broker, startBroker } from '../kit/broker.ts';
+import { freePort, type OpcuaServer, readingServices, startOpcuaServer } from '../kit/opcua-server.ts';
+import { launch, newFolder, picture, type RunningApp } from './app.ts';
+import { ask } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { lookAt } from './look.ts';
+import { answered, secretPage } from './secret-page.ts';
+import { willSaveTo } from './system-dialogs.ts';
+
+let running: RunningApp;
+let hands: ReturnType<typeof handsAt>;
+let server: OpcuaServer;
+let broker: Broker;
+let heat: ReturnType<OpcuaServer['add']>;
+let ticking: NodeJS.Timeout;
+const faults: string[] = [];
+
+async function startPress(password: string, port?: number): Promise<void> {
+  server = await startOpcuaServer({ users: { anna: password }, ...(port !== undefined && { port }) });
+  heat = server.add('Press/Temperature', { type: 'Float', value: 61.3, unit: '°C', history: true });
+  server.add('Press/Force', { value: 412.5, unit: 'kN' });
+  server.add('Press/Program', { type: 'String', value: 'Door panel' });
+  for (let tool = 1; tool <= 250; tool++) server.add(`Tools/Wear ${tool}`, { value: tool });
+}
+
+beforeAll(async () => {
+  [running, broker] = await Promise.all([launch(), startBroker(), startPress('right')]);
+  ticking = setInterval(() => {
+    const wave = Math.round(Math.sin(Date.now() / 2000) * 30);
+    heat.set((600 + wave) / 10);
+    void broker.publish('hall/oven', JSON.stringify({ measured: new Date().toISOString(), heat: 200 + wave, fan: 3 }));
+    void broker.publish('hall/door', '1');
+  }, 500);
+  const { window } = running;
+  window.setDefaultTimeout(60_000);
+  hands = handsAt(window);
+  await window.getByRole('button', { name: /^Try with sample data/ }).click();
+  await hands.press('Continue');
+  await hands.press('Set it up');
+  await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: 240_000 });
+});
+afterEach(async ({ task }) => {
+  const { app, window } = running;
+  if (task.result?.state !== 'fail' || window.isClosed()) return;
+  await picture(app, `machine-stopped-${task.name.slice(0, 30).replaceAll(/\W/g, '-')}`, window);
+  process.stdout.write(`${await window.locator('main').innerText()}\n`);
+});
+afterAll(async () => {
+  clearInterval(ticking);
+  await running.close();
+  await Promise.all([server.stop(), broker.close()]);
+});
+
+const look = async (name: string) => void faults.push(...(await lookAt(running, `machine-${name}`)));
+/** Only saves a picture, because `look` takes several seconds. */
+const snap = (name: string) => picture(running.app, `machine-${name}`, running.window);
+const see = (text: string | RegExp) => running.window.getByText(text).first().waitFor();
+const item = (name: RegExp) => running.window.getByRole('treeitem', { name });
+const failsAt = (step: string) =>
+  running.window.getByRole('listitem').filter({ hasText: step }).getByRole('img', { name: 'Failed' }).waitFor();
+
+async function select(label: string, option: string): Promise<void> {
+  await running.window.getByRole('button', { name: new RegExp(`${label}$`) }).click();
+  await running.window.getByRole('option', { name: option }).click();
+}
+
+async function givePassword(password: string): Promise<void> {
+  const page = await secretPage(running.app);
+  await page.getByLabel('Password', { exact: true }).fill(password);
+  await answered(page, () => page.keyboard.press('Enter'));
+}
+
+async function openConnect(): Promise<void> {
+  await hands.open('Feeds');
+  await hands.press('Sources');
+  await hands.press('Add a source');
+  await snap('kinds');
+  await hands.agree('Connect a machine');
+}
+
+async function confirmCertificate(name: string): Promise<void> {
+  await hands.button('Confirm this certificate').waitFor();
+  const shown = await running.window.getByRole('definition').first().innerText();
+  expect(shown.replaceAll(/[:\s]/g, '').toLowerCase()).toBe(server.fingerprint);
+  await (name === 'certificate' ? look(name) : snap(name));
+  await hands.press('Confirm this certificate');
+}
+
+test('the test names each step that fails, until an OPC UA server is connected', async () => {
+  await openConnect();
+  await hands.type({ Address: '127.0.0.1' });
+  await hands.press('Test the connection');
+  await see(/^Begin the address with/);
+  await hands.type({ Address: `opc.tcp://127.0.0.1:${await freePort()}` });
+  await hands.press('Test the connection');
+  await failsAt('Port');
+  await snap('port');
+  server.trust.clients = false;
+  await hands.type({ Address: server.address });
+  await select('Login', 'User name and password');
+  await hands.type({ 'User name': 'anna' });
+  await hands.press('Test the connection');
+  await givePassword('wrong');
+  await confirmCertificate('certificate');
+  await failsAt('Certificate');
+  const file = join(newFolder(), 'vouchsafe.der');
+  await willSaveTo(running.app, file);
+  await snap('untrusted');
+  await hands.press('Save the certificate');
+  await see('The certificate is saved.');
+  await see(new X509Certificate(readFileSync(file)).fingerprint256.slice(0, 23));
+  server.trust.clients = true;
+  await hands.press('Test the connection');
+  await failsAt('Password');
+  await snap('password');
+  await hands.press('Enter the password again');
+  await givePassword('right');
+  await item(/^Press/).waitFor();
+});
+
+test('ticked values become a feed, with their units', async () => {
+  const { window } = running;
+  await item(/^Tools/).click();
+  await item(/^Wear 1 /).waitFor();
+  await window.getByRole('tree').evaluate((tree) => tree.scrollTo(0, tree.scrollHeight));
+  await item(/^Show more \(50 left\)/).click();
+  await item(/^Show more/).waitFor({ state: 'detached' });
+  await window.getByRole('searchbox', { name: 'Search values' }).fill('force');
+  await item(/Force.*412\.5\skN/).waitFor();
+  await window.getByRole('tree').focus();
+  await window.keyboard.press('Space');
+  await see('1 value is ticked.');
+  await window.getByRole('searchbox', { name: 'Search values' }).fill('');
+  await item(/^Tools/).click();
+  await item(/^Press/).click();
+  await item(/^Temperature.*\d\s°C/).click();
+  await hands.type({ 'Name of the source': 'Press 4' });
+  await select('Also read the past', '1 hour');
+  await look('values');
+  await hands.press('Save and set up the feed');
+  await hands.type({ 'Price per period': '0.5' });
+  await snap('feed-form');
+  await hands.press('Start the feed');
+  await window.getByRole('row', { name: /Press 4.*Running/ }).waitFor();
+  expect((await ask(window, 'feed.get', { name: 'Press 4' })).columns.map(({ unit }) => unit)).toEqual(['kN', '°C']);
+  expect(server.calls.filter((name) => !readingServices.test(name))).toEqual([]);
+});
+
+test("a broker's values are ticked with the keyboard, and their time is chosen", async () => {
+  const { window } = running;
+  await openConnect();
+  await hands.type({ Address: `${broker.url}/hall/#` });
+  await window.keyboard.press('Enter');
+  await item(/^hall/).waitFor();
+  await window.getByRole('tree').focus();
+  await window.keyboard.press('ArrowRight');
+  await item(/^oven/).click();
+  await item(/^heat/).click();
+  await window.keyboard.press('Space');
+  await see('Without ticks, the source keeps all values that arrive.');
+  await window.keyboard.press('Space');
+  await select('Time of a reading', 'The field “measured”');
+  await hands.type({ 'Name of the source': 'Oven' });
+  await snap('topics');
+  await hands.press('Save and set up the feed');
+  await see(/^Last value: \d{3}/);
+  expect(await ask(window, 'source.get', { name: 'Oven' })).toMatchObject({ series: 1, machine: { timeField: 'measured' } });
+  expect(broker.packets).not.toContain('publish');
+});
+
+test("a source's page leads to the cure for a new certificate and a new password", async () => {
+  const { window } = running;
+  await server.stop();
+  await startPress('newer', server.port);
+  await hands.open('Feeds');
+  await hands.press('Sources');
+  await hands.choose(/Press 4/);
+  await see('The server has another certificate than the one that you confirmed.');
+  await snap('failed-source');
+  await hands.press('Repair the connection');
+  await confirmCertificate('changed-certificate');
+  await hands.press('Enter the password again');
+  await givePassword('newer');
+  await item(/^Press/).click();
+  await item(/^Program/).click();
+  await window.getByText('Show only the ticked').click();
+  await snap('change');
+  await hands.press('Save the changes');
+  await window.getByRole('row', { name: /Press 4.*Receiving/ }).waitFor();
+  await see('Door panel');
+  await snap('source');
+  expect(await ask(window, 'source.get', { name: 'Press 4' })).toMatchObject({ series: 3, obstacle: null });
+});
+
+test('the screens are accessible, and nothing overflows', () => {
+  expect(faults).toEqual([]);
+});
