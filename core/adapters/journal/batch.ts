@@ -1,7 +1,15 @@
 /** Checks readings and encodes them as one frame of a journal, and decodes such a frame (docs/spec/sources.md). */
 
 import { visibleLine } from '../../base/visible-text.ts';
-import type { ReadingSink, ReadingValue, Series, SeriesName, SetAside } from '../../dataset/readings/readings.ts';
+import {
+  type Held,
+  type HoldSink,
+  NS_PER_MS,
+  type ReadingValue,
+  type Series,
+  type SeriesName,
+  type SetAside,
+} from '../../dataset/readings/readings.ts';
 
 export const SERIES_MAX = 10_000;
 export const NAME_LENGTH_MAX = 300;
@@ -14,6 +22,9 @@ const EARLIEST_MS = Date.UTC(1971, 0);
 /** A record has the series' place (2 bytes), milliseconds (8), nanoseconds with the type in their top byte (4), and the value. */
 const VALUE_AT = 14;
 const [DOUBLE, TEXT, DECIMAL] = [0, 1, 2];
+/** Flags in the type's byte. After the value of such a record, 8 bytes give the end of its time in nanoseconds. */
+const [HELD, WITHDRAWN] = [4, 8];
+const TYPE_MASK = 3;
 
 export type StoredSeries = Series & SeriesName;
 export type SetAsideCounts = Partial<Record<SetAside, number>>;
@@ -27,7 +38,7 @@ export interface FrameHead {
 /** The series of a journal, each with the newest segment that may hold it. */
 export type KnownSeries = Map<string, { readonly series: StoredSeries; segment: number }>;
 
-export class Batch implements ReadingSink {
+export class Batch implements HoldSink {
   readings = 0;
   readonly series: StoredSeries[] = [];
   readonly counts: SetAsideCounts = {};
@@ -48,26 +59,42 @@ export class Batch implements ReadingSink {
   }
 
   get isEmpty(): boolean {
-    return this.readings === 0 && Object.keys(this.counts).length === 0;
+    return this.#length === 0 && Object.keys(this.counts).length === 0;
   }
 
   setAside(reason: SetAside): void {
     this.counts[reason] = (this.counts[reason] ?? 0) + 1;
   }
 
-  add(name: SeriesName, ms: number, ns: number, value: ReadingValue): void {
+  add(name: SeriesName, ms: number, ns: number, value: ReadingValue): boolean {
     const place = this.#placeOf(name, ms, value);
     if (typeof place === 'string') {
       this.setAside(place);
-      return;
+      return false;
     }
+    this.#write(place, ms, ns, value, 0);
+    this.readings++;
+    return true;
+  }
+
+  hold(name: SeriesName, { fromNs, toNs, value }: Held, isWithdrawn: boolean): void {
+    const ms = Number(fromNs / NS_PER_MS);
+    const place = this.#placeOf(name, isWithdrawn ? Math.min(ms, this.#latestMs) : ms, value);
+    // A held value is no reading, so it is not counted as set aside.
+    if (typeof place === 'string') return;
+    this.#write(place, ms, Number(fromNs % NS_PER_MS), value, isWithdrawn ? HELD | WITHDRAWN : HELD);
+    this.#view.setBigInt64(this.#length, toNs, true);
+    this.#length += 8;
+  }
+
+  #write(place: number, ms: number, ns: number, value: ReadingValue, flags: number): void {
     const text = typeof value === 'number' ? '' : typeof value === 'string' ? value : `${value.digits}e${value.exponent}`;
     const at = this.#length;
-    this.#makeRoom(at + VALUE_AT + 8 + 3 * text.length);
+    this.#makeRoom(at + VALUE_AT + 16 + 3 * text.length);
     const view = this.#view;
     view.setUint16(at, place, true);
     view.setFloat64(at + 2, ms, true);
-    view.setUint32(at + 10, ns | ((typeof value === 'number' ? DOUBLE : typeof value === 'string' ? TEXT : DECIMAL) << 24), true);
+    view.setUint32(at + 10, ns | ((flags | (typeof value === 'number' ? DOUBLE : typeof value === 'string' ? TEXT : DECIMAL)) << 24), true);
     if (typeof value === 'number') {
       view.setFloat64(at + VALUE_AT, value, true);
       this.#length += VALUE_AT + 8;
@@ -76,7 +103,6 @@ export class Batch implements ReadingSink {
       view.setUint32(at + VALUE_AT, length, true);
       this.#length += VALUE_AT + 4 + length;
     }
-    this.readings++;
   }
 
   /** Returns the length of the head (4 bytes), the head as JSON, and the records. */
@@ -138,11 +164,18 @@ export class Frame {
   }
 
   /** Visits the records in the order of their arrival. `at` is for {@link nsAt} and {@link valueAt}. */
-  each(visit: (place: number, ms: number, at: number) => void): void {
+  each(visit: (place: number, ms: number, at: number) => void, visitHeld: (place: number, held: Held, isWithdrawn: boolean) => void): void {
     const view = this.#view;
     for (let at = this.#first; at < view.byteLength; ) {
-      visit(view.getUint16(at, true), view.getFloat64(at + 2, true), at);
-      at += VALUE_AT + (view.getUint8(at + 13) === DOUBLE ? 8 : 4 + view.getUint32(at + VALUE_AT, true));
+      const place = view.getUint16(at, true);
+      const ms = view.getFloat64(at + 2, true);
+      const type = view.getUint8(at + 13);
+      const end = at + VALUE_AT + ((type & TYPE_MASK) === DOUBLE ? 8 : 4 + view.getUint32(at + VALUE_AT, true));
+      if (type & HELD) {
+        const fromNs = BigInt(ms) * NS_PER_MS + BigInt(this.nsAt(at));
+        visitHeld(place, { fromNs, toNs: view.getBigInt64(end, true), value: this.valueAt(at) }, (type & WITHDRAWN) !== 0);
+      } else visit(place, ms, at);
+      at = type & HELD ? end + 8 : end;
     }
   }
 
@@ -151,7 +184,7 @@ export class Frame {
   }
 
   valueAt(at: number): ReadingValue {
-    const type = this.#view.getUint8(at + 13);
+    const type = this.#view.getUint8(at + 13) & TYPE_MASK;
     if (type === DOUBLE) return this.#view.getFloat64(at + VALUE_AT, true);
     const from = at + VALUE_AT + 4;
     const text = this.#bytes.toString('utf8', from, from + this.#view.getUint32(at + VALUE_AT, true));
@@ -159,6 +192,11 @@ export class Frame {
     const [digits = '', exponent] = text.split('e');
     return { digits: BigInt(digits), exponent: Number(exponent) };
   }
+}
+
+/** Returns the first and the last millisecond that a held value touches. */
+export function millisecondsOf({ fromNs, toNs }: Held): [number, number] {
+  return [Number(fromNs / NS_PER_MS), Number((toNs - 1n) / NS_PER_MS)];
 }
 
 function viewOf(bytes: Buffer): DataView {

@@ -4,15 +4,18 @@ import { open, readdir, readFile } from 'node:fs/promises';
 import { AppError } from '../../base/app-error.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
+import { overlay } from '../../dataset/readings/held-values.ts';
 import {
   type Cursor,
+  type Held,
   type JournalReader,
+  type MinuteArrivals,
   NS_PER_MS,
   type ReadingValue,
   type SeriesReadings,
   type SeriesSummary,
 } from '../../dataset/readings/readings.ts';
-import type { Frame, SetAsideCounts } from './batch.ts';
+import { type Frame, millisecondsOf, type SetAsideCounts } from './batch.ts';
 import {
   cursorAt,
   HEADER_BYTES,
@@ -72,7 +75,9 @@ export class Journal implements JournalReader {
         bytes += end;
         if (growing !== undefined) all.merge(growing);
       }
-      const series = [...all.series.values()].map(({ origin: _, ...each }) => each).sort((a, b) => (a.name < b.name ? -1 : 1));
+      // The retention can leave nothing of a series but a withdrawal.
+      const filled = [...all.series.values()].filter(({ lastMs }) => lastMs > 0);
+      const series = filled.map(({ origin: _, ...each }) => each).sort((a, b) => (a.name < b.name ? -1 : 1));
       return { series, bytes, lastArrivalMs: all.lastArrivalMs, setAside: all.setAside };
     });
   }
@@ -83,39 +88,60 @@ export class Journal implements JournalReader {
 
   async arrivals(series: readonly string[], since: Cursor, fromMs = 0): ReturnType<JournalReader['arrivals']> {
     const names = new Set(series);
-    const minutes = new Map<number, { minuteMs: number; count: number; lastArrivalMs: number; firstCursor: Cursor }>();
+    const minutes = new Map<number, { -readonly [Field in keyof MinuteArrivals]: MinuteArrivals[Field] }>();
     const cursor = await this.#visit({ fromMs, toMs: Infinity, since, until: Infinity }, (frame, firstCursor) => {
       const isWanted = frame.head.series.map(({ name }) => names.has(name));
       if (!isWanted.includes(true)) return;
-      frame.each((place, ms) => {
-        if (!isWanted[place] || ms < fromMs) return;
+      const minuteAt = (ms: number) => {
         const index = Math.floor(ms / MINUTE_MS);
         let minute = minutes.get(index);
         if (minute === undefined) {
           minute = { minuteMs: index * MINUTE_MS, count: 0, lastArrivalMs: 0, firstCursor };
           minutes.set(index, minute);
         }
-        minute.count++;
         minute.lastArrivalMs = frame.head.arrivalMs;
-      });
+        return minute;
+      };
+      frame.each(
+        (place, ms) => {
+          if (isWanted[place] && ms >= fromMs) minuteAt(ms).count++;
+        },
+        (place, held, isWithdrawn) => {
+          if (!isWanted[place] || isWithdrawn) return;
+          const [firstMs, lastMs] = millisecondsOf(held);
+          for (let ms = Math.max(firstMs, fromMs); ms <= lastMs; ms += MINUTE_MS - (ms % MINUTE_MS)) minuteAt(ms).hasHeld = true;
+        },
+      );
     });
     return { cursor, minutes: [...minutes.values()].sort((left, right) => left.minuteMs - right.minuteMs) };
   }
 
   async read(series: readonly string[], fromMs: number, toMs: number, until: Cursor = Infinity): Promise<readonly SeriesReadings[]> {
-    const found = new Map(series.map((name) => [name, { ms: [], ns: [], values: [] } as Unsorted]));
+    const found = new Map(series.map((name) => [name, { ms: [], ns: [], values: [], held: [] } as Unsorted]));
     let count = 0;
     await this.#visit({ fromMs, toMs, since: 0, until }, (frame) => {
       const targets = frame.head.series.map(({ name }) => found.get(name));
       if (targets.every((target) => target === undefined)) return;
-      frame.each((place, ms, at) => {
-        const target = targets[place];
-        if (target === undefined || ms < fromMs || ms >= toMs) return;
-        if (++count > READINGS_MAX) throw tooLarge();
-        target.ms.push(ms);
-        target.ns.push(frame.nsAt(at));
-        target.values.push(frame.valueAt(at));
-      });
+      frame.each(
+        (place, ms, at) => {
+          const target = targets[place];
+          if (target === undefined || ms < fromMs || ms >= toMs) return;
+          if (++count > READINGS_MAX) throw tooLarge();
+          target.ms.push(ms);
+          target.ns.push(frame.nsAt(at));
+          target.values.push(frame.valueAt(at));
+        },
+        (place, held, isWithdrawn) => {
+          const target = targets[place];
+          if (target === undefined) return;
+          const [firstMs, lastMs] = millisecondsOf(held);
+          if (lastMs < fromMs || firstMs >= toMs) return;
+          if (++count > READINGS_MAX) throw tooLarge();
+          const fromNs = firstMs < fromMs ? BigInt(Math.ceil(fromMs)) * NS_PER_MS : held.fromNs;
+          const toNs = lastMs >= toMs ? BigInt(Math.ceil(toMs)) * NS_PER_MS : held.toNs;
+          if (fromNs < toNs) overlay(target.held, { fromNs, toNs, value: held.value }, isWithdrawn);
+        },
+      );
     });
     return series.map((name) => ({ name, ...sorted(found.get(name) as Unsorted) }));
   }
@@ -185,16 +211,17 @@ interface Unsorted {
   readonly ms: number[];
   readonly ns: number[];
   readonly values: ReadingValue[];
+  readonly held: Held[];
 }
 
 /** The sort is stable, so the last of several readings with one time is the one that arrived last. */
-function sorted({ ms, ns, values }: Unsorted): Omit<SeriesReadings, 'name'> {
+function sorted({ ms, ns, values, held }: Unsorted): Omit<SeriesReadings, 'name'> {
   const compare = (a: number, b: number) => (ms[a] as number) - (ms[b] as number) || (ns[a] as number) - (ns[b] as number);
   const order = ms.map((_, index) => index).sort(compare);
   const kept = order.filter((index, place) => place === order.length - 1 || compare(index, order[place + 1] as number) !== 0);
   const timesNs = new BigInt64Array(kept.length);
   for (const [place, index] of kept.entries()) timesNs[place] = BigInt(ms[index] as number) * NS_PER_MS + BigInt(ns[index] as number);
-  return { timesNs, values: kept.map((index) => values[index] as ReadingValue) };
+  return { timesNs, values: kept.map((index) => values[index] as ReadingValue), ...(held.length > 0 && { held }) };
 }
 
 function unlessMissing(error: NodeJS.ErrnoException): undefined {

@@ -113,7 +113,7 @@ export class JournalWriter {
       throw error;
     }
     open.size += frame.length;
-    this.#hasReadings ||= batch.readings > 0;
+    this.#hasReadings ||= batch.size > 0;
     if (this.#waiting === null) {
       this.#waiting = Promise.withResolvers();
       setImmediate(() => this.#flush() || this.finishSegment());

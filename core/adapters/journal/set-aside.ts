@@ -14,6 +14,14 @@ const reasons: Readonly<Record<SetAside, Said>> = {
   'other-kind': say`The series has another type or unit than its earlier readings.`,
   'other-series': say`Another series has the same name, but other tags.`,
   'too-many': say`The source already has ${SERIES_MAX} series.`,
+  late: say`The message has no time of its own, and arrived late or twice.`,
+  'too-large': say`The message is too large.`,
+  'bad-quality': say`The machine marks the value as bad or uncertain.`,
+  'bad-message': say`The message is damaged or has an unknown format. The source reads numbers, texts, JSON, SenML and Sparkplug B.`,
+  'large-message': say`The message has more than 1 MiB, more than 20,000 values, or more than 16 levels.`,
+  'unclear-time': say`The time of the message has no zone, has an unknown form, or is one of several. Choose the time field, or the time of arrival.`,
+  'same-time': say`A list has several values for one series and time. Give each entry a field "name" or "id".`,
+  'no-birth': say`The Sparkplug node has not described its values since the source connected or missed a message. Ask the plant's administrator for a rebirth of the node.`,
 };
 
 export function setAsideList(counts: SetAsideCounts): { reason: Said; count: number }[] {

@@ -1,9 +1,9 @@
 /** What a stretch of a journal holds. A finished segment has its summary in a file, which can always be made again from the segment. */
 
 import type { Hex } from '../../base/bytes.ts';
-import { type SeriesSummary, type SetAside, textOfReading } from '../../dataset/readings/readings.ts';
+import { type Held, NS_PER_MS, type SeriesSummary, type SetAside, textOfReading } from '../../dataset/readings/readings.ts';
 import { openBytes, sealBytes } from '../system/keyed-file.ts';
-import type { Frame, SetAsideCounts, StoredSeries } from './batch.ts';
+import { type Frame, millisecondsOf, type SetAsideCounts, type StoredSeries } from './batch.ts';
 import { HEADER_BYTES } from './segment.ts';
 
 export const HOUR_MS = 3_600_000;
@@ -30,23 +30,34 @@ export class Summary {
     if (series.length > 0) this.lastArrivalMs = arrivalMs;
     this.#count(setAside);
     const tallies = series.map((each) => this.#tallyOf(each));
-    const newest = new Int32Array(series.length);
+    // For each series, the place of its newest reading, or its newest held value.
+    const newest = new Array<number | Held | undefined>(series.length);
     let lastHour = -1;
-    frame.each((place, ms, at) => {
+    const note = (place: number, firstMs: number, lastMs: number, found: number | Held) => {
       const tally = tallies[place] as Tally;
-      tally.readings++;
-      if (ms < tally.firstMs) tally.firstMs = ms;
-      if (ms >= tally.lastMs) {
-        tally.lastMs = ms;
-        newest[place] = at;
-      }
-      const hour = Math.floor(ms / HOUR_MS);
-      if (hour !== lastHour) this.#noteHour(hour);
-      lastHour = hour;
-    });
-    for (const [place, at] of newest.entries()) {
-      if (at === 0) continue;
-      const value = frame.valueAt(at);
+      if (firstMs < tally.firstMs) tally.firstMs = firstMs;
+      if (lastMs < tally.lastMs) return;
+      tally.lastMs = lastMs;
+      newest[place] = found;
+    };
+    frame.each(
+      (place, ms, at) => {
+        (tallies[place] as Tally).readings++;
+        note(place, ms, ms, at);
+        const hour = Math.floor(ms / HOUR_MS);
+        if (hour !== lastHour) this.#noteHour(hour);
+        lastHour = hour;
+      },
+      (place, held, isWithdrawn) => {
+        const [firstMs, lastMs] = millisecondsOf(held);
+        // A change comes before the record that ends the earlier value, and both can touch one millisecond.
+        if (!isWithdrawn) note(place, firstMs, Number(held.toNs / NS_PER_MS) - 1, held);
+        for (let hour = Math.floor(firstMs / HOUR_MS); hour * HOUR_MS <= lastMs && this.hours !== null; hour++) this.#noteHour(hour);
+      },
+    );
+    for (const [place, found] of newest.entries()) {
+      if (found === undefined) continue;
+      const value = typeof found === 'number' ? frame.valueAt(found) : found.value;
       (tallies[place] as Tally).last = typeof value === 'number' ? String(value) : cut(textOfReading(value));
     }
   }

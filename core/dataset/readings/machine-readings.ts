@@ -6,8 +6,11 @@ import type { ReadingSink, ReadingValue, SeriesName } from './readings.ts';
 export interface ChangeSink extends ReadingSink {
   /** Like `add`, but the value holds until the series' next change, or until it is lost. */
   change(series: SeriesName, ms: number, ns: number, value: ReadingValue): void;
-  /** The series has no value from now on: its quality is bad, its device has died, or a message was missed. */
-  lose(series: SeriesName): void;
+  /**
+   * The series has no value from now on: its quality is bad, its device has died, or a message was missed.
+   * If that may have happened earlier, `sinceMs` is the last time at which the value was certain. What held after it is withdrawn.
+   */
+  lose(series: SeriesName, sinceMs?: number): void;
 }
 
 /** One message from a broker. */
@@ -17,4 +20,6 @@ export interface Message {
   readonly arrivalMs: number;
   /** Whether the broker had kept the message from before the subscription. Its age is unknown, unless it has a time of its own. */
   readonly isRetained: boolean;
+  /** Whether the message may have waited at the broker or on its way. Its arrival then says nothing about its time. */
+  readonly isLate?: boolean;
 }

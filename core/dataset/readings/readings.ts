@@ -1,6 +1,6 @@
 /** The readings that a source brings into its journal, and the way to read them back (docs/spec/sources.md). */
 
-import { type Decimal, formatDecimal, parseDecimal } from '../decimal.ts';
+import { compareDecimals, type Decimal, formatDecimal, parseDecimal } from '../decimal.ts';
 
 /**
  * A `number` is finite, and means the shortest decimal that gives this double. A {@link Decimal} is a number that no double holds,
@@ -22,8 +22,15 @@ export interface SeriesSummary extends Series {
   readonly readings: number;
   readonly firstMs: number;
   readonly lastMs: number;
-  /** The value at `lastMs`. A long text is cut. */
+  /** The value at `lastMs`, which may be a held one. A long text is cut. */
   readonly last: string;
+}
+
+/** A value that held from `fromNs` up to but without `toNs`, in nanoseconds since 1970. */
+export interface Held {
+  readonly fromNs: bigint;
+  readonly toNs: bigint;
+  readonly value: ReadingValue;
 }
 
 export interface SeriesReadings {
@@ -31,6 +38,8 @@ export interface SeriesReadings {
   /** Nanoseconds since 1970, strictly ascending. */
   readonly timesNs: BigInt64Array;
   readonly values: readonly ReadingValue[];
+  /** Set if values held within the time that was read. The list is ascending and has no overlaps. */
+  readonly held?: readonly Held[];
 }
 
 /** A position in a journal. Later arrivals have greater cursors, and 0 lies before everything. */
@@ -40,7 +49,9 @@ export type Cursor = number;
 export interface MinuteArrivals {
   /** The start of the minute. */
   readonly minuteMs: number;
+  /** Held values do not count. */
   readonly count: number;
+  readonly hasHeld?: boolean;
   readonly lastArrivalMs: number;
   /** The journal holds all these readings as long as it keeps what lies at or after this position. */
   readonly firstCursor: Cursor;
@@ -74,7 +85,24 @@ export interface SeriesName {
 }
 
 /** Why something that arrived is not in the journal. */
-export type SetAside = 'unreadable' | 'future' | 'no-time' | 'no-value' | 'long-text' | 'name' | 'other-kind' | 'other-series' | 'too-many';
+export type SetAside =
+  | 'unreadable'
+  | 'future'
+  | 'no-time'
+  | 'no-value'
+  | 'long-text'
+  | 'name'
+  | 'other-kind'
+  | 'other-series'
+  | 'too-many'
+  | 'late'
+  | 'too-large'
+  | 'bad-quality'
+  | 'bad-message'
+  | 'large-message'
+  | 'unclear-time'
+  | 'same-time'
+  | 'no-birth';
 
 /** Takes the readings of a source. */
 export interface ReadingSink {
@@ -83,11 +111,25 @@ export interface ReadingSink {
   setAside(reason: SetAside): void;
 }
 
+/** Also takes the times for which values held. A journal's batch is one. */
+export interface HoldSink extends ReadingSink {
+  /** Returns false if the reading was set aside. */
+  add(series: SeriesName, ms: number, ns: number, value: ReadingValue): boolean;
+  /** Replaces what held in this time. With `isWithdrawn`, nothing held in it. */
+  hold(series: SeriesName, held: Held, isWithdrawn: boolean): void;
+}
+
 export const NS_PER_MS = 1_000_000n;
 
 /** Returns the exact value of a number. */
 export function decimalOfReading(value: number | Decimal): Decimal {
   return typeof value === 'number' ? (parseDecimal(String(value), '.') as Decimal) : value;
+}
+
+export function isSameValue(left: ReadingValue, right: ReadingValue): boolean {
+  if (typeof left === 'string' || typeof right === 'string' || (typeof left === 'number' && typeof right === 'number'))
+    return left === right;
+  return compareDecimals(decimalOfReading(left), decimalOfReading(right)) === 0;
 }
 
 export function textOfReading(value: ReadingValue): string {

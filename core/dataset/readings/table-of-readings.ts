@@ -12,6 +12,7 @@ import type { Take } from '../table/cut-choice.ts';
 import type { Cells } from '../table/exported.ts';
 import { floorDivide, greater, lesser, powerOfTen, roundDivide } from '../table/integers.ts';
 import { type Column, decimalsOf, EMPTY, type Table } from '../table/table.ts';
+import { type Samples, samplesOf } from './held-values.ts';
 import { decimalOfReading, NS_PER_MS, type ReadingValue, type SeriesKind, type SeriesReadings, textOfReading } from './readings.ts';
 
 export const TIME_TITLE = 'time';
@@ -49,23 +50,19 @@ interface Grouped {
 }
 
 /**
- * Returns null if there is no reading. `readings` has one entry for each of `wanted`.
+ * Returns null if there is no reading and no held value. `readings` has one entry for each of `wanted`.
  * A series without readings becomes an empty text column.
  * @throws AppError `READINGS_TOO_MANY`, `READINGS_TOO_LARGE`, `READINGS_NOT_NUMBERS`
  */
 export function tableOfReadings(wanted: readonly SeriesColumn[], readings: readonly SeriesReadings[], rule: RowRule): MadeTable | null {
-  const groups = readings.map(({ timesNs }) => grouped(timesNs, rule));
+  const samples = allSamples(readings, rule);
+  const groups = samples.map(({ timesNs }) => grouped(timesNs, rule));
   const times = allTimes(groups);
   const rows = times.length;
   if (rows === 0) return null;
-  if (rows * (wanted.length + 1) > CELLS_MAX)
-    throw new AppError('READINGS_TOO_MANY', {
-      what: say`The readings make ${rows} rows, and one table can have at most ${CELLS_MAX} cells.`,
-      consequence: 'No dataset was made. The source keeps the readings.',
-      remedy: 'Choose a shorter time, fewer series, or one row for each interval.',
-    });
+  requireRoom(rows, wanted.length);
   const series = wanted.map((column, position) => {
-    const [{ values }, { timesNs, ends }] = [readings[position] as SeriesReadings, groups[position] as Grouped];
+    const [{ values, weights }, { timesNs, ends }] = [samples[position] as Samples, groups[position] as Grouped];
     const rowOf = rowsOf(timesNs, times);
     if (column.kind === 'text' || values.length === 0) {
       const cells = new Array<string>(rows).fill('');
@@ -78,7 +75,7 @@ export function tableOfReadings(wanted: readonly SeriesColumn[], readings: reado
         consequence: 'No dataset was made. The source keeps the readings.',
         remedy: 'Check the sensor, or leave this series out.',
       });
-    const { integers, ...stored } = numbersOf(column, values as readonly (number | Decimal)[], ends, rule.every?.take ?? 'last');
+    const { integers, ...stored } = numbersOf(column, values as readonly (number | Decimal)[], ends, rule.every?.take ?? 'last', weights);
     const cells = new BigInt64Array(rows).fill(EMPTY);
     for (const [group, integer] of integers.entries()) cells[rowOf[group] as number] = integer;
     return { column: { kind: 'number', title: column.title, unit: column.unit, ...stored } as const, cells };
@@ -97,6 +94,24 @@ export function readableTable({ columns, rows, cells }: MadeTable): Table {
     for (const [block] of blocksOf({ columns, rows, cells: cells.slice(position, position + 1) })) yield block as Block;
   };
   return { columns, rows, integers: read<BigInt64Array>, texts: read<readonly string[]> };
+}
+
+function requireRoom(rows: number, series: number): void {
+  if (rows * (series + 1) <= CELLS_MAX) return;
+  throw new AppError('READINGS_TOO_MANY', {
+    what: say`The readings make ${rows} rows, and one table can have at most ${CELLS_MAX} cells.`,
+    consequence: 'No dataset was made. The source keeps the readings.',
+    remedy: 'Choose a shorter time, fewer series, or one row for each interval.',
+  });
+}
+
+function allSamples(readings: readonly SeriesReadings[], { every, fromMs }: RowRule): Samples[] {
+  if (every === null) return readings.map((series) => samplesOf(series, null));
+  const [originNs, stepNs] = [BigInt(fromMs) * NS_PER_MS, BigInt(every.ms) * NS_PER_MS];
+  // One held value can fill any number of rows, so they are counted before they are made.
+  for (const { held = [] } of readings)
+    requireRoom(Number(held.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0n) / stepNs), readings.length);
+  return readings.map((series) => samplesOf(series, { originNs, stepNs }));
 }
 
 function grouped(timesNs: BigInt64Array, { every, fromMs }: RowRule): Grouped {
@@ -142,8 +157,14 @@ function timeColumn(timesNs: BigInt64Array, zone: string | null): { column: Colu
   };
 }
 
-/** Returns one stored integer for each group of values. */
-function numbersOf(column: SeriesColumn, values: readonly (number | Decimal)[], ends: readonly number[], take: Take) {
+/** Returns one stored integer for each group of values. If a value held within a group, its mean is weighted by time. */
+function numbersOf(
+  column: SeriesColumn,
+  values: readonly (number | Decimal)[],
+  ends: readonly number[],
+  take: Take,
+  weights: readonly bigint[] = [],
+) {
   const exact = values.map(decimalOfReading);
   const needed = exact.reduce((most, value) => Math.max(most, decimalPlaces(value)), 0);
   const places = Math.min(needed, PLACES_MAX);
@@ -151,6 +172,9 @@ function numbersOf(column: SeriesColumn, values: readonly (number | Decimal)[], 
   // Each cell is the fraction top / bottom, in steps of 10^-places.
   const cells = ends.map((end, group) => {
     const taken = scaled.slice(take === 'last' ? end - 1 : (ends[group - 1] ?? 0), end);
+    const heldNs = take === 'mean' ? weights.slice(end - taken.length, end) : [];
+    const bottom = heldNs.reduce((sum, weight) => sum + weight, 0n);
+    if (bottom > 0n) return { top: taken.reduce((sum, value, place) => sum + value * (heldNs[place] as bigint), 0n), bottom };
     if (take === 'mean') return { top: taken.reduce((sum, value) => sum + value), bottom: BigInt(taken.length) };
     return { top: taken.reduce((kept, value) => (take === 'min' ? lesser : greater)(kept, value)), bottom: 1n };
   });

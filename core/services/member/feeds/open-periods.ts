@@ -1,12 +1,17 @@
 /** Follows the arrivals in a journal for one feed: which periods have readings and are open, and which readings are late. */
+import { PROOF_GAP_MS_MAX } from '../../../dataset/readings/holding.ts';
 import type { Cursor, JournalReader, MinuteArrivals } from '../../../dataset/readings/readings.ts';
 import { closingTime, periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
 import type { StoredFeed } from './stored.ts';
 
+/** By this time after a period's end, a source has confirmed the values that held until then, or has lost them. */
+const CONFIRMED_MS = PROOF_GAP_MS_MAX + 30_000;
+
 export class OpenPeriods {
   readonly #closed: ClosedPeriods;
-  readonly #open = new Map<number, { quietSinceMs: number; readonly firstCursor: Cursor }>();
+  readonly #open = new Map<number, { quietSinceMs: number; readonly firstCursor: Cursor; readonly hasHeld: boolean }>();
+  #newest = -1;
   #seen: Cursor | undefined;
 
   constructor(closed: ClosedPeriods) {
@@ -69,12 +74,16 @@ export class OpenPeriods {
         this.#open.delete(period);
         continue;
       }
+      // A source that is back after an outage fills the gap from history, so the grace begins again with the first later reading.
+      if (open.hasHeld && period >= this.#newest && period < newest) open.quietSinceMs = nowMs;
       // The clock may have been set back.
       open.quietSinceMs = Math.min(open.quietSinceMs, nowMs);
       const { toMs } = periodRange(feed.cadence, period);
-      const atMs = Math.max(nowMs, closingTime({ toMs, quietSinceMs: open.quietSinceMs, hasLater: period < newest }, feed));
+      const earliestMs = open.hasHeld ? Math.max(nowMs, toMs + CONFIRMED_MS) : nowMs;
+      const atMs = Math.max(earliestMs, closingTime({ toMs, quietSinceMs: open.quietSinceMs, hasLater: period < newest }, feed));
       if (next === undefined || atMs < next.atMs || (atMs === next.atMs && period < next.period)) next = { period, atMs };
     }
+    this.#newest = newest;
     return next;
   }
 
@@ -86,14 +95,16 @@ export class OpenPeriods {
   /** Returns the number of late readings of each period. */
   #note({ cadence, goneBefore }: StoredFeed, minutes: readonly MinuteArrivals[], nowMs: number): Map<number, number> {
     const late = new Map<number, number>();
-    for (const { minuteMs, count, lastArrivalMs, firstCursor } of minutes) {
+    for (const { minuteMs, count, hasHeld = false, lastArrivalMs, firstCursor } of minutes) {
       const period = periodAt(cadence, minuteMs);
       const known = this.#open.get(period);
-      if (this.#closed.get(period) !== undefined || period < goneBefore) late.set(period, (late.get(period) ?? 0) + count);
-      else
+      if (this.#closed.get(period) !== undefined || period < goneBefore) {
+        if (count > 0) late.set(period, (late.get(period) ?? 0) + count);
+      } else
         this.#open.set(period, {
           quietSinceMs: Math.max(known?.quietSinceMs ?? 0, Math.min(lastArrivalMs, nowMs)),
           firstCursor: Math.min(known?.firstCursor ?? firstCursor, firstCursor),
+          hasHeld: hasHeld || (known?.hasHeld ?? false),
         });
     }
     return late;

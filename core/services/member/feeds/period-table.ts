@@ -47,9 +47,12 @@ const DIGITS_KEPT = 3;
 function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings[]): Said | null {
   for (const [place, { title, decimals, rounded }] of columns.slice(1).entries()) {
     if (!rounded) continue;
-    const values = readings[place]?.values.map((value) => Math.abs(typeof value === 'number' ? value : Number(textOfReading(value))));
+    const { values: read = [], held = [] } = readings[place] ?? {};
+    const values = [...read, ...held.map(({ value }) => value)].map((value) =>
+      Math.abs(typeof value === 'number' ? value : Number(textOfReading(value))),
+    );
     // Each size counts once, because a broken sensor repeats its error code.
-    const sizes = Float64Array.from(new Set(values?.filter((size) => size > 0))).sort();
+    const sizes = Float64Array.from(new Set(values.filter((size) => size > 0))).sort();
     if ((sizes[(sizes.length - 1) >> 1] ?? Infinity) >= Number(`1e${DIGITS_KEPT - decimals}`)) continue;
     return say`The values of "${title}" lie so far apart that they would be rounded to steps of ${{ decimal: decimalText(1n, decimals) }}.`;
   }

@@ -1,0 +1,79 @@
+/** Joins the held values of a series with its readings (docs/spec/machines.md). A reading always wins against a held value. */
+
+import { floorDivide, lesser } from '../table/integers.ts';
+import { type Held, isSameValue, type ReadingValue, type SeriesReadings } from './readings.ts';
+
+/** Puts `held` into a list that is ascending and has no overlaps. It replaces what the list has for that time. */
+export function overlay(list: Held[], held: Held, isWithdrawn: boolean): void {
+  let [first, high] = [0, list.length];
+  while (first < high) {
+    const middle = (first + high) >> 1;
+    if ((list[middle] as Held).toNs <= held.fromNs) first = middle + 1;
+    else high = middle;
+  }
+  let end = first;
+  while (end < list.length && (list[end] as Held).fromNs < held.toNs) end++;
+  const pieces = isWithdrawn ? [] : [held];
+  if (end > first) {
+    const [left, right] = [list[first] as Held, list[end - 1] as Held];
+    if (left.fromNs < held.fromNs) pieces.unshift({ ...left, toNs: held.fromNs });
+    if (right.toNs > held.toNs) pieces.push({ ...right, fromNs: held.toNs });
+  }
+  list.splice(first, end - first, ...pieces);
+}
+
+/** Joins neighbours with one value. Leaves out the time from a reading with another value until a reading that agrees again. */
+function* uncontradicted({ timesNs, values, held = [] }: SeriesReadings): Generator<Held> {
+  let reading = 0;
+  for (let place = 0; place < held.length; ) {
+    const { fromNs: startNs, value } = held[place] as Held;
+    let toNs = startNs;
+    for (let next = held[place]; next?.fromNs === toNs && isSameValue(next.value, value); next = held[++place]) toNs = next.toNs;
+    let fromNs: bigint | null = startNs;
+    for (; reading < timesNs.length && (timesNs[reading] as bigint) < toNs; reading++) {
+      const timeNs = timesNs[reading] as bigint;
+      if (timeNs < startNs) continue;
+      if (isSameValue(values[reading] as ReadingValue, value)) fromNs ??= timeNs;
+      else {
+        if (fromNs !== null && fromNs < timeNs) yield { fromNs, toNs: timeNs, value };
+        fromNs = null;
+      }
+    }
+    if (fromNs !== null) yield { fromNs, toNs, value };
+  }
+}
+
+/** The values of a series in the order of time. A weight is the nanoseconds for which its value held. */
+export interface Samples extends Pick<SeriesReadings, 'timesNs' | 'values'> {
+  readonly weights?: readonly bigint[];
+}
+
+/** Adds a sample wherever a value begins to hold without a reading, and at the start of each interval that it reaches. */
+export function samplesOf(series: SeriesReadings, intervals: { readonly originNs: bigint; readonly stepNs: bigint } | null): Samples {
+  if (series.held === undefined) return series;
+  const [times, values, weights]: [bigint[], ReadingValue[], bigint[]] = [[], [], []];
+  const push = (timeNs: bigint, value: ReadingValue, weight: bigint) => {
+    times.push(timeNs);
+    values.push(value);
+    weights.push(weight);
+  };
+  let reading = 0;
+  const takeReadings = (beforeNs?: bigint) => {
+    for (; reading < series.timesNs.length && (beforeNs === undefined || (series.timesNs[reading] as bigint) < beforeNs); reading++)
+      push(series.timesNs[reading] as bigint, series.values[reading] as ReadingValue, 0n);
+  };
+  for (const { fromNs, toNs, value } of uncontradicted(series)) {
+    for (let [atNs, endNs] = [fromNs, toNs]; atNs < toNs; atNs = endNs) {
+      if (intervals !== null) {
+        const { originNs, stepNs } = intervals;
+        endNs = lesser(toNs, originNs + (floorDivide(atNs - originNs, stepNs) + 1n) * stepNs);
+      }
+      takeReadings(atNs);
+      // A reading at this very time has the same value.
+      if (series.timesNs[reading] === atNs) reading++;
+      push(atNs, value, endNs - atNs);
+    }
+  }
+  takeReadings();
+  return { timesNs: BigInt64Array.from(times), values, weights };
+}
