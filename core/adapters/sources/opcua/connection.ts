@@ -1,0 +1,157 @@
+/**
+ * One session with an OPC UA server. It never reconnects: the caller connects again, which checks the server's certificate again.
+ * The library gets its key and its trust list in memory. Without them, it would make a folder with an unencrypted key.
+ */
+
+import { X509Certificate } from 'node:crypto';
+import {
+  ActivateSessionRequest,
+  AttributeIds,
+  type ClientSession,
+  CreateSessionRequest,
+  crypto_utils,
+  type EndpointDescription,
+  LogLevel,
+  MessageSecurityMode,
+  OPCUAClient,
+  type OPCUAClientOptions,
+  type SecurityPolicy,
+  StatusCodes,
+  setErrorLogger,
+  setLogLevel,
+  setWarningLogger,
+  VariableIds,
+} from 'node-opcua-client';
+import type { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import type { KeyPair, MachineTarget } from '../source-kind.ts';
+import { type ServerAddress, serverAddressOf } from './address.ts';
+import { connectingFailed, connectionLost, type Stage } from './failures.ts';
+import { readAll } from './requests.ts';
+import { chooseEndpoint, leafOf, loginOf, trustedCertificate } from './security.ts';
+
+const ANSWER_MS = 15_000;
+const HEARTBEAT_MS = 5000;
+const CLOSE_MS = 2000;
+const MESSAGE_BYTES_MAX = 16 * 2 ** 20;
+
+// The library's messages can quote requests, and a request can contain the password.
+setLogLevel(LogLevel.Emergency);
+for (const setLogger of [setWarningLogger, setErrorLogger]) setLogger(() => undefined);
+
+export interface Connection {
+  readonly session: ClientSession;
+  readonly isEncrypted: boolean;
+  /** Calls the listener once if the connection breaks or the server stalls, also if that has happened already. `close` does not call it. */
+  onLost(listener: (error: AppError) => void): void;
+  /** Safe to repeat. Never rejects, and does not wait long for a stalled server. */
+  close(): Promise<void>;
+}
+
+/** Connects only to the target's address, and ignores the addresses that the server names. @throws AppError of machine-errors.ts */
+export async function connect(target: MachineTarget): Promise<Connection> {
+  const { own } = target;
+  assert(own !== undefined, "an OPC UA connection needs this home's certificate");
+  const [address, login] = [serverAddressOf(target.address), loginOf(target)];
+  const endpoint = chooseEndpoint(await endpointsOf(address, own), target, login.type);
+  const serverCertificate = trustedCertificate(endpoint, target, login.type);
+  const isEncrypted = endpoint.securityMode === MessageSecurityMode.SignAndEncrypt;
+  const client = clientOf(own, {
+    securityMode: endpoint.securityMode,
+    securityPolicy: endpoint.securityPolicyUri as SecurityPolicy,
+    ...(serverCertificate && { serverCertificate }),
+    clientCertificateManager: trustOnly(serverCertificate),
+    // Without an encrypted channel, the password must itself be encrypted for the trusted certificate.
+    requireTrustedServerForUserName: !isEncrypted,
+  });
+  await during('channel', client, address, client.connect(address.url));
+  const session = await during('login', client, address, client.createSession(login));
+  return { session, isEncrypted, ...watchOver(client, session) };
+}
+
+async function endpointsOf(address: ServerAddress, own: KeyPair): Promise<EndpointDescription[]> {
+  const client = clientOf(own, { clientCertificateManager: trustOnly(undefined) });
+  await during('endpoints', client, address, client.connect(address.url));
+  const endpoints = await during('endpoints', client, address, client.getEndpoints());
+  await disconnect(client);
+  return endpoints;
+}
+
+function clientOf(own: KeyPair, options: OPCUAClientOptions): OPCUAClient {
+  const [certificate, key] = [new X509Certificate(own.certificate).raw, crypto_utils.makePrivateKeyFromPem(own.key)];
+  return OPCUAClient.create({
+    applicationName: 'Vouchsafe',
+    clientName: 'Vouchsafe',
+    productUri: 'urn:vouchsafe',
+    certificateKeyPairProvider: { getCertificate: () => certificate, getCertificateChain: () => [certificate], getPrivateKey: () => key },
+    connectionStrategy: { maxRetry: 0 },
+    // Servers often name themselves by a host that only they know.
+    endpointMustExist: false,
+    defaultTransactionTimeout: ANSWER_MS,
+    transportSettings: { maxMessageSize: MESSAGE_BYTES_MAX },
+    ...options,
+  });
+}
+
+/** The library's own store in memory would trust every certificate. */
+function trustOnly(trusted: Buffer | undefined): NonNullable<OPCUAClientOptions['clientCertificateManager']> {
+  const check = async (chain: Buffer | Buffer[]) =>
+    trusted && leafOf(Buffer.concat([chain].flat()))?.raw.equals(trusted) ? StatusCodes.Good : StatusCodes.BadCertificateUntrusted;
+  const nothing = async () => undefined;
+  return {
+    referenceCounter: 0,
+    checkCertificate: check,
+    getTrustStatus: check,
+    verifyCertificate: async (chain) => (await check(chain)).name,
+    initialize: nothing,
+    dispose: nothing,
+    trustCertificate: nothing,
+    rejectCertificate: nothing,
+    addIssuer: nothing,
+    addRevocationList: nothing,
+  };
+}
+
+async function during<Result>(stage: Stage, client: OPCUAClient, address: ServerAddress, work: Promise<Result>): Promise<Result> {
+  try {
+    return await within(ANSWER_MS, work);
+  } catch (error) {
+    await disconnect(client);
+    throw connectingFailed(error, stage, address);
+  }
+}
+
+function within<Result>(ms: number, work: Promise<Result>): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error('ETIMEDOUT')), ms);
+    work.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+function disconnect(client: OPCUAClient): Promise<void> {
+  return within(CLOSE_MS, client.disconnect()).catch(() => undefined); // the library's own timeouts then close the socket
+}
+
+function watchOver(client: OPCUAClient, session: ClientSession): Pick<Connection, 'onLost' | 'close'> {
+  const lost = Promise.withResolvers<AppError>();
+  let closed: Promise<void> | undefined;
+  const close = () => {
+    clearInterval(heartbeat);
+    closed ??= Promise.resolve(client).then(disconnect);
+    return closed;
+  };
+  const lose = () => {
+    if (closed === undefined) lost.resolve(connectionLost());
+    void close();
+  };
+  // The request also keeps the session and the socket open.
+  const state = { nodeId: `i=${VariableIds.Server_ServerStatus_State}`, attributeId: AttributeIds.Value };
+  const heartbeat = setInterval(() => within(ANSWER_MS, readAll(session, [state])).catch(lose), HEARTBEAT_MS);
+  client.on('close', lose);
+  session.on('session_closed', lose);
+  // The library silently replaces a session that the server has dropped. The caller must learn that values were missed.
+  client.on('send_request', (request) => {
+    if (request instanceof CreateSessionRequest || request instanceof ActivateSessionRequest) lose();
+  });
+  return { onLost: (listener) => void lost.promise.then(listener), close };
+}

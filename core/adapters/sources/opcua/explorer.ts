@@ -1,0 +1,179 @@
+/** Shows what an OPC UA server has. It reads values only when asked, so it leaves no subscription at the server. */
+
+import { AttributeIds, type DataValue, type NodeId } from 'node-opcua-client';
+import type { AppError } from '../../../base/app-error.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import { type Said, say } from '../../../base/sentence.ts';
+import { visibleLine } from '../../../base/visible-text.ts';
+import { textOfReading } from '../../../dataset/readings/readings.ts';
+import type { LiveValueView, MachineItemView } from '../../../operations/machines.ts';
+import { matches, pageOf, type SearchRequest } from '../../../operations/page.ts';
+import type { Explorer, MachineTarget } from '../source-kind.ts';
+import { type Connection, connect } from './connection.ts';
+import { requestFailed } from './failures.ts';
+import { readAll } from './requests.ts';
+import { CHILDREN_MAX, Crawl, childrenOf, type Tree, type TreeNode } from './tree.ts';
+import { describe, isGood, namespacesOf, nodeOf, readingOf, type Variable } from './variables.ts';
+
+const OBJECTS = 'i=85';
+const SEARCHED_MAX = 100_000;
+const SEARCH_MS = 5000;
+const WATCHED_MAX = 5000;
+const RECENT_MAX = 60;
+/** Enough to see past a variable's standard properties. */
+const PEEK_MAX = 20;
+const PLAUSIBLE_FROM_MS = Date.UTC(2000, 0);
+
+interface Watched {
+  readonly variable: Variable;
+  readonly recent: number[];
+  atMs?: number;
+}
+
+interface Found {
+  readonly nodes: readonly TreeNode[];
+  readonly note: Said | null;
+}
+
+export async function explore(target: MachineTarget): Promise<Explorer> {
+  const connection = await connect(target);
+  try {
+    const explorer = new ServerExplorer(connection, await namespacesOf(connection.session));
+    // This tests the last step of connecting, the permission.
+    await explorer.browse(null, { limit: 0 });
+    return explorer;
+  } catch (error) {
+    await connection.close();
+    throw requestFailed(error);
+  }
+}
+
+class ServerExplorer implements Explorer {
+  readonly isEncrypted: boolean;
+  readonly close: () => Promise<void>;
+  readonly #tree: Tree;
+  readonly #inTurn = takeTurns();
+  readonly #watched = new Map<string, Watched>();
+  /** The latest list, for its further pages. */
+  #listed: { readonly parent: string; readonly found: Found } | undefined;
+  #searched: { readonly parent: string; readonly crawl: Crawl } | undefined;
+  #loss: AppError | undefined;
+
+  constructor(connection: Connection, namespaces: readonly string[]) {
+    this.isEncrypted = connection.isEncrypted;
+    this.close = connection.close;
+    this.#tree = { session: connection.session, namespaces };
+    connection.onLost((error) => {
+      this.#loss = error;
+    });
+  }
+
+  browse(parent: string | null, asked: SearchRequest): ReturnType<Explorer['browse']> {
+    return this.#inTurn(() =>
+      this.#explained(async () => {
+        const { nodes, note } = await this.#find(parent ?? OBJECTS, asked);
+        const { items, total } = pageOf(nodes, asked);
+        return { items: await this.#viewsOf(items), total, note };
+      }),
+    );
+  }
+
+  watch(ids: readonly string[]): Promise<LiveValueView[]> {
+    return this.#explained(async () => (await this.#read(ids)).map(({ live }) => live));
+  }
+
+  async #explained<Result>(work: () => Promise<Result>): Promise<Result> {
+    if (this.#loss !== undefined) throw this.#loss;
+    return work().catch((error: unknown) => Promise.reject(requestFailed(error)));
+  }
+
+  async #find(parent: string, { search, offset = 0 }: SearchRequest): Promise<Found> {
+    const node = nodeOf(parent, this.#tree.namespaces);
+    if (node === null) return { nodes: [], note: say`The server has nothing with this id.` };
+    if (search?.trim()) return this.#search(parent, node, search);
+    if (offset === 0 || this.#listed?.parent !== parent) this.#listed = { parent, found: await this.#list(parent, node) };
+    return this.#listed.found;
+  }
+
+  async #list(parent: string, node: NodeId): Promise<Found> {
+    const [{ nodes = [], isComplete = false, refusal = null } = {}] = await childrenOf(this.#tree, [node], CHILDREN_MAX);
+    if (refusal !== null && parent === OBJECTS) throw new Error(refusal);
+    // The plant's own nodes come before those that every server has.
+    nodes.sort((a, b) => Number(a.node.namespace === 0) - Number(b.node.namespace === 0));
+    if (refusal !== null) return { nodes, note: say`The server refuses to list this folder (${refusal}).` };
+    return { nodes, note: isComplete ? null : say`The list shows only the first ${nodes.length} entries.` };
+  }
+
+  async #search(parent: string, node: NodeId, search: string): Promise<Found> {
+    if (this.#searched?.parent !== parent) this.#searched = { parent, crawl: new Crawl(this.#tree, node, SEARCHED_MAX) };
+    const { crawl } = this.#searched;
+    await crawl.advance(SEARCH_MS);
+    const nodes = crawl.variables.filter((each) => matches(search, each.name, String(each.node.value)));
+    if (!crawl.hasEnded)
+      return { nodes, note: say`The search has covered ${crawl.variables.length} values so far. Search again to go on.` };
+    return { nodes, note: crawl.hasSkipped ? say`The search has not covered everything. Open a folder to see what it contains.` : null };
+  }
+
+  async #viewsOf(nodes: readonly TreeNode[]): Promise<MachineItemView[]> {
+    const variables = nodes.filter(({ isVariable }) => isVariable);
+    const read = await this.#read(variables.map(({ id }) => id));
+    const below = await childrenOf(
+      this.#tree,
+      variables.map(({ node }) => node),
+      PEEK_MAX,
+    );
+    const places = new Map(variables.map(({ id }, index) => [id, index]));
+    return nodes.map(({ id, name, isVariable }) => {
+      const place = places.get(id) ?? -1;
+      const { live = noValue(id, null), variable } = read[place] ?? {};
+      const series = variable ? { name: variable.series.name, kind: variable.kind, unit: variable.series.unit } : null;
+      return { ...live, name, hasChildren: !isVariable || Boolean(below[place]?.nodes.length), series, timeFields: [] };
+    });
+  }
+
+  async #read(ids: readonly string[]): Promise<{ live: LiveValueView; variable?: Variable }[]> {
+    const { session } = this.#tree;
+    const known = new Map(ids.map((id) => [id, this.#watched.get(id)]));
+    const unknown = ids.filter((id) => known.get(id) === undefined);
+    for (const variable of unknown.length > 0 ? await describe(session, unknown) : [])
+      if (variable !== null) known.set(variable.id, { variable, recent: [] });
+    const wanted = [...known.values()].filter((each) => each !== undefined);
+    for (const each of wanted) this.#remember(each);
+    const values = await readAll(
+      session,
+      wanted.map(({ variable }) => ({ nodeId: variable.node, attributeId: AttributeIds.Value })),
+    );
+    const views = new Map(
+      wanted.map((each, index) => [each.variable.id, { live: liveOf(each, values[index] as DataValue), variable: each.variable }]),
+    );
+    return ids.map((id) => views.get(id) ?? { live: noValue(id, say`This is not a single number or text that this user may read.`) });
+  }
+
+  /** Forgets the variable that nobody has asked for the longest. */
+  #remember(watched: Watched): void {
+    this.#watched.delete(watched.variable.id);
+    this.#watched.set(watched.variable.id, watched);
+    if (this.#watched.size > WATCHED_MAX) this.#watched.delete(this.#watched.keys().next().value as string);
+  }
+}
+
+function noValue(id: string, note: Said | null): LiveValueView {
+  return { id, value: null, atMs: null, note, recent: [] };
+}
+
+function liveOf(watched: Watched, dataValue: DataValue): LiveValueView {
+  const [{ variable, recent }, reading] = [watched, readingOf(dataValue)];
+  if (typeof reading === 'string') {
+    const note = isGood(dataValue.statusCode)
+      ? say`The server gives no value with a time.`
+      : say`The server marks this value as not good (${dataValue.statusCode.name}).`;
+    return { ...noValue(variable.id, note), recent: [...recent] };
+  }
+  const text = textOfReading(reading.value);
+  const isNew = reading.ms !== watched.atMs || Number(text) !== recent.at(-1);
+  if (typeof reading.value !== 'string' && isNew && recent.push(Number(text)) > RECENT_MAX) recent.shift();
+  watched.atMs = reading.ms;
+  const note = reading.ms < PLAUSIBLE_FROM_MS ? say`The machine's clock seems not to be set.` : null;
+  const value = visibleLine(text.length > 300 ? `${text.slice(0, 299)}…` : text);
+  return { id: variable.id, value, atMs: reading.ms, note, recent: [...recent] };
+}

@@ -1,0 +1,27 @@
+/** Makes the certificate by which OPC UA servers know this home. The key stays in memory, and the member seals it. */
+
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import { crypto_utils } from 'node-opcua-client';
+import type { KeyPair } from '../source-kind.ts';
+
+const DAY_MS = 86_400_000;
+/** A new certificate would need the trust of every server's administrator again. */
+const VALID_DAYS = 20 * 365;
+
+export async function makeOwnCertificate(): Promise<KeyPair> {
+  const id = randomBytes(4).toString('hex');
+  // 2048 bits is the only size that all RSA security policies allow.
+  const privateKey = await crypto_utils.generatePrivateKey(2048);
+  const { cert } = await crypto_utils.createSelfSignedCertificate({
+    privateKey,
+    subject: `/CN=Vouchsafe ${id}/O=Vouchsafe`,
+    applicationUri: `urn:vouchsafe:${id}`,
+    dns: [hostname().replace(/[^\w.-]/g, '-')],
+    // A machine's clock may be slow, or set to local time.
+    notBefore: new Date(Date.now() - 7 * DAY_MS),
+    validity: VALID_DAYS,
+    purpose: crypto_utils.CertificatePurpose.ForApplication,
+  });
+  return { certificate: cert, key: (await crypto_utils.privateKeyToPEM(privateKey)).privPem };
+}
