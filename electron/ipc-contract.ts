@@ -1,7 +1,7 @@
 /**
  * Defines all IPC channels of the app's windows. The preload script, the router, the services and the renderer all use these definitions.
  * In both directions, a message that does not match its schema is refused.
- * Invariant: only `secretContract` may carry a key, a recovery phrase or a passphrase.
+ * Invariant: only `secretContract` may carry a key, a recovery phrase, a passphrase or a machine's password.
  * Only the secret window may use the channels of `secretContract`. That separate window shows such secrets, and asks the user for them.
  */
 
@@ -11,6 +11,7 @@ import { readingAnswers } from '../core/dataset/import/answers.ts';
 import { datasetView } from '../core/operations/datasets.ts';
 import { feedChoice, feedView } from '../core/operations/feeds.ts';
 import { listingName } from '../core/operations/listings.ts';
+import { connectionRef, machineAccess } from '../core/operations/machines.ts';
 import { ceremonyView } from '../core/operations/network.ts';
 import { dryRunView, requirementWordsView } from '../core/operations/requests.ts';
 import {
@@ -139,6 +140,8 @@ const authoritiesChange = z.strictObject({
   name: name.exactOptional(),
   renew: z.boolean(),
 });
+/** A window names a source by a URL, and never by a path. */
+const sourceUrl = line(4096).regex(/^(?!file:)[a-z][a-z.]+:\/\//i);
 /** A delegate has one pseudonym, so the window chooses none. */
 const ownFeedChoice = feedChoice.omit({ pseudonymIndex: true });
 /** Where a subscription's deliveries go: a folder with a Delta table, or one growing CSV file. */
@@ -375,6 +378,9 @@ export const contract = {
     'source.series',
     'source.recent',
     'source.remove',
+    'source.browse',
+    'source.watch',
+    'source.disconnect',
     'feed.change',
     'feed.list',
     'feed.get',
@@ -394,16 +400,33 @@ export const contract = {
   'source.add': {
     ...ofDelegate(
       'source.add',
-      operations['source.add'].request.extend({
-        url: line(400)
-          .regex(/^(?!file:)[a-z][a-z.]+:\/\//)
-          .nullable(),
+      operations['source.add'].request.omit({ access: true }).extend({
+        url: sourceUrl.nullable(),
         tls: z.strictObject({ certificate: token, key: token }).optional(),
       }),
       operations['source.add'].response.nullable(),
     ),
     task: { cancellable: false },
   },
+  /** With `askPassword`, the secret window first asks for the password of `access.user`. The answer is null if the user cancels. */
+  'source.connect': ofDelegate(
+    'source.connect',
+    operations['source.connect'].request.extend({
+      to: z.union([z.strictObject({ url: sourceUrl }), z.strictObject({ source: name }), connectionRef]),
+      access: machineAccess
+        .omit({ password: true })
+        .extend({ identity: z.strictObject({ certificate: token, key: token }).optional(), authority: token.optional() }),
+      askPassword: z.boolean().optional(),
+    }),
+    operations['source.connect'].response.nullable(),
+  ),
+  'source.change': ofDelegate(
+    'source.change',
+    operations['source.change'].request.omit({ access: true }),
+    operations['source.change'].response,
+  ),
+  /** Shows a save dialog and writes this home's certificate for an OPC UA server's administrator. The answer is null if the user cancels. */
+  'source.certificate': ofDelegate('source.certificate', nothing, operations['source.certificate'].response.nullable()),
   /** The delegate reads the source, and the dataset lands in the profile's vault. `pseudonymIndex` is one of the profile's. */
   ...ofMember('delegate', ['source.import']),
   'feed.plan': ofDelegate('feed.plan', ownFeedChoice, operations['feed.plan'].response),
@@ -622,6 +645,7 @@ export const secretPurpose = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('unlock') }),
   z.strictObject({ kind: z.literal('new-passphrase'), reason: z.enum(['no-keychain', 'wanted']) }),
   z.strictObject({ kind: z.literal('backup-passphrase'), fresh: z.boolean() }),
+  z.strictObject({ kind: z.literal('machine-password'), user: line(256), address: line(4096) }),
 ]);
 export type SecretPurpose = z.infer<typeof secretPurpose>;
 

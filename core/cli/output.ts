@@ -12,11 +12,18 @@ const result: Record<string, unknown> = {};
 /** The result of a list command. */
 let entries: readonly object[] | undefined;
 
-/** Whether the output is a service log. */
+/** Whether the output is a series of events, and whether that is a service's log. */
+let isStream = false;
 let isLog = false;
+
+/** Marks all further output as a series of events. Unlike a service, the command ends when its reader does. */
+export function printStream(): void {
+  isStream = true;
+}
 
 /** Marks all further output as a service log. Errors in writing the output are then ignored, so that the service keeps running. */
 export function printLog(): void {
+  isStream = true;
   isLog = true;
 }
 
@@ -113,11 +120,15 @@ export function fail(error: unknown): void {
 export function finishOutput(): void {
   if (!isJson) return;
   if ('error' in result) printJson(result);
-  else if (!isLog) printJson(entries ?? result);
+  else if (!isStream) printJson(entries ?? result);
 }
 
 function printJson(value: object): void {
-  const text = JSON.stringify(value, (_, field) => (typeof field === 'bigint' ? String(field) : field), isLog || 'error' in value ? 0 : 2);
+  const text = JSON.stringify(
+    value,
+    (_, field) => (typeof field === 'bigint' ? String(field) : field),
+    isStream || 'error' in value ? 0 : 2,
+  );
   process.stdout.write(`${visibleJson(text)}\n`);
 }
 

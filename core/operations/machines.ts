@@ -23,6 +23,8 @@ export const machineAccess = z.strictObject({
   unencrypted: z.boolean().optional(),
 });
 
+export type MachineAccess = z.infer<typeof machineAccess>;
+
 /** What a source takes from a machine. */
 export const machineChoice = z.strictObject({
   /** The ids of the ticked values. A broker's source without any takes all that arrives under its topic. */
@@ -45,6 +47,8 @@ export const certificateView = z.strictObject({
 });
 export type CertificateView = z.infer<typeof certificateView>;
 
+const ownCertificateView = certificateView.extend({ pem: z.string().max(16_384) });
+
 export const connectionView = z.strictObject({
   /** It lasts for ten minutes after its last use, also if the connection has failed. */
   connectionId: localId,
@@ -56,7 +60,7 @@ export const connectionView = z.strictObject({
   toConfirm: certificateView.nullable(),
   isEncrypted: z.boolean(),
   /** This home's certificate, which an OPC UA server's administrator must trust. */
-  own: certificateView.extend({ pem: z.string().max(16_384) }).nullable(),
+  own: ownCertificateView.nullable(),
 });
 export type ConnectionView = z.infer<typeof connectionView>;
 
@@ -82,6 +86,24 @@ export const machineItemView = liveValueView.extend({
 });
 export type MachineItemView = z.infer<typeof machineItemView>;
 
+/** The settings of a source that connects to a machine, without its secrets. */
+export const machineView = z.strictObject({
+  user: line(256).nullable(),
+  hasPassword: z.boolean(),
+  hasIdentity: z.boolean(),
+  hasAuthority: z.boolean(),
+  fingerprint: fingerprint.nullable(),
+  unencrypted: z.boolean(),
+  picks: z.array(itemId),
+  timeField: line(300).nullable(),
+  historyFromMs: z.int().nullable(),
+  /** The step at which the source's connection fails now. */
+  failedStep: z.enum(connectionSteps).nullable(),
+});
+
+/** Without a value, the time field stays as it is. With null, the source finds the time by itself. */
+export const timeFieldChange = machineChoice.shape.timeField.nullable();
+
 export const connectionRef = z.strictObject({ connectionId: localId });
 
 export const machineOperations = {
@@ -93,7 +115,7 @@ export const machineOperations = {
     z.strictObject({
       to: z.union([z.strictObject({ url: path }), z.strictObject({ source: shortName }), connectionRef]),
       access: machineAccess,
-      timeField: machineChoice.shape.timeField,
+      timeField: timeFieldChange,
     }),
     connectionView,
   ),
@@ -103,5 +125,8 @@ export const machineOperations = {
     pageView(machineItemView).extend({ note: said.nullable() }),
   ),
   'source.watch': query(connectionRef.extend({ ids: z.array(itemId).max(200) }), z.array(liveValueView)),
-  'source.disconnect': action(connectionRef, done),
+  /** Without an id, it ends all connections. */
+  'source.disconnect': action(connectionRef.partial(), done),
+  /** Returns this home's certificate for OPC UA servers. With `path`, it also saves it, in DER unless the name ends in `.pem`. */
+  'source.certificate': action(z.strictObject({ path: path.optional() }), ownCertificateView.extend({ path: path.nullable() })),
 } as const;

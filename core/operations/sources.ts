@@ -1,16 +1,17 @@
 /** A member's operations on sources, which bring a machine's readings into a journal (docs/spec/sources.md). */
 
 import { z } from 'zod';
+import { machineAccess, machineChoice, machineView, timeFieldChange } from './machines.ts';
 import { action, query } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
-import { done, errorView, line, nothing, path, said, shortName } from './shapes.ts';
+import { done, errorView, line, localId, nothing, path, said, shortName } from './shapes.ts';
 
 export const sourceRef = z.strictObject({ name: shortName });
 export const seriesName = z.string().min(1).max(300);
 
 export const sourceView = z.strictObject({
   name: line(80),
-  kind: z.enum(['influx', 'folder']),
+  kind: z.enum(['influx', 'folder', 'mqtt', 'opcua']),
   /** The source's URL or folder. */
   address: line(4096),
   /** Whether machines write with https. */
@@ -29,6 +30,8 @@ export const sourceView = z.strictObject({
   /** Readings that were not taken, such as those from the future. */
   setAside: z.array(z.strictObject({ reason: said, count: z.int() })),
   obstacle: errorView.nullable(),
+  /** Null for a listener or a folder. */
+  machine: machineView.nullable(),
 });
 export type SourceView = z.infer<typeof sourceView>;
 
@@ -53,6 +56,9 @@ export type RecentView = z.infer<typeof recentView>;
 /** A machine needs this token to write to a source. It gives no right to read. */
 const withToken = sourceView.extend({ token: line(200).nullable() });
 
+/** A source takes over the login of a connection that has passed its test. With `access` instead, nothing is tested. */
+const machineRequest = machineChoice.extend({ connectionId: localId.optional(), access: machineAccess.optional() });
+
 export const sourceOperations = {
   /** `url` may be a folder. A listener beyond this machine needs `tls`, the files of its certificate and its key. */
   'source.add': action(
@@ -62,9 +68,12 @@ export const sourceOperations = {
       keepDays: z.int().min(1).optional(),
       keepBytes: z.int().min(1).optional(),
       tls: z.strictObject({ certificate: path, key: path }).optional(),
+      ...machineRequest.shape,
     }),
     withToken,
   ),
+  /** Changes a machine's login or what the source takes from it. The journal stays. `picks` replaces the earlier ones. */
+  'source.change': action(sourceRef.extend({ ...machineRequest.shape, timeField: timeFieldChange }), sourceView),
   'source.list': query(nothing, z.array(sourceView)),
   'source.get': query(sourceRef, sourceView),
   /** Replaces a source's token. Only a hash of it is stored, so it cannot be shown again. */

@@ -14,6 +14,7 @@ import { feeOperations } from './fees.ts';
 import { historyOperations } from './history.ts';
 import { identityOperations } from './identity.ts';
 import { listingOperations, orderOperations } from './listings.ts';
+import { machineOperations } from './machines.ts';
 import { networkOperations } from './network.ts';
 import { offerOperations } from './offers.ts';
 import { partOperations } from './parts.ts';
@@ -34,6 +35,7 @@ export const operations = {
   ...listingOperations,
   ...orderOperations,
   ...sourceOperations,
+  ...machineOperations,
   ...feedOperations,
   ...subscriptionOperations,
   ...delegateOperations,

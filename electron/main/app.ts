@@ -145,7 +145,8 @@ function openParts(frame: WindowFrame) {
     void profiles.startVaults().then(() => delegates.startAll());
   };
   const stopDelegates = () => delegates.stopAll();
-  const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked, stopDelegates });
+  const endConnections = () => delegates.endConnections();
+  const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked, stopDelegates, endConnections });
   const key = () => lock.key();
   const networks = new Networks({
     changed: () => window.tell('app.changed', {}),
@@ -162,7 +163,7 @@ function openParts(frame: WindowFrame) {
   const backups = new Backups({ services, installation, networks, profiles, delegates, places, key, ask, askWhereToSave, log });
   return {
     ...{ window, words, tray, show, installation, places, setAside: unreadable, services, logs, log, tasks, files, networkText },
-    ...{ lock, networks, validators, profiles, delegates, backups, dialogs },
+    ...{ lock, networks, validators, profiles, delegates, backups, dialogs, askSecret: ask },
   };
 }
 type Parts = ReturnType<typeof openParts>;
@@ -179,7 +180,7 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
     operatorOf: (networkId) => networks.operatorOf(networkId),
     askDelegate: (name, request, context) =>
       askDelegate(
-        { ...ports, delegates: parts.delegates, vaultOf: (id) => profiles.startVault(id) },
+        { ...ports, delegates: parts.delegates, askSecret: parts.askSecret, vaultOf: (id) => profiles.startVault(id) },
         profiles.activeId(),
         { name, request },
         context,
@@ -221,6 +222,7 @@ function newLock(parts: {
   changed(): void;
   unlocked(): void;
   stopDelegates(): Promise<void>;
+  endConnections(): Promise<void>;
 }): Lock {
   const { installation, services, tasks, files, secretWindow, changed, unlocked } = parts;
   const proofs = new LockedProofs(services, parts.log);
@@ -235,6 +237,8 @@ function newLock(parts: {
     dismiss: () => secretWindow.dismiss(),
     locking: async () => {
       tasks.cancelOfMain();
+      // The lock does not wait for a delegate that goes on, because that delegate may be busy or starting.
+      if (installation.state.settings.keepRunning) void parts.endConnections();
       const stopping = installation.state.settings.keepRunning ? undefined : parts.stopDelegates();
       const goesOn = installation.state.settings.proveWhileLocked && (await proofs.leave());
       await services.stopKinds(['vault', 'operator', ...(goesOn ? [] : (['data', 'prover'] as const))]);

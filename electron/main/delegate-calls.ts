@@ -5,12 +5,15 @@
  */
 
 import { AppError } from '../../core/base/app-error.ts';
+import type { ConnectionView } from '../../core/operations/machines.ts';
+import type { SourceView } from '../../core/operations/sources.ts';
 import type { ChannelName, RequestOf } from '../ipc-contract.ts';
 import type { CallContext, RoutingPorts } from './call-routing.ts';
 import type { Delegates } from './delegates.ts';
+import { connectMachine, type MachineCallPorts } from './machine-calls.ts';
 import type { Entered } from './working-balance.ts';
 
-export interface DelegateCallPorts extends Pick<RoutingPorts, 'ask' | 'fileOf' | 'askWhereToSave' | 'askForFolder'> {
+export interface DelegateCallPorts extends MachineCallPorts, Pick<RoutingPorts, 'ask' | 'askWhereToSave' | 'askForFolder'> {
   readonly delegates: Pick<Delegates, 'has' | 'of' | 'funded'>;
   /** Returns the id of a profile's vault. */
   vaultOf(profile: string): Promise<string>;
@@ -32,6 +35,9 @@ const enteredIn: Partial<Record<ChannelName, (request: Request) => Entered | nul
   'subscription.stop': () => null,
 };
 
+/** The calls that make the delegate if there is none. */
+const firstCalls: readonly ChannelName[] = ['source.add', 'source.connect', 'source.certificate', 'subscription.add'];
+
 export async function askDelegate(
   ports: DelegateCallPorts,
   profile: string,
@@ -39,9 +45,16 @@ export async function askDelegate(
   context: CallContext,
 ): Promise<unknown> {
   const { delegates } = ports;
-  if (!delegates.has(profile) && name !== 'source.add' && name !== 'subscription.add') {
+  if (!delegates.has(profile) && !firstCalls.includes(name)) {
     if (name.endsWith('.list')) return [];
     throw noneYet();
+  }
+  if (name === 'source.connect') {
+    const ask = async (method: ChannelName, value: unknown) => ports.ask(await delegates.of(profile), method, value, context);
+    return connectMachine(ports, request as RequestOf<'source.connect'>, {
+      addressOf: async (source) => ((await ask('source.get', { name: source })) as SourceView).address,
+      connect: async (value) => (await ask(name, value)) as ConnectionView,
+    });
   }
   const complete = await withPaths(ports, name, request);
   if (complete === null) return null;
@@ -65,6 +78,10 @@ async function withPaths(ports: DelegateCallPorts, name: ChannelName, request: R
     const url = given ?? (await ports.askForFolder());
     const files = tls && { tls: { certificate: ports.fileOf(tls.certificate).path, key: ports.fileOf(tls.key).path } };
     return url === null ? null : { ...rest, url, ...files };
+  }
+  if (name === 'source.certificate') {
+    const path = await ports.askWhereToSave('vouchsafe.der');
+    return path === null ? null : { path };
   }
   const { into, ...rest } = request;
   if (into === undefined) return rest;

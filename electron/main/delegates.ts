@@ -72,6 +72,12 @@ export class Delegates {
     await this.#ports.services.stop(delegateId(profile));
   }
 
+  /** Ends the connections for browsing machines. They hold passwords, and no window needs them while the app is locked. */
+  async endConnections(): Promise<void> {
+    const failed = (error: unknown) => this.#ports.log(`no connection ended: ${viewOfError(error).code}`);
+    await Promise.all([...this.#keys.keys()].map((profile) => this.#ask(delegateId(profile), 'source.disconnect', {}).catch(failed)));
+  }
+
   async stopAll(): Promise<void> {
     for (const profile of [...this.#keys.keys()]) this.#forgetKey(profile);
     await this.#ports.services.stopKinds(['delegate']);

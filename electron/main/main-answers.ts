@@ -68,7 +68,7 @@ const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]>
   network: [{ name: 'JSON', extensions: ['json'] }],
   validator: [{ name: 'JSON', extensions: ['json'] }],
   pem: [
-    { name: 'PEM', extensions: ['pem', 'crt', 'cer', 'key'] },
+    { name: 'PEM', extensions: ['pem', 'crt', 'cer', 'der', 'key'] },
     { name: '*', extensions: ['*'] },
   ],
   powers: [{ name: 'Powers of Tau', extensions: ['ptau'] }],

@@ -1,6 +1,7 @@
 /** Selects the form to show in the secret window, which is the separate window for passphrases and recovery phrases. */
 import type { SecretPurpose } from '../../electron/ipc-contract.ts';
 import { EnterPhrase } from './enter-phrase.tsx';
+import { MachinePassword } from './machine-password.tsx';
 import { NewPassphrase } from './new-passphrase.tsx';
 import { NewPhrase, ShowPhrase } from './show-phrase.tsx';
 import { Unlock } from './unlock.tsx';
@@ -21,5 +22,7 @@ export function Question({ purpose }: { readonly purpose: SecretPurpose }) {
       return <NewPassphrase area={purpose.reason === 'no-keychain' ? 'passphrase.needed' : 'passphrase.wanted'} />;
     case 'backup-passphrase':
       return purpose.fresh ? <NewPassphrase area="backup.new" /> : <Unlock area="backup.open" />;
+    case 'machine-password':
+      return <MachinePassword user={purpose.user} address={purpose.address} />;
   }
 }

@@ -4,11 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { NS_PER_MS, textOfReading } from '../../core/dataset/readings/readings.ts';
+import { machineOperations } from '../../core/operations/machines.ts';
 import { sourceOperations } from '../../core/operations/sources.ts';
 import type { RequestOf, ResponseOf } from '../../core/operations/table.ts';
 import type { Member, Notice } from '../../core/services/member/member.ts';
 import { openSources } from '../../core/services/member/sources/sources.ts';
 import { MemoryDocuments } from './services-scene.ts';
+
+const operations = { ...sourceOperations, ...machineOperations };
 
 export async function sourceScene(parent = tmpdir()) {
   const home = mkdtempSync(join(parent, 'vouchsafe-sources-'));
@@ -28,8 +31,8 @@ export async function sourceScene(parent = tmpdir()) {
     return { part, close };
   };
   let opened = await open();
-  const call = async <Name extends keyof typeof sourceOperations>(name: Name, request: RequestOf<Name>) =>
-    sourceOperations[name].response.parse(await opened.part.answers[name](request as never, {} as never)) as ResponseOf<Name>;
+  const call = async <Name extends keyof typeof operations>(name: Name, request: RequestOf<Name>) =>
+    operations[name].response.parse(await opened.part.answers[name](request as never, {} as never)) as ResponseOf<Name>;
   return {
     home,
     documents,

@@ -1,10 +1,10 @@
 /** Keeps the process of one source running (source-process.ts). After a failure, it starts the process again with a growing pause. */
 
 import type { ChildProcess } from 'node:child_process';
-import { AppError } from '../../base/app-error.ts';
-import { say } from '../../base/sentence.ts';
+import type { AppError } from '../../base/app-error.ts';
 import { startOwnProcess } from '../system/own-process.ts';
-import type { SourceFault, SourceNews, SourceOrder } from './source-process.ts';
+import { errorOf } from './source-fault.ts';
+import type { SourceNews, SourceOrder } from './source-process.ts';
 
 const PAUSE_MS = 500;
 const PAUSE_MS_MAX = 60_000;
@@ -99,13 +99,4 @@ export class SourceChild {
     this.obstacle = obstacle;
     if (!isSame) this.#watch.onChange();
   }
-}
-
-function errorOf(fault: SourceFault): AppError {
-  if ('code' in fault) return new AppError(fault.code, fault.sentences, { data: fault.data });
-  return new AppError('SOURCE_FAILED', {
-    what: say`The process of this source failed (${fault.fault}).`,
-    consequence: 'The readings in its journal are safe. New readings may be missing.',
-    remedy: 'The source tries again by itself. If this goes on, report the problem.',
-  });
 }

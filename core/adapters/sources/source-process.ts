@@ -1,15 +1,18 @@
 /**
  * The entry point of a source's process, which source-child.ts starts. It parses what machines send, and writes the journal.
- * Invariant: the only key that it gets is the key of this journal. It exits when its parent exits.
+ * A process that explorer-child.ts starts has no journal, and only looks around in a machine.
+ * Invariant: it gets no secrets but the key of this journal and the login at this machine. It exits when its parent exits.
  */
 import { mkdir } from 'node:fs/promises';
-import { type AppError, isAppError } from '../../base/app-error.ts';
+import { isAppError } from '../../base/app-error.ts';
 import { lockHome } from '../home/home-lock.ts';
 import { JournalWriter, type Retention } from '../journal/journal-writer.ts';
 import type { JournalPlace } from '../journal/segment.ts';
 import { writing } from '../system/atomic-file.ts';
 import { retry } from '../system/polling.ts';
+import { type Question, type Reply, replyTo } from './exploring.ts';
 import { type SourceKindName, sourceKinds } from './kinds.ts';
+import { faultOf, type SourceFault } from './source-fault.ts';
 import type { SourceSettings } from './source-kind.ts';
 
 /** The first order starts the source. Later ones change its retention and settings. */
@@ -20,7 +23,6 @@ export interface SourceOrder {
   readonly settings: SourceSettings;
 }
 
-export type SourceFault = Pick<AppError, 'code' | 'sentences' | 'data'> | { readonly fault: string };
 /** `obeyed` answers each order, in turn. */
 export type SourceNews = 'ready' | 'obeyed' | 'arrived' | { readonly obstacle: SourceFault | null };
 
@@ -34,19 +36,15 @@ const held: unknown[] = [];
 const obstacles: Record<'journal' | 'source', unknown> = { journal: null, source: null };
 let told = 'null';
 
-function tell(news: SourceNews, then: () => void = () => undefined): void {
+function tell(news: SourceNews | Reply, then: () => void = () => undefined): void {
   // If sending fails, the parent has exited, and this process follows.
   process.send?.(news, undefined, {}, then);
-}
-
-function faultOf(error: unknown): SourceFault {
-  return isAppError(error) ? { code: error.code, sentences: error.sentences, data: error.data } : { fault: String(error) };
 }
 
 function report(from: keyof typeof obstacles, error: unknown): void {
   obstacles[from] = error;
   const first = obstacles.journal ?? obstacles.source;
-  const obstacle = first === null ? null : faultOf(first);
+  const obstacle = first === null ? null : faultOf(first, order.settings.machine?.password);
   if (JSON.stringify(obstacle) !== told) tell({ obstacle });
   told = JSON.stringify(obstacle);
 }
@@ -96,14 +94,15 @@ async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
   return journal;
 }
 
-process.on('message', async (next: SourceOrder) => {
+process.on('message', async (next: SourceOrder | Question) => {
+  if ('step' in next) return tell(await replyTo(next));
   order = next;
   try {
     started ??= start(next);
     (await started).retention = order.retention;
     tell('obeyed');
   } catch (error) {
-    tell({ obstacle: faultOf(error) }, () => process.exit(1));
+    tell({ obstacle: faultOf(error, next.settings.machine?.password) }, () => process.exit(1));
   }
 });
 // Ctrl-C and systemd send their signals to the parent too, which then ends this process.

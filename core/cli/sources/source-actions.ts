@@ -1,42 +1,62 @@
 /** Implements `vouchsafe source ...`. */
 import { resolve } from 'node:path';
+import { isMachineKind, sourceKindNames, sourceKinds } from '../../adapters/sources/kinds.ts';
 import { english } from '../../base/sentence.ts';
 import type { SourceView } from '../../operations/sources.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { addEntries, addResult, print, printFields, warn } from '../output.ts';
 import { command, shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
+import { timeOf } from './machine-actions.ts';
+import { accessOf, type ChoiceOptions, choiceOf, filesOf, isUrl, timeFieldOf, withConnection } from './machine-options.ts';
 
-interface AddOptions extends HomeOptions {
+interface AddOptions extends ChoiceOptions {
   readonly preset?: string;
   readonly keepDays?: string;
   readonly keepMb?: string;
-  readonly certificate?: string;
-  readonly privateKey?: string;
 }
 
 const SERIES_PRINTED = 200;
-const timeOf = (ms: number | null) => (ms === null ? null : new Date(ms).toISOString());
 
 export async function add(name: string, address: string, options: AddOptions): Promise<void> {
-  const { preset, keepDays, keepMb, certificate, privateKey } = options;
-  if ((certificate === undefined) !== (privateKey === undefined))
-    throw argumentInvalid('Give both --certificate and --private-key, or neither.');
+  const { preset, keepDays, keepMb, home } = options;
+  const url = isUrl(address) ? address : resolve(address);
   const request = {
-    name,
-    url: /^[a-z][a-z.+]+:\/\//i.test(address) ? address : resolve(address),
-    preset,
+    ...{ name, url, preset, ...choiceOf(options), timeField: timeFieldOf(options) ?? undefined },
     keepDays: keepDays === undefined ? undefined : wholeNumber(keepDays, '--keep-days', 1, 36_500),
     keepBytes: keepMb === undefined ? undefined : wholeNumber(keepMb, '--keep-mb', 1, 1e7) * 1e6,
-    tls:
-      certificate === undefined || privateKey === undefined ? undefined : { certificate: resolve(certificate), key: resolve(privateKey) },
   };
-  const source = await withMember(options, (call) => call('source.add', request));
+  const isMachine = sourceKindNames.some((kind) => isMachineKind(kind) && sourceKinds[kind].takes(url));
+  const { user, passwordFd, authority, fingerprint, unencrypted } = options;
+  if (!isMachine && [user, passwordFd, authority, fingerprint, unencrypted].some((value) => value !== undefined))
+    throw argumentInvalid('a login applies only to an address that begins with opc.tcp://, mqtts:// or mqtt://');
+  const [access, tls] = isMachine ? [await accessOf(options), undefined] : [undefined, filesOf(options)];
+  const source = await withMember(options, (call) =>
+    access === undefined || !options.test
+      ? call('source.add', { ...request, access, tls })
+      : withConnection(call, { to: { url }, access }, home, ({ connectionId }) => call('source.add', { ...request, connectionId })),
+  );
   addResult({ ...sourceJson(source), token: source.token });
   print(`The source ${source.name} was added: ${source.address}`);
   printToken(source);
   printTrouble(source, options.home);
   print(`See what arrives with: ${command(`source show ${shellWord(source.name)}`, options.home)}`);
+}
+
+export async function change(name: string, options: ChoiceOptions & { readonly all?: boolean }): Promise<void> {
+  if (options.all && options.pick !== undefined) throw argumentInvalid('give --all or --pick, but not both');
+  const request = { name, ...choiceOf(options), ...(options.all && { picks: [] }), timeField: timeFieldOf(options) };
+  const access = await accessOf(options);
+  const source = await withMember(options, (call) =>
+    options.test
+      ? withConnection(call, { to: { source: name }, access }, options.home, ({ connectionId }) =>
+          call('source.change', { ...request, connectionId }),
+        )
+      : call('source.change', { ...request, access }),
+  );
+  addResult(sourceJson(source));
+  print(`The source ${source.name} was changed. Its readings stay.`);
+  printTrouble(source, options.home);
 }
 
 export async function list(options: HomeOptions): Promise<void> {
@@ -57,6 +77,7 @@ export async function show(name: string, words: readonly string[], options: Home
   printFields({
     Source: source.name,
     Address: source.address,
+    ...(source.machine && machineFields(source.machine)),
     State: source.state,
     Readings: source.readings === 0 ? 'none' : `${source.readings}, from ${timeOf(source.firstMs)} to ${timeOf(source.lastMs)}`,
     'Last arrival': timeOf(source.lastArrivalMs) ?? 'none',
@@ -83,11 +104,25 @@ export async function remove(name: string, options: HomeOptions): Promise<void> 
   print('The source was removed, and its readings were deleted.');
 }
 
-function sourceJson({ address, hasTls, series, firstMs, lastMs, lastArrivalMs, setAside, obstacle, ...source }: SourceView) {
+function machineFields({ user, hasIdentity, fingerprint, picks, timeField }: NonNullable<SourceView['machine']>) {
+  return {
+    Login: [user, hasIdentity && 'a certificate'].filter(Boolean).join(' and ') || 'none',
+    ...(fingerprint !== null && { Fingerprint: fingerprint }),
+    Values: picks.length === 0 ? 'all' : `${picks.length} chosen`,
+    ...(timeField !== null && { 'Time field': timeField }),
+  };
+}
+
+function machineJson({ historyFromMs, ...machine }: NonNullable<SourceView['machine']>) {
+  return { ...machine, historyFrom: timeOf(historyFromMs) };
+}
+
+function sourceJson({ address, hasTls, machine, series, firstMs, lastMs, lastArrivalMs, setAside, obstacle, ...source }: SourceView) {
   return {
     ...source,
     url: address,
     tls: hasTls,
+    machine: machine && machineJson(machine),
     seriesCount: series,
     firstAt: timeOf(firstMs),
     lastAt: timeOf(lastMs),
@@ -116,7 +151,9 @@ function printToken({ address, hasTls, token }: SourceView & { readonly token: s
   );
 }
 
-function printTrouble({ state, obstacle }: SourceView, home: string): void {
+function printTrouble({ name, state, obstacle, machine }: SourceView, home: string): void {
   if (obstacle !== null) warn(...[obstacle.what, obstacle.consequence, obstacle.remedy].map(english));
+  if (machine?.failedStep === 'certificate' || machine?.failedStep === 'password')
+    warn(`Confirm a new certificate, or give a new login with --user: ${command(`source change ${shellWord(name)}`, home)}`);
   if (state === 'stopped') warn(`The source takes readings only while this runs: ${command('run', home)}`);
 }

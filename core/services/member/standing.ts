@@ -5,6 +5,7 @@
 import { delegateOperations } from '../../operations/delegates.ts';
 import { feedOperations } from '../../operations/feeds.ts';
 import { listingOperations, orderOperations } from '../../operations/listings.ts';
+import { machineOperations } from '../../operations/machines.ts';
 import { sourceOperations } from '../../operations/sources.ts';
 import { subscriptionOperations } from '../../operations/subscriptions.ts';
 import type { Answers, Member } from './member.ts';
@@ -42,6 +43,7 @@ export function openStanding(
       ...answeredBy(listingOperations, selling),
       ...answeredBy(orderOperations, orders),
       ...answeredBy(sourceOperations, sources),
+      ...answeredBy(machineOperations, sources),
       ...answeredBy(feedOperations, feeds),
       ...answeredBy(subscriptionOperations, subscriptions),
       ...answeredBy(delegateOperations, delegates),

@@ -1,7 +1,7 @@
 /** Checks the user's choice of a new source, and makes its key and its token. */
 
 import { hash, randomBytes } from 'node:crypto';
-import { sourceKindNames, sourceKinds } from '../../../adapters/sources/kinds.ts';
+import { isMachineKind, sourceKindNames, sourceKinds } from '../../../adapters/sources/kinds.ts';
 import { addressInvalid } from '../../../adapters/sources/source-kind.ts';
 import { randomKey } from '../../../adapters/system/keyed-file.ts';
 import { AppError } from '../../../base/app-error.ts';
@@ -9,6 +9,8 @@ import { say } from '../../../base/sentence.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { importPresets, presetNamed } from '../datasets/import-presets.ts';
+import type { Connections } from './connections.ts';
+import { choiceInvalid, machineWith } from './machine-choice.ts';
 import { type StoredSource, storedSources } from './stored-sources.ts';
 
 const KEEP_DAYS = 30;
@@ -20,9 +22,9 @@ export function newToken(kind: StoredSource['kind']): { token: string | null; to
   return { token, tokenHash: token && hash('sha256', token) };
 }
 
-/** @throws AppError `SOURCE_EXISTS`, `SOURCE_ADDRESS_INVALID`, `PRESET_UNKNOWN` */
-export async function newSource(documents: Documents, request: RequestOf<'source.add'>) {
-  const { name, url, tls, preset, keepDays = KEEP_DAYS, keepBytes = KEEP_BYTES } = request;
+/** @throws AppError `SOURCE_EXISTS`, `SOURCE_ADDRESS_INVALID`, `SOURCE_CHOICE_INVALID`, `PRESET_UNKNOWN` */
+export async function newSource(documents: Documents, request: RequestOf<'source.add'>, connections: Connections) {
+  const { name, url, tls, preset, keepDays = KEEP_DAYS, keepBytes = KEEP_BYTES, ...choice } = request;
   const others = await storedSources(documents);
   if (others.some((other) => other.name === name))
     throw new AppError('SOURCE_EXISTS', {
@@ -32,15 +34,24 @@ export async function newSource(documents: Documents, request: RequestOf<'source
     });
   const kind = sourceKindNames.find((each) => sourceKinds[each].takes(url));
   if (kind === undefined)
-    throw addressInvalid('This kind of address is not known.', 'Give a folder, or an address like influx://127.0.0.1:8086.');
+    throw addressInvalid(
+      'This kind of address is not known.',
+      'Give a folder, or an address that begins with opc.tcp://, mqtts://, mqtt:// or influx://.',
+    );
+  if (isMachineKind(kind) && (tls !== undefined || preset !== undefined))
+    throw choiceInvalid(say`A preset or a listener's certificate does not apply to this address.`, say`Leave it out.`);
+  if (!isMachineKind(kind) && Object.values(choice).some((value) => value !== undefined))
+    throw choiceInvalid(say`A login or a choice of values applies only to a broker or an OPC UA server.`, say`Leave it out.`);
   if (preset !== undefined) presetNamed(await importPresets(documents), preset);
   const address = await (await sourceKinds[kind].load()).source.check({ address: url, tls });
-  const twin = others.find((other) => other.address === address && other.preset === preset);
+  const machine = isMachineKind(kind) ? await machineWith({ kind, address, access: {} }, choice, connections) : undefined;
+  // Several sources may take different values from one machine.
+  const twin = machine ? undefined : others.find((other) => other.address === address && other.preset === preset);
   if (twin !== undefined)
     throw addressInvalid(say`The source "${twin.name}" already has this address.`, 'Use that source, or choose another address.');
   const { token, tokenHash } = newToken(kind);
   const id = randomBytes(8).toString('hex');
-  const chosen = { ...(tls && { tls }), ...(preset !== undefined && { preset }) };
+  const chosen = { ...(tls && { tls }), ...(machine && { machine }), ...(preset !== undefined && { preset }) };
   const source: StoredSource = { name, id, key: randomKey(), kind, address, tokenHash, keepDays, keepBytes, uses: [], ...chosen };
   return { source, token };
 }

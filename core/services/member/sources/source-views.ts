@@ -3,11 +3,13 @@
 import type { Journal } from '../../../adapters/journal/journal-reader.ts';
 import { setAsideList } from '../../../adapters/journal/set-aside.ts';
 import { sourceKinds } from '../../../adapters/sources/kinds.ts';
+import { failedStep } from '../../../adapters/sources/machine-errors.ts';
 import type { SourceChild } from '../../../adapters/sources/source-child.ts';
+import { samplesOf } from '../../../dataset/readings/held-values.ts';
 import { type JournalReader, NS_PER_MS, textOfReading } from '../../../dataset/readings/readings.ts';
 import type { RecentView, SourceView } from '../../../operations/sources.ts';
 import { viewOfError } from '../../hosting/link.ts';
-import type { StoredSource } from './stored-sources.ts';
+import type { StoredMachine, StoredSource } from './stored-sources.ts';
 
 export async function sourceViewOf(source: StoredSource, journal: Journal, child: SourceChild | undefined): Promise<SourceView> {
   const { name, kind, address, keepDays, keepBytes } = source;
@@ -29,6 +31,22 @@ export async function sourceViewOf(source: StoredSource, journal: Journal, child
     keepBytes,
     setAside: setAsideList(setAside),
     obstacle: child?.obstacle ? viewOfError(child.obstacle) : null,
+    machine: source.machine === undefined ? null : machineViewOf(source.machine, child),
+  };
+}
+
+function machineViewOf({ access, picks, timeField, historyFromMs }: StoredMachine, child: SourceChild | undefined): SourceView['machine'] {
+  return {
+    user: access.user ?? null,
+    hasPassword: access.password !== undefined,
+    hasIdentity: access.identity !== undefined,
+    hasAuthority: access.authority !== undefined,
+    fingerprint: access.fingerprint ?? null,
+    unencrypted: access.unencrypted ?? false,
+    picks,
+    timeField: timeField ?? null,
+    historyFromMs: historyFromMs ?? null,
+    failedStep: failedStep(child?.obstacle) ?? null,
   };
 }
 
@@ -37,6 +55,7 @@ function stateOf({ kind }: StoredSource, child: SourceChild | undefined, lastArr
   const code = child.obstacle?.code;
   if (code === 'JOURNAL_FULL' || code === 'DISK_FULL') return 'full';
   if (code !== undefined && (!child.isRunning || code === 'DISK_NOT_WRITABLE' || code === 'SOURCE_ADDRESS_INVALID')) return 'failed';
+  if (failedStep(child.obstacle) !== undefined) return 'failed';
   if (lastArrivalMs === null) return 'waiting';
   return Date.now() - lastArrivalMs > sourceKinds[kind].silentMinutes * 60_000 ? 'silent' : 'receiving';
 }
@@ -49,7 +68,9 @@ export async function recentOf(journal: JournalReader, names: readonly string[],
   // The steps lie on a fixed grid, so a live chart does not flicker.
   const toMs = (Math.floor(Math.max(...known.map(({ lastMs }) => lastMs)) / stepMs) + 1) * stepMs;
   const fromMs = toMs - steps * stepMs;
-  const series = (await journal.read(names, fromMs, toMs)).map(({ name, timesNs, values }) => {
+  const series = (await journal.read(names, fromMs, toMs)).map((read) => {
+    const { name } = read;
+    const { timesNs, values } = samplesOf(read, { originNs: BigInt(fromMs) * NS_PER_MS, stepNs: BigInt(stepMs) * NS_PER_MS });
     const [least, mean, greatest] = [0, 1, 2].map(() => new Array<number | null>(steps).fill(null)) as [Steps, Steps, Steps];
     const counts = new Uint32Array(steps);
     for (const [index, value] of values.entries()) {

@@ -4,24 +4,28 @@ import { rm } from 'node:fs/promises';
 import { Journal } from '../../../adapters/journal/journal-reader.ts';
 import { sourceKinds } from '../../../adapters/sources/kinds.ts';
 import { SourceChild } from '../../../adapters/sources/source-child.ts';
+import type { MachineSettings } from '../../../adapters/sources/source-kind.ts';
 import type { SourceOrder } from '../../../adapters/sources/source-process.ts';
 import { keepDoing } from '../../../adapters/system/polling.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
 import { type Said, say } from '../../../base/sentence.ts';
 import type { Cursor, JournalReader } from '../../../dataset/readings/readings.ts';
+import type { machineOperations } from '../../../operations/machines.ts';
 import { matches, pageOf } from '../../../operations/page.ts';
 import type { sourceOperations } from '../../../operations/sources.ts';
 import { importPresets } from '../datasets/import-presets.ts';
 import type { Answers, Member } from '../member.ts';
 import type { OnFault, Part } from '../part.ts';
+import { Connections, machineOf } from './connections.ts';
+import { type MachineChange, machineWith } from './machine-choice.ts';
 import { newSource, newToken } from './new-source.ts';
 import { recentOf, sourceViewOf } from './source-views.ts';
 import { placeOf, type StoredSource, saveSources, sourceNamed, storedSources } from './stored-sources.ts';
 
 export type { JournalReader };
 
-export interface Sources extends Part<keyof typeof sourceOperations> {
+export interface Sources extends Part<keyof typeof sourceOperations | keyof typeof machineOperations> {
   /** @throws AppError `SOURCE_UNKNOWN` */
   journalOf(name: string): Promise<JournalReader>;
   /** Calls `listener` after readings have reached the disk, at most once a second for each source. Returns a function that ends this. */
@@ -48,8 +52,10 @@ export function openSources(member: Member, onFault: OnFault): Sources {
 }
 
 class HomeSources implements Sources {
+  readonly answers: Sources['answers'];
   readonly #member: Member;
   readonly #onFault: OnFault;
+  readonly #connections: Connections;
   readonly #inTurn = takeTurns();
   readonly #journals = new Map<string, Journal>();
   readonly #running = new Map<string, Running>();
@@ -60,17 +66,21 @@ class HomeSources implements Sources {
   constructor(member: Member, onFault: OnFault) {
     this.#member = member;
     this.#onFault = onFault;
+    this.#connections = new Connections(member.participant.documents);
+    this.answers = { ...this.#answers, ...this.#connections.answers };
   }
 
-  readonly answers: Answers<keyof typeof sourceOperations> = {
+  readonly #answers: Answers<keyof typeof sourceOperations> = {
     'source.add': (request) =>
       this.#inTurn(async () => {
-        const { source, token } = await newSource(this.#documents, request);
+        const { source, token } = await newSource(this.#documents, request, this.#connections);
+        if (source.kind === 'opcua') await this.#connections.ownCertificate();
         await saveSources(this.#documents, [...(await storedSources(this.#documents)), source]);
         await this.#run(source);
         this.#member.changed('sources');
         return { ...(await this.#view(source)), token };
       }),
+    'source.change': ({ name, ...change }) => this.#inTurn(async () => this.#view(await this.#changeMachine(name, change))),
     'source.list': async () => Promise.all((await storedSources(this.#documents)).map((source) => this.#view(source))),
     'source.get': async ({ name }) => this.#view(await sourceNamed(this.#documents, name)),
     'source.renewToken': async ({ name }) => {
@@ -117,7 +127,7 @@ class HomeSources implements Sources {
 
   async close(): Promise<void> {
     this.#hasBegun = false;
-    await Promise.all([...this.#running.values()].map(({ child }) => child.stop()));
+    await Promise.all([this.#connections.endAll(), ...[...this.#running.values()].map(({ child }) => child.stop())]);
     await this.#watching;
     await this.#inTurn.idle();
   }
@@ -141,11 +151,31 @@ class HomeSources implements Sources {
       const before = await sourceNamed(this.#documents, name);
       const after = change(before);
       if (after === before) return after;
-      const all = (await storedSources(this.#documents)).map((source) => (source.name === name ? after : source));
-      await saveSources(this.#documents, all);
+      await this.#replace(after);
       await this.#run(after);
       return after;
     });
+  }
+
+  /** The source's process starts again, so it tries a new login at once. */
+  async #changeMachine(name: string, change: MachineChange): Promise<StoredSource> {
+    const before = await sourceNamed(this.#documents, name);
+    const after = { ...before, machine: await machineWith(machineOf(before), change, this.#connections) };
+    await this.#replace(after);
+    await this.#stop(after);
+    await this.#run(after);
+    this.#member.changed('sources');
+    return after;
+  }
+
+  async #replace(changed: StoredSource): Promise<void> {
+    const all = (await storedSources(this.#documents)).map((source) => (source.id === changed.id ? changed : source));
+    await saveSources(this.#documents, all);
+  }
+
+  async #stop({ id }: StoredSource): Promise<void> {
+    await this.#running.get(id)?.child.stop();
+    this.#running.delete(id);
   }
 
   async #remove(name: string): Promise<Record<string, never>> {
@@ -156,8 +186,7 @@ class HomeSources implements Sources {
         consequence: 'Nothing was removed.',
         remedy: 'End the feeds of this source first.',
       });
-    await this.#running.get(source.id)?.child.stop();
-    this.#running.delete(source.id);
+    await this.#stop(source);
     this.#journals.delete(source.id);
     // The journal goes first. After a crash between the two steps, the source is still listed and can be removed again.
     await rm(placeOf(this.#member.participant.home, source).folder, { recursive: true, force: true, maxRetries: 5 });
@@ -171,16 +200,23 @@ class HomeSources implements Sources {
   async #run(source: StoredSource): Promise<void> {
     if (!this.#hasBegun) return;
     const { kind, address, tls, tokenHash, preset, keepDays, keepBytes, uses } = source;
+    const machine = await this.#machineSettings(source);
     const order: SourceOrder = {
       kind,
       place: placeOf(this.#member.participant.home, source),
       retention: { keepDays, keepBytes, neededFrom: uses.length === 0 ? null : Math.min(...uses.map(({ cursor }) => cursor)) },
-      settings: { address, tls, tokenHash, preset, presets: kind === 'folder' ? await importPresets(this.#documents) : [] },
+      settings: { address, tls, tokenHash, preset, machine, presets: kind === 'folder' ? await importPresets(this.#documents) : [] },
     };
     const running = this.#running.get(source.id) ?? (await this.#start(source, order));
     if (running === undefined || running.order === JSON.stringify(order)) return;
     running.order = JSON.stringify(order);
     await running.child.update(order);
+  }
+
+  async #machineSettings({ id, kind, address, machine }: StoredSource): Promise<MachineSettings | undefined> {
+    if (machine === undefined) return undefined;
+    const { access, ...choice } = machine;
+    return { id, address, ...access, ...choice, own: kind === 'opcua' ? await this.#connections.ownCertificate() : undefined };
   }
 
   async #start(source: StoredSource, order: SourceOrder): Promise<Running | undefined> {

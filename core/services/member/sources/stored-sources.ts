@@ -1,4 +1,4 @@
-/** The sealed document that lists a home's sources, with the keys of their journals. */
+/** The sealed document that lists a home's sources, with the keys of their journals and their logins at machines. */
 
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -11,6 +11,27 @@ import type { Documents } from '../../../sharing/documents.ts';
 
 const documentName = 'sources';
 
+export const keyPair = z.strictObject({ certificate: z.string(), key: z.string() });
+
+/** `MachineTarget` in source-kind.ts describes the fields. */
+const storedAccess = z.strictObject({
+  user: z.string().optional(),
+  password: z.string().optional(),
+  identity: keyPair.optional(),
+  authority: z.string().optional(),
+  fingerprint: z.string().optional(),
+  unencrypted: z.boolean().optional(),
+});
+export type StoredAccess = z.infer<typeof storedAccess>;
+
+const storedMachine = z.strictObject({
+  access: storedAccess,
+  picks: z.array(z.string()),
+  timeField: z.string().optional(),
+  historyFromMs: z.int().optional(),
+});
+export type StoredMachine = z.infer<typeof storedMachine>;
+
 const storedSource = z.strictObject({
   name: z.string(),
   /** The name of the journal's folder. */
@@ -18,7 +39,8 @@ const storedSource = z.strictObject({
   key: z.string().regex(/^0x[0-9a-f]{64}$/),
   kind: z.enum(sourceKindNames),
   address: z.string(),
-  tls: z.strictObject({ certificate: z.string(), key: z.string() }).optional(),
+  tls: keyPair.optional(),
+  machine: storedMachine.optional(),
   tokenHash: z.string().nullable(),
   preset: z.string().optional(),
   keepDays: z.int(),

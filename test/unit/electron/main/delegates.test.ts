@@ -1,7 +1,7 @@
 /** Tests how the main process makes, starts and funds a profile's delegate, and how it passes the window's calls on. */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
-import { type ChannelName, contract } from '../../../../electron/ipc-contract.ts';
+import { type ChannelName, contract, type SecretPurpose } from '../../../../electron/ipc-contract.ts';
 import { askDelegate } from '../../../../electron/main/delegate-calls.ts';
 import { type DelegatePorts, Delegates } from '../../../../electron/main/delegates.ts';
 import { emptyInstallation, Installation } from '../../../../electron/main/installation.ts';
@@ -40,6 +40,10 @@ function setUp({ chosen = '/chosen' as string | null, refuses = '' } = {}) {
   });
   const ports = {
     ...{ delegates, ask: call, vaultOf: async () => 'vault', askForFolder: async () => chosen, askWhereToSave: async () => chosen },
+    askSecret: async (purpose: SecretPurpose, accept: (text: string) => unknown) => {
+      seen.calls.push(['secret window', purpose]);
+      return chosen !== null && accept('typed') === null;
+    },
     fileOf: (token: string) => ({ token, name: token, path: `/files/${token}`, bytes: 1 }),
   };
   const context = { signal: new AbortController().signal, onProgress: nothing };
@@ -52,6 +56,7 @@ test('a list or a cancelled dialog makes no delegate', async () => {
   const { ask, seen } = setUp({ chosen: null });
   expect(await ask('feed.list', {})).toEqual([]);
   expect(await ask('source.add', { name: 'a', url: null })).toBeNull();
+  expect(await ask('source.certificate', {})).toBeNull();
   await expect(ask('feed.get', { name: 'a' })).rejects.toMatchObject({ code: 'NO_FEEDS_YET' });
   expect(seen).toMatchObject({ calls: [], plans: [] });
 });
@@ -63,6 +68,21 @@ test('two first calls make one delegate, and paths come only from dialogs', asyn
   expect([...valuesOf('source.add'), ...valuesOf('subscription.add')]).toEqual([{ name: 'a', url: '/chosen' }, { path: '/chosen.csv' }]);
   for (const url of ['/etc', 'file:///etc', '../x://y', 'c://data'])
     expect(contract['source.add'].request.safeParse({ name: 'a', url }).success).toBe(false);
+});
+
+test("a machine's password comes only from the secret window, and its files only from tokens", async () => {
+  const to = { url: 'mqtts://127.0.0.1/#' };
+  const request = { to, access: { user: 'anna', authority: 'abcdefgh' }, askPassword: true };
+  const { ask, valuesOf } = setUp();
+  await ask('source.connect', request);
+  expect(valuesOf('secret window')).toEqual([{ kind: 'machine-password', user: 'anna', address: to.url }]);
+  expect(valuesOf('source.connect')).toEqual([{ to, access: { user: 'anna', password: 'typed', authority: '/files/abcdefgh' } }]);
+  const cancelled = setUp({ chosen: null });
+  expect([await cancelled.ask('source.connect', request), cancelled.seen.plans]).toEqual([null, []]);
+  for (const access of [{ password: 'typed' }, { authority: '/a/path' }])
+    expect(contract['source.connect'].request.safeParse({ to, access }).success).toBe(false);
+  expect(contract['source.add'].request.safeParse({ name: 'a', ...to, access: {} }).success).toBe(false);
+  expect(contract['source.change'].request.safeParse({ name: 'a', access: {} }).success).toBe(false);
 });
 
 test('a delegate never gets the sealing key, and restarts while the app is locked only until it is stopped', async () => {

@@ -1,0 +1,77 @@
+/** Starts a source's process without a journal, and asks it about a machine (exploring.ts). The process gets no key of the home. */
+
+import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { startOwnProcess } from '../system/own-process.ts';
+import type { ExploringSteps, Question, Reply } from './exploring.ts';
+import { errorOf } from './source-fault.ts';
+
+/** The kinds have shorter timeouts of their own, which name the failed step. This one ends a process that hangs. */
+const ANSWER_MS = 120_000;
+const CLOSE_MS = 2000;
+
+export class ExplorerChild {
+  readonly #child = startOwnProcess('source', [], ['ignore', 'ignore', 'ignore', 'ipc']);
+  readonly #ready = Promise.withResolvers<void>();
+  readonly #ended = Promise.withResolvers<void>();
+  readonly #waiting = new Map<number, (reply: Reply) => void>();
+  #endedBy: string | undefined;
+  #hasEnded = false;
+  #isOpen = false;
+  #next = 0;
+
+  constructor() {
+    this.#child.on('message', (news: 'ready' | Reply) => (news === 'ready' ? this.#ready.resolve() : this.#waiting.get(news.id)?.(news)));
+    this.#child.on('error', (error) => {
+      this.#endedBy ??= error.message;
+    });
+    this.#child.once('close', (code, signal) => {
+      this.#endedBy ??= String(signal ?? code);
+      this.#hasEnded = true;
+      this.#ended.resolve();
+      for (const [id, answer] of this.#waiting) answer({ id, error: { fault: this.#endedBy } });
+    });
+  }
+
+  /** @throws the step's AppError, or `CONNECTION_FAILED` */
+  async ask<Step extends keyof ExploringSteps>(
+    step: Step,
+    ...values: Parameters<ExploringSteps[Step]>
+  ): Promise<Awaited<ReturnType<ExploringSteps[Step]>>> {
+    if (this.#hasEnded) throw failed(String(this.#endedBy));
+    const question: Question = { id: this.#next++, step, values };
+    const timer = setTimeout(() => this.#kill('timeout'), ANSWER_MS);
+    const reply = await new Promise<Reply>((resolve) => {
+      this.#waiting.set(question.id, resolve);
+      // If sending fails, the process has ended, and `close` follows.
+      void this.#ready.promise.then(() => this.#child.send(question, () => undefined));
+    });
+    clearTimeout(timer);
+    this.#waiting.delete(question.id);
+    if ('error' in reply) throw 'fault' in reply.error ? failed(reply.error.fault) : errorOf(reply.error);
+    this.#isOpen ||= step === 'open';
+    return reply.value as Awaited<ReturnType<ExploringSteps[Step]>>;
+  }
+
+  /** Logs out first, because a small controller has only a few sessions. */
+  async close(): Promise<void> {
+    const timer = setTimeout(() => this.#kill('closed'), CLOSE_MS);
+    if (this.#isOpen) await this.ask('close').catch(() => undefined); // the machine ends a lost session by itself
+    clearTimeout(timer);
+    this.#kill('closed');
+    await this.#ended.promise;
+  }
+
+  #kill(reason: string): void {
+    this.#endedBy ??= reason;
+    this.#child.kill('SIGKILL');
+  }
+}
+
+function failed(reason: string): AppError {
+  return new AppError('CONNECTION_FAILED', {
+    what: say`The connection to the machine failed (${reason}).`,
+    consequence: 'Nothing was changed.',
+    remedy: 'Connect again. If this goes on, report the problem.',
+  });
+}

@@ -1,0 +1,49 @@
+/** What a source's process does if it has no journal: it answers the questions of explorer-child.ts about one machine. */
+
+import { assert } from '../../base/assert.ts';
+import type { SearchRequest } from '../../operations/page.ts';
+import { type MachineKindName, sourceKinds } from './kinds.ts';
+import { faultOf, type SourceFault } from './source-fault.ts';
+import type { Explorer, MachineTarget } from './source-kind.ts';
+
+let explorer: Explorer | undefined;
+let password: string | undefined;
+
+function opened(): Explorer {
+  assert(explorer !== undefined, 'the connection must be open');
+  return explorer;
+}
+
+const steps = {
+  async makeOwnCertificate(kind: MachineKindName) {
+    const { source } = await sourceKinds[kind].load();
+    assert(source.makeOwnCertificate !== undefined, 'the kind must have a certificate of its own');
+    return source.makeOwnCertificate();
+  },
+  async open(kind: MachineKindName, target: MachineTarget) {
+    password = target.password;
+    const { source } = await sourceKinds[kind].load();
+    assert(source.explore !== undefined, 'the kind must connect to a machine');
+    explorer = await source.explore(target);
+    return { isEncrypted: explorer.isEncrypted };
+  },
+  browse: (parent: string | null, asked: SearchRequest) => opened().browse(parent, asked),
+  watch: (ids: readonly string[]) => opened().watch(ids),
+  close: async () => explorer?.close(),
+};
+export type ExploringSteps = typeof steps;
+
+export interface Question {
+  readonly id: number;
+  readonly step: keyof ExploringSteps;
+  readonly values: readonly unknown[];
+}
+export type Reply = { readonly id: number } & ({ readonly value?: unknown } | { readonly error: SourceFault });
+
+export async function replyTo({ id, step, values }: Question): Promise<Reply> {
+  try {
+    return { id, value: await (steps[step] as (...given: readonly unknown[]) => Promise<unknown>)(...values) };
+  } catch (error) {
+    return { id, error: faultOf(error, password) };
+  }
+}

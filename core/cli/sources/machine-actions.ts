@@ -1,0 +1,155 @@
+/** Implements `vouchsafe source browse`, `source watch` and `source certificate`. */
+import { resolve } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { english } from '../../base/sentence.ts';
+import type { ConnectionView, LiveValueView, MachineItemView } from '../../operations/machines.ts';
+import type { Call } from '../../services/member/member.ts';
+import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { addEntries, addResult, print, printEvent, printStream, warn } from '../output.ts';
+import { stopSignals } from '../stop-signals.ts';
+import { shellWord } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { accessOf, certificateLines, isUrl, type MachineOptions, timeFieldOf, withConnection } from './machine-options.ts';
+
+const ITEMS = 200;
+const WATCHED_MAX = 200;
+/** How much of the tree `source watch` searches for values if none are named. */
+const SEARCHED_MAX = 1000;
+const WATCH_MS = 500;
+
+interface Branch {
+  readonly item: MachineItemView;
+  readonly children: Branch[];
+}
+
+interface BrowseOptions extends MachineOptions {
+  readonly under?: string;
+  readonly limit?: string;
+  readonly wait?: string;
+}
+
+export async function browse(where: string, words: readonly string[], options: BrowseOptions): Promise<void> {
+  const limit = options.limit === undefined ? ITEMS : wholeNumber(options.limit, '--limit', 1, 100_000);
+  const seconds = options.wait === undefined ? 5 : wholeNumber(options.wait, '--wait', 0, 540);
+  const { top, isWhole, notes } = await connected(where, options, async (call, { connectionId, kind }) => {
+    if (kind === 'mqtt') {
+      warn(`A broker shows only the topics that get messages. Listening for ${seconds} seconds.`);
+      await wait(seconds * 1000);
+    }
+    return treeOf(call, connectionId, { parent: options.under ?? null, search: words.join(' ') || undefined, limit });
+  });
+  const rows = rowsOf(top);
+  addEntries(
+    rows.map(({ item, parent }) => {
+      const { name, hasChildren, series, timeFields } = item;
+      return { ...valueJson(item), parent: parent ?? options.under ?? null, name, hasChildren, series, timeFields };
+    }),
+  );
+  if (rows.length === 0) print('Nothing was found.');
+  for (const { item, depth } of rows) {
+    const { id, name, series, hasChildren, timeFields } = item;
+    const step = series !== null ? `--pick ${shellWord(id)}` : hasChildren ? `--under ${shellWord(id)}` : '';
+    const times = timeFields.length > 0 ? `time fields: ${timeFields.join(', ')}` : '';
+    print('  '.repeat(depth) + [name, valueText(item, series?.unit), times, step].filter((part) => part !== '').join('  '));
+  }
+  warn(...notes);
+  if (!isWhole) warn('There is more. Add words to search for, or use --under or --limit.');
+}
+
+export async function watch(where: string, ids: readonly string[], options: MachineOptions & { readonly seconds?: string }): Promise<void> {
+  const seconds = options.seconds === undefined ? Infinity : wholeNumber(options.seconds, '--seconds', 1, 1e6);
+  if (ids.length > WATCHED_MAX) throw argumentInvalid(`name at most ${WATCHED_MAX} values`);
+  await connected(where, options, async (call, { connectionId, kind }) => {
+    const named = ids.length > 0 || isUrl(where) ? ids : ((await call('source.get', { name: where })).machine?.picks ?? []);
+    const units = new Map<string, string | null | undefined>(named.slice(0, WATCHED_MAX).map((id) => [id, undefined]));
+    const shown = new Map<string, string>();
+    let untilMs = performance.now() + seconds * 1000;
+    const stop = () => {
+      untilMs = 0;
+    };
+    printStream();
+    warn(`Showing the latest of at most ${WATCHED_MAX} values twice a second. Nothing is stored. Ctrl-C ends this.`);
+    for (const signal of stopSignals) process.on(signal, stop);
+    try {
+      for (let round = 0; performance.now() < untilMs; round++) {
+        // A broker's topics appear with their first messages.
+        if (named.length === 0 && units.size < WATCHED_MAX && (round === 0 || kind === 'mqtt'))
+          for (const { item } of rowsOf((await treeOf(call, connectionId, { parent: null, limit: SEARCHED_MAX })).top))
+            if (item.series !== null && units.size < WATCHED_MAX) units.set(item.id, item.series.unit);
+        for (const live of await call('source.watch', { connectionId, ids: [...units.keys()] })) {
+          const json = valueJson(live);
+          const text = [json.at, shellWord(live.id), valueText(live, units.get(live.id))].filter(Boolean).join('  ');
+          if (shown.get(live.id) !== text) printEvent('value', json, text);
+          shown.set(live.id, text);
+        }
+        await wait(WATCH_MS);
+      }
+    } finally {
+      for (const signal of stopSignals) process.off(signal, stop);
+    }
+  });
+}
+
+export async function certificate(options: HomeOptions & { readonly out?: string }): Promise<void> {
+  const path = options.out === undefined ? undefined : resolve(options.out);
+  const own = await withMember(options, (call) => call('source.certificate', { path }));
+  const { fingerprint, subject, issuer, pem } = own;
+  addResult({ fingerprint, subject, issuer, from: timeOf(own.fromMs), until: timeOf(own.untilMs), pem, file: own.path });
+  print("An OPC UA server's administrator must trust this certificate:", ...certificateLines(own));
+  print(own.path === null ? 'Save it with --out.' : `It was saved to ${own.path}, without its private key.`);
+}
+
+async function connected<Result>(
+  where: string,
+  options: MachineOptions,
+  work: (call: Call, connection: ConnectionView) => Promise<Result>,
+) {
+  const request = {
+    to: isUrl(where) ? { url: where } : { source: where },
+    timeField: timeFieldOf(options),
+    access: await accessOf(options),
+  };
+  return withMember(options, (call) => withConnection(call, request, options.home, (connection) => work(call, connection)));
+}
+
+/** Reads the tree level by level, so the top is complete even if `limit` cuts the rest. A search gives a flat list. */
+async function treeOf(call: Call, connectionId: string, asked: { parent: string | null; search?: string | undefined; limit: number }) {
+  const top: Branch[] = [];
+  const notes = new Set<string>();
+  // An address space may have cycles, so each place is opened once.
+  const places = new Map([[asked.parent, top]]);
+  let [left, isWhole] = [asked.limit, true];
+  for (const [parent, branches] of places) {
+    if (left === 0) return { top, notes, isWhole: false };
+    const { items, total, note } = await call('source.browse', { connectionId, parent, search: asked.search, limit: left });
+    left -= items.length;
+    isWhole &&= items.length === total;
+    if (note !== null) notes.add(english(note));
+    for (const item of items) {
+      const children: Branch[] = [];
+      branches.push({ item, children });
+      if (item.hasChildren && asked.search === undefined && !places.has(item.id)) places.set(item.id, children);
+    }
+  }
+  return { top, notes, isWhole };
+}
+
+interface Row {
+  readonly item: MachineItemView;
+  readonly parent: string | null;
+  readonly depth: number;
+}
+
+function rowsOf(branches: readonly Branch[], parent: string | null = null, depth = 0): Row[] {
+  return branches.flatMap(({ item, children }) => [{ item, parent, depth }, ...rowsOf(children, item.id, depth + 1)]);
+}
+
+export const timeOf = (ms: number | null) => (ms === null ? null : new Date(ms).toISOString());
+
+function valueJson({ id, value, atMs, note }: LiveValueView) {
+  return { id, value, at: timeOf(atMs), note: note === null ? null : english(note) };
+}
+
+function valueText({ value, note }: LiveValueView, unit: string | null | undefined): string {
+  return [value, value !== null && unit, note !== null && `(${english(note)})`].filter(Boolean).join(' ');
+}

@@ -1,0 +1,126 @@
+/** Reads the options of the commands that connect to a machine, and tests the connection with the user. */
+import { resolve } from 'node:path';
+import { stderr, stdin } from 'node:process';
+import { createInterface } from 'node:readline';
+import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
+import { isAppError } from '../../base/app-error.ts';
+import type { CertificateView, ConnectionView, MachineAccess } from '../../operations/machines.ts';
+import type { RequestOf } from '../../operations/table.ts';
+import { errorOf } from '../../services/hosting/link.ts';
+import type { Call } from '../../services/member/member.ts';
+import { argumentInvalid, timeArgument } from '../arguments.ts';
+import { warn } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
+
+export interface MachineOptions extends HomeOptions {
+  readonly user?: string;
+  readonly passwordFd?: string;
+  readonly certificate?: string;
+  readonly privateKey?: string;
+  readonly authority?: string;
+  readonly fingerprint?: string;
+  readonly unencrypted?: boolean;
+  readonly timeField?: string;
+}
+
+export interface ChoiceOptions extends MachineOptions {
+  readonly pick?: readonly string[];
+  readonly historyFrom?: string;
+  /** False with `--no-test`. */
+  readonly test: boolean;
+}
+
+export const isUrl = (text: string) => /^[a-z][a-z.+]+:\/\//i.test(text);
+
+export function filesOf({ certificate, privateKey }: MachineOptions) {
+  if (certificate !== undefined && privateKey !== undefined) return { certificate: resolve(certificate), key: resolve(privateKey) };
+  if (certificate !== privateKey) throw argumentInvalid('give both --certificate and --private-key, or neither');
+  return undefined;
+}
+
+export function choiceOf({ pick, historyFrom }: ChoiceOptions) {
+  return {
+    picks: pick && [...pick],
+    historyFromMs: historyFrom === undefined ? undefined : Math.max(0, timeArgument(historyFrom, '--history-from', 'start').atMs),
+  };
+}
+
+export function timeFieldOf({ timeField }: MachineOptions): string | null | undefined {
+  if (timeField === '' || (timeField?.length ?? 0) > 300) throw argumentInvalid('--time-field takes a name of 1 to 300 characters');
+  return timeField === 'auto' ? null : timeField;
+}
+
+/** Asks for the home's passphrase first, so one file descriptor can supply it and then the password. */
+export async function accessOf(options: MachineOptions): Promise<MachineAccess> {
+  const { user, authority, unencrypted } = options;
+  const fingerprint = options.fingerprint?.replace(/[\s:]/g, '').toLowerCase();
+  if (fingerprint !== undefined && !/^[0-9a-f]{64}$/.test(fingerprint))
+    throw argumentInvalid("--fingerprint takes the certificate's SHA-256, which has 64 hexadecimal digits");
+  if (user === '' || (user?.length ?? 0) > 256) throw argumentInvalid('--user takes a name of 1 to 256 characters');
+  const identity = filesOf(options);
+  const password = user === undefined && options.passwordFd === undefined ? undefined : await passwordOf(options);
+  return { user, password, identity, authority: authority === undefined ? undefined : resolve(authority), fingerprint, unencrypted };
+}
+
+async function passwordOf(options: MachineOptions): Promise<string> {
+  if (options.passwordFd === undefined && !stdin.isTTY) throw argumentInvalid('without a terminal, --user needs --password-fd');
+  const from = secretFrom(options.passwordFd, '--password-fd', 'Password at the machine: ');
+  await lockOf(options);
+  return readPassphrase(from).catch((error: unknown) => {
+    // Some brokers know only names.
+    if (isAppError(error, 'PASSPHRASE_EMPTY')) return '';
+    throw error;
+  });
+}
+
+/** Runs `work` with a connection that has passed its test. At a terminal, the user can confirm the server's certificate. */
+export async function withConnection<Result>(
+  call: Call,
+  request: RequestOf<'source.connect'>,
+  home: string,
+  work: (connection: ConnectionView) => Promise<Result>,
+): Promise<Result> {
+  let connection = await call('source.connect', request);
+  try {
+    const { toConfirm, connectionId } = connection;
+    if (toConfirm !== null) warn("The server's certificate:", ...certificateLines(toConfirm));
+    if (toConfirm !== null && request.access.fingerprint === undefined && (await confirms()))
+      connection = await call('source.connect', { to: { connectionId }, access: { fingerprint: toConfirm.fingerprint } });
+    if (connection.failure === null) {
+      if (!connection.isEncrypted) warn('The connection is not encrypted. Others in the network can read and change the values.');
+      return await work(connection);
+    }
+    warn(`The connection failed at this step: ${connection.failure.step}`);
+    if (connection.toConfirm !== null) warn("To confirm the certificate, give the administrator's fingerprint with --fingerprint.");
+    else if (connection.failure.step === 'certificate') {
+      if (connection.own !== null) warn(`This saves this home's certificate: ${command('source certificate --out vouchsafe.der', home)}`);
+      warn('If the server offers no encryption, --unencrypted allows that.');
+    }
+    throw errorOf(connection.failure.error);
+  } finally {
+    // If `vouchsafe run` has ended, the connection has ended with it.
+    await call('source.disconnect', { connectionId: connection.connectionId }).catch(() => undefined); // the first error matters
+  }
+}
+
+export function certificateLines({ subject, issuer, fromMs, untilMs, fingerprint }: CertificateView): string[] {
+  const day = (ms: number) => new Date(ms).toISOString().slice(0, 10);
+  return [
+    `  Subject  ${subject}`,
+    `  Issuer   ${issuer}`,
+    `  Valid    ${day(fromMs)} to ${day(untilMs)}`,
+    `  SHA-256  ${fingerprint.toUpperCase().replace(/..(?!$)/g, '$&:')}`,
+  ];
+}
+
+async function confirms(): Promise<boolean> {
+  if (!stdin.isTTY || !stderr.isTTY) return false;
+  const lines = createInterface({ input: stdin, output: stderr });
+  const answer = await new Promise<string>((settle) => {
+    lines.once('close', () => settle(''));
+    lines.question("Is this the fingerprint that the plant's administrator gave you? Type yes to confirm: ", settle);
+  });
+  lines.close();
+  return /^y(es)?$/i.test(answer.trim());
+}

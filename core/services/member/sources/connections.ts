@@ -1,0 +1,173 @@
+/**
+ * The open connections with which a user tests a machine and looks around in it. They are in memory only.
+ * Invariant: a login goes only to the address for which it was given.
+ */
+
+import { randomBytes } from 'node:crypto';
+import { ExplorerChild } from '../../../adapters/sources/explorer-child.ts';
+import { isMachineKind, type MachineKindName, sourceKindNames, sourceKinds } from '../../../adapters/sources/kinds.ts';
+import { failedStep } from '../../../adapters/sources/machine-errors.ts';
+import { addressInvalid, type KeyPair } from '../../../adapters/sources/source-kind.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { say } from '../../../base/sentence.ts';
+import { type ConnectionView, certificateView, type machineOperations } from '../../../operations/machines.ts';
+import type { RequestOf } from '../../../operations/table.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { viewOfError } from '../../hosting/link.ts';
+import type { Answers } from '../member.ts';
+import { accessWith } from './machine-access.ts';
+import { ownCertificate, ownViewOf, saveCertificate } from './own-certificate.ts';
+import { type StoredAccess, type StoredSource, sourceNamed } from './stored-sources.ts';
+
+const IDLE_MS = 10 * 60_000;
+/** Each connection is a process. A further one ends the connection that has been unused for longest. */
+const CONNECTIONS_MAX = 4;
+
+export interface Machine {
+  readonly kind: MachineKindName;
+  readonly address: string;
+  readonly access: StoredAccess;
+  readonly timeField?: string | undefined;
+}
+
+interface Connection extends Machine {
+  readonly child: ExplorerChild;
+  readonly idle: NodeJS.Timeout;
+  failure?: unknown;
+}
+
+export class Connections {
+  readonly ownCertificate: ReturnType<typeof ownCertificate>;
+  readonly #documents: Documents;
+  /** In the order of their last use. */
+  readonly #open = new Map<string, Connection>();
+  /** Grows when all connections end, so that one which is just being prepared does not open afterwards. */
+  #round = 0;
+
+  constructor(documents: Documents) {
+    this.#documents = documents;
+    this.ownCertificate = ownCertificate(documents);
+  }
+
+  readonly answers: Answers<keyof typeof machineOperations> = {
+    'source.connect': (request, { signal }) => this.#connect(request, signal),
+    'source.browse': async ({ connectionId, parent, ...asked }) => this.#working(connectionId).child.ask('browse', parent, asked),
+    'source.watch': async ({ connectionId, ids }) => this.#working(connectionId).child.ask('watch', ids),
+    'source.disconnect': async ({ connectionId }) => {
+      await (connectionId === undefined ? this.endAll() : this.#end(connectionId));
+      return {};
+    },
+    'source.certificate': async ({ path = null }) => {
+      const own = await this.ownCertificate();
+      if (path !== null) await saveCertificate(own, path);
+      return { ...ownViewOf(own), path };
+    },
+  };
+
+  /** Returns what a source at `address` takes over. @throws AppError `CONNECTION_ENDED`, or the error with which the connection failed */
+  tested(connectionId: string, address: string): Machine {
+    const connection = this.#working(connectionId);
+    if (connection.address === address) return connection;
+    throw addressInvalid(say`The tested connection has another address.`, say`Test this address first.`);
+  }
+
+  async endAll(): Promise<void> {
+    this.#round++;
+    await Promise.all([...this.#open.keys()].map((id) => this.#end(id)));
+  }
+
+  async #connect({ to, access: given, timeField }: RequestOf<'source.connect'>, signal?: AbortSignal): Promise<ConnectionView> {
+    const round = this.#round;
+    const before = await this.#machineAt(to);
+    const { kind, address } = before;
+    const access = await accessWith(kind, before.access, given);
+    if ('connectionId' in to) await this.#end(to.connectionId);
+    while (this.#open.size >= CONNECTIONS_MAX) await this.#end(this.#open.keys().next().value as string);
+    if (round !== this.#round) throw ended();
+    signal?.throwIfAborted();
+    const connectionId = randomBytes(12).toString('hex');
+    const end = () => void this.#end(connectionId);
+    const connection: Connection = {
+      ...{ kind, address, access, child: new ExplorerChild(), idle: setTimeout(end, IDLE_MS).unref() },
+      timeField: timeField === null ? undefined : (timeField ?? before.timeField),
+    };
+    this.#open.set(connectionId, connection);
+    signal?.addEventListener('abort', end);
+    try {
+      return { connectionId, kind, address, ...(await this.#test(connection)) };
+    } catch (error) {
+      const wasEnded = !this.#open.has(connectionId);
+      await this.#end(connectionId);
+      signal?.throwIfAborted();
+      throw wasEnded ? ended() : error;
+    } finally {
+      signal?.removeEventListener('abort', end);
+    }
+  }
+
+  async #test(connection: Connection): Promise<Omit<ConnectionView, 'connectionId' | 'kind' | 'address'>> {
+    const { kind, address, access, timeField, child } = connection;
+    const pair: KeyPair | undefined = kind === 'opcua' ? await this.ownCertificate(child) : undefined;
+    const own = pair === undefined ? null : ownViewOf(pair);
+    try {
+      const { isEncrypted } = await child.ask('open', kind, { address, ...access, timeField, own: pair });
+      return { failure: null, toConfirm: null, isEncrypted, own };
+    } catch (failure) {
+      const step = failedStep(failure);
+      if (step === undefined) throw failure;
+      connection.failure = failure;
+      await child.close();
+      const error = viewOfError(failure);
+      return { failure: { step, error }, toConfirm: certificateView.safeParse(error.data).data ?? null, isEncrypted: false, own };
+    }
+  }
+
+  async #machineAt(to: RequestOf<'source.connect'>['to']): Promise<Machine> {
+    if ('connectionId' in to) return this.#used(to.connectionId);
+    if ('source' in to) return machineOf(await sourceNamed(this.#documents, to.source));
+    const kind = sourceKindNames.filter(isMachineKind).find((each) => sourceKinds[each].takes(to.url));
+    if (kind === undefined)
+      throw addressInvalid('This kind of address is not known.', 'Give an address that begins with opc.tcp://, mqtts:// or mqtt://.');
+    return { kind, address: await (await sourceKinds[kind].load()).source.check({ address: to.url }), access: {} };
+  }
+
+  #used(id: string): Connection {
+    const connection = this.#open.get(id);
+    if (connection === undefined) throw ended();
+    this.#open.delete(id);
+    this.#open.set(id, connection);
+    connection.idle.refresh();
+    return connection;
+  }
+
+  #working(id: string): Connection {
+    const connection = this.#used(id);
+    if (connection.failure !== undefined) throw connection.failure;
+    return connection;
+  }
+
+  async #end(id: string): Promise<void> {
+    const connection = this.#open.get(id);
+    this.#open.delete(id);
+    clearTimeout(connection?.idle);
+    await connection?.child.close();
+  }
+}
+
+/** @throws AppError `SOURCE_CHOICE_INVALID` */
+export function machineOf({ name, kind, address, machine }: StoredSource): Machine {
+  if (machine !== undefined && isMachineKind(kind)) return { kind, address, ...machine };
+  throw new AppError('SOURCE_CHOICE_INVALID', {
+    what: say`The source "${name}" does not connect to a broker or an OPC UA server.`,
+    consequence: 'Nothing was done.',
+    remedy: 'Look at the list of sources, and check the name.',
+  });
+}
+
+function ended(): AppError {
+  return new AppError('CONNECTION_ENDED', {
+    what: 'The connection to the machine has ended.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Test the connection again.',
+  });
+}

@@ -1,0 +1,78 @@
+/** Turns the user's choice of a login into what a source stores: the files' content replaces their paths. */
+
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { readFile, stat } from 'node:fs/promises';
+import type { MachineKindName } from '../../../adapters/sources/kinds.ts';
+import type { KeyPair } from '../../../adapters/sources/source-kind.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { type Said, say } from '../../../base/sentence.ts';
+import type { MachineAccess } from '../../../operations/machines.ts';
+import type { StoredAccess } from './stored-sources.ts';
+
+const FILE_BYTES_MAX = 500_000;
+
+/**
+ * Adds `given` to the access so far. A password never passes to another user, and a new authority replaces a confirmed certificate.
+ * @throws AppError `MACHINE_ACCESS_INVALID`
+ */
+export async function accessWith(kind: MachineKindName, before: StoredAccess, given: MachineAccess = {}): Promise<StoredAccess> {
+  // A broker can ask for both a certificate and a password. An OPC UA session has one of them.
+  const isEither = kind === 'opcua';
+  if (isEither && given.identity !== undefined && given.user !== undefined)
+    throw invalid(say`An OPC UA server takes either a user's name or a user's certificate.`, say`Give only one of them.`);
+  const user = given.user ?? (isEither && given.identity !== undefined ? undefined : before.user);
+  if (given.password !== undefined && user === undefined) throw invalid(say`A password needs a user's name.`, say`Give the name too.`);
+  const keptIdentity = isEither && given.user !== undefined ? undefined : before.identity;
+  return {
+    user,
+    password: (given.password ?? (user === before.user ? before.password : undefined)) || undefined,
+    identity: given.identity === undefined ? keptIdentity : await identityIn(given.identity),
+    authority: given.authority === undefined ? before.authority : await certificatesIn(given.authority),
+    fingerprint: given.fingerprint ?? (given.authority === undefined ? before.fingerprint : undefined),
+    unencrypted: given.unencrypted ?? before.unencrypted,
+  };
+}
+
+async function identityIn(files: KeyPair): Promise<KeyPair> {
+  const [certificate, key] = [await certificatesIn(files.certificate), await keyIn(files.key)];
+  if (!new X509Certificate(certificate).checkPrivateKey(key))
+    throw invalid(say`The key in ${files.key} does not belong to this certificate.`, say`Choose the key that came with the certificate.`);
+  return { certificate, key: key.export({ type: 'pkcs8', format: 'pem' }) as string };
+}
+
+/** Returns the file's certificates in PEM, without anything else that the file holds. */
+async function certificatesIn(path: string): Promise<string> {
+  const bytes = await smallFile(path);
+  const blocks = bytes.toString('latin1').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [bytes];
+  try {
+    return blocks.map((block) => new X509Certificate(block).toString()).join('');
+  } catch {
+    throw invalid(say`${path} is not a certificate.`, say`Ask the plant's administrator for the certificate in PEM or DER.`);
+  }
+}
+
+async function keyIn(path: string): Promise<KeyObject> {
+  const key = await smallFile(path);
+  try {
+    return createPrivateKey(key.includes('-----BEGIN') ? key : { key, format: 'der', type: 'pkcs8' });
+  } catch {
+    throw invalid(
+      say`${path} is not a private key, or it has a passphrase.`,
+      say`Ask the plant's administrator for the key in PEM, without a passphrase.`,
+    );
+  }
+}
+
+async function smallFile(path: string): Promise<Buffer> {
+  const unreadable = ({ code }: NodeJS.ErrnoException) => {
+    throw invalid(say`The file ${path} cannot be read (${code ?? say`unknown reason`}).`, 'Check the path and that you may read the file.');
+  };
+  const status = await stat(path).catch(unreadable);
+  if (!status.isFile() || status.size > FILE_BYTES_MAX)
+    throw invalid(say`${path} is neither a certificate nor a key.`, 'Check the path and that you may read the file.');
+  return readFile(path).catch(unreadable);
+}
+
+function invalid(what: Said, remedy: Said): AppError {
+  return new AppError('MACHINE_ACCESS_INVALID', { what, consequence: 'Nothing was done.', remedy });
+}
