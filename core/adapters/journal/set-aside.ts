@@ -15,7 +15,6 @@ const reasons: Readonly<Record<SetAside, Said>> = {
   'other-series': say`Another series has the same name, but other tags.`,
   'too-many': say`The source already has ${SERIES_MAX} series.`,
   late: say`The message has no time of its own, and arrived late or twice.`,
-  'too-large': say`The message is too large.`,
   'bad-quality': say`The machine marks the value as bad or uncertain.`,
   'bad-message': say`The message is damaged or has an unknown format. The source reads numbers, texts, JSON, SenML and Sparkplug B.`,
   'large-message': say`The message has more than 1 MiB, more than 20,000 values, or more than 16 levels.`,

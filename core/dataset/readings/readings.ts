@@ -96,7 +96,6 @@ export type SetAside =
   | 'other-series'
   | 'too-many'
   | 'late'
-  | 'too-large'
   | 'bad-quality'
   | 'bad-message'
   | 'large-message'
