@@ -1,0 +1,43 @@
+/** Reads a broker's address. It is not parsed as a URL, because `#`, `?` and `%` are ordinary parts of a topic. */
+import { say } from '../../../base/sentence.ts';
+import { visibleLine } from '../../../base/visible-text.ts';
+import { addressInvalid } from '../source-kind.ts';
+
+export interface BrokerAddress {
+  readonly isEncrypted: boolean;
+  readonly host: string;
+  readonly port: number;
+  readonly topic: string;
+  /** The address with its port and topic written out. */
+  readonly text: string;
+}
+
+/** No error quotes the address, because it may hold a password. @throws AppError `SOURCE_ADDRESS_INVALID` */
+export function brokerAddressOf(address: string): BrokerAddress {
+  const [, scheme, server = '', path] = /^(mqtts?):\/\/([^/]*)(?:\/(.*))?$/is.exec(address) ?? [];
+  if (server.includes('@'))
+    throw addressInvalid(say`The address must not hold a user name or a password.`, say`Remove them, and enter them separately.`);
+  const url = /^[^\s?#\\%]+$/.test(server) ? URL.parse(`mqtt://${server}`) : null;
+  if (url === null || url.hostname === '' || url.port === '0')
+    throw addressInvalid(say`The address does not name a broker.`, say`Write it like mqtts://broker.example:8883/plant/#.`);
+  const topic = path || '#';
+  const levels = topic.split('/');
+  const isValid = (level: string, at: number) => !/[#+]/.test(level) || level === '+' || (level === '#' && at === levels.length - 1);
+  if (!levels.every(isValid) || topic !== visibleLine(topic))
+    throw addressInvalid(
+      say`The topic in the address is not valid.`,
+      say`Use + for one whole level and # for all levels at the end, as in plant/+/press/#.`,
+    );
+  if (/^\$(share|queue)\//.test(topic))
+    throw addressInvalid(say`A shared subscription would take messages away from other programs.`, say`Give the topic alone.`);
+  const isEncrypted = scheme?.toLowerCase() === 'mqtts';
+  const port = Number(url.port || (isEncrypted ? 8883 : 1883));
+  const name = url.hostname.toLowerCase();
+  return {
+    isEncrypted,
+    host: name.replace(/^\[|\]$/g, ''),
+    port,
+    topic,
+    text: `${isEncrypted ? 'mqtts' : 'mqtt'}://${name}:${port}/${topic}`,
+  };
+}

@@ -1,0 +1,57 @@
+/**
+ * Decides whether a message's arrival may stand for its time. MQTT does not say how long a message has waited.
+ * A broker answers a ping after all that it has sent before. So what arrives after that answer was sent after the ping.
+ */
+
+const DELAY_MS_MAX = 10_000;
+/** A broker with a backlog sends at least this many messages for each round of acknowledgements. */
+const WINDOW_MIN = 10;
+
+export class Freshness {
+  /** Whether the broker may still be sending what it kept while the source was away. */
+  hasBacklog = false;
+  /** The identifier of this connection's subscription, if the broker marks messages with it (MQTT 5). */
+  #mark: number | undefined;
+  #provenMs = 0;
+  readonly #pingsMs: number[] = [];
+  #inRound = 0;
+  #inLastRound = 0;
+
+  get isWaiting(): boolean {
+    return this.#pingsMs.length > 0;
+  }
+
+  begin(nowMs: number, isResumed: boolean, mark: number | undefined): void {
+    this.#provenMs = nowMs;
+    this.hasBacklog = isResumed;
+    this.#mark = isResumed ? mark : undefined;
+  }
+
+  /** Call it once for each message. `marks` are its subscription identifiers. */
+  isLate(nowMs: number, qos: number, marks: number | readonly number[] | undefined): boolean {
+    const isMarked = this.#mark !== undefined && (typeof marks === 'object' ? marks.includes(this.#mark) : marks === this.#mark);
+    // Messages with QoS 0 can overtake the backlog.
+    if (qos > 0) {
+      this.#inRound++;
+      if (isMarked) this.hasBacklog = false;
+    }
+    const isQueued = this.#mark === undefined ? this.hasBacklog : !isMarked;
+    return isQueued || Math.abs(nowMs - this.#provenMs) > DELAY_MS_MAX;
+  }
+
+  pinged(nowMs: number): void {
+    this.#pingsMs.push(nowMs);
+    this.#inRound = 0;
+  }
+
+  /** Returns the time up to which everything has arrived, or undefined during a backlog. */
+  answered(): number | undefined {
+    const sentMs = this.#pingsMs.shift();
+    if (sentMs === undefined) return undefined;
+    this.#provenMs = sentMs;
+    // A backlog fills the broker's window in every round.
+    if (this.#inRound < Math.max(WINDOW_MIN, this.#inLastRound / 2)) this.hasBacklog = false;
+    this.#inLastRound = this.#inRound;
+    return this.hasBacklog ? undefined : sentMs;
+  }
+}

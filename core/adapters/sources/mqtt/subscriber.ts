@@ -1,0 +1,119 @@
+/** Keeps a source connected to its broker, and brings the messages into the journal (docs/spec/machines.md). */
+import { setTimeout as delay } from 'node:timers/promises';
+import { Holding } from '../../../dataset/readings/holding.ts';
+import type { ChangeSink, Message } from '../../../dataset/readings/machine-readings.ts';
+import { MessageDecoder } from '../../../dataset/readings/messages/decoder.ts';
+import type { Batch } from '../../journal/batch.ts';
+import type { JournalWriter } from '../../journal/journal-writer.ts';
+import { failedStep } from '../machine-errors.ts';
+import type { MachineSettings, SourceContext } from '../source-kind.ts';
+import { type Receiver, subscribe } from './connection.ts';
+
+const MINUTE_MS = 60_000;
+const BATCH_BYTES = 2 ** 20;
+
+/** Resolves only when `signal` aborts. */
+export async function keepSubscribed(
+  machine: MachineSettings,
+  { journal, report }: Pick<SourceContext, 'journal' | 'report'>,
+  signal?: AbortSignal,
+): Promise<void> {
+  for (let pauseMs = 0; !signal?.aborted; ) {
+    const sinceMs = performance.now();
+    const reason = await readUntilLost(machine, journal, () => report(null), signal).catch((error: unknown) => error);
+    if (signal?.aborted) return;
+    report(reason);
+    pauseMs = pauseAfter(reason, performance.now() - sinceMs > MINUTE_MS ? 0 : pauseMs);
+    await delay(pauseMs, undefined, { signal }).catch(() => undefined); // only an abort, which ends the loop
+  }
+}
+
+/** A refused login is repeated slowly, because brokers lock accounts. */
+export function pauseAfter(reason: unknown, lastMs: number): number {
+  const [leastMs, mostMs] = failedStep(reason) === 'password' ? [MINUTE_MS, 15 * MINUTE_MS] : [500, MINUTE_MS];
+  return Math.min(Math.max(2 * lastMs, leastMs), mostMs);
+}
+
+async function readUntilLost(machine: MachineSettings, journal: JournalWriter, onConnected: () => void, signal?: AbortSignal) {
+  journal.requireRoom();
+  // Each connection has its own, so no value holds and no Sparkplug alias counts beyond its end.
+  const intake = new Intake(machine, journal);
+  const connection = await subscribe(machine, intake, machine.id);
+  const close = () => connection.close();
+  signal?.addEventListener('abort', close);
+  if (signal?.aborted) close();
+  onConnected();
+  const reason = await connection.ended;
+  signal?.removeEventListener('abort', close);
+  await intake.end();
+  return reason;
+}
+
+class Intake implements Receiver {
+  readonly #journal: JournalWriter;
+  readonly #picks: ReadonlySet<string>;
+  readonly #decoder: MessageDecoder;
+  readonly #holding = new Holding();
+  #open: { readonly batch: Batch; readonly sink: ChangeSink } | null = null;
+  /** After a failure it stays rejected, so nothing later is acknowledged either. */
+  #stored = Promise.resolve();
+
+  constructor({ picks, timeField }: MachineSettings, journal: JournalWriter) {
+    this.#journal = journal;
+    this.#picks = new Set(picks);
+    this.#decoder = new MessageDecoder({ timeField });
+  }
+
+  take(message: Message): void {
+    const { batch, sink } = this.#opened();
+    this.#decoder.decode(message, sink);
+    if (batch.size >= BATCH_BYTES) this.#store();
+  }
+
+  tooLarge(): void {
+    this.#opened().batch.setAside('large-message');
+  }
+
+  aliveAt(ms: number): void {
+    this.#holding.aliveAt(this.#opened().batch, ms);
+  }
+
+  async settle(): Promise<void> {
+    this.#store();
+    await this.#stored;
+  }
+
+  /** Stores the rest, because a broker does not repeat messages with QoS 0. */
+  async end(): Promise<void> {
+    await this.settle();
+    this.#holding.loseAll(this.#opened().batch);
+    await this.settle();
+  }
+
+  #opened() {
+    if (this.#open === null) {
+      const batch = this.#journal.batch();
+      this.#open = { batch, sink: onlyPicked(this.#picks, this.#holding.into(batch)) };
+    }
+    return this.#open;
+  }
+
+  #store(): void {
+    const batch = this.#open?.batch;
+    this.#open = null;
+    if (batch === undefined) return;
+    const stored = (async () => this.#journal.store(batch))();
+    this.#stored = Promise.all([this.#stored, stored]).then(() => undefined);
+    this.#stored.catch(() => undefined); // `settle` throws the error
+  }
+}
+
+function onlyPicked(picks: ReadonlySet<string>, sink: ChangeSink): ChangeSink {
+  if (picks.size === 0) return sink;
+  return {
+    add: (series, ms, ns, value) => void (picks.has(series.name) && sink.add(series, ms, ns, value)),
+    change: (series, ms, ns, value) => void (picks.has(series.name) && sink.change(series, ms, ns, value)),
+    lose: (series, sinceMs) => sink.lose(series, sinceMs),
+    setAside: (reason) => sink.setAside(reason),
+  };
+}

@@ -1,0 +1,200 @@
+/**
+ * The topics that a broker has sent, with their series and latest values. Its size is bounded.
+ * The id of a series is its name, which a source's picks hold. The id of a topic is `#` and the topic.
+ */
+import { type Said, say } from '../../../base/sentence.ts';
+import type { Message } from '../../../dataset/readings/machine-readings.ts';
+import { MessageDecoder } from '../../../dataset/readings/messages/decoder.ts';
+import { type ReadingValue, type SeriesName, type SetAside, textOfReading } from '../../../dataset/readings/readings.ts';
+import type { LiveValueView, MachineItemView } from '../../../operations/machines.ts';
+import { matches, pageOf, type SearchRequest } from '../../../operations/page.ts';
+import { NAME_LENGTH_MAX } from '../../journal/batch.ts';
+import { setAsideList } from '../../journal/set-aside.ts';
+
+/** The limit for series, too. */
+export const TOPICS_MAX = 100_000;
+const LEVELS_MAX = 3 * TOPICS_MAX;
+const TOPIC_LENGTH_MAX = 500;
+/** All series together keep this many recent numbers. Beyond that, only watched series get more. */
+const RECENT_MAX = 1_000_000;
+const [RECENT_EACH, LINE_MAX] = [60, 300];
+
+interface Level {
+  readonly id: string;
+  readonly name: string;
+  children?: (Level | Leaf)[];
+  /** Set once a message has arrived for exactly this topic. */
+  timeFields?: string[];
+  setAside?: SetAside | undefined;
+}
+
+interface Leaf {
+  readonly id: string;
+  readonly name: string;
+  readonly level: Level;
+  readonly unit: string | null;
+  readonly origin: string;
+  readonly kind: 'number' | 'text';
+  readonly recent: number[];
+  value: number | string | null;
+  atMs: number | null;
+  note: Said | null;
+  isWatched?: true;
+}
+
+const notes = {
+  retained: say`The broker has kept this message from earlier. It may be old.`,
+  lost: say`The device is offline, or its value is not valid.`,
+  doubled: say`Several values have this name, or the value changes its type or unit.`,
+  full: say`The broker has more topics than this list can show. Put a narrower topic into the address.`,
+  empty: say`No message has arrived yet. If none comes, ask the plant's administrator which topics this account may read.`,
+};
+/** A Sparkplug device appears once, without the level that names the type of its messages. */
+const SPARKPLUG_TYPE = /^(spBv1\.0\/[^/]+)\/[ND][A-Z]+(?=\/)/;
+const byName = new Intl.Collator('en', { numeric: true });
+
+export class TopicTree {
+  readonly #decoder: MessageDecoder;
+  readonly #byArrival = new MessageDecoder({ timeField: 'arrival' });
+  readonly #top: Level = { id: '', name: '' };
+  readonly #levels = new Map<string, Level>();
+  readonly #leaves = new Map<string, Leaf>();
+  #topics = 0;
+  #numbers = 0;
+  #isFull = false;
+
+  constructor(timeField: string | undefined) {
+    this.#decoder = new MessageDecoder({ timeField });
+  }
+
+  take(message: Message): void {
+    const level = this.#levelOf(message.topic.replace(SPARKPLUG_TYPE, '$1'));
+    if (level === undefined) {
+      this.#isFull = true;
+      return;
+    }
+    if (!level.timeFields?.length) {
+      const fields = this.#decoder.timeFieldsOf(message).filter((field) => field.length <= LINE_MAX);
+      level.timeFields = fields.length === 0 ? fields : structuredClone(fields.slice(0, 20));
+    }
+    level.setAside = undefined;
+    const add = (series: SeriesName, ms: number, _: number, value: ReadingValue) => this.#show(level, message, series, ms, value);
+    const lose = ({ name }: SeriesName) => void Object.assign(this.#leaves.get(name) ?? {}, { value: null, note: notes.lost });
+    const setAside = (reason: SetAside) => {
+      level.setAside = reason;
+    };
+    // A source takes no retained value without a time, but the user must see it to tick it.
+    const fresh = { ...message, isRetained: false, isLate: false };
+    this.#decoder.decode(fresh, { add, change: add, lose, setAside });
+    // The same goes for a message whose time the user must choose first. Sparkplug has no such choice.
+    const needsTime = level.setAside === 'unclear-time' || level.setAside === 'no-time';
+    if (!needsTime || SPARKPLUG_TYPE.test(message.topic)) return;
+    const addUntimed = (series: SeriesName, _ms: number, _ns: number, value: ReadingValue) => {
+      this.#show(level, message, series, Number.NaN, value);
+      const leaf = this.#leaves.get(series.name);
+      if (leaf?.note === null || leaf?.note === notes.retained) leaf.note = reasonOf(level);
+    };
+    this.#byArrival.decode(fresh, { add: addUntimed, change: addUntimed, lose, setAside: () => undefined });
+  }
+
+  browse(parent: string | null, asked: SearchRequest) {
+    const level = parent === null ? this.#top : this.#levels.get(parent);
+    const all = asked.search?.trim()
+      ? [...leavesBelow(level)].filter(({ id, level }) => matches(asked.search, id, level.id))
+      : (level?.children?.sort((left, right) => byName.compare(left.name, right.name)) ?? []);
+    const { items, total } = pageOf<Level | Leaf>(all, asked);
+    // A search has no tree around its results, so they show their whole names.
+    const views = items.map((item) => ({ ...itemOf(item), ...(asked.search?.trim() && { name: item.id }) }));
+    return { items: views, total, note: this.#isFull ? notes.full : this.#topics === 0 ? notes.empty : null };
+  }
+
+  watch(ids: readonly string[]): LiveValueView[] {
+    return ids.map((id) => {
+      const leaf = this.#leaves.get(id);
+      if (leaf !== undefined) leaf.isWatched = true;
+      return liveOf(leaf ?? this.#levels.get(id) ?? { id, name: id });
+    });
+  }
+
+  #levelOf(topic: string): Level | undefined {
+    const known = this.#levels.get(`#${topic}`);
+    if (known?.timeFields !== undefined) return known;
+    if (this.#topics >= TOPICS_MAX || this.#levels.size >= LEVELS_MAX || topic.length > TOPIC_LENGTH_MAX) return undefined;
+    this.#topics++;
+    let level = this.#top;
+    for (const name of topic.split('/')) {
+      const id = level === this.#top ? `#${name}` : `${level.id}/${name}`;
+      level = this.#levels.get(id) ?? adopt(level, { id, name: name || '/' });
+      this.#levels.set(id, level);
+    }
+    return level;
+  }
+
+  #show(level: Level, message: Message, series: SeriesName, ms: number, value: ReadingValue): void {
+    const kind = typeof value === 'string' ? 'text' : 'number';
+    const leaf = this.#leaves.get(series.name) ?? this.#newLeaf(level, series, kind);
+    if (leaf === undefined) return;
+    if (leaf.origin !== series.origin || leaf.kind !== kind || leaf.unit !== series.unit) leaf.note = notes.doubled;
+    if (leaf.note === notes.doubled) {
+      leaf.value = null;
+      return;
+    }
+    // The copy lets go of the message's text, of which the value may be a slice.
+    leaf.value = typeof value === 'number' ? value : structuredClone(textOfReading(value).slice(0, LINE_MAX));
+    leaf.atMs = (message.isRetained && ms === message.arrivalMs) || !Number.isSafeInteger(ms) ? null : ms;
+    leaf.note = message.isRetained ? notes.retained : null;
+    if (typeof value !== 'number' || !Number.isFinite(value) || message.isRetained) return;
+    if (leaf.recent.length >= RECENT_EACH || (this.#numbers >= RECENT_MAX && !leaf.isWatched)) leaf.recent.shift();
+    else this.#numbers++;
+    leaf.recent.push(value);
+  }
+
+  #newLeaf(level: Level, series: SeriesName, kind: Leaf['kind']): Leaf | undefined {
+    if (series.name === '' || series.name.length > NAME_LENGTH_MAX || (series.unit ?? '').length > 100) level.setAside = 'name';
+    else if (this.#leaves.size >= TOPICS_MAX) this.#isFull = true;
+    else {
+      const { name, unit, origin } = structuredClone(series);
+      const start = `${level.id.replace(/^#(spBv1\.0\/)?/, '')}.`;
+      const shown = { id: name, name: name.startsWith(start) ? name.slice(start.length) : name };
+      const leaf = adopt<Leaf>(level, { ...shown, level, unit, origin, kind, recent: [], value: null, atMs: null, note: null });
+      this.#leaves.set(name, leaf);
+      return leaf;
+    }
+    return undefined;
+  }
+}
+
+function adopt<Child extends Level | Leaf>(parent: Level, child: Child): Child {
+  parent.children ??= [];
+  parent.children.push(child);
+  return child;
+}
+
+function* leavesBelow(level: Level | undefined): Generator<Leaf> {
+  for (const child of level?.children ?? []) {
+    if ('level' in child) yield child;
+    else yield* leavesBelow(child);
+  }
+}
+
+function reasonOf({ setAside }: Level): Said | null {
+  return (setAside && setAsideList({ [setAside]: 1 })[0]?.reason) ?? null;
+}
+
+function liveOf(item: Level | Leaf): LiveValueView {
+  if (!('level' in item)) return { id: item.id, value: null, atMs: null, note: reasonOf(item), recent: [] };
+  const { id, value, atMs, note, recent } = item;
+  if (typeof value !== 'number') return { id, value, atMs, note, recent: [...recent] };
+  const text = Number.isFinite(value) ? textOfReading(value) : null;
+  return { id, value: text !== null && text.length > LINE_MAX ? String(value) : text, atMs, note, recent: [...recent] };
+}
+
+/** A topic whose only content is one series appears as that series. */
+function itemOf(given: Level | Leaf): MachineItemView {
+  const only = 'level' in given || given.children?.length !== 1 ? undefined : given.children[0];
+  const item = only !== undefined && 'level' in only && `#${only.id}` === given.id ? only : given;
+  const shown = { ...liveOf(item), name: given.name.slice(0, LINE_MAX) };
+  if (!('level' in item)) return { ...shown, hasChildren: item.children !== undefined, series: null, timeFields: item.timeFields ?? [] };
+  const series = { name: item.id, kind: item.kind, unit: item.unit };
+  return { ...shown, hasChildren: false, series, timeFields: item.level.timeFields ?? [] };
+}

@@ -1,0 +1,76 @@
+/** An MQTT 3.1.1 broker on loopback (aedes) that records what its clients send. */
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { createServer as createTlsServer, type TlsOptions } from 'node:tls';
+import { promisify } from 'node:util';
+import { Aedes } from 'aedes';
+
+export interface BrokerOptions {
+  readonly port?: number;
+  /** The only user who may log in. Without it, everybody may. */
+  readonly login?: { readonly user: string; readonly password: string };
+  readonly tls?: TlsOptions;
+  /** The broker refuses a subscription to this topic. */
+  readonly forbidden?: string;
+}
+
+const packetNames: Record<number, string> = { 1: 'connect', 3: 'publish', 4: 'puback', 8: 'subscribe', 12: 'pingreq', 14: 'disconnect' };
+
+export async function startBroker({ port = 0, login, tls, forbidden }: BrokerOptions = {}) {
+  /** The type of each packet that a client has sent. */
+  const packets: string[] = [];
+  const logins: { clientId: string; isClean: boolean; hasWill: boolean }[] = [];
+  const sockets = new Set<Socket>();
+  const aedes = await Aedes.createBroker({
+    preConnect(_, { clientId, clean, will, protocolVersion }, done) {
+      if (protocolVersion !== 5) logins.push({ clientId, isClean: clean === true, hasWill: will !== undefined });
+      done(null, true);
+    },
+    authenticate: (_, user, password, done) => done(null, !login || (user === login.user && String(password) === login.password)),
+    authorizeSubscribe: (_, subscription, done) => done(null, subscription.topic === forbidden ? null : subscription),
+  });
+  const serve = (socket: Socket) => {
+    sockets.add(socket.once('close', () => sockets.delete(socket)));
+    aedes.handle(socket);
+    socket.on('data', recorder(packets));
+  };
+  const server = tls ? createTlsServer(tls, serve) : createServer(serve);
+  await once(server.listen(port, '127.0.0.1'), 'listening');
+  const bound = (server.address() as AddressInfo).port;
+  /** Cuts all connections. The sessions stay. */
+  const cut = () => {
+    for (const socket of sockets) socket.destroy();
+  };
+  return {
+    port: bound,
+    /** The address without a topic. */
+    url: `${tls ? 'mqtts' : 'mqtt'}://127.0.0.1:${bound}`,
+    packets,
+    logins,
+    cut,
+    /** Resolves at the next subscription. Call it before the client connects. */
+    subscribed: () => new Promise<void>((resolve) => aedes.once('subscribe', () => resolve())),
+    publish: (topic: string, payload: string | Uint8Array, { qos = 1, retain = false }: { qos?: 0 | 1; retain?: boolean } = {}) =>
+      promisify(aedes.publish.bind(aedes))({ cmd: 'publish', topic, payload: Buffer.from(payload), qos, retain, dup: false }),
+    async close() {
+      cut();
+      await Promise.all([once(server.close(), 'close'), new Promise<void>((resolve) => aedes.close(resolve))]);
+    },
+  };
+}
+export type Broker = Awaited<ReturnType<typeof startBroker>>;
+
+function recorder(packets: string[]): (chunk: Buffer) => void {
+  let rest = Buffer.alloc(0);
+  return (chunk) => {
+    rest = Buffer.concat([rest, chunk]);
+    for (;;) {
+      const last = rest.findIndex((byte, at) => at > 0 && byte < 128);
+      const end = last + 1 + rest.subarray(1, last + 1).reduceRight((sum, byte) => sum * 128 + (byte & 127), 0);
+      if (last < 0 || end > rest.length) return;
+      const type = rest.readUInt8(0) >> 4;
+      packets.push(packetNames[type] ?? String(type));
+      rest = rest.subarray(end);
+    }
+  };
+}

@@ -1,0 +1,215 @@
+/** The MQTT source against aedes, with a real journal. test/integration/mqtt.long.test.ts has Mosquitto and MQTT 5. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Journal } from '../../../../../core/adapters/journal/journal-reader.ts';
+import { JournalWriter } from '../../../../../core/adapters/journal/journal-writer.ts';
+import { certificateViewOf, failedStep, machineFailed } from '../../../../../core/adapters/sources/machine-errors.ts';
+import { brokerAddressOf } from '../../../../../core/adapters/sources/mqtt/address.ts';
+import { explore } from '../../../../../core/adapters/sources/mqtt/explorer.ts';
+import { Freshness } from '../../../../../core/adapters/sources/mqtt/freshness.ts';
+import { requireSafeAccess } from '../../../../../core/adapters/sources/mqtt/socket.ts';
+import { keepSubscribed, pauseAfter } from '../../../../../core/adapters/sources/mqtt/subscriber.ts';
+import { TOPICS_MAX, TopicTree } from '../../../../../core/adapters/sources/mqtt/topic-tree.ts';
+import { PACKET_BYTES_MAX, PacketCutter } from '../../../../../core/adapters/sources/mqtt/wire.ts';
+import type { MachineSettings, MachineTarget } from '../../../../../core/adapters/sources/source-kind.ts';
+import { machineItemView } from '../../../../../core/operations/machines.ts';
+import { type Broker, type BrokerOptions, startBroker } from '../../../../kit/broker.ts';
+import { certificate, writeCertificate } from '../../../../kit/certificate.ts';
+import { sparkplug, types, unit } from '../../../../kit/sparkplug.ts';
+
+const patiently = { timeout: 30_000, interval: 20 };
+const timed = (heat: number, second: number) => JSON.stringify({ time: new Date(Date.UTC(2025, 0, 1, 0, 0, second)), heat });
+const count = (broker: Broker, type: string) => broker.packets.filter((each) => each === type).length;
+
+function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-mqtt-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+async function newBroker(options?: BrokerOptions): Promise<Broker> {
+  const broker = await startBroker(options);
+  onTestFinished(() => broker.close());
+  return broker;
+}
+
+async function newSource(broker: Broker, more: Partial<MachineSettings> = {}) {
+  const place = { folder: join(newFolder(), 'journals', 'one'), key: `0x${'11'.repeat(32)}` as const };
+  const journal = new JournalWriter(place, { keepDays: 30, keepBytes: 2 ** 30, neededFrom: null });
+  const [stopping, reports, reader] = [new AbortController(), [] as unknown[], new Journal(place)];
+  const machine = { address: `${broker.url}/plant/#`, id: '0123456789abcdef', picks: [], ...more };
+  const running = keepSubscribed(machine, { journal, report: (error) => reports.push(error) }, stopping.signal);
+  onTestFinished(async () => {
+    stopping.abort();
+    await running;
+    journal.finishSegment();
+  });
+  await vi.waitFor(() => expect(reports).not.toEqual([]), patiently);
+  const values = async () => {
+    const names = (await reader.series()).map(({ name }) => name);
+    return (await reader.read(names, 0, Number.MAX_SAFE_INTEGER)).map((series) => series.values);
+  };
+  const holds = (...expected: unknown[][]) => vi.waitFor(async () => expect(await values()).toEqual(expected), patiently);
+  return { journal, reports, values, holds, setAside: async () => (await reader.contents()).setAside };
+}
+
+test('reads an address, in which # is the wildcard', () => {
+  expect(brokerAddressOf('mqtt://Broker').text).toBe('mqtt://broker:1883/#');
+  expect(brokerAddressOf('mqtts://[::1]/a b/+/50%?/#')).toMatchObject({ host: '::1', port: 8883, topic: 'a b/+/50%?/#' });
+  expect(brokerAddressOf('mqtt://broker:1//a').topic).toBe('/a');
+  for (const bad of ['', ':1', 'b:0', 'b:70000', 'b#', 'b/a#', 'b/#/a', 'b/a+', 'b/a\0', 'b/$share/g/a', 'u:secret@b', 'u:secret/x@b'])
+    expect(() => brokerAddressOf(`mqtt://${bad}`), bad).toThrow(
+      expect.objectContaining({ code: 'SOURCE_ADDRESS_INVALID', message: expect.not.stringContaining('secret') }),
+    );
+});
+
+test('sends a password without TLS only to this computer, unless the user allows it', () => {
+  const check =
+    (address: string, more = {}) =>
+    () =>
+      requireSafeAccess(brokerAddressOf(address), { address, user: 'u', password: 'p', ...more });
+  expect(check('mqtt://127.example')).toThrow('could read the password');
+  expect(check('mqtt://127.0.0.1', { authority: certificate })).toThrow('uses no certificates');
+  expect(check('mqtt://127.example', { unencrypted: true })).not.toThrow();
+  expect(check('mqtt://127.0.0.1')).not.toThrow();
+});
+
+test('stores messages, skips retained and huge ones, and only reads', async () => {
+  const broker = await newBroker();
+  await broker.publish('plant/level', '1', { retain: true });
+  const source = await newSource(broker);
+  await broker.publish('plant/level', Buffer.alloc(PACKET_BYTES_MAX + 1000, '7'));
+  await broker.publish('office/level', '3');
+  await broker.publish('plant/level', '21.5');
+  await source.holds([21.5]);
+  expect(await source.setAside()).toMatchObject({ 'large-message': 1 });
+  await vi.waitFor(() => expect(count(broker, 'puback')).toBe(3), patiently);
+  expect(new Set(broker.packets).difference(new Set(['pingreq']))).toEqual(new Set(['connect', 'subscribe', 'puback']));
+  expect(broker.logins).toEqual([{ clientId: 'vouchsafe0123456789abcd', isClean: false, hasWill: false }]);
+});
+
+test('acknowledges nothing that the disk has refused, and gives no late message the time of its arrival', async () => {
+  const broker = await newBroker();
+  const source = await newSource(broker);
+  const full = new Error('the disk is full');
+  vi.spyOn(source.journal, 'store').mockImplementation(() => new Promise((_, reject) => setTimeout(reject, 50, full)));
+  await broker.publish('plant/press', timed(20, 0));
+  await vi.waitFor(() => expect(source.reports).toContain(full), patiently);
+  expect(count(broker, 'puback')).toBe(0);
+  await broker.publish('plant/valve', '1');
+  await broker.publish('plant/press', timed(21, 1));
+  vi.mocked(source.journal.store).mockRestore();
+  await source.holds([20, 21]);
+  expect(await source.setAside()).toEqual({ late: 1 });
+  await vi.waitFor(
+    async () => {
+      await broker.publish('plant/valve', '2');
+      expect((await source.values())[1]?.[0]).toBe(2);
+    },
+    { ...patiently, interval: 200 },
+  );
+});
+
+test('takes only the picks', async () => {
+  const broker = await newBroker();
+  const source = await newSource(broker, { picks: ['plant/b'] });
+  await broker.publish('plant/a', '1');
+  await broker.publish('plant/b', '2');
+  await source.holds([2]);
+});
+
+test('names the step that fails, and sends no login to a broker whose certificate is not confirmed', async () => {
+  const key = readFileSync(writeCertificate(newFolder()).privateKey);
+  const login = { user: 'anna', password: 'right' };
+  const broker = await newBroker({ tls: { cert: certificate, key }, login, forbidden: 'secret' });
+  const { fingerprint } = certificateViewOf(certificate);
+  const stepOf = (more: Partial<MachineTarget>) =>
+    explore({ address: broker.url, ...login, ...more }).then((explorer) => explorer.close().then(() => 'none'), failedStep);
+  await expect(explore({ address: broker.url, ...login })).rejects.toMatchObject({ data: { fingerprint } });
+  expect(await stepOf({ fingerprint: '0'.repeat(64) })).toBe('certificate');
+  expect(broker.packets).toEqual([]);
+  expect(await stepOf({ address: broker.url.replace('mqtts', 'mqtt') })).toBe('port');
+  expect(await stepOf({ fingerprint, password: 'wrong' })).toBe('password');
+  expect(await stepOf({ fingerprint, address: `${broker.url}/secret` })).toBe('permission');
+  expect(await stepOf({ fingerprint })).toBe('none');
+  expect(await stepOf({ authority: certificate })).toBe('none');
+});
+
+test('pauses longer after a refused login', () => {
+  const [refused, lost] = (['password', 'port'] as const).map((step) => machineFailed(step, 'What.', 'Remedy.'));
+  expect([0, 60_000, 480_000].map((lastMs) => pauseAfter(refused, lastMs))).toEqual([60_000, 120_000, 900_000]);
+  expect([0, 500, 900_000].map((lastMs) => pauseAfter(lost, lastMs))).toEqual([500, 1000, 60_000]);
+});
+
+test('shows topics with live values in a clean session, and says when the connection is lost', async () => {
+  const broker = await newBroker();
+  await broker.publish('plant/level', '1', { retain: true });
+  const explorer = await explore({ address: broker.url });
+  await broker.publish('plant/press', timed(20, 0));
+  await broker.publish('plant/press', timed(21, 1));
+  const list = async (parent: string | null, search = '') =>
+    machineItemView.array().parse((await explorer.browse(parent, { search })).items);
+  await vi.waitFor(
+    async () => expect(await list(null, 'PRESS heat')).toMatchObject([{ recent: [20, 21], timeFields: ['time'] }]),
+    patiently,
+  );
+  expect(await list(null)).toMatchObject([{ id: '#plant', name: 'plant', hasChildren: true }]);
+  expect(await list('#plant')).toMatchObject([
+    { id: 'plant/level', name: 'level', value: '1', atMs: null, note: expect.anything(), series: { kind: 'number' } },
+    { id: '#plant/press', series: null },
+  ]);
+  expect(await explorer.watch((await list('#plant/press')).map(({ id }) => id))).toMatchObject([{ value: '21', note: null }]);
+  expect(broker.logins).toMatchObject([{ isClean: true, hasWill: false }]);
+  expect(count(broker, 'publish')).toBe(0);
+  broker.cut();
+  await vi.waitFor(() => expect(list(null)).rejects.toThrow('lost'), patiently);
+});
+
+test('shows a Sparkplug device once, and values whose time the user must choose', () => {
+  const tree = new TopicTree(undefined);
+  const take = (topic: string, payload: Uint8Array) => tree.take({ topic, payload, arrivalMs: Date.now(), isRetained: false });
+  const metrics = [{ name: 'heat', alias: 1, datatype: types.float, float: 21.3, ...unit('°C') }];
+  take('spBv1.0/hall/NBIRTH/press', sparkplug({ seq: 0, timestamp: Date.now(), metrics }));
+  take('spBv1.0/hall/NDATA/press', sparkplug({ seq: 1, timestamp: Date.now(), metrics: [{ alias: 1, float: 22.1 }] }));
+  expect(tree.browse('#spBv1.0/hall/press', {}).items).toMatchObject([{ name: 'heat', recent: [21.3, 22.1], series: { unit: '°C' } }]);
+  take('oven', Buffer.from('{"time":"2025-01-01 10:00:00","heat":180}'));
+  expect(tree.watch(['oven.heat'])).toMatchObject([{ value: '180', atMs: null, note: expect.anything() }]);
+});
+
+test('bounds the tree', () => {
+  const tree = new TopicTree(undefined);
+  const message = { payload: new Uint8Array(), arrivalMs: Date.now(), isRetained: false };
+  for (let each = 0; each <= TOPICS_MAX; each++) tree.take({ ...message, topic: `m${each % 100}/${each}` });
+  expect(tree.browse('#m0', { limit: 2 })).toMatchObject({ items: [{ name: '0' }, { name: '100' }], total: 1000, note: expect.anything() });
+});
+
+test('a message is late during a backlog, with the mark of an earlier subscription, and after a stall', () => {
+  const plain = new Freshness();
+  plain.begin(0, true, undefined);
+  const round = (messages: number) => {
+    plain.pinged(5);
+    return [Array.from({ length: messages }, () => plain.isLate(6, 1, undefined)).every(Boolean), plain.answered()];
+  };
+  expect([20, 20, 3, 3].flatMap(round)).toEqual([true, undefined, true, undefined, true, 5, false, 5]);
+  expect(plain.isLate(20_000, 0, undefined)).toBe(true);
+  const marked = new Freshness();
+  marked.begin(0, true, 7);
+  expect([undefined, 6, 7, [6, 7], 6].map((marks) => marked.isLate(1, 1, marks))).toEqual([true, true, false, false, true]);
+});
+
+test('cuts a huge packet and keeps its neighbours, wherever the stream is split', () => {
+  const small = Buffer.from([0xd0, 0, 0x30, 0x81, 1, ...Buffer.alloc(129, 0xff)]);
+  const huge = (more: number) =>
+    Buffer.concat([Buffer.from([0x30, 0x80 + more, 0x80, 0x80, 2]), Buffer.alloc(PACKET_BYTES_MAX + more, 0xff)]);
+  const [given, expected] = [9, 0].map((more) => Buffer.concat([small, huge(more), small])) as [Buffer, Buffer];
+  const near = fc.integer({ min: -160, max: 160 }).map((at) => (at < 0 ? given.length + at : at));
+  const property = fc.property(fc.array(near, { minLength: 40, maxLength: 200 }), (splits) => {
+    const cutter = new PacketCutter();
+    const ends = [...splits.sort((left, right) => left - right), given.length];
+    return Buffer.concat(ends.flatMap((end, at) => cutter.cut(given.subarray(ends[at - 1] ?? 0, end)))).equals(expected);
+  });
+  expect(fc.check(property, { numRuns: 20 }).failed).toBe(false);
+});
