@@ -1,0 +1,163 @@
+/**
+ * Fills the gaps of variables from the server's history, page by page.
+ * All variables advance together, an hour at a time. Otherwise a feed would close a period that has only some of its series.
+ */
+import {
+  type ClientSession,
+  type DataValue,
+  type HistoryData,
+  HistoryReadRequest,
+  type HistoryReadResponse,
+  ReadRawModifiedDetails,
+  TimestampsToReturn,
+} from 'node-opcua-client';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { say } from '../../../base/sentence.ts';
+import type { Holding } from '../../../dataset/readings/holding.ts';
+import { NS_PER_MS } from '../../../dataset/readings/readings.ts';
+import type { JournalWriter } from '../../journal/journal-writer.ts';
+import { statusIn } from './failures.ts';
+import { type Gap, isPlausible, type Mark, type Marks, nsOf, reach } from './marks.ts';
+import { ask } from './requests.ts';
+import { momentOf, readingOf, type Variable } from './variables.ts';
+
+const PAGE = 1000;
+/** After this many pages the read begins again, so a server cannot keep it going with empty pages. */
+const PAGES_MAX = 100;
+const ROUND_NS = 3_600_000n * NS_PER_MS;
+const RETRY_MS = 60_000;
+const unsupported = /Bad(HistoryOperationUnsupported|ServiceUnsupported|NotImplemented|NotSupported)/;
+
+export interface Followed extends Variable {
+  readonly mark: Mark;
+  /** The history is not asked before this time of `performance.now`. */
+  dueMs: number;
+}
+
+export class History {
+  readonly #session: ClientSession;
+  readonly #journal: JournalWriter;
+  readonly #holding: Holding;
+  readonly #marks: Marks;
+  readonly #refused = new Map<string, AppError>();
+
+  constructor(session: ClientSession, journal: JournalWriter, holding: Holding, marks: Marks) {
+    this.#session = session;
+    this.#journal = journal;
+    this.#holding = holding;
+    this.#marks = marks;
+  }
+
+  get obstacle(): AppError | null {
+    return this.#refused.values().next().value ?? null;
+  }
+
+  /** Returns when no gap is due, or when `isOver`. @throws AppError of the journal */
+  async fill(followed: ReadonlyMap<string, Followed>, isOver: () => boolean): Promise<void> {
+    while (!isOver()) {
+      const due = [...followed.values()].flatMap((variable) => {
+        const [gap] = variable.mark.gaps;
+        return gap === undefined || !variable.hasHistory || variable.dueMs > performance.now() ? [] : [{ variable, gap }];
+      });
+      if (due.length === 0) return;
+      const horizonNs = due.map(({ gap }) => gap.afterNs).reduce(earlier) + ROUND_NS;
+      for (const { variable, gap } of due) if (!isOver()) await this.#fillUntil(variable, gap, horizonNs, isOver);
+    }
+  }
+
+  async #fillUntil(variable: Followed, gap: Gap, horizonNs: bigint, isOver: () => boolean): Promise<void> {
+    const isOpen = () => gap.afterNs + 1n < gap.beforeNs;
+    try {
+      while (isOpen() && gap.afterNs < horizonNs && !isOver()) {
+        await this.#step(variable, gap, horizonNs);
+        this.#refused.delete(variable.id);
+        await this.#marks.save();
+      }
+    } catch (error) {
+      if (isAppError(error)) throw error;
+      if (unsupported.test(String(error))) gap.afterNs = gap.beforeNs;
+      else if (!isOver()) {
+        variable.dueMs = performance.now() + RETRY_MS;
+        this.#refused.set(variable.id, historyRefused(variable, error));
+      }
+    }
+    if (!isOpen()) variable.mark.gaps = variable.mark.gaps.filter((each) => each !== gap);
+  }
+
+  /** Some servers cut an answer short without a continuation point. So only a read that brings nothing new ends a stretch. */
+  async #step(variable: Followed, gap: Gap, horizonNs: bigint): Promise<void> {
+    const { afterNs, beforeNs } = gap;
+    const endNs = earlier(horizonNs + 1n, beforeNs);
+    for await (const page of this.#pages(variable, afterNs, endNs, PAGE)) await this.#store(variable, gap, page, afterNs, endNs);
+    if (gap.afterNs > afterNs) return;
+    // Asking for the next single value skips years without readings at once.
+    let nextNs = beforeNs;
+    if (endNs < beforeNs)
+      for await (const [first] of this.#pages(variable, afterNs + NS_PER_MS, beforeNs, 1)) {
+        const moment = first && momentOf(first);
+        if (!moment) continue;
+        nextNs = nsOf(moment);
+        break;
+      }
+    gap.afterNs = nextNs - 1n > afterNs ? earlier(nextNs, beforeNs) - 1n : endNs - 1n;
+  }
+
+  async #store({ series, mark }: Followed, gap: Gap, page: readonly DataValue[], afterNs: bigint, endNs: bigint): Promise<void> {
+    const batch = this.#journal.batch();
+    const sink = this.#holding.into(batch);
+    let [readNs, lastNs] = [gap.afterNs, 0n];
+    for (const dataValue of page) {
+      const moment = momentOf(dataValue);
+      const ns = moment === null ? afterNs : nsOf(moment);
+      if (ns <= afterNs || ns >= endNs) continue;
+      if (ns > readNs) readNs = ns;
+      const reading = readingOf(dataValue);
+      if (typeof reading === 'string') sink.setAside(reading);
+      else {
+        sink.add(series, reading.ms, reading.ns, reading.value);
+        if (ns > lastNs && isPlausible(reading)) lastNs = ns;
+      }
+    }
+    await this.#journal.store(batch);
+    gap.afterNs = readNs;
+    if (lastNs > 0n) reach(mark, lastNs);
+  }
+
+  /** Requests have whole milliseconds, so a page may reach a little beyond both ends. */
+  async *#pages({ node }: Followed, fromNs: bigint, toNs: bigint, numValuesPerNode: number): AsyncGenerator<DataValue[]> {
+    const [startTime, endTime] = [new Date(Number(fromNs / NS_PER_MS)), new Date(Number(toNs / NS_PER_MS) + 1)];
+    const details = { startTime, endTime, numValuesPerNode, isReadModified: false, returnBounds: false };
+    let continuationPoint: Buffer | undefined;
+    const read = async (releaseContinuationPoints: boolean) => {
+      const request = new HistoryReadRequest({
+        historyReadDetails: new ReadRawModifiedDetails(details),
+        timestampsToReturn: TimestampsToReturn.Source,
+        releaseContinuationPoints,
+        nodesToRead: [{ nodeId: node, ...(continuationPoint && { continuationPoint }) }],
+      });
+      continuationPoint = undefined;
+      return (await ask<HistoryReadResponse>(this.#session, request)).results?.[0];
+    };
+    try {
+      for (let pages = 0; pages === 0 || (continuationPoint !== undefined && pages < PAGES_MAX); pages++) {
+        const result = await read(false);
+        const status = result?.statusCode.name ?? 'BadUnknownResponse';
+        if (status.startsWith('Bad') && status !== 'BadNoData') throw new Error(status);
+        continuationPoint = result?.continuationPoint?.length ? result.continuationPoint : undefined;
+        yield (result?.historyData as HistoryData | null)?.dataValues ?? [];
+      }
+    } finally {
+      if (continuationPoint !== undefined) await read(true);
+    }
+  }
+}
+
+const earlier = (left: bigint, right: bigint) => (left < right ? left : right);
+
+function historyRefused({ series }: Followed, error: unknown): AppError {
+  return new AppError('SOURCE_HISTORY_REFUSED', {
+    what: say`The server does not give the history of "${series.name}" (${statusIn(error) || 'BadTimeout'}).`,
+    consequence: 'New readings still arrive. Earlier readings and gaps are not filled in yet.',
+    remedy: "The source tries again every minute. If this goes on, ask the plant's administrator for the right to read the history.",
+  });
+}

@@ -1,0 +1,45 @@
+/** Runs an OPC UA source: connects for as long as the process lives, and follows the ticked variables (docs/spec/machines.md). */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { isAppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import { failedStep } from '../machine-errors.ts';
+import type { MachineSettings, SourceContext } from '../source-kind.ts';
+import { connect } from './connection.ts';
+import { requestFailed } from './failures.ts';
+import { Follower } from './follower.ts';
+import { Marks } from './marks.ts';
+
+const PAUSE_MS = 500;
+const MINUTE_MS = 60_000;
+
+export async function start(context: SourceContext): Promise<void> {
+  const { machine } = context.settings();
+  assert(machine !== undefined, 'an OPC UA source has the settings of a machine');
+  void keepConnected(context, machine, await Marks.open(context.place, machine.picks));
+}
+
+async function keepConnected(context: SourceContext, machine: MachineSettings, marks: Marks): Promise<never> {
+  for (let pauseMs = 0; ; await delay(pauseMs)) {
+    const sinceMs = performance.now();
+    const error = await follow(context, machine, marks).catch((cause: unknown) => (isAppError(cause) ? cause : requestFailed(cause)));
+    context.report(error);
+    pauseMs = pauseAfter(error, performance.now() - sinceMs > MINUTE_MS ? 0 : pauseMs);
+  }
+}
+
+/** Many servers lock an account after a few refused logins. */
+export function pauseAfter(error: unknown, lastMs: number): number {
+  const [leastMs, mostMs] = failedStep(error) === 'password' ? [MINUTE_MS, 15 * MINUTE_MS] : [PAUSE_MS, MINUTE_MS];
+  return Math.min(Math.max(2 * lastMs, leastMs), mostMs);
+}
+
+async function follow(context: SourceContext, machine: MachineSettings, marks: Marks): Promise<never> {
+  const connection = await connect(machine);
+  const follower = new Follower(connection.session, context, machine, marks);
+  try {
+    return await Promise.race([follower.run(), new Promise<never>((_, reject) => connection.onLost(reject))]);
+  } finally {
+    await Promise.all([follower.end(), connection.close()]);
+  }
+}

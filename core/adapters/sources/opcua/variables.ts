@@ -1,0 +1,214 @@
+/** What an OPC UA variable and its values mean as a series and its readings (docs/spec/machines.md). */
+
+import {
+  AttributeIds,
+  BrowseDirection,
+  BrowseRequest,
+  type BrowseResponse,
+  type ClientSession,
+  coerceNodeId,
+  DataType,
+  type DataValue,
+  makeBrowsePath,
+  NodeId,
+  type ReferenceDescription,
+  type StatusCode,
+  TranslateBrowsePathsToNodeIdsRequest,
+  type TranslateBrowsePathsToNodeIdsResponse,
+  type Variant,
+  VariantArrayType,
+} from 'node-opcua-client';
+import { visibleLine } from '../../../base/visible-text.ts';
+import { shortestFloat32 } from '../../../dataset/readings/float32.ts';
+import type { ReadingValue, SeriesKind, SeriesName, SetAside } from '../../../dataset/readings/readings.ts';
+import { ask, inPortions, readAll } from './requests.ts';
+
+export interface Variable {
+  readonly id: string;
+  /** Valid in this session only. */
+  readonly node: NodeId;
+  readonly series: SeriesName;
+  readonly kind: SeriesKind;
+  readonly hasHistory: boolean;
+}
+
+export interface Moment {
+  readonly ms: number;
+  readonly ns: number;
+}
+
+const DEPTH_MAX = 12;
+/** Leaves room for a suffix that tells equal names apart. */
+const NAME_LENGTH_MAX = 280;
+const [NAMESPACES, HIERARCHICAL, HAS_SUBTYPE] = ['i=2255', 'i=33', 'i=45'];
+const [ROOT, OBJECTS, ANY_TYPE] = [84, 85, 24];
+const [MAY_READ, MAY_READ_HISTORY] = [1, 4];
+/** Boolean to Double, and Number, Integer, UInteger and Enumeration. */
+const numberTypes = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 26, 27, 28, 29];
+const textTypes = [DataType.String, DataType.LocalizedText];
+
+export const isGood = (status: StatusCode) => status.value >>> 30 === 0;
+
+export async function namespacesOf(session: ClientSession): Promise<string[]> {
+  const [found] = await readAll(session, [{ nodeId: NAMESPACES, attributeId: AttributeIds.Value }]);
+  if (!Array.isArray(found?.value.value)) throw new Error('BadUnknownResponse');
+  return found.value.value.map(String);
+}
+
+const escaped = (uri: string) => uri.replaceAll('%', '%25').replaceAll(';', '%3B');
+
+/** The id names the namespace by its URI, because a server may number its namespaces differently after a restart. */
+export function idOf(node: NodeId, namespaces: readonly string[]): string | null {
+  const inNamespace = new NodeId(node.identifierType, node.value, 1).toString().slice('ns=1;'.length);
+  const uri = namespaces[node.namespace];
+  if (node.namespace === 0) return inNamespace;
+  return uri === undefined ? null : `nsu=${escaped(uri)};${inNamespace}`;
+}
+
+/** Returns null if the text is no id, or the server lacks its namespace. */
+export function nodeOf(id: string, namespaces: readonly string[]): NodeId | null {
+  const [, uri, rest] = /^(?:nsu=([^;]*);)?(i=\d{1,10}|s=.+|g=[\dA-Fa-f-]{36}|b=.+)$/s.exec(id) ?? [];
+  const index = uri === undefined ? 0 : namespaces.findIndex((each) => escaped(each) === uri);
+  if (rest === undefined || index < 0) return null;
+  if (rest.startsWith('s=')) return new NodeId(NodeId.NodeIdType.STRING, rest.slice(2), index);
+  try {
+    return coerceNodeId(`ns=${index};${rest}`);
+  } catch {
+    return null; // the number or GUID is malformed
+  }
+}
+
+/** Returns one entry for each id. It is null unless the id names a readable variable with one number or text. */
+export async function describe(session: ClientSession, ids: readonly string[]): Promise<(Variable | null)[]> {
+  const namespaces = await namespacesOf(session);
+  const known = ids.flatMap((id) => {
+    const node = nodeOf(id, namespaces);
+    return node === null ? [] : [{ id, node }];
+  });
+  const attributes = [AttributeIds.BrowseName, AttributeIds.DataType, AttributeIds.ValueRank, AttributeIds.UserAccessLevel];
+  const read = await readAll(
+    session,
+    known.flatMap(({ node }) => attributes.map((attributeId) => ({ nodeId: node, attributeId }))),
+  );
+  const scalars = known.flatMap((each, index) => {
+    const [name, type, rank, access] = attributes.map((_, place) => read[index * attributes.length + place]?.value.value);
+    if (!(type instanceof NodeId) || rank >= 0 || !(access & MAY_READ)) return [];
+    return [{ ...each, name: String(name?.name ?? each.id), type, isScalar: rank === -1, hasHistory: (access & MAY_READ_HISTORY) !== 0 }];
+  });
+  const nodes = scalars.map(({ node }) => node);
+  const kinds = await kindsOf(session, scalars);
+  const units = await unitsOf(session, nodes);
+  const paths = await ancestorsOf(session, nodes, HIERARCHICAL, ({ nodeId }) => [ROOT, OBJECTS].includes(standardNumber(nodeId)));
+  const variables = new Map<string, Variable>();
+  for (const [index, { id, node, name, hasHistory }] of scalars.entries()) {
+    const [kind, unit] = [kinds[index], units[index]];
+    if (kind === undefined || unit === undefined) continue;
+    const path = [...(paths[index] ?? []).map(({ browseName }) => browseName.name).reverse(), name].join('.');
+    const series = { name: visibleLine(path.slice(-NAME_LENGTH_MAX)), unit, origin: id };
+    variables.set(id, { id, node, series, kind, hasHistory });
+  }
+  return ids.map((id) => variables.get(id) ?? null);
+}
+
+const standardNumber = (node: NodeId) => (node.namespace === 0 && typeof node.value === 'number' ? node.value : -1);
+
+/** Returns each node's ancestors, nearest first, without the first one that `isTop`. Of several parents, the first by name counts. */
+async function ancestorsOf(
+  session: ClientSession,
+  nodes: readonly NodeId[],
+  referenceTypeId: string,
+  isTop: (parent: ReferenceDescription) => boolean,
+): Promise<ReferenceDescription[][]> {
+  const parents = new Map<string, ReferenceDescription | undefined>();
+  const keyOf = (node: NodeId) => new NodeId(node.identifierType, node.value, node.namespace).toString();
+  const upwards = { referenceTypeId, browseDirection: BrowseDirection.Inverse, includeSubtypes: true, resultMask: 63 };
+  for (let [level, depth] = [nodes, 0]; level.length > 0 && depth < DEPTH_MAX; depth++) {
+    const asked = [...new Map(level.map((node) => [keyOf(node), node]))].filter(([key]) => !parents.has(key));
+    const results = await inPortions(asked, (portion) =>
+      ask<BrowseResponse>(session, new BrowseRequest({ nodesToBrowse: portion.map(([, nodeId]) => ({ nodeId, ...upwards })) })),
+    );
+    level = asked.flatMap(([key], index) => {
+      const all = (results[index]?.references ?? []).toSorted((a, b) => (`${a.browseName.name}` < `${b.browseName.name}` ? -1 : 1));
+      const parent = all.some(isTop) ? undefined : all[0];
+      parents.set(key, parent);
+      return parent?.nodeId ?? [];
+    });
+  }
+  return nodes.map((node) => {
+    const chain: ReferenceDescription[] = [];
+    for (let at = parents.get(keyOf(node)); at && !chain.includes(at) && chain.length < DEPTH_MAX; at = parents.get(keyOf(at.nodeId)))
+      chain.push(at);
+    return chain;
+  });
+}
+
+/** The declared type decides. Only if it leaves the type or the rank open, the present value does. */
+async function kindsOf(
+  session: ClientSession,
+  variables: readonly { readonly node: NodeId; readonly type: NodeId; readonly isScalar: boolean }[],
+): Promise<(SeriesKind | undefined)[]> {
+  const types = variables.map(({ type }) => type);
+  const supertypes = await ancestorsOf(session, types, HAS_SUBTYPE, ({ nodeId }) => standardNumber(nodeId) === ANY_TYPE);
+  const open = variables.filter(({ type, isScalar }) => !isScalar || [0, ANY_TYPE].includes(standardNumber(type)));
+  const values = await readAll(
+    session,
+    open.map(({ node }) => ({ nodeId: node, attributeId: AttributeIds.Value })),
+  );
+  const present = new Map(open.map((variable, index) => [variable, values[index]?.value]));
+  return variables.map((variable, index) => {
+    const variant = present.get(variable);
+    if (variant !== undefined && variant.arrayType !== VariantArrayType.Scalar) return undefined;
+    const declared = [variable.type, ...(supertypes[index] ?? []).map(({ nodeId }) => nodeId)].map(standardNumber);
+    const numbers = [...declared, variant?.dataType ?? 0];
+    if (numbers.some((number) => numberTypes.includes(number))) return 'number';
+    return numbers.some((number) => textTypes.includes(number)) ? 'text' : undefined;
+  });
+}
+
+/** Null means that a variable has no unit, and undefined that its unit cannot be read now. */
+async function unitsOf(session: ClientSession, nodes: readonly NodeId[]): Promise<(string | null | undefined)[]> {
+  const paths = await inPortions(nodes, (portion) => {
+    const browsePaths = portion.map((node) => makeBrowsePath(node, '.EngineeringUnits'));
+    return ask<TranslateBrowsePathsToNodeIdsResponse>(session, new TranslateBrowsePathsToNodeIdsRequest({ browsePaths }));
+  });
+  const properties = paths.map(({ targets }) => targets?.[0]?.targetId);
+  const wanted = properties.flatMap((nodeId) => (nodeId ? [{ nodeId, attributeId: AttributeIds.Value }] : []));
+  const values = (await readAll(session, wanted)).values();
+  return properties.map((property) => {
+    if (property === undefined) return null;
+    const { statusCode, value } = values.next().value as DataValue;
+    if (!isGood(statusCode)) return /Communication|Timeout|NotConnected|OutOfService/.test(statusCode.name) ? undefined : null;
+    const text = typeof value.value === 'string' ? value.value : value.value?.displayName?.text || value.value?.description?.text;
+    const unit = visibleLine(String(text ?? '')).trim();
+    return unit.length > 100 ? undefined : unit || null;
+  });
+}
+
+/** Returns the source's time of a value. The server's time counts only if the source gives none, which OPC UA also writes as 1601. */
+export function momentOf({ sourceTimestamp, sourcePicoseconds, serverTimestamp, serverPicoseconds }: DataValue): Moment | null {
+  const isGiven = (time: Date | null): time is Date => time !== null && time.getUTCFullYear() > 1601;
+  const [time, picoseconds] = isGiven(sourceTimestamp) ? [sourceTimestamp, sourcePicoseconds] : [serverTimestamp, serverPicoseconds];
+  return isGiven(time) ? { ms: time.getTime(), ns: Math.min(Math.floor(picoseconds / 1000), 999_999) } : null;
+}
+
+/** Returns the reading, or the reason why there is none. */
+export function readingOf(dataValue: DataValue): (Moment & { readonly value: ReadingValue }) | SetAside {
+  if (!isGood(dataValue.statusCode)) return 'bad-quality';
+  const [moment, value] = [momentOf(dataValue), valueIn(dataValue.value)];
+  if (value === null) return 'no-value';
+  return moment === null ? 'no-time' : { ms: moment.ms, ns: moment.ns, value };
+}
+
+function valueIn({ arrayType, dataType, value }: Variant): ReadingValue | null {
+  if (arrayType !== VariantArrayType.Scalar || value === null) return null;
+  if (dataType === DataType.Boolean) return value ? 1 : 0;
+  if (dataType === DataType.String) return value;
+  if (dataType === DataType.LocalizedText) return value.text ?? null;
+  if (dataType === DataType.Int64 || dataType === DataType.UInt64) {
+    const bits = (BigInt(value[0] >>> 0) << 32n) | BigInt(value[1] >>> 0);
+    const digits = dataType === DataType.Int64 ? BigInt.asIntN(64, bits) : bits;
+    return Number.isSafeInteger(Number(digits)) ? Number(digits) : { digits, exponent: 0 };
+  }
+  if (dataType > DataType.Double || !Number.isFinite(value)) return null;
+  return dataType === DataType.Float ? shortestFloat32(value) : value;
+}
