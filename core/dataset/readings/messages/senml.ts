@@ -1,0 +1,97 @@
+/** Reads SenML in JSON (RFC 8428). A base field applies to its own record and the later ones, until another replaces it. */
+
+import { sureSpelling } from '../../units/spelling.ts';
+import { decimalOfReading, type ReadingValue, type SeriesName } from '../readings.ts';
+import type { Found } from './found.ts';
+import { TIME_KEY } from './json.ts';
+import { isTime, timeOfSeconds, type When } from './times.ts';
+import { exactValue, isObject, type Json, type JsonObject, Refusal, seriesBelow } from './values.ts';
+
+/** Smaller times count from now. */
+const ABSOLUTE_FROM = 2 ** 28;
+/** RFC 9100 adds 16 to version 10 for a pack with secondary units. */
+const [VERSION, VERSION_WITH_MORE_UNITS] = [10, 26];
+const VALUE_KEYS = ['v', 'vs', 'vb', 'vd', 's'];
+/** In SenML these symbols have one meaning. Elsewhere `C` may be Celsius and `g` an acceleration. */
+const spellings = new Map(['g', 'm', 'C', 'F', 'S', 'H', 'T', 'K', 'h', 'ms'].map((code) => [code, sureSpelling(code)]));
+
+type Numeric = number | bigint;
+
+export function isSenml(json: Json): json is readonly JsonObject[] {
+  if (!Array.isArray(json) || !json.every(isObject)) return false;
+  return (
+    json.some((record) => typeof (record.bn ?? record.n) === 'string') &&
+    json.some((record) => VALUE_KEYS.some((key) => record[key] !== undefined)) &&
+    !json.some((record) => Object.keys(record).some((key) => TIME_KEY.test(key)))
+  );
+}
+
+/** @throws Refusal */
+export function readSenml(pack: readonly JsonObject[], topic: SeriesName, arrival: When, found: Found): void {
+  let [baseName, baseUnit, baseTime] = ['', '', 0];
+  let baseValue: Numeric = 0;
+  let baseSum: Numeric = 0;
+  for (const record of pack) {
+    const version = Number(numberIn(record.bver) ?? VERSION);
+    // A label that ends with `_` changes the meaning of the pack.
+    if ((version > VERSION && version !== VERSION_WITH_MORE_UNITS) || Object.keys(record).some((key) => key.endsWith('_')))
+      throw new Refusal('bad-message');
+    baseName = textIn(record.bn) ?? baseName;
+    baseUnit = textIn(record.bu) ?? baseUnit;
+    baseTime = Number(numberIn(record.bt) ?? baseTime);
+    baseValue = numberIn(record.bv) ?? baseValue;
+    baseSum = numberIn(record.bs) ?? baseSum;
+    const [name, unit] = [textIn(record.n) ?? '', textIn(record.u) ?? baseUnit];
+    const named = seriesBelow(topic, baseName + name);
+    // Records without a name of their own differ only in their unit, such as `lat` and `lon`.
+    const series = name === '' && unit !== '' ? seriesBelow(named, unit) : named;
+    const when = whenOf(baseTime, Number(numberIn(record.t) ?? 0), arrival);
+    const [value, text, sum] = [numberIn(record.v), textIn(record.vs), numberIn(record.s)];
+    if ([value, text, record.vb, record.vd].filter((each) => each !== undefined).length > 1) throw new Refusal('bad-message');
+    if (record.vb !== undefined && typeof record.vb !== 'boolean') throw new Refusal('bad-message');
+    if (value !== undefined) found.add({ ...series, unit: spellingOf(unit) }, when, plus(baseValue, value));
+    if (text !== undefined) found.add(series, when, text);
+    if (record.vb !== undefined) found.add(series, when, Number(record.vb));
+    if (record.vd !== undefined) found.setAside('no-value');
+    // A sum is the value integrated over time, so it does not have the record's unit.
+    if (sum !== undefined) found.add(seriesBelow(series, 'sum'), when, plus(baseSum, sum));
+  }
+  found.dropContradictions();
+}
+
+/** RFC 8428 defines `%` as a ratio from 0 to 1, but many devices send percent. The owner has to say which it is. */
+function spellingOf(unit: string): string | null {
+  return unit === '' || unit === '%' ? null : (spellings.get(unit) ?? unit);
+}
+
+function whenOf(base: number, offset: number, arrival: When): When {
+  const seconds = base + offset;
+  if (!Number.isFinite(seconds)) return 'no-time';
+  if (seconds >= ABSOLUTE_FROM) return timeOfSeconds(base, offset);
+  // Nothing is measured in the future. A small positive time comes from a clock that started in 1970.
+  if (seconds > 0) return 'no-time';
+  if (!isTime(arrival)) return arrival;
+  const before = timeOfSeconds(base, offset);
+  const ns = arrival.ns + before.ns;
+  return { ms: arrival.ms + before.ms + Math.floor(ns / 1e6), ns: ns % 1e6 };
+}
+
+/** Adds decimals, because doubles make 0.30000000000000004 of 0.1 and 0.2. */
+function plus(base: Numeric, value: Numeric): ReadingValue | null {
+  if (base === 0) return typeof value === 'bigint' ? exactValue(value) : value;
+  if (!Number.isFinite(Number(base)) || !Number.isFinite(Number(value))) return null;
+  const parts = [base, value].map((each) => decimalOfReading(typeof each === 'bigint' ? { digits: each, exponent: 0 } : each));
+  const exponent = Math.min(0, ...parts.map((part) => part.exponent));
+  const digits = parts.reduce((sum, part) => sum + part.digits * 10n ** BigInt(part.exponent - exponent), 0n);
+  return exponent === 0 ? exactValue(digits) : Number(`${digits}e${exponent}`);
+}
+
+function numberIn(value: Json | undefined): Numeric | undefined {
+  if (value === undefined || typeof value === 'number' || typeof value === 'bigint') return value;
+  throw new Refusal('bad-message');
+}
+
+function textIn(value: Json | undefined): string | undefined {
+  if (value === undefined || typeof value === 'string') return value;
+  throw new Refusal('bad-message');
+}

@@ -1,0 +1,161 @@
+/** Reads the protobuf of a Sparkplug B message, and gives a metric's value the meaning of its declared type. */
+
+import { BinaryReader } from '@bufbuild/protobuf/wire';
+import { shortestFloat32 } from '../float32.ts';
+import type { ReadingValue } from '../readings.ts';
+import { DEPTH_MAX, exactValue, MESSAGE_BYTES_MAX, Refusal, VALUES_MAX } from './values.ts';
+
+/** A value as it was sent. Only the declared type says whether an integer has a sign. */
+type Sent =
+  | { readonly field: 'int' | 'long'; readonly value: bigint }
+  | { readonly field: 'float'; readonly value: number }
+  | { readonly field: 'boolean'; readonly value: boolean }
+  | { readonly field: 'text'; readonly value: string };
+
+export interface Metric {
+  name?: string;
+  alias?: bigint;
+  ms?: number;
+  type?: number;
+  isHistorical?: boolean;
+  isNull?: boolean;
+  isBad?: boolean;
+  unit?: string;
+  sent?: Sent;
+  /** The members of a template's instance. A template's definition has none here. */
+  members?: Metric[];
+}
+
+export interface Payload {
+  ms?: number;
+  /** Encoders for proto3 leave out a zero. */
+  seq: number;
+  readonly metrics: Metric[];
+}
+
+const [VARINT, BITS_64, BYTES, BITS_32] = [0, 1, 2, 5];
+const [FLOAT, DOUBLE, BOOLEAN, STRING, DATE_TIME, TEXT, UUID] = [9, 10, 11, 12, 13, 14, 15];
+/** The widths of the types 1 to 8: Int8 to Int64, then UInt8 to UInt64. */
+const WIDTHS = [8, 16, 32, 64, 8, 16, 32, 64];
+const GOOD_QUALITY = 192n;
+const YEAR_10000_MS = 253_402_300_800_000n;
+
+/** @throws Refusal */
+export function readPayload(bytes: Uint8Array): Payload {
+  if (bytes.length > MESSAGE_BYTES_MAX) throw new Refusal('large-message');
+  const payload: Payload = { seq: 0, metrics: [] };
+  const budget = { metrics: VALUES_MAX };
+  try {
+    eachField(bytes, (reader, field, wire) => {
+      if (field === 1) payload.ms = Number(whole(reader, wire));
+      else if (field === 2) payload.metrics.push(readMetric(nested(reader, wire), budget, 0));
+      else if (field === 3) payload.seq = Number(whole(reader, wire));
+      else reader.skip(wire, field);
+    });
+  } catch (error) {
+    // The library throws plain errors for damaged bytes.
+    throw error instanceof Refusal ? error : new Refusal('bad-message');
+  }
+  return payload;
+}
+
+function eachField(bytes: Uint8Array, read: (reader: BinaryReader, field: number, wire: number) => void): void {
+  const reader = new BinaryReader(bytes);
+  while (reader.pos < reader.len) read(reader, ...reader.tag());
+  if (reader.pos > reader.len) throw new Refusal('bad-message');
+}
+
+function expecting(reader: BinaryReader, wire: number, expected: number): BinaryReader {
+  if (wire !== expected) throw new Refusal('bad-message');
+  return reader;
+}
+
+const whole = (reader: BinaryReader, wire: number) => BigInt(expecting(reader, wire, VARINT).uint64());
+const flag = (reader: BinaryReader, wire: number) => expecting(reader, wire, VARINT).bool();
+const nested = (reader: BinaryReader, wire: number) => expecting(reader, wire, BYTES).bytes();
+const text = (reader: BinaryReader, wire: number) => expecting(reader, wire, BYTES).string(true);
+
+/** Metrics and properties have the same six fields for a value, in the same order. */
+function readSent(reader: BinaryReader, place: number, wire: number): Sent {
+  if (place <= 1) return { field: place === 0 ? 'int' : 'long', value: whole(reader, wire) };
+  if (place === 2) return { field: 'float', value: shortestFloat32(expecting(reader, wire, BITS_32).float()) };
+  if (place === 3) return { field: 'float', value: expecting(reader, wire, BITS_64).double() };
+  return place === 4 ? { field: 'boolean', value: flag(reader, wire) } : { field: 'text', value: text(reader, wire) };
+}
+
+function readMetric(bytes: Uint8Array, budget: { metrics: number }, depth: number): Metric {
+  if (--budget.metrics < 0 || depth > DEPTH_MAX) throw new Refusal('large-message');
+  const metric: Metric = {};
+  eachField(bytes, (reader, field, wire) => {
+    if (field === 1) metric.name = text(reader, wire);
+    else if (field === 2) metric.alias = whole(reader, wire);
+    else if (field === 3) metric.ms = Number(whole(reader, wire));
+    else if (field === 4) metric.type = Number(whole(reader, wire));
+    else if (field === 5) metric.isHistorical = flag(reader, wire);
+    else if (field === 7) metric.isNull = flag(reader, wire);
+    else if (field === 9) readProperties(nested(reader, wire), metric);
+    else if (field >= 10 && field <= 15) metric.sent = readSent(reader, field - 10, wire);
+    else if (field === 18) metric.members = readMembers(nested(reader, wire), budget, depth);
+    else reader.skip(wire, field);
+  });
+  return metric;
+}
+
+function readMembers(bytes: Uint8Array, budget: { metrics: number }, depth: number): Metric[] {
+  const members: Metric[] = [];
+  let isDefinition = false;
+  eachField(bytes, (reader, field, wire) => {
+    if (field === 2) members.push(readMetric(nested(reader, wire), budget, depth + 1));
+    else if (field === 5) isDefinition = flag(reader, wire);
+    else reader.skip(wire, field);
+  });
+  return isDefinition ? [] : members;
+}
+
+function readProperties(bytes: Uint8Array, metric: Metric): void {
+  const keys: string[] = [];
+  const values: Uint8Array[] = [];
+  eachField(bytes, (reader, field, wire) => {
+    if (field === 1) keys.push(text(reader, wire).toLowerCase());
+    else if (field === 2) values.push(nested(reader, wire));
+    else reader.skip(wire, field);
+  });
+  if (keys.length !== values.length) throw new Refusal('bad-message');
+  const [unit, quality] = ['engunit', 'quality'].map((key) => readProperty(values[keys.indexOf(key)]));
+  if (unit?.field === 'text') metric.unit = unit.value.trim();
+  if (quality !== undefined) metric.isBad = quality.value !== GOOD_QUALITY && String(quality.value).toLowerCase() !== 'good';
+}
+
+function readProperty(bytes: Uint8Array | undefined): Sent | undefined {
+  let sent: Sent | undefined;
+  if (bytes === undefined) return undefined;
+  eachField(bytes, (reader, field, wire) => {
+    if (field >= 3 && field <= 8) sent = readSent(reader, field - 3, wire);
+    else reader.skip(wire, field);
+  });
+  return sent;
+}
+
+/** Data sets, files and arrays are no single values. */
+export function isSingleValue(type: number): boolean {
+  return type >= 1 && type <= UUID;
+}
+
+/** Returns null if the value does not fit the type. */
+export function valueOfMetric(type: number, sent: Sent | undefined): ReadingValue | null {
+  if (sent === undefined) return null;
+  if (sent.field === 'float') return (type === FLOAT || type === DOUBLE) && Number.isFinite(sent.value) ? sent.value : null;
+  if (sent.field === 'boolean') return type === BOOLEAN ? Number(sent.value) : null;
+  if (sent.field === 'text') return type === STRING || type === TEXT || type === UUID ? sent.value : null;
+  const { field, value } = sent;
+  if (type === DATE_TIME) return value < YEAR_10000_MS ? new Date(Number(value)).toISOString() : null;
+  const width = WIDTHS[type - 1];
+  if (width === undefined) return null;
+  const isSigned = type <= 4;
+  // In the short field, the top bit of a 64-bit type may or may not be a sign.
+  if (width === 64 && field === 'int' && value >= 2n ** 31n) return null;
+  const meant = isSigned ? BigInt.asIntN(width, value) : BigInt.asUintN(width, value);
+  // Encoders either stop at the type's width, or repeat its top bit up to 32 or 64 bits.
+  const fits = [width, 32, 64].some((bits) => bits >= width && value === BigInt.asUintN(bits, BigInt.asIntN(width, value)));
+  return fits ? exactValue(meant) : null;
+}

@@ -1,0 +1,64 @@
+/** Reads the time in a message, but only in forms that have one meaning (docs/spec/machines.md). */
+
+import type { Json } from './values.ts';
+
+export interface Time {
+  readonly ms: number;
+  readonly ns: number;
+}
+
+/** The time of a reading, or why it has none. A retained message is expected, so it is not counted as set aside. */
+export type When = Time | 'no-time' | 'unclear-time' | 'late' | 'retained';
+
+const ISO = /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d)(?::(\d\d)(?:[.,](\d{1,12}))?)? ?(?:(Z|UTC)|([+-])(\d\d)(?::?([0-5]\d))?)?$/i;
+const DIGITS = /^\d{1,19}(?:\.\d{1,9})?$/;
+const DATE = /^\d{1,4}[-./]\d\d?[-./]\d{1,4}|\b\d{4}\b.*\d:\d\d|\d:\d\d.*\b\d{4}\b|^\d{8}T\d|^\/Date\(/;
+const TIME_TEXT_MAX = 80;
+
+/** Returns null if the value is neither a number nor a date, such as `09:25`. */
+export function timeOf(value: Json | undefined): When | null {
+  if (typeof value === 'number') return timeOfCount(value);
+  if (typeof value === 'bigint') return timeOfLongCount(value);
+  if (typeof value !== 'string' || value.length > TIME_TEXT_MAX) return null;
+  const iso = ISO.exec(value);
+  if (iso !== null) return timeOfIso(iso);
+  if (DIGITS.test(value)) return /^\d{16,}$/.test(value) ? timeOfLongCount(BigInt(value)) : timeOfCount(Number(value));
+  return DATE.test(value) ? 'unclear-time' : null;
+}
+
+export function isTime(when: When | null): when is Time {
+  return typeof when === 'object' && when !== null;
+}
+
+/** A double holds today's seconds to a quarter of a microsecond, so finer digits would be false. */
+export function timeOfSeconds(seconds: number, offset = 0): Time {
+  const whole = Math.floor(seconds) + Math.floor(offset);
+  const micros = Math.round((seconds - Math.floor(seconds)) * 1e6) + Math.round((offset - Math.floor(offset)) * 1e6);
+  return { ms: whole * 1000 + Math.floor(micros / 1000), ns: (micros % 1000) * 1000 };
+}
+
+/** From 2001 to 2096, the counts of seconds, milliseconds, microseconds and nanoseconds since 1970 do not overlap. */
+function timeOfCount(count: number): When {
+  if (count >= 1e9 && count < 4e9) return timeOfSeconds(count);
+  if (count >= 1e12 && count < 4e12) return timeOfLongCount(BigInt(Math.round(count * 1000)));
+  if (count >= 1e15 && count < 4e18) return timeOfLongCount(BigInt(Math.round(count)));
+  return count < 1e9 ? 'no-time' : 'unclear-time';
+}
+
+function timeOfLongCount(count: bigint): When {
+  const size = Number(count);
+  const ns = size >= 1e15 && size < 4e15 ? count * 1000n : size >= 1e18 && size < 4e18 ? count : null;
+  return ns === null ? 'unclear-time' : { ms: Number(ns / 1_000_000n), ns: Number(ns % 1_000_000n) };
+}
+
+function timeOfIso(parts: RegExpExecArray): When {
+  const [, year, month, day, hour, minute, second = '0', fraction = '', utc, sign, zoneHours = '0', zoneMinutes = '0'] = parts;
+  if (Number(year) < 1971) return 'no-time';
+  if (utc === undefined && sign === undefined) return 'unclear-time';
+  const dayMs = Date.UTC(Number(year), Number(month) - 1, Number(day));
+  const isDay = Number(month) >= 1 && Number(month) <= 12 && Number(day) >= 1 && dayMs < Date.UTC(Number(year), Number(month), 1);
+  if (!isDay || Number(hour) > 23 || Number(minute) > 59 || Number(second) > 59 || Number(zoneHours) > 14) return 'unclear-time';
+  const minutes = Number(hour) * 60 + Number(minute) - (sign === '-' ? -1 : 1) * (Number(zoneHours) * 60 + Number(zoneMinutes));
+  const ns = Number(fraction.slice(0, 9).padEnd(9, '0'));
+  return { ms: dayMs + minutes * 60_000 + Number(second) * 1000 + Math.floor(ns / 1e6), ns: ns % 1e6 };
+}
