@@ -49,6 +49,12 @@ files:
   - "!**/node_modules/tus-js-client/lib.*/browser/**"
   - "!**/node_modules/secp256k1/src/**"
   - "!**/node_modules/classic-level/deps/**"
+  - "!**/node_modules/mqtt/dist/**"
+  - "!**/node_modules/@bufbuild/protobuf/dist/cjs/**"
+  - "!**/node_modules/@peculiar/asn1-*/build/es2015/**"
+  - "!**/node_modules/tsyringe/dist/{esm5,esm2015}/**"
+  # Used only by the command lines of mqtt and node-opcua-pki.
+  - "!**/node_modules/{commist,help-me,command-line-args,command-line-usage,table-layout,wordwrapjs,chalk-template}/**"
   # Used only by the snarkjs command line, the build of ejs and the Bare runtime.
   - "!**/node_modules/{bfj,bluebird,jsonpath,underscore,static-eval,escodegen,esprima,jake,async}/**"
   - "!**/node_modules/{bare-buffer,bare-events,bare-fs,bare-os,bare-path,bare-stream,bare-url}/**"

@@ -425,7 +425,7 @@ export const contract = {
     operations['source.change'].request.omit({ access: true }),
     operations['source.change'].response,
   ),
-  /** Shows a save dialog and writes this home's certificate for an OPC UA server's administrator. The answer is null if the user cancels. */
+  /** Shows a save dialog and writes this home's certificate for OPC UA servers. The answer is null if the user cancels. */
   'source.certificate': ofDelegate('source.certificate', nothing, operations['source.certificate'].response.nullable()),
   /** The delegate reads the source, and the dataset lands in the profile's vault. `pseudonymIndex` is one of the profile's. */
   ...ofMember('delegate', ['source.import']),

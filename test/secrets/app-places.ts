@@ -117,6 +117,13 @@ export const appPlaces: readonly AllowedPlace[] = [
     mustHold: true,
   },
 
+  {
+    file: /^(recorded\/(bridge\/secret\/secret\.give|ports\/main--delegate-owner\/source\.connect)\/request|memory\/[^/]+\/(main|delegate-owner))$/,
+    secret: /^the password at the machine$/,
+    reason: "a machine's password goes from the secret window through the main process to the delegate, which seals it",
+    mustHold: true,
+  },
+
   // People type their names in the main window, and the PKG's operator reads those names.
   {
     file: /^recorded\/(bridge\/call\/(profile\.create\/request|ownNetwork\.(applications|decide)\/answer)|ports\/main--(vault-(owner|consumer)\/identity\.apply\/request|operator-network\/ownNetwork\.(applications|decide)\/answer))$/,

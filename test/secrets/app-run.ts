@@ -20,6 +20,7 @@ import { delegateKey } from '../../electron/main/delegate-key.ts';
 import { launch, type RunningApp } from '../e2e/app.ts';
 import { ask, until } from '../e2e/bridge.ts';
 import { tradeSample } from '../e2e/sample-trade.ts';
+import { startBroker } from '../kit/broker.ts';
 import { appPlaces } from './app-places.ts';
 import { allowCoreFiles } from './core-files.ts';
 import type { Secret } from './encodings.ts';
@@ -28,6 +29,7 @@ import { knownSecrets } from './known-secrets.ts';
 import { copyMemory, keepersOf } from './process-memory.ts';
 
 const passphrase = 'planted passphrase 3b9d: whoever reads this found a leak';
+const machinePassword = 'planted password 71c4: it opens a machine';
 const recordedApp = fileURLToPath(new URL('./recorded-app.ts', import.meta.url));
 const rows = 12;
 const proxies = 4;
@@ -93,6 +95,7 @@ class AppRun {
     await this.#import(owner.id);
     // This starts the owner's delegate. No allowed place gives it the sealing key or a key of the owner.
     await ask(window, 'source.add', { name: 'Planted source', url: 'influx://127.0.0.1:0' });
+    await this.#connectMachine();
     const { offerId } = await tradeSample(window, { owner: owner.id, consumer: consumer.id }, rows);
     this.#onNote('the consumer has received the data');
     const homeOf = (id: string) => this.#path(join('user-data', 'profiles', id));
@@ -124,6 +127,7 @@ class AppRun {
       })),
       { name: 'the sealing key', bytes: key, form: 'number' },
       { name: 'the lock key of the delegate', bytes: delegateKey(key, owner.id), form: 'number' },
+      { name: 'the password at the machine', bytes: utf8(machinePassword), form: 'text' },
       { name: 'the control value', bytes: utf8(control), form: 'text' },
     ];
     this.#onNote(`searching for ${new Set(secrets.map(({ name }) => name)).size} secrets`);
@@ -224,6 +228,26 @@ class AppRun {
       columns: null,
       pseudonymIndex: 0,
     });
+  }
+
+  /** Adds a source whose password is typed in the secret window. The broker then stops, so the source also reports errors. */
+  async #connectMachine(): Promise<void> {
+    const { window } = this.#app;
+    const broker = await startBroker({ login: { user: 'anna', password: machinePassword } });
+    try {
+      const url = `${broker.url}/plant`;
+      const connection = await this.#answering(
+        () => ask(window, 'source.connect', { to: { url }, access: { user: 'anna' }, askPassword: true }),
+        async (secretWindow) => {
+          for (const field of await fieldsOf(secretWindow, 1)) await field.fill(machinePassword);
+          await submit(secretWindow);
+        },
+      );
+      await ask(window, 'source.add', { name: 'Planted machine', url, connectionId: connection?.connectionId ?? '' });
+      await ask(window, 'source.disconnect', {});
+    } finally {
+      await broker.close();
+    }
   }
 
   /** Copies the memory of every process of the app. */

@@ -107,6 +107,8 @@ process.on('message', async (next: SourceOrder | Question) => {
 });
 // Ctrl-C and systemd send their signals to the parent too, which then ends this process.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
+// In the packaged app this is a main process of Electron, which would go on after a library's uncaught error.
+for (const event of ['uncaughtException', 'unhandledRejection']) process.on(event, () => process.exit(1));
 process.on('disconnect', () => process.exit(0));
 // The parent may have exited while this process loaded its modules.
 if (!process.connected) process.exit(0);

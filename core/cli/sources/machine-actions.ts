@@ -128,7 +128,9 @@ async function treeOf(call: Call, connectionId: string, asked: { parent: string 
     for (const item of items) {
       const children: Branch[] = [];
       branches.push({ item, children });
-      if (item.hasChildren && asked.search === undefined && !places.has(item.id)) places.set(item.id, children);
+      // An OPC UA server's description of itself has hundreds of values, which would crowd out those of the plant.
+      const isStandard = asked.parent === null && /^i=\d+$/.test(item.id);
+      if (item.hasChildren && !isStandard && asked.search === undefined && !places.has(item.id)) places.set(item.id, children);
     }
   }
   return { top, notes, isWhole };

@@ -15,7 +15,7 @@ function withAccess(command: Command, certificate = "the user's certificate at t
     .option('--password-fd <number>', "read the machine's password from this file descriptor, after the passphrase")
     .option('--certificate <file>', certificate)
     .option('--private-key <file>', 'private key of the certificate (PEM)')
-    .option('--authority <file>', "trust a broker's certificates from this authority")
+    .option('--authority <file>', "trust a server's certificate if this authority has issued it")
     .option('--fingerprint <sha256>', "trust the server's certificate with this fingerprint (default: ask at the terminal)")
     .option('--unencrypted', 'allow an OPC UA connection, or a password for a broker, without encryption')
     .option('--time-field <name>', "the field of a broker's JSON messages that holds their time, or `arrival` or `auto`");

@@ -127,7 +127,7 @@ export class Connections {
     if ('source' in to) return machineOf(await sourceNamed(this.#documents, to.source));
     const kind = sourceKindNames.filter(isMachineKind).find((each) => sourceKinds[each].takes(to.url));
     if (kind === undefined)
-      throw addressInvalid('This kind of address is not known.', 'Give an address that begins with opc.tcp://, mqtts:// or mqtt://.');
+      throw addressInvalid(say`This kind of address is not known.`, say`Give an address that begins with opc.tcp://, mqtts:// or mqtt://.`);
     return { kind, address: await (await sourceKinds[kind].load()).source.check({ address: to.url }), access: {} };
   }
 

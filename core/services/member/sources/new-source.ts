@@ -35,8 +35,8 @@ export async function newSource(documents: Documents, request: RequestOf<'source
   const kind = sourceKindNames.find((each) => sourceKinds[each].takes(url));
   if (kind === undefined)
     throw addressInvalid(
-      'This kind of address is not known.',
-      'Give a folder, or an address that begins with opc.tcp://, mqtts://, mqtt:// or influx://.',
+      say`This kind of address is not known.`,
+      say`Give a folder, or an address that begins with opc.tcp://, mqtts://, mqtt:// or influx://.`,
     );
   if (isMachineKind(kind) && (tls !== undefined || preset !== undefined))
     throw choiceInvalid(say`A preset or a listener's certificate does not apply to this address.`, say`Leave it out.`);

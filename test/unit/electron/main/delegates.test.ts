@@ -85,6 +85,13 @@ test("a machine's password comes only from the secret window, and its files only
   expect(contract['source.change'].request.safeParse({ name: 'a', access: {} }).success).toBe(false);
 });
 
+test('the lock ends the connections of a delegate that goes on', async () => {
+  const { delegates, valuesOf } = setUp();
+  await delegates.of('profile1');
+  await delegates.endConnections();
+  expect(valuesOf('source.disconnect')).toEqual([{}]);
+});
+
 test('a delegate never gets the sealing key, and restarts while the app is locked only until it is stopped', async () => {
   const { delegates, seen } = setUp();
   await delegates.of('profile1');

@@ -1,0 +1,127 @@
+/** Connects a broker and an OPC UA server by commands, and notes which processes load their libraries. */
+import { X509Certificate } from 'node:crypto';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { startBroker } from '../kit/broker.ts';
+import { begin, type Run, vouchsafe } from '../kit/command-line.ts';
+import { startOpcuaServer } from '../kit/opcua-server.ts';
+import { startTradeNetwork } from '../kit/trade-network.ts';
+
+const password = 'planted password 71c4';
+let network: Awaited<ReturnType<typeof startTradeNetwork>>;
+let home: string;
+let run: Run;
+let said = '';
+const beside = (name: string) => join(home, '..', name);
+
+beforeAll(async () => {
+  network = await startTradeNetwork();
+  home = network.owner.home;
+  await network.owner.close();
+  writeFileSync(
+    beside('note-loads.cjs'),
+    `const noted = new Set();
+    require('node:module').registerHooks({ load(url, context, next) {
+      const name = /node_modules\\/(mqtt|node-opcua|@bufbuild)[/-]/.exec(url)?.[1];
+      if (name && !noted.has(name)) require('node:fs').appendFileSync(__dirname + '/loads', process.argv[1] + ' ' + name + '\\n');
+      noted.add(name);
+      return next(url, context);
+    } });`,
+  );
+  run = { ...network.lock, environment: { NODE_OPTIONS: `--require ${JSON.stringify(beside('note-loads.cjs'))}` } };
+});
+afterAll(() => network.end());
+
+/** The password follows the passphrase on the same file descriptor. */
+async function source(words: readonly string[], typed?: string) {
+  const secret = typed === undefined ? [] : ['--user', 'anna', '--password-fd', '3'];
+  const ended = await vouchsafe(['source', ...words, ...secret, '--home', home], {
+    ...run,
+    passphrase: `${run.passphrase}\n${typed ?? ''}`,
+  });
+  said += ended.output + ended.errors;
+  return ended;
+}
+
+async function json(words: readonly string[], typed?: string) {
+  const { output, errors, code } = await source([...words, '--json'], typed);
+  const result = JSON.parse(output);
+  expect(code, errors).toBe('error' in result ? 1 : 0);
+  return result;
+}
+
+async function shown(name: string, holds: (view: { state: string; readings: number }) => boolean) {
+  for (; ; await delay(500)) {
+    const view = await json(['show', name]);
+    if (holds(view)) return view;
+  }
+}
+
+test('a broker is browsed, watched and added without `run`', async () => {
+  const broker = await startBroker({ login: { user: 'anna', password } });
+  const sending = setInterval(() => void broker.publish('plant/oven', '{"heat":21.5}'), 200);
+  onTestFinished(() => {
+    clearInterval(sending);
+    return broker.close();
+  });
+  const url = `${broker.url}/plant/#`;
+  expect(await json(['add', 'oven', url], 'wrong')).toMatchObject({ error: { code: 'MACHINE_LOGIN_REFUSED' } });
+  expect((await source(['add', 'oven', url.replace('//', `//anna:${password}@`)])).code).toBe(1);
+  const found = (await json(['browse', url, '--wait', '2'], password)).find(({ series }: { series: unknown }) => series !== null);
+  expect(found).toMatchObject({ value: '21.5' });
+  expect(await json(['add', 'oven', url, '--pick', found.id], password)).toMatchObject({
+    state: 'stopped',
+    machine: { picks: [found.id] },
+  });
+  const lines = (await source(['watch', 'oven', '--seconds', '3', '--json'])).output.trim().split('\n');
+  expect(JSON.parse(lines.at(-1) as string)).toMatchObject({ event: 'value', data: { id: found.id, value: '21.5' } });
+  expect(await json(['change', 'oven', '--all', '--no-test'])).toMatchObject({ machine: { picks: [], hasPassword: true } });
+  await json(['remove', 'oven']);
+});
+
+test('an OPC UA source keeps its readings when its password and certificate change', async () => {
+  let server = await startOpcuaServer({ users: { anna: password } });
+  const { id } = server.add('Press/Temperature', { value: 21.5, unit: '°C' });
+  const program = begin(['run', '--home', home], run);
+  onTestFinished(async () => {
+    await program.end('SIGTERM');
+    await server.stop();
+  });
+  await program.says('ready: ');
+  const unconfirmed = await source(['browse', server.address], password);
+  const printed = /SHA-256 {2}(\S+)/.exec(unconfirmed.errors)?.[1] as string;
+  expect([unconfirmed.code, printed]).toEqual([1, new X509Certificate(server.certificate.certificate).fingerprint256]);
+  const own = await json(['certificate', '--out', beside('own.der')]);
+  expect(readFileSync(beside('own.der'))).toEqual(new X509Certificate(own.pem).raw);
+  expect((await source(['browse', server.address, '--fingerprint', printed], password)).output).toContain(
+    `Temperature  21.5 °C  --pick '${id}'`,
+  );
+  await json(['add', 'press', server.address, '--fingerprint', printed, '--pick', id], password);
+  expect((await json(['browse', 'press'])).filter(({ series }: { series: unknown }) => series !== null)).toMatchObject([{ id }]);
+  const { readings } = await shown('press', ({ readings }) => readings > 0);
+  const watching = begin(['source', 'watch', 'press', '--home', home], run);
+  await watching.says('21.5');
+  await watching.end('SIGINT');
+  expect(watching.exitCode()).toBe(0);
+
+  await server.stop();
+  server = await startOpcuaServer({ port: server.port, users: { anna: `${password} 2` } });
+  server.add('Press/Temperature', { value: 22.5, unit: '°C' });
+  await shown('press', ({ state }) => state === 'failed');
+  expect(await json(['change', 'press'])).toMatchObject({ error: { code: 'MACHINE_CERTIFICATE_REFUSED' } });
+  await json(['change', 'press', '--fingerprint', server.fingerprint], `${password} 2`);
+  expect(await shown('press', (view) => view.readings > readings)).toMatchObject({ state: 'receiving', series: [{ last: '22.5' }] });
+  expect((await json(['certificate'])).fingerprint).toBe(own.fingerprint);
+  said += program.said();
+});
+
+test("only a source's process has loaded the libraries, and no output or file holds a secret", () => {
+  const loads = readFileSync(beside('loads'), 'utf8').trim().split('\n');
+  expect(loads.filter((line) => !basename(line).startsWith('source-process.ts '))).toEqual([]);
+  expect(loads.map((line) => line.split(' ').at(-1))).toEqual(expect.arrayContaining(['mqtt', 'node-opcua']));
+  const files = readdirSync(home, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const texts = [said, ...files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'))];
+  expect(texts.filter((text) => text.includes(password) || text.includes('PRIVATE KEY'))).toEqual([]);
+});
