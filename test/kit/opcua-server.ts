@@ -91,7 +91,9 @@ function plantOf(server: OPCUAServer) {
   const folder = (names: readonly string[]): Folder => {
     if (names.length === 0) return space.rootFolder.objects;
     const nodeId = `s=${names.join('/')}`;
-    return (namespace.findNode(nodeId) as Folder) ?? namespace.addFolder(folder(names.slice(0, -1)), { nodeId, browseName: names.at(-1) });
+    return (
+      (namespace.findNode(nodeId) as Folder) ?? namespace.addFolder(folder(names.slice(0, -1)), { nodeId, browseName: `${names.at(-1)}` })
+    );
   };
   /** Adds a variable and its folders. The path, such as `Press/Temperature`, is also the node's identifier. */
   const add = (path: string, { type = 'Double', value, unit, history }: VariableOptions = {}) => {

@@ -102,7 +102,7 @@ function trustOnly(trusted: Buffer | undefined): NonNullable<OPCUAClientOptions[
     referenceCounter: 0,
     checkCertificate: check,
     getTrustStatus: check,
-    verifyCertificate: async (chain) => (await check(chain)).name,
+    verifyCertificate: async (chain: Buffer | Buffer[]) => (await check(chain)).name,
     initialize: nothing,
     dispose: nothing,
     trustCertificate: nothing,
