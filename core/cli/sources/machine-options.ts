@@ -1,6 +1,6 @@
 /** Reads the options of the commands that connect to a machine, and tests the connection with the user. */
 import { resolve } from 'node:path';
-import { stderr, stdin } from 'node:process';
+import { stdin } from 'node:process';
 import { createInterface } from 'node:readline';
 import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { isAppError } from '../../base/app-error.ts';
@@ -115,11 +115,12 @@ export function certificateLines({ subject, issuer, fromMs, untilMs, fingerprint
 }
 
 async function confirms(): Promise<boolean> {
-  if (!stdin.isTTY || !stderr.isTTY) return false;
-  const lines = createInterface({ input: stdin, output: stderr });
+  if (!stdin.isTTY) return false;
+  warn("Is this the fingerprint that the plant's administrator gave you? Type yes to confirm.");
+  const lines = createInterface({ input: stdin, terminal: false });
   const answer = await new Promise<string>((settle) => {
     lines.once('close', () => settle(''));
-    lines.question("Is this the fingerprint that the plant's administrator gave you? Type yes to confirm: ", settle);
+    lines.once('line', settle);
   });
   lines.close();
   return /^y(es)?$/i.test(answer.trim());

@@ -86,8 +86,9 @@ test("a machine's password comes only from the secret window, and its files only
 });
 
 test('the lock ends the connections of a delegate that goes on', async () => {
-  const { delegates, valuesOf } = setUp();
+  const { delegates, valuesOf, seen } = setUp();
   await delegates.of('profile1');
+  seen.plans[0]?.configuration();
   await delegates.endConnections();
   expect(valuesOf('source.disconnect')).toEqual([{}]);
 });
