@@ -1,16 +1,17 @@
 /** Connects an OPC UA server and an MQTT broker by following the screen alone, through mistakes and their cures, to a feed. */
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { makeOwnCertificate } from '../../core/adapters/sources/opcua/own-certificate.ts';
 import { type Broker, startBroker } from '../kit/broker.ts';
 import { freePort, type OpcuaServer, readingServices, startOpcuaServer } from '../kit/opcua-server.ts';
 import { launch, newFolder, picture, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { lookAt } from './look.ts';
-import { answered, secretPage } from './secret-page.ts';
-import { willSaveTo } from './system-dialogs.ts';
+import { answered, confirmNewPhrase, secretPage } from './secret-page.ts';
+import { willChoose, willSaveTo } from './system-dialogs.ts';
 
 let running: RunningApp;
 let hands: ReturnType<typeof handsAt>;
@@ -29,7 +30,9 @@ async function startPress(password: string, port?: number): Promise<void> {
 }
 
 beforeAll(async () => {
-  [running, broker] = await Promise.all([launch(), startBroker(), startPress('right')]);
+  await startPress('right');
+  broker = await startBroker();
+  running = await launch();
   ticking = setInterval(() => {
     const wave = Math.round(Math.sin(Date.now() / 2000) * 30);
     heat.set((600 + wave) / 10);
@@ -87,6 +90,7 @@ async function confirmCertificate(name: string): Promise<void> {
   await hands.button('Confirm this certificate').waitFor();
   const shown = await running.window.getByRole('definition').first().innerText();
   expect(shown.replaceAll(/[:\s]/g, '').toLowerCase()).toBe(server.fingerprint);
+  await hands.button('Confirm this certificate').scrollIntoViewIfNeeded();
   await (name === 'certificate' ? look(name) : snap(name));
   await hands.press('Confirm this certificate');
 }
@@ -141,13 +145,14 @@ test('ticked values become a feed, with their units', async () => {
   await item(/^Temperature.*\d\s°C/).click();
   await hands.type({ 'Name of the source': 'Press 4' });
   await select('Also read the past', '1 hour');
+  await window.getByRole('tree').focus();
   await look('values');
   await hands.press('Save and set up the feed');
   await hands.type({ 'Price per period': '0.5' });
   await snap('feed-form');
   await hands.press('Start the feed');
   await window.getByRole('row', { name: /Press 4.*Running/ }).waitFor();
-  expect((await ask(window, 'feed.get', { name: 'Press 4' })).columns.map(({ unit }) => unit)).toEqual(['kN', '°C']);
+  expect((await ask(window, 'feed.get', { name: 'Press 4' })).columns.map(({ unit }) => unit)).toEqual(['kN', 'Cel']);
   expect(server.calls.filter((name) => !readingServices.test(name))).toEqual([]);
 });
 
@@ -160,12 +165,14 @@ test("a broker's values are ticked with the keyboard, and their time is chosen",
   await window.getByRole('tree').focus();
   await window.keyboard.press('ArrowRight');
   await item(/^oven/).click();
-  await item(/^heat/).click();
+  await item(/heat/).click();
   await window.keyboard.press('Space');
   await see('Without ticks, the source keeps all values that arrive.');
   await window.keyboard.press('Space');
   await select('Time of a reading', 'The field “measured”');
   await hands.type({ 'Name of the source': 'Oven' });
+  await item(/heat/).waitFor();
+  expect(await item(/measured/).count()).toBe(0);
   await snap('topics');
   await hands.press('Save and set up the feed');
   await see(/^Last value: \d{3}/);
@@ -195,6 +202,45 @@ test("a source's page leads to the cure for a new certificate and a new password
   await see('Door panel');
   await snap('source');
   expect(await ask(window, 'source.get', { name: 'Press 4' })).toMatchObject({ series: 3, obstacle: null });
+});
+
+test('a user logs in with a certificate', async () => {
+  const [identity, folder] = [await makeOwnCertificate(), newFolder()];
+  const mill = await startOpcuaServer({ userCertificates: [identity.certificate] });
+  onTestFinished(mill.stop);
+  mill.add('Mill/Speed', { value: 900 });
+  await openConnect();
+  await hands.type({ Address: mill.address });
+  await select('Login', 'Certificate');
+  for (const name of ['certificate', 'key'] as const) {
+    writeFileSync(join(folder, `${name}.pem`), identity[name]);
+    await willChoose(running.app, join(folder, `${name}.pem`));
+    await hands.press(`Choose the ${name}`);
+    await see(`${name}.pem`);
+  }
+  await running.window.getByText('More security settings').click();
+  await look('login');
+  await hands.press('Test the connection');
+  await hands.press('Confirm this certificate');
+  await item(/^Mill/).click();
+  await item(/^Speed 900/).waitFor();
+  expect(await hands.button('Save and set up the feed').isDisabled()).toBe(true);
+});
+
+test("a new owner's page of feeds leads to the screen", async () => {
+  const { app, window } = running;
+  const own = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
+  const profile = { name: 'Nora', realName: 'Nora', contact: 'sample', network: { own }, restore: false };
+  await Promise.all([ask(window, 'profile.create', { ...profile, roles: ['owner'] }), confirmNewPhrase(app)]);
+  await hands.become('Nora');
+  await hands.open('Feeds');
+  await see('No feed yet');
+  await snap('no-feed');
+  await hands.press('Connect a machine');
+  await hands.type({ Address: `${broker.url}/hall/door` });
+  await hands.press('Test the connection');
+  await item(/^hall/).waitFor();
+  expect(await window.getByRole('alert').count()).toBe(0);
 });
 
 test('the screens are accessible, and nothing overflows', () => {

@@ -46,7 +46,9 @@ export function Sources({ name, startsAdding }: { readonly name: string | null; 
       id: 'name',
       header: t('source'),
       cell: (source) => (
-        <TitleCell title={source.name}>{source.kind === 'folder' ? t('source.folder') : source.address.replace(/^\w+:\/\//, '')}</TitleCell>
+        <TitleCell title={source.name}>
+          {source.kind === 'folder' ? t('source.folder') : source.address.replace(/^[\w.]+:\/\//, '')}
+        </TitleCell>
       ),
     },
     { id: 'series', header: t('series'), width: '6rem', secondary: true, cell: ({ series }) => <Count value={series} /> },

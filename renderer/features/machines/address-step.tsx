@@ -2,6 +2,7 @@
 import { useEffect, useRef, useState } from 'react';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import type { FileView } from '../../../electron/views.ts';
+import { errorViewOf } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, ErrorPanel, KeyValueList, ProgressBar, Row, Select, Stack, TextField } from '../../ui/index.ts';
 import { PemFile } from '../feeds/add-source.tsx';
@@ -52,25 +53,32 @@ interface StepProps {
 }
 
 function useTest(form: Form, { source, connecting: { connection, connect }, onConnected }: StepProps) {
-  const [tested, setTested] = useState<{ readonly form: Form; readonly fingerprint: string | null | undefined }>();
-  const isSame = tested !== undefined && whoOf(tested.form) === whoOf(form);
+  const [tested, setTested] = useState<string>();
+  // A certificate that the user has confirmed for an address needs no second question, even with another login.
+  const [trusted, setTrusted] = useState({ address: form.address, fingerprint: source?.machine?.fingerprint });
+  const isSame = tested === whoOf(form);
   const access = accessOf(form);
-  const test = (confirmed?: string) => {
+  const test = (confirmed?: string, isAgain = isSame) => {
     if (access === null) return;
-    // The address is the same, so a certificate that the user has confirmed needs no second question.
-    const fingerprint = confirmed ?? (tested?.form.address === form.address ? tested.fingerprint : source?.machine?.fingerprint);
+    if (confirmed !== undefined) setTrusted({ address: form.address, fingerprint: confirmed });
+    const fingerprint = confirmed ?? (trusted.address === form.address ? trusted.fingerprint : undefined);
     const stored = source !== undefined && whoOf(formOf(source)) === whoOf(form) ? { source: source.name } : null;
-    const earlier = isSame && connection !== null ? { connectionId: connection.connectionId } : stored;
-    const askPassword = form.login === 'password' && (earlier === null || (isSame && connection?.failure?.step === 'password'));
+    const earlier = isAgain && connection !== null ? { connectionId: connection.connectionId } : stored;
+    const askPassword = form.login === 'password' && (earlier === null || (isAgain && connection?.failure?.step === 'password'));
+    // The next step begins with the stored time field, so the connection must not keep one from an earlier visit.
+    const timeField = source?.machine?.timeField ?? null;
     connect(
-      { to: earlier ?? { url: form.address.trim() }, access: { ...access, ...(fingerprint && { fingerprint }) }, askPassword },
+      { to: earlier ?? { url: form.address.trim() }, access: { ...access, ...(fingerprint && { fingerprint }) }, askPassword, timeField },
       {
         onSuccess(next) {
-          if (next !== null) setTested({ form, fingerprint });
+          if (next !== null) setTested(whoOf(form));
           if (next?.failure === null) onConnected();
         },
-        // The earlier connection may have ended, so the next test begins without it.
-        onError: () => setTested(undefined),
+        onError(error) {
+          setTested(undefined);
+          // A connection ends while the user waits for the administrator.
+          if (isAgain && errorViewOf(error).code === 'CONNECTION_ENDED') test(confirmed, false);
+        },
       },
     );
   };
@@ -122,7 +130,9 @@ export function AddressStep(props: StepProps) {
       </form>
       {isRunning && <ProgressBar label={t('testing')} value={null} />}
       <ErrorPanel error={error} compact />
-      {result && failure && <TestResult connection={result} failure={failure} onTrust={test} />}
+      {result && failure && (
+        <TestResult connection={result} failure={failure} isKnown={Boolean(source?.machine?.fingerprint)} onTrust={test} />
+      )}
     </Stack>
   );
 }

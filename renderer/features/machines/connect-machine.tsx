@@ -33,7 +33,7 @@ export function ConnectMachine({ source, onStored }: PageProps) {
     <Page width="narrow">
       <PageHeader
         title={source === undefined ? t('title') : t('title.change', { name: source.name })}
-        lead={t(isPicking ? 'lead.values' : 'lead')}
+        lead={t(isPicking ? (source === undefined ? 'lead.values' : 'lead.change') : 'lead')}
         back={source === undefined ? { to: '/feeds', label: ofFeeds('title') } : { to: sourceRoute(source.name), label: source.name }}
       />
       <div hidden={isPicking}>
@@ -43,6 +43,7 @@ export function ConnectMachine({ source, onStored }: PageProps) {
         <ValuesStep
           source={source}
           connection={connection}
+          connecting={connecting}
           picks={picks}
           onPicks={(next) => setTicked({ address: connection.address, picks: next })}
           onBack={() => setPicking(false)}

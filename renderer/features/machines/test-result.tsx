@@ -25,10 +25,12 @@ const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ b
 interface ResultProps {
   readonly connection: ConnectionView;
   readonly failure: NonNullable<ConnectionView['failure']>;
+  /** The user has confirmed a certificate of this server before. */
+  readonly isKnown: boolean;
   readonly onTrust: (fingerprint: string) => void;
 }
 
-export function TestResult({ connection: { address, toConfirm, own }, failure: { step, error }, onTrust }: ResultProps) {
+export function TestResult({ connection: { address, toConfirm, own }, failure: { step, error }, isKnown, onTrust }: ResultProps) {
   const t = useTexts('machines');
   const inWords = useSaid();
   const failedAt = connectionSteps.indexOf(step);
@@ -39,7 +41,7 @@ export function TestResult({ connection: { address, toConfirm, own }, failure: {
     })
     .filter(({ id }) => id !== 'certificate' || id === step || !address.startsWith('mqtt://'));
   return (
-    <div ref={reveal}>
+    <div ref={reveal} className={styles.result}>
       <Card title={t('result')}>
         <div className={styles.test}>
           <ProgressList label={t('steps')} steps={steps} />
@@ -51,7 +53,7 @@ export function TestResult({ connection: { address, toConfirm, own }, failure: {
           ) : (
             <Stack gap={4}>
               <div role="alert">
-                <Notice kind="warning" title={inWords(error.what)}>
+                <Notice kind={isKnown ? 'danger' : 'warning'} title={inWords(error.what)}>
                   {inWords(error.remedy)}
                 </Notice>
               </div>

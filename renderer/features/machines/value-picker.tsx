@@ -1,5 +1,5 @@
 /** Lets the user browse and search a machine's values, and tick them. */
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { ConnectionView, MachineItemView } from '../../../core/operations/machines.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, ErrorPanel, formatCount, matches, Notice, Row, SearchField, Stack, Text, useSettled } from '../../ui/index.ts';
@@ -20,9 +20,11 @@ interface PickerProps {
   readonly connection: ConnectionView;
   readonly picks: Picks;
   readonly onChange: (picks: Picks) => void;
+  /** Gets the fields that could be the time of the listed messages. */
+  readonly onTimeFields: (fields: readonly string[]) => void;
 }
 
-export function ValuePicker({ connection, picks, onChange }: PickerProps) {
+export function ValuePicker({ connection, picks, onChange, onTimeFields }: PickerProps) {
   const t = useTexts('machines');
   const language = useLanguage();
   const inWords = useSaid();
@@ -31,7 +33,12 @@ export function ValuePicker({ connection, picks, onChange }: PickerProps) {
   const [listed, setListed] = useState<readonly MachineItemView[] | null>(null);
   const search = useSettled(typed.trim());
   const tree = useTree(connection, listed === null ? search : '');
-  const items = listed?.map((item) => ({ ...item, name: item.series?.name ?? item.name, hasChildren: false }));
+  const timeFields = useSettled([...new Set(tree.rows.flatMap(({ item }) => item?.timeFields ?? []))]);
+  useEffect(() => onTimeFields(timeFields), [onTimeFields, timeFields]);
+  const known = new Map(tree.rows.map(({ item }) => [item?.id, item]));
+  const items = listed
+    ?.map((each) => known.get(each.id) ?? each)
+    .map((item) => ({ ...item, name: item.series?.name ?? item.name, hasChildren: false }));
   const found = items?.filter(({ name }) => matches(search, name));
   const rows = found ? rowsOf(new Map([[TOP, { items: found, total: found.length }]])) : tree.rows;
   const unticked = rows.flatMap(({ item }) => (item?.series && !picks.has(item.id) ? [item] : []));
@@ -51,13 +58,20 @@ export function ValuePicker({ connection, picks, onChange }: PickerProps) {
       </Row>
       {rows.length === 0 ? (
         <div role="status" aria-busy={tree.isLoading} className={styles.noRows}>
-          {tree.error === null && <Text tone="quiet">{t(why)}</Text>}
+          {tree.error === null ? <Text tone="quiet">{t(why)}</Text> : <ErrorPanel error={tree.error} compact />}
         </div>
       ) : (
-        <ValueTree key={search} connectionId={connection.connectionId} rows={rows} picks={picks} onTick={tick} onUnfold={tree.unfold} />
+        <ValueTree
+          key={search}
+          connectionId={connection.connectionId}
+          rows={rows}
+          picks={picks}
+          error={tree.error}
+          onTick={tick}
+          onUnfold={tree.unfold}
+        />
       )}
-      <ErrorPanel error={tree.error} compact />
-      {tree.note !== null && <Notice>{inWords(tree.note)}</Notice>}
+      {tree.note !== null && (rows.length > 0 || search !== '') && <Notice>{inWords(tree.note)}</Notice>}
       <Row justify="between" wrap>
         <div role="status">
           <Text tone="quiet">

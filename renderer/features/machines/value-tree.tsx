@@ -21,11 +21,13 @@ interface TreeProps {
   readonly connectionId: string;
   readonly rows: readonly TreeRow[];
   readonly picks: ReadonlyMap<string, unknown>;
+  /** Why a folder could not be read. */
+  readonly error: Error | null;
   readonly onTick: (item: MachineItemView) => void;
   readonly onUnfold: (row: TreeRow) => void;
 }
 
-export function ValueTree({ connectionId, rows, picks, onTick, onUnfold }: TreeProps) {
+export function ValueTree({ connectionId, rows, picks, error, onTick, onUnfold }: TreeProps) {
   const t = useTexts('machines');
   const scroller = useRef<HTMLDivElement>(null);
   const prefix = useId();
@@ -106,7 +108,7 @@ export function ValueTree({ connectionId, rows, picks, onTick, onUnfold }: TreeP
           })}
         </div>
       </div>
-      <ErrorPanel error={live.error} compact />
+      <ErrorPanel error={error ?? live.error} compact />
     </>
   );
 }

@@ -7,9 +7,10 @@ import type { SourceView } from '../../../core/operations/sources.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { Badge, Button, ErrorPanel, Row, Select, Stack, Text, TextField } from '../../ui/index.ts';
+import { Badge, Button, ErrorPanel, ProgressBar, Row, Select, Stack, Text, TextField } from '../../ui/index.ts';
 import { Fields } from '../listings/fields.tsx';
 import styles from './machines.module.css';
+import type { Connecting } from './use-connection.ts';
 import { type Picks, ValuePicker } from './value-picker.tsx';
 
 const DAY_MS = 86_400_000;
@@ -20,19 +21,29 @@ const FOUND_TIME = '';
 interface StepProps {
   readonly source: SourceView | undefined;
   readonly connection: ConnectionView;
+  readonly connecting: Connecting;
   readonly picks: Picks;
   readonly onPicks: (picks: Picks) => void;
   readonly onBack: () => void;
   readonly onStored: (name: string) => void;
 }
 
-export function ValuesStep({ source, connection, picks, onPicks, onBack, onStored }: StepProps) {
+export function ValuesStep({ source, connection, connecting, picks, onPicks, onBack, onStored }: StepProps) {
   const t = useTexts('machines');
   const queries = useQueryClient();
-  const { connectionId, address, kind, isEncrypted } = connection;
+  const { connectionId, address, kind } = connection;
   const [name, setName] = useState(source?.name ?? '');
   const [timeField, setTimeField] = useState(source?.machine?.timeField ?? FOUND_TIME);
   const [pastMs, setPastMs] = useState(0);
+  const [listedFields, setListedFields] = useState<readonly string[]>([]);
+  const timeFields = [...[...picks.values()].flatMap((item) => item.timeFields), ...listedFields];
+  // A message whose time is unclear shows no values, so the tree must read the messages with the chosen field.
+  const chooseTime = (field: string) => {
+    if (field === timeField || connecting.isRunning) return;
+    setTimeField(field);
+    const request = { to: { connectionId }, access: {}, timeField: field === FOUND_TIME ? null : field };
+    connecting.connect(request, { onSettled: (next) => next?.failure === null || onBack() });
+  };
   const storing = useMutation({
     mutationFn: async () => {
       const choice = { name: name.trim(), connectionId, picks: [...picks.keys()] };
@@ -46,24 +57,17 @@ export function ValuesStep({ source, connection, picks, onPicks, onBack, onStore
   const missing = picks.size === 0 && kind === 'opcua' ? 'missing.ticks' : name.trim() === '' ? 'missing.name' : null;
   return (
     <Stack gap={4}>
-      <Row justify="between" wrap>
-        <Row wrap>
-          <span className={styles.address}>{address}</span>
-          <Badge tone={isEncrypted ? 'success' : 'warning'} icon={isEncrypted ? <Lock /> : <LockOpen />}>
-            {t(isEncrypted ? 'encrypted' : 'notEncrypted')}
-          </Badge>
-        </Row>
-        <Button size="small" kind="quiet" onPress={onBack}>
-          {t('back')}
-        </Button>
-      </Row>
-      <ValuePicker key={connectionId} connection={connection} picks={picks} onChange={onPicks} />
+      <Connected connection={connection} onBack={onBack} />
+      {connecting.isRunning && <ProgressBar label={t('loading')} value={null} />}
+      <div hidden={connecting.isRunning}>
+        <ValuePicker connection={connection} picks={picks} onChange={onPicks} onTimeFields={setListedFields} />
+      </div>
       <Fields>
         {source === undefined && (
           <TextField label={t('name')} value={name} onChange={setName} maxLength={80} placeholder={t('name.example')} />
         )}
         {kind === 'opcua' && source === undefined && <PastField value={pastMs} onChange={setPastMs} />}
-        {kind === 'mqtt' && <TimeField picks={picks} stored={source?.machine?.timeField} value={timeField} onChange={setTimeField} />}
+        {kind === 'mqtt' && <TimeField offered={timeFields} value={timeField} onChange={chooseTime} />}
       </Fields>
       <ErrorPanel error={storing.error} compact />
       <Row justify="end" gap={4} wrap>
@@ -71,13 +75,30 @@ export function ValuesStep({ source, connection, picks, onPicks, onBack, onStore
         <Button
           kind="primary"
           busy={storing.isPending}
-          isDisabled={missing !== null}
+          isDisabled={missing !== null || connecting.isRunning}
           onPress={() => storing.mutate(undefined, { onSuccess: onStored })}
         >
           {t(source === undefined ? 'store' : 'store.change')}
         </Button>
       </Row>
     </Stack>
+  );
+}
+
+function Connected({ connection: { address, isEncrypted }, onBack }: Pick<StepProps, 'connection' | 'onBack'>) {
+  const t = useTexts('machines');
+  return (
+    <Row justify="between" wrap>
+      <Row wrap>
+        <span className={styles.address}>{address}</span>
+        <Badge tone={isEncrypted ? 'success' : 'warning'} icon={isEncrypted ? <Lock /> : <LockOpen />}>
+          {t(isEncrypted ? 'encrypted' : 'notEncrypted')}
+        </Badge>
+      </Row>
+      <Button size="small" kind="quiet" onPress={onBack}>
+        {t('back')}
+      </Button>
+    </Row>
   );
 }
 
@@ -96,16 +117,14 @@ function PastField({ value, onChange }: { readonly value: number; readonly onCha
 }
 
 interface TimeProps {
-  readonly picks: Picks;
-  readonly stored: string | null | undefined;
+  readonly offered: readonly string[];
   readonly value: string;
   readonly onChange: (field: string) => void;
 }
 
-/** Offers the fields that the messages of the ticked values have. */
-function TimeField({ picks, stored, value, onChange }: TimeProps) {
+function TimeField({ offered, value, onChange }: TimeProps) {
   const t = useTexts('machines');
-  const fields = new Set([FOUND_TIME, 'arrival', stored ?? value, value, ...[...picks.values()].flatMap(({ timeFields }) => timeFields)]);
+  const fields = new Set([FOUND_TIME, 'arrival', ...offered, value]);
   const labelOf = (field: string) =>
     field === FOUND_TIME ? t('time.found') : field === 'arrival' ? t('time.arrival') : t('time.field', { field });
   return (
