@@ -36,6 +36,7 @@ const benches: Readonly<Record<string, Bench>> = {
   demo: { title: 'The demo on twelve validators, compared with anvil, a single-node chain', arguments: [] },
   trade: { title: 'Trades at the size of a plant, compared with the released program and DuckDB', arguments: [] },
   feeds: { title: 'Sources, feeds and subscriptions, compared with InfluxDB', arguments: [] },
+  sources: { title: 'MQTT and OPC UA sources, compared with mosquitto_sub', arguments: [] },
   growth: { title: 'Screens and commands as a network grows tenfold', arguments: [] },
   app: { title: 'The app, compared with an empty Electron app', arguments: [], window: true },
   'app-data': { title: 'Window responsiveness: importing 1 GB and scrolling a million rows', arguments: [], window: true },
