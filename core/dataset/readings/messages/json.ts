@@ -8,8 +8,9 @@ import { DEPTH_MAX, exactValue, isObject, type Json, type JsonObject, Refusal, s
 
 export const TIME_KEY =
   /^(?:[@_]?time_?stamp(?:_?(?:ms|utc))?|_?time|ts|date_?time|epoch|(?:source|event|sample)_?time(?:stamp)?|measured_?at)$/i;
-/** These names often mean something else, such as a temperature. They count only if they hold a certain time. */
-const WEAK_TIME_KEYS = ['t', 'date'];
+/** These names often mean something else, such as a temperature. They count only if they hold a time or a date. */
+const WEAK_TIME_KEY =
+  /^(?:t|date|utc|unix_?time(?:stamp)?|(?:ts|epoch|timestamp)_?[mun]?s|(?:ts|time)_?(?:utc|iso)|(?:recorded|observed|sampled)_?at)$/i;
 const HEADER_KEYS = ['meta', 'metadata', 'header'];
 /** Such a field says whose values an object has, so it is part of their names. */
 const OWNER_KEY = /^(?:(?:device|dev|sensor|machine|asset|station|meter|node|tag)_?(?:id|name)|device|sensor|machine|tag|metric)$/i;
@@ -124,12 +125,10 @@ function foundTime(object: JsonObject, keys: readonly string[], depth: number): 
   const timeKeys: string[] = [];
   for (const key of keys) {
     const isSure = TIME_KEY.test(key);
-    if (!isSure && !WEAK_TIME_KEYS.includes(key)) continue;
+    if (!isSure && !WEAK_TIME_KEY.test(key)) continue;
     const own = timeOf(object[key]) ?? (isSure && object[key] === null ? 'no-time' : null);
     // Further inside, a small number named `time` is a duration.
-    const isValue = !isSure
-      ? !isTime(own) && typeof object[key] !== 'string'
-      : own === 'no-time' && depth > 0 && isDuration(key, object[key]);
+    const isValue = !isSure ? !isTime(own) && !isText(object[key]) : own === 'no-time' && depth > 0 && isDuration(key, object[key]);
     if (own === null || isValue) continue;
     timeKeys.push(key);
     if (!isTime(when)) when = own;
@@ -142,6 +141,10 @@ function foundTime(object: JsonObject, keys: readonly string[], depth: number): 
     if (time !== null) return { when: time.when, keys: [] };
   }
   return null;
+}
+
+function isText(value: Json | undefined): boolean {
+  return typeof value === 'string' && typeof valueOfText(value) === 'string';
 }
 
 function isDuration(key: string, value: Json | undefined): boolean {

@@ -45,6 +45,12 @@ describe('bare values', () => {
 });
 
 describe('JSON', () => {
+  test('takes a field with an ambiguous name for the time only if it holds one', () => {
+    for (const key of ['ts_ms', 'unixTime', 'recorded_at', 'T']) expect(read({ a: 1, [key]: NOW - 9000 })).toEqual(['m.a = 1 @-9000']);
+    expect(read({ a: 1, recorded_at: '2025-06-15 15:06:39' })).toEqual(['aside unclear-time']);
+    expect(read({ t: '21.5', time_ns: 1.5e9 })).toEqual(['m.t = 21.5', 'm.time_ns = 1500000000']);
+  });
+
   test('names nested values, and keeps large numbers and labels exact', () => {
     expect(read('{"a":{"b":[1,true]},"n":-9007199254740993,"s":"2.5","version":"1.10","none":null,"__proto__":3}')).toEqual([
       'm.a.b.0 = 1',
