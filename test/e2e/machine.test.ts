@@ -173,10 +173,15 @@ test("a broker's values are ticked with the keyboard, and their time is chosen",
   await hands.type({ 'Name of the source': 'Oven' });
   await item(/heat/).waitFor();
   expect(await item(/measured/).count()).toBe(0);
+  await broker.publish('hall/batch', '7');
+  await item(/^batch/).click();
   await snap('topics');
   await hands.press('Save and set up the feed');
-  await see(/^Last value: \d{3}/);
-  expect(await ask(window, 'source.get', { name: 'Oven' })).toMatchObject({ series: 1, machine: { timeField: 'measured' } });
+  await window.getByText('Waiting for the first reading of hall/batch', { exact: true }).scrollIntoViewIfNeeded();
+  await snap('waiting');
+  await broker.publish('hall/batch', '8');
+  await hands.button('Start the feed').waitFor();
+  expect(await ask(window, 'source.get', { name: 'Oven' })).toMatchObject({ series: 2, machine: { timeField: 'measured' } });
   expect(broker.packets).not.toContain('publish');
 });
 

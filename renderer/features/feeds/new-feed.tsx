@@ -37,6 +37,7 @@ import type { TickedSeries } from '../machines/connect-machine.tsx';
 import { emptyFeed, type FeedDraft, keepDaysOf, plannedChoice, withRanges } from './feed-draft.ts';
 import { shownPeriod } from './periods.ts';
 import { draftOf, SERIES_REFRESH_MS, SeriesPicker } from './series-picker.tsx';
+import { SourceProblems } from './source-detail.tsx';
 import { TermsField } from './terms-field.tsx';
 
 const periodsSeconds = [900, 1800, 3600, 21_600, 86_400];
@@ -85,11 +86,7 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
         </Section>
         <Rhythm draft={draft} change={change} />
         <Sale draft={draft} change={change} />
-        {awaited.length === 0 ? (
-          <Start draft={draft} change={change} />
-        ) : (
-          <Notice title={t('plan.waiting', { names: awaited.join(', ') })}>{t('plan.waiting.text')}</Notice>
-        )}
+        {awaited.length === 0 ? <Start draft={draft} change={change} /> : <Waiting name={source} awaited={awaited} />}
       </Stack>
     </Page>
   );
@@ -100,6 +97,18 @@ function useAwaited({ source, columns }: FeedDraft, isNew: boolean): string[] {
   const { data, isError } = useCall('source.series', { name: source }, { enabled: isNew, everyMs: SERIES_REFRESH_MS });
   if (!isNew || isError) return [];
   return columns.map(({ series }) => series).filter((series) => !data?.items.some(({ name }) => name === series));
+}
+
+function Waiting({ name, awaited }: { readonly name: string; readonly awaited: readonly string[] }) {
+  const t = useTexts('feeds');
+  const { data: source, error } = useCall('source.get', { name }, { everyMs: SERIES_REFRESH_MS });
+  return (
+    <Stack gap={3}>
+      <Notice title={t('plan.waiting', { names: awaited.join(', ') })}>{t('plan.waiting.text')}</Notice>
+      <ErrorPanel error={error} compact />
+      {source && <SourceProblems source={source} />}
+    </Stack>
+  );
 }
 
 function Rhythm({ draft, change }: Editing) {

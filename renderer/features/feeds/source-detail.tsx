@@ -50,11 +50,9 @@ interface DetailProps {
 
 export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
   const t = useTexts('feeds');
-  const inWords = useSaid();
-  const language = useLanguage();
   const [open, setOpen] = useState<'renew' | 'remove' | 'dataset' | null>(null);
   const [, navigate] = useLocation();
-  const { name, kind, state, series, setAside, machine } = source;
+  const { name, kind, state, series, machine } = source;
   const needsRepair = machine !== null && source.obstacle !== null && state !== 'full';
   const steps = {
     renew: () => call('source.renewToken', { name }).then(onToken),
@@ -86,14 +84,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
   return (
     <DetailPane title={name} badge={<StateBadge state={state} />} onClose={onClose} actions={actions}>
       <Stack gap={5}>
-        <ErrorPanel error={source.obstacle} compact />
-        {setAside.length > 0 && (
-          <Notice kind="warning" title={t('setAside')}>
-            {setAside.map(({ reason, count }) => (
-              <p key={inWords(reason)}>{`${formatCount(count, language)} × ${inWords(reason)}`}</p>
-            ))}
-          </Notice>
-        )}
+        <SourceProblems source={source} />
         {kind === 'influx' && (token !== null || series === 0) && <Configuration source={source} token={token} />}
         {series === 0 && state === 'waiting' && <Notice>{t(`source.waiting.${kind}`)}</Notice>}
         <Facts source={source} />
@@ -114,6 +105,25 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
         </ConfirmDialog>
       ))}
     </DetailPane>
+  );
+}
+
+/** Says why readings do not arrive, or are not taken. */
+export function SourceProblems({ source: { obstacle, setAside } }: { readonly source: SourceView }) {
+  const t = useTexts('feeds');
+  const inWords = useSaid();
+  const language = useLanguage();
+  return (
+    <>
+      <ErrorPanel error={obstacle} compact />
+      {setAside.length > 0 && (
+        <Notice kind="warning" title={t('setAside')}>
+          {setAside.map(({ reason, count }) => (
+            <p key={inWords(reason)}>{`${formatCount(count, language)} × ${inWords(reason)}`}</p>
+          ))}
+        </Notice>
+      )}
+    </>
   );
 }
 
