@@ -30,6 +30,13 @@ export function brokerAddressOf(address: string): BrokerAddress {
     );
   if (/^\$(share|queue)\//.test(topic))
     throw addressInvalid(say`A shared subscription would take messages away from other programs.`, say`Give the topic alone.`);
+  // Without the births nothing can be read, and without the changes and deaths a value would hold for ever.
+  const [namespace, , type = '+', , device = '#'] = levels;
+  if (namespace === 'spBv1.0' && !(['+', '#'].includes(type) && device === '#'))
+    throw addressInvalid(
+      say`A Sparkplug source needs all messages of a node.`,
+      say`Write the topic like spBv1.0/GROUP/# or spBv1.0/GROUP/+/NODE/#.`,
+    );
   const isEncrypted = scheme?.toLowerCase() === 'mqtts';
   const port = Number(url.port || (isEncrypted ? 8883 : 1883));
   const name = url.hostname.toLowerCase();

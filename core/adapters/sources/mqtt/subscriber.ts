@@ -18,9 +18,15 @@ export async function keepSubscribed(
   { journal, report }: Pick<SourceContext, 'journal' | 'report'>,
   signal?: AbortSignal,
 ): Promise<void> {
+  const decoder = new MessageDecoder({ timeField: machine.timeField });
   for (let pauseMs = 0; !signal?.aborted; ) {
     const sinceMs = performance.now();
-    const reason = await readUntilLost(machine, journal, () => report(null), signal).catch((error: unknown) => error);
+    const reading = async () => {
+      journal.requireRoom();
+      return readUntilLost(machine, new Intake(machine, decoder, journal), () => report(null), signal);
+    };
+    const reason = await reading().catch((error: unknown) => error);
+    decoder.reset();
     if (signal?.aborted) return;
     report(reason);
     pauseMs = pauseAfter(reason, performance.now() - sinceMs > MINUTE_MS ? 0 : pauseMs);
@@ -34,10 +40,7 @@ export function pauseAfter(reason: unknown, lastMs: number): number {
   return Math.min(Math.max(2 * lastMs, leastMs), mostMs);
 }
 
-async function readUntilLost(machine: MachineSettings, journal: JournalWriter, onConnected: () => void, signal?: AbortSignal) {
-  journal.requireRoom();
-  // Each connection has its own, so no value holds and no Sparkplug alias counts beyond its end.
-  const intake = new Intake(machine, journal);
+async function readUntilLost(machine: MachineSettings, intake: Intake, onConnected: () => void, signal?: AbortSignal) {
   const connection = await subscribe(machine, intake, machine.id);
   const close = () => connection.close();
   signal?.addEventListener('abort', close);
@@ -49,6 +52,7 @@ async function readUntilLost(machine: MachineSettings, journal: JournalWriter, o
   return reason;
 }
 
+/** Takes the messages of one connection. No value holds beyond its end. */
 class Intake implements Receiver {
   readonly #journal: JournalWriter;
   readonly #picks: ReadonlySet<string>;
@@ -58,10 +62,10 @@ class Intake implements Receiver {
   /** After a failure it stays rejected, so nothing later is acknowledged either. */
   #stored = Promise.resolve();
 
-  constructor({ picks, timeField }: MachineSettings, journal: JournalWriter) {
+  constructor({ picks }: MachineSettings, decoder: MessageDecoder, journal: JournalWriter) {
     this.#journal = journal;
     this.#picks = new Set(picks);
-    this.#decoder = new MessageDecoder({ timeField });
+    this.#decoder = decoder;
   }
 
   take(message: Message): void {
@@ -104,7 +108,7 @@ class Intake implements Receiver {
     if (batch === undefined) return;
     const stored = (async () => this.#journal.store(batch))();
     this.#stored = Promise.all([this.#stored, stored]).then(() => undefined);
-    this.#stored.catch(() => undefined); // `settle` throws the error
+    this.#stored.catch(() => undefined); // the next call of `settle` throws the error
   }
 }
 

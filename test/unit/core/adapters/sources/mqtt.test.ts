@@ -60,6 +60,8 @@ test('reads an address, in which # is the wildcard', () => {
   expect(brokerAddressOf('mqtt://Broker').text).toBe('mqtt://broker:1883/#');
   expect(brokerAddressOf('mqtts://[::1]/a b/+/50%?/#')).toMatchObject({ host: '::1', port: 8883, topic: 'a b/+/50%?/#' });
   expect(brokerAddressOf('mqtt://broker:1//a').topic).toBe('/a');
+  expect(brokerAddressOf('mqtt://b/spBv1.0/hall/+/press/#').topic).toBe('spBv1.0/hall/+/press/#');
+  for (const part of ['NBIRTH/#', '+/press/motor']) expect(() => brokerAddressOf(`mqtt://b/spBv1.0/hall/${part}`)).toThrow('all messages');
   for (const bad of ['', ':1', 'b:0', 'b:70000', 'b#', 'b/a#', 'b/#/a', 'b/a+', 'b/a\0', 'b/$share/g/a', 'u:secret@b', 'u:secret/x@b'])
     expect(() => brokerAddressOf(`mqtt://${bad}`), bad).toThrow(
       expect.objectContaining({ code: 'SOURCE_ADDRESS_INVALID', message: expect.not.stringContaining('secret') }),
@@ -87,7 +89,7 @@ test('stores messages, skips retained and huge ones, and only reads', async () =
   await source.holds([21.5]);
   expect(await source.setAside()).toMatchObject({ 'large-message': 1 });
   await vi.waitFor(() => expect(count(broker, 'puback')).toBe(3), patiently);
-  expect(new Set(broker.packets).difference(new Set(['pingreq']))).toEqual(new Set(['connect', 'subscribe', 'puback']));
+  expect(new Set(broker.packets.filter((type) => type !== 'pingreq'))).toEqual(new Set(['connect', 'subscribe', 'puback']));
   expect(broker.logins).toEqual([{ clientId: 'vouchsafe0123456789abcd', isClean: false, hasWill: false }]);
 });
 
@@ -111,6 +113,21 @@ test('acknowledges nothing that the disk has refused, and gives no late message 
     },
     { ...patiently, interval: 200 },
   );
+});
+
+test('keeps the names of a Sparkplug birth after a lost connection, but not its aliases', async () => {
+  const broker = await newBroker();
+  const source = await newSource(broker, { address: broker.url });
+  const send = (type: string, seq: number, metric: object) =>
+    broker.publish(`spBv1.0/hall/${type}/press`, sparkplug({ seq, timestamp: Date.UTC(2025, 0) + seq, metrics: [metric] }), { qos: 0 });
+  await send('NBIRTH', 0, { name: 'heat', alias: 1, datatype: types.double, double: 1 });
+  await source.holds([1]);
+  const subscribed = broker.subscribed();
+  broker.cut();
+  await subscribed;
+  await send('NDATA', 1, { alias: 1, double: 2 });
+  await send('NDATA', 2, { name: 'heat', double: 3 });
+  await source.holds([1, 3]);
 });
 
 test('takes only the picks', async () => {
