@@ -1,12 +1,12 @@
 /**
  * Measures the sources that connect to machines. Needs Mosquitto and Linux's /proc.
- * `--only ROW,ROW` chooses rows, and `--minutes` says for how long the memory is watched.
+ * `--only ROW,ROW` chooses rows, and `--minutes` shortens the rows that watch the memory for an hour.
  */
 import { parseArgs } from 'node:util';
-import { mqtt } from './sources/mqtt.ts';
-import { opcua } from './sources/opcua.ts';
+import { mqtt, mqttHour } from './sources/mqtt.ts';
+import { opcua, opcuaHour } from './sources/opcua.ts';
 
-const rows = { mqtt, opcua };
+const rows = { mqtt, opcua, 'mqtt-hour': mqttHour, 'opcua-hour': opcuaHour };
 const { values } = parseArgs({
   options: { only: { type: 'string', default: Object.keys(rows).join() }, minutes: { type: 'string', default: '60' } },
 });

@@ -14,14 +14,16 @@ const [GOAL, MACHINES, GROUP, WARM_UP] = [20_000, 100, 1000, 20_000];
 const name = 'plant';
 const rounded = (rate: number) => Number(rate.toPrecision(2)).toLocaleString('en');
 
-export async function mqtt(minutes = 2): Promise<void> {
+export async function mqtt(): Promise<void> {
   await mqttRate();
-  await mqttMemory(minutes, false);
-  await mqttMemory(Math.min(minutes, 5), true);
+  await mqttMemory(2, true, GOAL);
 }
 
+/** A tenth of the load, so that it can run beside other work. */
+export const mqttHour = (minutes: number) => mqttMemory(minutes, false, GOAL / 10);
+
 /** Each message is JSON with a time and one value, and has QoS 1. Both subscribers have MQTT 5 and the same window. */
-export function mqttRate(messages = 400_000): Promise<void> {
+function mqttRate(messages = 400_000): Promise<void> {
   return withBroker(0, async (port, scene, publish) => {
     const timed = async (arrived: () => Promise<unknown>) => {
       const begun = performance.now();
@@ -44,7 +46,7 @@ export function mqttRate(messages = 400_000): Promise<void> {
 }
 
 /** Compares the most memory in the second quarter of the time with that in the last quarter. */
-export function mqttMemory(minutes: number, isDiskSlow: boolean): Promise<void> {
+function mqttMemory(minutes: number, isDiskSlow: boolean, rate: number): Promise<void> {
   return withBroker(200_000, async (port, scene, publish) => {
     const { NODE_OPTIONS = '' } = process.env;
     if (isDiskSlow) process.env.NODE_OPTIONS = `${NODE_OPTIONS} --import=${import.meta.resolve('./slow-disk.ts')}`;
@@ -54,13 +56,13 @@ export function mqttMemory(minutes: number, isDiskSlow: boolean): Promise<void> 
     const megabytes: number[] = [];
     const begun = performance.now();
     for (let tenth = 1; tenth <= minutes * 600; tenth++) {
-      await publish(GOAL / 10);
+      await publish(rate / 10);
       await delay(Math.max(0, begun + 100 * tenth - performance.now()));
       megabytes.push((Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) * 1024) / 1e6);
     }
     const seconds = (performance.now() - begun) / 1000;
     const most = (quarter: number) => Math.max(...megabytes.filter((_, at) => Math.floor((4 * at) / megabytes.length) === quarter));
-    const rates = `${rounded((await readings(scene)) / seconds)} of ${rounded((minutes * 60 * GOAL) / seconds)} a second stored`;
+    const rates = `${rounded((await readings(scene)) / seconds)} of ${rounded((minutes * 60 * rate) / seconds)} a second stored`;
     const text = `${most(1).toFixed(0)} MB, then ${most(3).toFixed(0)} MB after ${minutes} min; ${rates}`;
     result(`Memory of an MQTT source${isDiskSlow ? ' whose disk is too slow' : ''}`, text, 'flat');
   });

@@ -11,21 +11,24 @@ const [VARIABLES, TICK_MS] = [1000, 100];
 const name = 'plant';
 const rounded = (rate: number) => Number(rate.toPrecision(2)).toLocaleString('en');
 
-export async function opcua(minutes = 2): Promise<void> {
-  await opcuaLoad(minutes, false);
-  await opcuaLoad(Math.min(minutes, 5), true);
+export async function opcua(): Promise<void> {
+  await opcuaLoad(1, false);
+  await opcuaLoad(2, true);
 }
 
+/** A tenth of the load, so that it can run beside other work. */
+export const opcuaHour = (minutes: number) => opcuaLoad(minutes, false, VARIABLES / 10);
+
 /** Compares the most memory in the second quarter of the time with that in the last quarter. */
-export async function opcuaLoad(minutes: number, isDiskSlow: boolean): Promise<void> {
+async function opcuaLoad(minutes: number, isDiskSlow: boolean, count = VARIABLES): Promise<void> {
   const [server, scene] = [await startOpcuaServer(), await sourceScene()];
   try {
-    const variables = Array.from({ length: VARIABLES }, (_, index) => server.add(`Press${index >> 4}/Heat${index}`, { value: 0 }));
+    const variables = Array.from({ length: count }, (_, index) => server.add(`Press${index >> 4}/Heat${index}`, { value: 0 }));
     const { NODE_OPTIONS = '' } = process.env;
     if (isDiskSlow) process.env.NODE_OPTIONS = `${NODE_OPTIONS} --import=${import.meta.resolve('./slow-disk.ts')}`;
     const picks = variables.map(({ id }) => id);
     await scene.call('source.add', { name, url: server.address, access: { fingerprint: server.fingerprint }, picks });
-    await scene.until(async () => (await readings(scene)) >= VARIABLES);
+    await scene.until(async () => (await readings(scene)) >= count);
     process.env.NODE_OPTIONS = NODE_OPTIONS;
     const pid = descendants(String(process.pid)).find((id) => readFileSync(`/proc/${id}/cmdline`, 'utf8').includes('source-process'));
     const megabytes: number[] = [];
@@ -37,11 +40,11 @@ export async function opcuaLoad(minutes: number, isDiskSlow: boolean): Promise<v
     }
     const [seconds, busy] = [(performance.now() - begun) / 1000, busySeconds(pid) - busyBefore];
     const most = (quarter: number) => Math.max(...megabytes.filter((_, at) => Math.floor((4 * at) / megabytes.length) === quarter));
-    const rates = `${rounded(((await readings(scene)) - VARIABLES) / seconds)} of ${rounded((megabytes.length * VARIABLES) / seconds)}`;
+    const rates = `${rounded(((await readings(scene)) - count) / seconds)} of ${rounded((megabytes.length * count) / seconds)}`;
     const memory = `${most(1).toFixed(0)} MB, then ${most(3).toFixed(0)} MB after ${minutes} min`;
     if (isDiskSlow) return result('Memory of an OPC UA source whose disk is too slow', `${memory}; ${rates} a second stored`, 'flat');
+    if (count < VARIABLES) return result('Memory of an OPC UA source', `${memory}; ${rates} a second stored`, 'flat');
     result('OPC UA values a second on disk', `${rates} offered, with ${((100 * busy) / seconds).toFixed(0)}% of a core`, '5,000');
-    result('Memory of an OPC UA source', memory, 'flat');
   } finally {
     await scene.close();
     await server.stop();

@@ -39,6 +39,8 @@ export class Follower {
   readonly #followed = new Map<string, Live>();
   /** The statuses of the variables that the server has refused to report. */
   readonly #statuses = new Map<string, string>();
+  /** Set if the user wants the past of a new variable that has none. It shows for as long as this connection lasts. */
+  #noPast: AppError | null = null;
   #lookAgainMs = 0;
   #provedMs = 0;
   #isOver = false;
@@ -104,6 +106,7 @@ export class Follower {
     return variables.map((variable) => {
       const mark = this.#marks.of(variable);
       if (variable.hasHistory && historyFromMs !== undefined) wantPast(mark, nsOf({ ms: historyFromMs, ns: 0 }));
+      else if (historyFromMs !== undefined && mark.known === null) this.#noPast ??= noHistory(mark.name);
       const live: Live = { ...variable, series: { ...variable.series, name: mark.name }, mark, dueMs: 0, state: 'new' };
       this.#followed.set(live.id, live);
       return live;
@@ -169,7 +172,8 @@ export class Follower {
     const missing = this.#machine.picks.filter((id) => !this.#followed.has(id));
     const [first] = missing;
     const status = this.#statuses.get(first ?? '') ?? 'BadNodeIdUnknown';
-    this.#context.report(first === undefined ? this.#history.obstacle : notReported(missing.length, this.#marks.nameOf(first), status));
+    const obstacle = this.#history.obstacle ?? this.#noPast;
+    this.#context.report(first === undefined ? obstacle : notReported(missing.length, this.#marks.nameOf(first), status));
   }
 }
 
@@ -190,5 +194,13 @@ function notReported(count: number, name: string, status: string): AppError {
     what: say`The server does not report ${count} of the ticked variables, such as "${name}" (${status}).`,
     consequence: 'These variables have no readings. The others are still read.',
     remedy: "Ask the plant's administrator whether they still exist, may be read, and fit the server's limits. Otherwise change the ticks.",
+  });
+}
+
+function noHistory(name: string): AppError {
+  return new AppError('SOURCE_HISTORY_REFUSED', {
+    what: say`The server offers this user no history of "${name}".`,
+    consequence: 'New readings still arrive. Earlier readings and gaps are not filled in yet.',
+    remedy: "Ask the plant's administrator whether the server keeps a history, and for the right to read it.",
   });
 }

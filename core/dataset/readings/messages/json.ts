@@ -15,6 +15,7 @@ const HEADER_KEYS = ['meta', 'metadata', 'header'];
 /** Such a field says whose values an object has, so it is part of their names. */
 const OWNER_KEY = /^(?:(?:device|dev|sensor|machine|asset|station|meter|node|tag)_?(?:id|name)|device|sensor|machine|tag|metric)$/i;
 const ENTRY_KEY = /^(?:id|name|key|channel)$/i;
+const SHORT_NAME = /^(?=.*[g-z])[a-z].{0,19}$/i;
 /** The text `1.10` in such a field is not the number 1.1. */
 const LABEL_KEY = /(?:^|_)(?:id|mac|fw|ver)$|[a-z]I[dD]$|^I[dD]$|[vV]ersion|[fF]irmware|[sS]erial/;
 const BAD_QUALITY = /^(?:bad|uncertain|stale|invalid)/i;
@@ -83,7 +84,7 @@ export class JsonValues {
     const keys = Object.keys(object);
     const time = this.#timeIn(object, keys, scope);
     const hasValue = object.value !== undefined || object.v !== undefined;
-    const owners = keys.filter((key) => namesOwner(key, object[key], index !== null, hasValue)).sort();
+    const owners = keys.filter((key) => namesOwner(key, object, index !== null, hasValue)).sort();
     let series = scope.series;
     for (const key of owners) series = seriesBelow(series, String(object[key]));
     if (index !== null && owners.length === 0 && time === null) series = seriesBelow(series, String(index));
@@ -151,8 +152,11 @@ function isDuration(key: string, value: Json | undefined): boolean {
   return key.toLowerCase() === 'time' && (typeof value === 'number' || value === null);
 }
 
-function namesOwner(key: string, value: Json | undefined, isEntry: boolean, hasValue: boolean): boolean {
+function namesOwner(key: string, object: JsonObject, isEntry: boolean, hasValue: boolean): boolean {
+  const value = object[key];
   if (typeof value === 'string' ? value === '' : typeof value !== 'number' && typeof value !== 'bigint') return false;
+  // Sensors may share a topic. But a bare number or a long id often counts messages instead.
+  if (key === 'id' && (typeof object.model === 'string' || SHORT_NAME.test(String(value)))) return true;
   if (ENTRY_KEY.test(key)) return isEntry || (hasValue && key === 'name');
   // In `{"sensor": 21.5}`, the number is the measurement.
   return OWNER_KEY.test(key) && (/(?:id|name)$/i.test(key) || typeof valueOfText(String(value)) === 'string');

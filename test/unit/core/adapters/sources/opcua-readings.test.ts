@@ -122,6 +122,14 @@ test('the past and a gap come from the history, and nothing is written to the se
   expect(server.calls.filter((call) => !readingServices.test(call))).toEqual([]);
 });
 
+test('a past that the server does not keep is reported, and new readings still arrive', async () => {
+  const { follow, reaches, reports } = source([server.add('Press/Forgetful', { value: 1 }).id]);
+  const stop = await follow({ historyFromMs: 0 });
+  await reaches('Press.Forgetful', [1]);
+  expect(String(reports.at(-1))).toContain('no history of "Press.Forgetful"');
+  await stop();
+});
+
 test('bad quality gives no value, and a vanished variable is reported while the others go on', async () => {
   const [kept, gone, third] = ['Kept', 'Gone', 'Third'].map((name) => server.add(`Oven/${name}`, { value: 1 }));
   if (!kept || !gone || !third) throw new Error('three variables were added');

@@ -108,6 +108,13 @@ describe('JSON', () => {
 
   test('never mixes the values of different sensors', () => {
     expect(read({ deviceId: 'press7', bar: 3, sensor: 2 })).toEqual(['m.press7.bar = 3', 'm.press7.sensor = 2']);
+    expect(
+      [
+        { id: 'oven2', a: 1 },
+        { id: 7, a: 1 },
+      ].flatMap((each) => read(each)),
+    ).toEqual(['m.oven2.a = 1', 'm.id = 7', 'm.a = 1']);
+    expect(read({ model: 'TH', id: 7, a: 1 })).toContain('m.7.a = 1');
     expect(read([1, 2].map((a) => ({ ts: S, a })))).toEqual(['aside same-time', 'aside same-time']);
     expect(read([[S, 1]])).toEqual(['aside unclear-time']);
   });
