@@ -316,6 +316,7 @@ export const contract = {
     'network.freshness',
     'network.dismissWarning',
     'network.checkKeys',
+    'network.keysProgress',
     'fees.get',
     'fees.setLimit',
     'ceremony.get',

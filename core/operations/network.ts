@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { action, query, task } from './operation.ts';
-import { address, done, line, nothing, said, seconds, secondsMax } from './shapes.ts';
+import { address, done, line, nothing, progressView, said, seconds, secondsMax } from './shapes.ts';
 
 /**
  * A contributor to the proving keys. Contributors choose their own names, so a name proves nothing.
@@ -82,6 +82,8 @@ export const networkOperations = {
   'network.dismissWarning': action(z.strictObject({ company: line(80) }), done),
   /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
   'network.checkKeys': action(nothing, done),
+  /** The progress of a running `network.checkKeys`, or null if it computes nothing. */
+  'network.keysProgress': query(nothing, progressView.nullable()),
   'ceremony.get': query(nothing, ceremonyStateView),
   /** Verifies the proving keys, like `network.checkKeys`, and also the files of an open ceremony. */
   'ceremony.check': task(nothing, ceremonyStateView.extend({ keys: keysView })),

@@ -452,6 +452,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'ownNetwork.proxies': { networkId },
   'network.dismissWarning': { company: 'Birch' },
   'network.checkKeys': {},
+  'network.keysProgress': {},
   'fees.get': {},
   'fees.setLimit': { limit: '1' },
   'ceremony.get': {},

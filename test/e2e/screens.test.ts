@@ -9,7 +9,7 @@ import { launch, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { lookAt, settled } from './look.ts';
-import { type Sample, tradeSample, trySample } from './sample-trade.ts';
+import { publishRequirement, type Sample, tradeSample, trySample } from './sample-trade.ts';
 
 /** The timeout for a complete trade on a busy machine. */
 const PATIENCE_MS = 900_000;
@@ -94,6 +94,24 @@ describe('every screen', () => {
   test.each(screens)('$name passes axe, and nothing overflows', async (screen) => {
     await show(running.window, screen);
     expect(await lookAt(running, screen.name)).toEqual([]);
+  });
+
+  test('the panel before an offer and the conditions pass axe, and nothing overflows', async () => {
+    const requestId = await publishRequirement(running.window, sample, 500);
+    await show(running.window, { name: 'offer', route: `/open-requirements/${requestId}`, as: 'owner' });
+    await handsAt(running.window).button('Offer').waitFor();
+    expect(await lookAt(running, 'offer')).toEqual([]);
+    await running.window.getByRole('list', { name: 'Conditions' }).scrollIntoViewIfNeeded();
+    expect(await lookAt(running, 'conditions')).toEqual([]);
+  });
+
+  test('the dialog that begins a ceremony names the public files, passes axe, and nothing overflows', async () => {
+    await show(running.window, { name: 'operator-authorities', route: '/authorities', as: 'operator' });
+    await handsAt(running.window).press('Begin a ceremony');
+    await running.window.getByRole('button', { name: /^ppot_0080_17\.ptau/ }).waitFor();
+    const faults = await lookAt(running, 'ceremony-files');
+    await running.window.keyboard.press('Escape');
+    expect(faults).toEqual([]);
   });
 
   test('the form for a new authority passes axe, and nothing overflows', async () => {

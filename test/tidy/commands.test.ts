@@ -109,7 +109,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'identity renew': ['identity.renew'],
   'identity withdraw': ['identity.withdraw'],
   status: ['network.status', 'network.freshness', 'network.dismissWarning'],
-  'ceremony check': ['network.checkKeys', 'ceremony.get', 'ownNetwork.ceremony'],
+  'ceremony check': ['network.checkKeys', 'network.keysProgress', 'ceremony.get', 'ownNetwork.ceremony'],
   fees: ['fees.get', 'fees.setLimit'],
   'ceremony contribute': ['ceremony.contribute'],
   'dataset import': ['dataset.import'],

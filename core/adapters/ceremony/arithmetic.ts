@@ -18,11 +18,18 @@ const POINTS_PER_BATCH = 65_536;
  * Ten rounds reduce that probability to less than 2^-128.
  */
 const SUBGROUP_ROUNDS = 10;
+/** The time of one such round, relative to an ordinary sum. Its scalars are short. */
+const SUBGROUP_ROUND_COST = 0.25;
 
 /** The relative time to compute one term (scalar * point) in the groups G1 and G2. */
 export const TERM_COST = { G1: 1, G2: 3 } as const;
 
 export type Term = readonly [point: Uint8Array, scalar: Uint8Array];
+
+/** Returns the cost of {@link Arithmetic.areInGroup} for one point, for progress reports. */
+export function groupCheckCost(group: GroupName): number {
+  return group === 'G2' ? SUBGROUP_ROUNDS * SUBGROUP_ROUND_COST * TERM_COST.G2 : 0;
+}
 
 export class Arithmetic {
   readonly curve: Curve;
@@ -30,6 +37,7 @@ export class Arithmetic {
   readonly #onProgress: (fraction: number) => void;
   #fraction = 0;
   #fractionPerCost = 0;
+  #stageEnd = 1;
 
   /** The caller must run only one operation at a time, and must call {@link close} at the end. */
   constructor(curve: Curve, onProgress: (fraction: number) => void = () => undefined) {
@@ -39,9 +47,14 @@ export class Arithmetic {
     this.#threads = Array.from({ length: Math.min(availableParallelism(), THREADS_MAX) }, () => new Worker(program));
   }
 
-  /** Sets the cost of the whole job, in units of {@link TERM_COST}. Progress is reported as a fraction of this cost. */
+  /** Begins a stage of the job. Its progress runs from the current fraction to `end`. A job without stages runs to 1. */
+  beginStage(end: number): void {
+    this.#stageEnd = end;
+  }
+
+  /** Sets the cost of the current stage, in units of {@link TERM_COST}. */
   expectCost(cost: number): void {
-    this.#fractionPerCost = 1 / cost;
+    this.#fractionPerCost = Math.max(0, this.#stageEnd - this.#fraction) / cost;
   }
 
   /**
@@ -56,8 +69,7 @@ export class Arithmetic {
         // So add these two sums to the earlier results instead of overwriting those results.
         sum.set(index === 0 || index === targets.length - 1 ? this.#add(group, sum, part) : part);
       }
-      this.#fraction += call.count * TERM_COST[group] * this.#fractionPerCost;
-      this.#onProgress(Math.min(1, this.#fraction));
+      this.#advance(call.count * TERM_COST[group]);
     });
     return sums;
   }
@@ -68,9 +80,12 @@ export class Arithmetic {
   }
 
   /** Multiplies each point by its scalar, and returns the sum of the products. The points must be on the curve. */
-  async sum(group: GroupName, points: Uint8Array, scalars: Uint8Array): Promise<Uint8Array> {
+  async sum(group: GroupName, points: Uint8Array, scalars: Uint8Array, relativeCost = 1): Promise<Uint8Array> {
     const total = new Uint8Array(POINT_BYTES[group]);
-    await this.#run(pointBatches('sum', group, points, scalars), (part) => total.set(this.#add(group, total, part)));
+    await this.#run(pointBatches('sum', group, points, scalars), (part, { call }) => {
+      total.set(this.#add(group, total, part));
+      this.#advance(call.count * TERM_COST[group] * relativeCost);
+    });
     return total;
   }
 
@@ -82,7 +97,7 @@ export class Arithmetic {
     });
     const { G2, r } = this.curve;
     for (let round = 0; areValid && group === 'G2' && round < SUBGROUP_ROUNDS; round++) {
-      const sum = await this.sum(group, points, randomWeights(points.length / POINT_BYTES.G2, 2));
+      const sum = await this.sum(group, points, randomWeights(points.length / POINT_BYTES.G2, 2), SUBGROUP_ROUND_COST);
       areValid = G2.isZero(G2.timesScalar(sum, r));
     }
     return areValid;
@@ -90,6 +105,11 @@ export class Arithmetic {
 
   async close(): Promise<void> {
     await Promise.all(this.#threads.map((thread) => thread.terminate()));
+  }
+
+  #advance(cost: number): void {
+    this.#fraction = Math.min(this.#stageEnd, this.#fraction + cost * this.#fractionPerCost);
+    this.#onProgress(this.#fraction);
   }
 
   #add(group: GroupName, first: Uint8Array, second: Uint8Array): Uint8Array {

@@ -14,7 +14,7 @@ export function powersInvalid(what: Sentence): AppError {
   return new AppError('CEREMONY_POWERS_INVALID', {
     what,
     consequence: 'The file was not used.',
-    remedy: 'Use a complete copy of powersOfTau28_hez_final_17.ptau, or the latest file that the members made.',
+    remedy: 'Use a complete copy of powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau, or the latest file that the members made.',
   });
 }
 

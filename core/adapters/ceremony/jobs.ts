@@ -10,6 +10,9 @@ import { readCheckedPowers } from './powers-check.ts';
 import { forEachSecret } from './powers-file.ts';
 import { writeSections } from './section-file.ts';
 
+/** The rough part of a job's time that the check of its input takes, for progress reports. */
+const checkShare = { contributeToPowers: 0.1, preparePowers: 0.01, firstKeys: 0.5, contribute: 0.2 };
+
 export const jobs = {
   async beginPowers(arithmetic: Arithmetic, input: { constraints: readonly string[]; out: string }) {
     let power = 1;
@@ -18,13 +21,18 @@ export const jobs = {
   },
 
   async contributeToPowers(arithmetic: Arithmetic, input: { latest: string; name: string; out: string }) {
+    arithmetic.beginStage(checkShare.contributeToPowers);
     const latest = await readCheckedPowers(arithmetic, input.latest);
+    arithmetic.beginStage(1);
     const factors = forEachSecret(() => randomSecret(arithmetic.curve));
     return writePowers(input.out, await extendPowers(arithmetic, latest, input.name, factors));
   },
 
   async preparePowers(arithmetic: Arithmetic, input: { latest: string; out: string }) {
-    return writePowers(input.out, await withBases(arithmetic, await readCheckedPowers(arithmetic, input.latest)));
+    arithmetic.beginStage(checkShare.preparePowers);
+    const latest = await readCheckedPowers(arithmetic, input.latest);
+    arithmetic.beginStage(1);
+    return writePowers(input.out, await withBases(arithmetic, latest));
   },
 
   async checkPowers(arithmetic: Arithmetic, input: { powers: string }) {
@@ -32,15 +40,15 @@ export const jobs = {
   },
 
   async computeFirstKeys(arithmetic: Arithmetic, input: { powers: string; circuits: readonly { constraints: string; out: string }[] }) {
+    arithmetic.beginStage(checkShare.firstKeys);
     const powers = await readCheckedPowers(arithmetic, input.powers);
+    const circuits = [];
+    for (const { constraints, out } of input.circuits) circuits.push({ circuit: await Constraints.read(constraints), out });
+    for (const { circuit } of circuits) requireFit(powers, circuit);
+    arithmetic.beginStage(1);
+    arithmetic.expectCost(circuits.reduce((sum, { circuit }) => sum + costOfFirstKey(circuit), 0));
     const keys: FirstKey[] = [];
-    for (const { constraints, out } of input.circuits) {
-      const circuit = await Constraints.read(constraints);
-      requireFit(powers, circuit);
-      // Give each circuit an equal part of the total progress.
-      arithmetic.expectCost(costOfFirstKey(circuit) * input.circuits.length);
-      keys.push(await writeFirstKey(arithmetic, powers.sections, circuit, out));
-    }
+    for (const { circuit, out } of circuits) keys.push(await writeFirstKey(arithmetic, powers.sections, circuit, out));
     return { powers: powersFactsOf(powers), keys };
   },
 
@@ -60,7 +68,9 @@ export const jobs = {
   },
 
   async contribute(arithmetic: Arithmetic, input: KeyPaths & { name: string; out: string }) {
+    arithmetic.beginStage(checkShare.contribute);
     const latest = await readCheckedKey(arithmetic, input);
+    arithmetic.beginStage(1);
     const key = await extendKey(arithmetic, latest, input.name, randomSecret(arithmetic.curve));
     await writeSections(input.out, 'zkey', key.sections);
     return keyFactsOf(arithmetic.curve, key);

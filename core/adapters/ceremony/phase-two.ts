@@ -105,6 +105,7 @@ async function matchesChain(arithmetic: Arithmetic, first: Sections, { sections,
   const dividedPoints = (key: Sections) => Buffer.concat(dividedSections.map((id) => sectionOf(key, id)));
   const points = dividedPoints(sections);
   if (!(await arithmetic.areInGroup('G1', points))) return false;
+  arithmetic.expectCost((2 * points.length) / POINT_BYTES.G1);
   const weights = randomWeights(points.length / POINT_BYTES.G1);
   const sums = [await arithmetic.sum('G1', points, weights), await arithmetic.sum('G1', dividedPoints(first), weights)] as const;
   return haveSameRatio(curve, sums, delta);

@@ -1,7 +1,7 @@
 /**
  * Provides each circuit's constraints, and the hashes of its "first key" (the proving key before any contribution).
  * These hashes are "pinned", which means that they are shipped with Vouchsafe.
- * circuits/pin-first-keys.ts computes them from the public phase 1 file.
+ * circuits/pin-first-keys.ts computes them from a public phase 1 file.
  */
 import pins from '../../../circuits/first-keys.json' with { type: 'json' };
 import type { Hex } from '../../base/bytes.ts';
@@ -17,9 +17,9 @@ export async function constraintsOf(circuit: string): Promise<ArtifactFile> {
 }
 
 /**
- * Looks up a first key's pinned hashes by the SHA-256 of the circuit's r1cs file.
+ * Looks up a first key's pinned hashes by the SHA-256 of the phase 1 file and of the circuit's r1cs file.
  * Returns undefined if no hashes are pinned. The caller must then compute the first key from the public phase 1 file.
  */
-export function pinnedFirstKey(constraints: Hex): FirstKey | undefined {
-  return (pins as Record<string, unknown>)[constraints] as FirstKey | undefined;
+export function pinnedFirstKey(powers: Hex, constraints: Hex): FirstKey | undefined {
+  return (pins as Record<string, Record<string, unknown>>)[powers]?.[constraints] as FirstKey | undefined;
 }

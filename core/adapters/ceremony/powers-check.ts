@@ -1,9 +1,10 @@
-/** Checks a phase 1 file. The public Powers of Tau file is recognised by its hash. In a file that members made, every point is checked. */
+/** Checks a phase 1 file. A public Powers of Tau file is recognised by its hash. In a file that members made, every point is checked. */
 import type { Curve } from 'ffjavascript';
-import { createBLAKE2b } from 'hash-wasm';
+import { createBLAKE2b, createSHA256 } from 'hash-wasm';
 import { equalBytes } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import type { Arithmetic } from './arithmetic.ts';
+import { type PublicFile, publicFiles } from '../../sharing/public-files.ts';
+import { type Arithmetic, groupCheckCost, TERM_COST } from './arithmetic.ts';
 import { type Chain, checkChain, productOf } from './contribution-chain.ts';
 import { powersInvalid } from './errors.ts';
 import { haveSameRatio, isGenerator, POINT_BYTES, randomWeights } from './points.ts';
@@ -26,32 +27,41 @@ import {
 } from './powers-file.ts';
 import { piecesOf, readSections, type Sections, sectionOf, words } from './section-file.ts';
 
-/** Describes the public phase 1 file, powersOfTau28_hez_final_17.ptau. Its BLAKE2b-512 hash comes from the README of snarkjs. */
-export const publicFile = {
-  power: 17,
-  blake2b:
-    '6247a3433948b35fbfae414fa5a9355bfb45f56efa7ab4929e669264a0258976741dfbe3288bfb49828e5df02c2e633df38d2245e30162ae7e3bcca5b8b49345',
-};
+const hashers = { blake2b: createBLAKE2b, sha256: createSHA256 };
 
 /** The offset of `power` in the file's header. The file supports circuits with up to 2^power constraints. */
 const POWER_OFFSET = 36;
 
 /** @throws AppError `CEREMONY_POWERS_INVALID` */
-export async function readCheckedPowers(arithmetic: Arithmetic, path: string, pinned = publicFile): Promise<Powers> {
+export async function readCheckedPowers(arithmetic: Arithmetic, path: string, known: readonly PublicFile[] = publicFiles): Promise<Powers> {
   const sections = await readSections(path, 'ptau');
   if (sections === null) throw powersInvalid(say`The file is incomplete, too large, or not a phase 1 file (.ptau).`);
-  if (!sections.has(chainSection.tau)) {
-    const hash = await createBLAKE2b();
-    for (const piece of piecesOf('ptau', sections)) hash.update(piece);
-    if (hash.digest() !== pinned.blake2b) throw powersInvalid(say`The phase 1 file differs from the public file in size or content.`);
-    return { power: pinned.power, sections, chains: null };
-  }
+  if (!sections.has(chainSection.tau)) return { power: (await recognise(sections, known)).power, sections, chains: null };
   const power = sections.get(powersSection.header)?.[POWER_OFFSET] ?? 0;
   if (power < 1 || !hasLayout(arithmetic.curve, sections, power)) throw powersInvalid(say`The phase 1 file is malformed.`);
   const chains = await readChains(arithmetic.curve, sections, power);
+  arithmetic.expectCost(costOfCheck(sections, power));
   if (!(await matchesChains(arithmetic, sections, chains, power)))
     throw powersInvalid(say`The phase 1 file has points that do not match its contributions.`);
   return { power, sections, chains };
+}
+
+async function recognise(sections: Sections, known: readonly PublicFile[]): Promise<PublicFile> {
+  for (const file of known) {
+    const hash = await hashers[file.algorithm]();
+    for (const piece of piecesOf('ptau', sections)) hash.update(piece);
+    if (hash.digest() === file.hash) return file;
+  }
+  throw powersInvalid(say`The phase 1 file is not one of the public files that Vouchsafe knows, or it is damaged.`);
+}
+
+/** Returns the cost of {@link matchesChains}, which tests the group of each point and uses the point in two sums. */
+function costOfCheck(sections: Sections, power: number): number {
+  return allSeries.reduce((cost, one) => {
+    const bases = isPrepared(sections) ? basisSizesOf(one, power) : [];
+    const points = bases.reduce((sum, size) => sum + size, lengthOf(one, power));
+    return cost + points * (groupCheckCost(one.group) + 2 * TERM_COST[one.group]);
+  }, 0);
 }
 
 function hasLayout(curve: Curve, sections: Sections, power: number): boolean {

@@ -13,7 +13,7 @@ export function ceremonyCommand(): Command {
   const [operatorHome, memberHome] = ['folder of the network or of your company', 'your home folder as a member'];
   command('begin', operatorHome)
     .description('begin a ceremony that your authority hosts')
-    .argument('[file]', 'the public file powersOfTau28_hez_final_17.ptau; without a file, the members make phase 1 themselves')
+    .argument('[file]', 'powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the members make phase 1 themselves')
     .option('--rehearsal', 'use a small circuit and replace no keys')
     .action(async (file, options) => (await actions()).begin(file, options));
   command('contribute', memberHome)

@@ -38,6 +38,6 @@ export function fileSizeInvalid(): AppError {
   return new AppError('CEREMONY_FILE_INVALID', {
     what: 'The file is empty, or too large for a ceremony.',
     consequence: 'Nothing was changed.',
-    remedy: 'Use the public file powersOfTau28_hez_final_17.ptau, or begin without a file.',
+    remedy: 'Use the public file powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau, or begin without a file.',
   });
 }

@@ -87,7 +87,7 @@ export function validContributors(contributors: Contributor[]): Contributor[] {
 
 async function knownFirstKeys({ documents }: Workspace, origin: Origin): Promise<FirstKeys | undefined> {
   const circuits = await circuitsOf(origin);
-  const keys = circuits.map(({ sha256 }) => pinnedFirstKey(sha256));
+  const keys = circuits.map(({ sha256 }) => pinnedFirstKey(origin.powers.sha256, sha256));
   if (usesPublicFile(origin) && keys.every((key) => key !== undefined)) return { contributors: [], keys };
   return documents.load(cacheName(origin.powers, circuits), firstKeysSchema);
 }

@@ -2,8 +2,8 @@
 
 import { useQuery } from '@tanstack/react-query';
 import type { ContributorView } from '../../../core/operations/network.ts';
-import { call } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
+import { call, useCall } from '../../api/client.ts';
+import { useSaid, useTexts } from '../../app/texts.ts';
 import { Badge, ErrorPanel, ProgressBar, Row, Text } from '../../ui/index.ts';
 import styles from '../network/network.module.css';
 
@@ -55,7 +55,6 @@ export function Keys(props: ContributorsProps) {
 
 /** Like {@link Keys}, but lists the contributors only after this computer has verified their contributions. */
 export function CheckedKeys(props: ContributorsProps) {
-  const t = useTexts('ceremony');
   // When the proving keys change, so does the list of contributors. The cache key includes that list, so the new keys are checked too.
   const check = useQuery({
     queryKey: ['network.checkKeys', props.contributors],
@@ -63,5 +62,18 @@ export function CheckedKeys(props: ContributorsProps) {
     enabled: props.contributors.length > 0,
   });
   if (check.error !== null) return <ErrorPanel error={check.error} compact onRetry={() => void check.refetch()} />;
-  return check.isLoading ? <ProgressBar label={t('checking')} value={null} /> : <Keys {...props} />;
+  return check.isLoading ? <CheckProgress /> : <Keys {...props} />;
+}
+
+function CheckProgress() {
+  const t = useTexts('ceremony');
+  const inWords = useSaid();
+  const progress = useCall('network.keysProgress', {}, { everyMs: 500 }).data;
+  return (
+    <ProgressBar
+      label={t('checking')}
+      value={progress?.fraction ?? null}
+      detail={progress?.detail === undefined ? undefined : inWords(progress.detail)}
+    />
+  );
 }

@@ -2,10 +2,24 @@
 
 import { useState } from 'react';
 import type { CeremonyView } from '../../../core/operations/network.ts';
+import { publicFiles } from '../../../core/sharing/public-files.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, ConfirmDialog, DropZone, Query, RadioCards, Row, Section, Stack, TaskProgress, Text } from '../../ui/index.ts';
+import {
+  Button,
+  Card,
+  ConfirmDialog,
+  Copyable,
+  DropZone,
+  Query,
+  RadioCards,
+  Row,
+  Section,
+  Stack,
+  TaskProgress,
+  Text,
+} from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Contributors, Keys } from './contributors.tsx';
 
@@ -48,7 +62,22 @@ function BeginDialog({ onBegin, onClose }: { readonly onBegin: (file: FileView |
       <Text>{t('begin.text')}</Text>
       <RadioCards label={t('source')} value={source} onChange={setSource} options={options} columns={2} />
       {source === 'file' && (
-        <DropZone kind="powers" title={file?.name ?? t('source.drop')} detail={t('source.drop.text')} onFile={setFile} />
+        <>
+          <Stack gap={1}>
+            <Text>{t('source.download')}</Text>
+            {publicFiles.map(({ name, url }) => (
+              <Row key={name} wrap>
+                <Copyable text={url} label={t('source.address')}>
+                  {name}
+                </Copyable>
+              </Row>
+            ))}
+            <Text size="small" tone="quiet">
+              {t('source.older')}
+            </Text>
+          </Stack>
+          <DropZone kind="powers" title={file?.name ?? t('source.drop')} detail={t('source.drop.text')} onFile={setFile} compact />
+        </>
       )}
     </DecisionDialog>
   );

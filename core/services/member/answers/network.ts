@@ -1,6 +1,7 @@
 /** Answers the operations on the network and the ceremony, and keeps the warnings about authorities. */
 
 import type { Sentence } from '../../../base/sentence.ts';
+import type { ProgressView } from '../../../operations/shapes.ts';
 import { ceremonyWatch } from '../../ceremony/call-watch.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../../ceremony/member.ts';
 import type { Answers, Member, MemberHost } from '../member.ts';
@@ -16,6 +17,7 @@ export function warnOfAuthority(warnings: Member['warnings'], host: MemberHost) 
 
 export function networkAnswers(member: Member): Answers<'network.' | 'ceremony.'> {
   const { participant, warnings, changed, closing } = member;
+  let keysProgress: ProgressView | null = null;
   return {
     'network.status': networkStatusOf(member),
     'network.freshness': () => freshnessOf(participant.index.status()),
@@ -25,9 +27,19 @@ export function networkAnswers(member: Member): Answers<'network.' | 'ceremony.'
       return {};
     },
     'network.checkKeys': async () => {
-      await participant.checkKeys({ signal: closing });
+      try {
+        await participant.checkKeys({
+          signal: closing,
+          onProgress: (detail, fraction) => {
+            keysProgress = { step: 'ceremony', fraction, detail };
+          },
+        });
+      } finally {
+        keysProgress = null;
+      }
       return {};
     },
+    'network.keysProgress': () => keysProgress,
     'ceremony.get': () => ceremonyState(participant),
     'ceremony.check': async (_, context) => {
       const watch = ceremonyWatch(context, closing);

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { invert } from '@noble/curves/abstract/modular.js';
 import { bn254 } from '@noble/curves/bn254.js';
-import { blake2b } from 'hash-wasm';
+import { blake2b, sha256 } from 'hash-wasm';
 import { groth16, powersOfTau, zKey } from 'snarkjs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Arithmetic } from '../../../../../core/adapters/ceremony/arithmetic.ts';
@@ -28,7 +28,7 @@ import {
   pointsAt,
   scalarBytes,
 } from '../../../../../core/adapters/ceremony/points.ts';
-import { publicFile, readCheckedPowers } from '../../../../../core/adapters/ceremony/powers-check.ts';
+import { readCheckedPowers } from '../../../../../core/adapters/ceremony/powers-check.ts';
 import { allSeries, chainSection, powersSection } from '../../../../../core/adapters/ceremony/powers-file.ts';
 import { piecesOf, readSections, sectionOf, words } from '../../../../../core/adapters/ceremony/section-file.ts';
 import { checkTranscript } from '../../../../../core/adapters/ceremony/transcript.ts';
@@ -36,6 +36,7 @@ import { jsonOf } from '../../../../../core/adapters/proving/blinding.ts';
 import { singleThreadedCurve } from '../../../../../core/adapters/proving/snarkjs-prover.ts';
 import { fromHex, toHex } from '../../../../../core/base/bytes.ts';
 import { proofShape } from '../../../../../core/proofs/proof.ts';
+import { type PublicFile, publicFiles } from '../../../../../core/sharing/public-files.ts';
 import { tinyWitness, writeKnownPowers, writeTinyCircuit } from '../../../../kit/ceremony-files.ts';
 
 type Change = (sections: Map<number, Uint8Array>) => unknown;
@@ -147,12 +148,37 @@ describe('phase 1', () => {
     expect(readFileSync(withoutChains, 'hex')).toBe(readFileSync(file('snarkjs.ptau'), 'hex'));
   });
 
-  it('accepts a file from snarkjs only if the hash of that file is pinned', async () => {
-    const pinned = { power: 2, blake2b: await blake2b(readFileSync(file('snarkjs.ptau'))) };
-    expect(await readCheckedPowers(arithmetic, file('snarkjs.ptau'), pinned)).toMatchObject({ power: 2, chains: null });
-    await expect(check(file('snarkjs.ptau'))).rejects.toThrow('differs from the public file');
+  it('accepts a file from snarkjs only if its hash is in the list of public files', async () => {
+    const path = file('snarkjs.ptau');
+    for (const [algorithm, hashOf] of [
+      ['blake2b', blake2b],
+      ['sha256', sha256],
+    ] as const) {
+      const known = [...publicFiles, { power: 2, algorithm, hash: await hashOf(readFileSync(path)) }];
+      expect(await readCheckedPowers(arithmetic, path, known)).toMatchObject({ power: 2, chains: null });
+      const damaged = await changed(path, 'ptau', overwriteEnd(powersSection.beta2, words(1)));
+      await expect(readCheckedPowers(arithmetic, damaged, known)).rejects.toThrow('not one of the public files');
+    }
+    await expect(check(path)).rejects.toThrow('not one of the public files');
+  });
+
+  it('knows the public files that the README of snarkjs and the manual list', () => {
     const readme = readFileSync(new URL('README.md', import.meta.resolve('snarkjs')), 'utf8');
-    expect(readme).toContain(`final_${publicFile.power}.ptau)  | ${publicFile.blake2b} |`);
+    expect(readme).toContain(`${publicFiles[0].name})  | ${publicFiles[0].hash} |`);
+    const manual = readFileSync(new URL('../../../../../docs/operate/ceremony.md', import.meta.url), 'utf8');
+    for (const { url, hash } of publicFiles) for (const fact of [url, hash]) expect(manual).toContain(fact);
+  });
+
+  it('reports steady progress while it checks phase 1 and computes the first keys', async () => {
+    const fractions = [0];
+    const watched = new Arithmetic(curve, (fraction) => fractions.push(fraction));
+    const circuits = [{ constraints: file('smaller'), out }];
+    await jobs.computeFirstKeys(watched, { powers: prepared, circuits }).finally(() => watched.close());
+    const steps = fractions.slice(1).map((fraction, at) => fraction - (fractions[at] as number));
+    expect(Math.min(...steps)).toBeGreaterThanOrEqual(0);
+    expect(Math.max(...steps)).toBeLessThan(0.3);
+    expect(fractions.filter((fraction) => fraction > 0 && fraction < 0.49).length).toBeGreaterThan(20);
+    expect(fractions.at(-1)).toBeCloseTo(1);
   });
 
   it('computes the same first key as snarkjs from a powers-of-tau file that has a beacon and was truncated', async () => {
@@ -161,7 +187,8 @@ describe('phase 1', () => {
     await powersOfTau.preparePhase2(file('beacon'), file('final'));
     await powersOfTau.truncate(file('final'), file('final_'));
     const truncated = file('final_02.ptau');
-    const { sections } = await readCheckedPowers(arithmetic, truncated, { power: 2, blake2b: await blake2b(readFileSync(truncated)) });
+    const known: PublicFile = { power: 2, algorithm: 'blake2b', hash: await blake2b(readFileSync(truncated)) };
+    const { sections } = await readCheckedPowers(arithmetic, truncated, [known]);
     await writeFirstKey(arithmetic, sections, await Constraints.read(file('smaller')), out);
     await zKey.newZKey(file('smaller'), truncated, file('snarkjs.zkey'));
     expect(readFileSync(out, 'hex')).toBe(readFileSync(file('snarkjs.zkey'), 'hex'));
