@@ -75,6 +75,8 @@ export const offerView = z.strictObject({
       /** The deadline of the state, or the time at which the trade ended. */
       atSeconds: seconds,
       hasTimedOut: z.boolean(),
+      /** Set if the offer is `unsold` because its owner took it back. */
+      isTakenBack: z.literal(true).exactOptional(),
       /** Whether the market dates from before the PKG was split. Such a market has another judge. */
       isEarlierMarket: z.boolean(),
     })

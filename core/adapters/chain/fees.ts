@@ -94,7 +94,7 @@ export function feeTooHigh(method: string | null, neededWei: bigint, limitWei: b
 }
 
 /** Rounds up to three significant digits. */
-function roundedUp(wei: bigint): bigint {
+export function roundedUp(wei: bigint): bigint {
   const unit = 10n ** BigInt(Math.max(0, String(wei).length - 3));
   return ((wei + unit - 1n) / unit) * unit;
 }

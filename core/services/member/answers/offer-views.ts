@@ -78,8 +78,12 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
   const dataset = await member.participant.documents.load(datasetDocument(datasetId as Hex), datasetWorkSchema);
   const known = await whileOnline(() => knownRequest(member, requestId as Hex), undefined);
   const price = known?.request.price ?? BigInt(view.price);
+  const { sale } = view;
+  // The market records no reason. But up to the request's deadline, only the owner can end an open offer.
+  const isTakenBack = sale?.state === 'unsold' && known !== undefined && BigInt(sale.atSeconds) <= known.request.deadline;
   return {
     ...view,
+    ...(isTakenBack && { sale: { ...sale, isTakenBack } }),
     datasetName: (dataset ?? (await deletionOf(member.participant.documents, datasetId as Hex)))?.name ?? null,
     owner: view.owner === nobody ? (dataset?.owner ?? nobody) : view.owner,
     consumer: known?.request.buyer ?? view.consumer,
