@@ -1,4 +1,4 @@
-/** Formats a request's conditions as a sentence: "Every Pressure (bar) between 0 and 3.5, at least 1,000 rows, ...". */
+/** Formats a request's conditions as one line, for lists and saved notes: "Every Pressure (bar) between 0 and 3.5, no value missing." */
 
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 import type { RequirementWordsView } from '../../core/operations/requests.ts';
@@ -11,33 +11,17 @@ import { localDecimal, localDuration, localInteger, utcDay, utcTime } from './fi
 /** Looks up a UI text. Each key includes its namespace, so the caller can pass i18next's `t` function of any namespace. */
 export type Translate = (key: string, values?: Record<string, string | number>) => string;
 
-/** A piece of a clause. `slot` is true for a value that the buyer chose, and false for fixed wording. */
-export interface SentencePiece {
-  readonly text: string;
-  readonly slot: boolean;
-}
-
-/** One clause, both as plain text and split into pieces. */
-export interface SentencePart {
-  readonly text: string;
-  readonly pieces: readonly SentencePiece[];
-}
-
 export type Slot = RequirementWordsView['slots'][number];
 export type Claim = Slot['claims'][number];
-type Say = (key: string, values: Record<string, string>, count?: number) => SentencePart;
+type Say = (key: string, values: Record<string, string>, count?: number) => string;
 
 const catalogue = 'open-requests:sentence';
-// These two characters mark the start and end of a value in a translated text. They come from Unicode's private use area.
-// A value cannot contain them, because the app replaces such characters before it sends text to the window (core/base/visible-text.ts).
-const open = '\ue000';
-const close = '\ue001';
 /**
  * The pairs of bounds that the sentence combines into one clause, as in "between 0 and 3.5".
  * Each bound limits a "fact". A fact is a statistic of a column, such as the column's smallest value.
  * Each row has three entries: the fact with the lower bound, the fact with the upper bound, and the key of the UI text.
  */
-const ranges = [
+export const ranges = [
   ['least', 'greatest', 'range'],
   ['meanDown', 'meanUp', 'mean'],
   ['lowerMedian', 'upperMedian', 'median'],
@@ -45,16 +29,8 @@ const ranges = [
 ] as const;
 
 /** Returns the clauses that describe a request. `language` sets the format of numbers and times. */
-export function requirementSentence(
-  { slots, keywords }: RequirementWordsView,
-  translate: Translate,
-  language = 'en',
-): readonly SentencePart[] {
-  const say: Say = (key, values, count) => {
-    const marked = Object.entries(values).map(([name, value]) => [name, `${open}${value}${close}`] as const);
-    const pieces = cut(translate(`${catalogue}.${key}`, { ...Object.fromEntries(marked), ...(count === undefined ? {} : { count }) }));
-    return { text: pieces.map((piece) => piece.text).join(''), pieces };
-  };
+export function requirementSentence({ slots, keywords }: RequirementWordsView, translate: Translate, language = 'en'): readonly string[] {
+  const say: Say = (key, values, count) => translate(`${catalogue}.${key}`, { ...values, ...(count === undefined ? {} : { count }) });
   const common = commonClaims(slots);
   const parts = slots.flatMap((slot) =>
     slotClauses(
@@ -71,14 +47,14 @@ export function requirementSentence(
     const quoted = keywords.map((keyword) => translate(`${catalogue}.quoted`, { text: keyword }));
     parts.push(say('keywords', { keywords: new Intl.ListFormat(language, { type: 'conjunction' }).format(quoted) }, quoted.length));
   }
-  return parts;
+  return [...new Set(parts)];
 }
 
 /**
  * Returns the claims that the sentence states once for all columns. A claim is a single condition on a column.
  * Only the claims "at least N rows" and "no empty cells" qualify, and only if every numeric column has the same claim.
  */
-function commonClaims(slots: readonly Slot[]): ReadonlyMap<string, Claim> {
+export function commonClaims(slots: readonly Slot[]): ReadonlyMap<string, Claim> {
   const numbers = slots.filter(({ kind }) => kind === 'number');
   const common = (numbers[0]?.claims ?? []).filter(
     (claim) =>
@@ -96,7 +72,7 @@ function slotClauses(
   slot: Slot,
   claims: readonly Claim[],
   { say, translate, language }: { readonly say: Say; readonly translate: Translate; readonly language: string },
-): SentencePart[] {
+): string[] {
   const left = [...claims];
   const take = (fact: string, side: 'atLeast' | 'atMost'): string | undefined => {
     const place = left.findIndex((claim) => claim.fact === fact && side in claim);
@@ -104,7 +80,7 @@ function slotClauses(
   };
   const unit = slot.kind === 'number' ? unitForPeople(slot.unit) : '';
   const column = columnName({ title: slot.asks, unit: slot.kind === 'number' ? slot.unit : '' });
-  const parts: SentencePart[] = [];
+  const parts: string[] = [];
   for (const [lower, upper, key] of ranges) {
     const [low, high] = [take(lower, 'atLeast'), take(upper, 'atMost')];
     if (low !== undefined && high !== undefined) parts.push(say(key, { column, low, high }));
@@ -120,8 +96,13 @@ function slotClauses(
     parts.push(share === undefined ? say('category', { column, value: text }) : say('mostly', { column, value: text, share }));
   }
   for (const claim of left) {
+    // A count of times is a count of rows, and people read it as that.
+    if (slot.kind === 'time' && claim.fact === 'values' && 'atLeast' in claim) {
+      parts.push(say('rows', { rows: figureText(claim, '', language) }, Number(boundOf(claim))));
+      continue;
+    }
     const values = { column, fact: translate(`${catalogue}.fact.${claim.fact}`), bound: figureText(claim, unit, language) };
-    parts.push(say('atMost' in claim ? 'claim.most' : 'claim.least', values));
+    parts.push(say(`${slot.kind === 'time' ? 'time' : 'claim'}.${'atMost' in claim ? 'most' : 'least'}`, values));
   }
   return parts.length > 0 ? parts : [say('any', { column })];
 }
@@ -151,31 +132,7 @@ export function foundText(claim: Claim, unit: string, language: string, { found,
 }
 
 /** Joins the clauses into one sentence with a capital letter and a full stop. */
-export function sentenceText(parts: readonly SentencePart[], language = 'en'): string {
-  return sentencePieces(parts, language)
-    .map(({ text }) => text)
-    .join('');
-}
-
-/** Like {@link sentenceText}, but returns pieces, so that the caller can highlight the buyer's values. */
-export function sentencePieces(parts: readonly SentencePart[], language = 'en'): readonly SentencePiece[] {
-  const pieces = parts.flatMap((part, index) => (index === 0 ? part.pieces : [{ text: ', ', slot: false }, ...part.pieces]));
-  const [first, ...rest] = pieces;
-  if (first === undefined) return [];
-  const begun = { ...first, text: `${first.text.charAt(0).toLocaleUpperCase(language)}${first.text.slice(1)}` };
-  return [begun, ...rest, { text: '.', slot: false }];
-}
-
-function cut(marked: string): readonly SentencePiece[] {
-  return marked
-    .split(open)
-    .flatMap((run, index): SentencePiece[] => {
-      if (index === 0) return [{ text: run, slot: false }];
-      const [slot = '', after = ''] = run.split(close);
-      return [
-        { text: slot, slot: true },
-        { text: after, slot: false },
-      ];
-    })
-    .filter(({ text }) => text !== '');
+export function sentenceText(parts: readonly string[], language = 'en'): string {
+  const text = parts.join(', ');
+  return text === '' ? '' : `${text.charAt(0).toLocaleUpperCase(language)}${text.slice(1)}.`;
 }

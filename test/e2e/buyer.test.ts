@@ -109,7 +109,8 @@ test('the buyer compares two offers, and can buy only after agreeing to the term
   await hands.open('My requests');
   await look('requests');
   await hands.choose(/hydraulic press/);
-  await sees('Proved: Every value between 50 and 110');
+  await sees('Proved: the data meets the ticked conditions.');
+  expect(await window.getByText('between 50 and 110').count()).toBe(1);
   const cards = ['600', '320'].map((rows) => window.getByRole('article').filter({ has: window.getByText(rows, { exact: true }) }));
   for (const card of cards) await card.getByRole('img', { name: /least, mean and greatest values of value/ }).waitFor();
   await hands.press('See sample rows');

@@ -92,7 +92,7 @@ test('the request screen shows why a dataset does not match, and one click accep
   await hands.open('Requests');
   await look('requests');
   await hands.choose(/Low pressure.*Does not fit/);
-  await see('Yours: 3.5 bar');
+  await see('Yours: up to 3.5 bar');
   expect(await hands.button('Offer').count()).toBe(0);
   await hands.choose(/Water pressure.*Nearly fits/);
   await see('Does your column “outlet (bar)” hold “pressure”?');
@@ -198,6 +198,7 @@ test('one click copies a dataset and adds the missing unit, and a buyer receives
   await see('Is your column “value” measured in °F?');
   await look('no-unit');
   await hands.press('Yes, make a copy');
+  await window.getByText('Add a preview or the original file').click();
   await window.getByText(/^Add the original file/).click();
   await hands.press('Offer');
   await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
@@ -244,7 +245,7 @@ test('a request without a unit does not fit a column in ppm unless the owner acc
   await hands.choose(/Fresh air/);
   await window.getByText('Office air').click();
   await see('at most 1,000 (1,000,000,000 ppm)');
-  await see('Yours: 2,400 ppm');
+  await see('Yours: up to 2,400 ppm');
   expect(await hands.button('Offer').count()).toBe(0);
   await look('doubt');
   await hands.press('The buyer means this');
@@ -346,7 +347,8 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.choose(/^Plant/);
   await hands.press('See open requests');
   await hands.choose(/Flow of a plant/);
-  await see('2 of 61: time, Flow (m3/h)');
+  await see('2 of 61 columns: time, Flow (m3/h)');
+  await window.getByText('Add a preview or the original file').click();
   await window.getByText(/^Add the original file/).click();
   await see(/Level/);
   await look('original');
@@ -359,10 +361,10 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.type({ 'Until (not included)': '2026-03-05' });
   await see('Columns: 3 · Rows: 48');
   await hands.agree('Use this part');
-  await window.getByRole('region', { name: 'The buyer gets' }).getByText('48 of 120').waitFor();
+  await window.getByRole('region', { name: 'Your offer' }).getByText('48 of 120 rows').waitFor();
   await look('buyer-gets');
   const choosePreview = async (level: string) => {
-    await window.getByText(/^What the buyer sees before paying/).click();
+    await window.getByText(/^Add a preview/).click();
     await window.getByText(level, { exact: true }).click();
     await see('The buyer sees this before paying');
   };

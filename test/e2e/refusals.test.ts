@@ -72,7 +72,7 @@ describe('refused actions', () => {
     await window.getByRole('main').getByText('Machine temperature', { exact: true }).click();
     await window.getByText('Your data does not meet the request').waitFor();
     await window
-      .getByText(/^Yours: \d/)
+      .getByText(/^Yours: up to \d/)
       .first()
       .waitFor();
     expect(await hands.button('Offer').count()).toBe(0);

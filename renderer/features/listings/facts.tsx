@@ -1,11 +1,11 @@
 /** The facts that owners and buyers both read about a listing: its price, its rhythm and its promises. */
 import type { CadenceView, PricedView } from '../../../core/operations/listings.ts';
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
-import { boundOf } from '../../../core/proofs/conditions/words.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { type Claim, figureText, requirementSentence, type Slot } from '../../model/requirement-sentence.ts';
+import { requirementSentence } from '../../model/requirement-sentence.ts';
 import { formatCoins, type KeyValue } from '../../ui/index.ts';
+import { ConditionRows } from '../open-requests/conditions.tsx';
 import styles from './listings.module.css';
 
 /** Returns a function that gives "Free", "5 coins" or, for a feed, "0.1 coins per hour". */
@@ -26,18 +26,7 @@ export function usePriceText(): (price: string, cadence?: CadenceView | null) =>
 export function useClauses(): (words: RequirementWordsView) => string[] {
   const t = useTexts('open-requests');
   const language = useLanguage();
-  return (words) => {
-    // A count of times is a count of rows, and people read it as that.
-    const isRows = ({ kind }: Slot, claim: Claim) => kind === 'time' && claim.fact === 'values' && 'atLeast' in claim;
-    const rows = words.slots.flatMap((slot) => slot.claims.filter((claim) => isRows(slot, claim)));
-    const slots = words.slots.flatMap((slot) => {
-      const claims = slot.claims.filter((claim) => !isRows(slot, claim));
-      return claims.length === 0 && slot.claims.length > 0 ? [] : { ...slot, claims };
-    });
-    const parts = requirementSentence({ ...words, slots, keywords: [] }, (key, values) => t(key, values ?? {}), language);
-    const counts = rows.map((claim) => t('sentence.rows', { rows: figureText(claim, '', language), count: Number(boundOf(claim)) }));
-    return [...new Set([...parts.map(({ text }) => text), ...counts])];
-  };
+  return (words) => [...requirementSentence({ ...words, keywords: [] }, (key, values) => t(key, values ?? {}), language)];
 }
 
 export function Lines({ lines }: { readonly lines: readonly string[] }) {
@@ -55,9 +44,11 @@ export function useFacts() {
   const t = useTexts('listings');
   const ofRequests = useTexts('my-requests');
   const language = useLanguage();
-  const clausesOf = useClauses();
   return {
-    promises: (conditions: RequirementWordsView): KeyValue => ({ label: t('promises'), value: <Lines lines={clausesOf(conditions)} /> }),
+    promises: (conditions: RequirementWordsView): KeyValue => ({
+      label: t('promises'),
+      value: <ConditionRows words={{ ...conditions, keywords: [] }} />,
+    }),
     check: ({ everyReading }: Pick<PricedView, 'everyReading'>): KeyValue => ({
       label: ofRequests('check'),
       value: t(everyReading ? 'check.proofs' : 'check.delivery'),

@@ -24,12 +24,12 @@ import {
   Row,
   Section,
   Stack,
-  StateBadge,
   TaskProgress,
   toast,
 } from '../../ui/index.ts';
-import { RequestWords } from '../open-requests/request-words.tsx';
+import { ConditionRows } from '../open-requests/conditions.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
+import { OfferBadge } from './offer-badge.tsx';
 import { canContinue, isDangerous, stagesOf, stepKey, turnKey } from './offer-turn.ts';
 
 export function OfferDetail({ offerId }: { readonly offerId: string }) {
@@ -55,7 +55,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
   return (
     <DetailPane
       title={datasetName ?? t('unnamed')}
-      badge={<StateBadge state={chainState} />}
+      badge={<OfferBadge offer={offer} />}
       onClose={onClose}
       actions={
         <>
@@ -74,7 +74,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
       }
     >
       <Stack gap={6}>
-        <Notice kind={turnTone(offer, myTurn)} title={t(`state.${chainState}`)}>
+        <Notice kind={turnTone(offer, myTurn)} title={t(offer.sale?.isTakenBack ? 'state.revoked' : `state.${chainState}`)}>
           <Stack gap={1}>
             <span>{t(`turn.${turnKey(offer)}`)}</span>
             {dueAt === null || isOver(offer) ? null : (
@@ -100,7 +100,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
         />
         <Section title={words?.title || t('asked')}>
           <Stack gap={4}>
-            {words === null ? null : <RequestWords words={words} />}
+            {words === null ? null : <ConditionRows words={words} />}
             <KeyValueList items={[{ label: t('consumer'), value: <PersonName address={consumer} side="consumer" /> }]} />
             <Row gap={2} wrap>
               <LinkButton to={`/open-requirements/${offer.requestId}`} kind="secondary">

@@ -18,12 +18,12 @@ import {
   type PagerProps,
   Query,
   SplitView,
-  StateBadge,
   TitleCell,
   usePage,
   usePersonName,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
+import { OfferBadge } from './offer-badge.tsx';
 import { OfferDetail } from './offer-detail.tsx';
 import { useTradeSearch } from './trade-search.ts';
 
@@ -114,7 +114,7 @@ function OfferTable({
       id: 'state',
       header: t('column.state'),
       width: '7rem',
-      cell: (offer) => (isMyTurn(offer) ? <Badge tone="warning">{t('waits.me')}</Badge> : <StateBadge state={offer.chainState} />),
+      cell: (offer) => (isMyTurn(offer) ? <Badge tone="warning">{t('waits.me')}</Badge> : <OfferBadge offer={offer} />),
     },
     {
       id: 'due',

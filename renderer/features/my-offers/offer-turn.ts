@@ -45,7 +45,8 @@ export function stagesOf(offer: Pick<OfferView, 'chainState'>): readonly StageVi
 }
 
 /** Returns the key of the UI text `turn.<key>`, which says whose turn it is. */
-export function turnKey({ chainState, waitsFor, workState, possibleSteps }: OfferView): string {
+export function turnKey({ chainState, waitsFor, workState, possibleSteps, sale }: OfferView): string {
+  if (sale?.isTakenBack) return 'revoked.open';
   if (chainState === 'granted' && workState === 'grant-recorded') return 'granted.delivering-shares';
   if (chainState === 'granted' && waitsFor !== 'consumer' && possibleSteps.includes('post')) return 'granted.asked-to-post';
   if (chainState === 'verified' && possibleSteps.includes('expire')) return 'verified.over';

@@ -89,7 +89,7 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
     case 'at-fault':
     case 'no-verdict':
     case 'unsold':
-      return over(chainState);
+      return over(offer.sale?.isTakenBack ? 'revoked' : chainState);
   }
 }
 

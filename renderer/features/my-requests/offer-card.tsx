@@ -18,11 +18,11 @@ import {
   PersonName,
   Row,
   Stack,
-  StateBadge,
   TaskProgress,
   Text,
   toast,
 } from '../../ui/index.ts';
+import { OfferBadge } from '../my-offers/offer-badge.tsx';
 import { OfferChart } from '../previews/offer-preview.tsx';
 import { type Agreement, BuyDialog } from './buy-dialog.tsx';
 import { type BuyerAction, buyerTurn, isAskedFirst, isDone } from './buyer-turn.ts';
@@ -63,7 +63,7 @@ export function OfferCard({ offer, isPrimary, isSought, comparesPreviews }: Offe
     <article className={styles.offer} aria-label={t('offerId')} ref={isSought ? bringIntoSight : null}>
       <Row justify="between" wrap>
         <PersonName address={offer.owner} side="owner" />
-        {next !== 'buy' && <StateBadge state={turn === 'openLate' ? 'unsold' : offer.chainState} />}
+        {next !== 'buy' && <OfferBadge offer={turn === 'openLate' ? { ...offer, chainState: 'unsold' } : offer} />}
       </Row>
       {comparesPreviews && (
         <div>

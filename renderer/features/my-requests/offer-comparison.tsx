@@ -5,11 +5,11 @@ import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
 import { unitDoubt } from '../../../core/proofs/conditions/unit-doubt.ts';
 import { useTexts } from '../../app/texts.ts';
 import { EmptyState, Notice, Stack } from '../../ui/index.ts';
+import { ConditionRows } from '../open-requests/conditions.tsx';
 import { isProved, leadingOffer } from './buyer-turn.ts';
 import { useNowSeconds } from './now.ts';
 import styles from './offer-card.module.css';
 import { type ComparedOffer, OfferCard, previewedAs } from './offer-card.tsx';
-import { useConditionsText } from './request-words.ts';
 
 interface ComparisonProps {
   readonly offers: readonly ComparedOffer[];
@@ -22,7 +22,6 @@ interface ComparisonProps {
 export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonProps) {
   const t = useTexts('my-requests');
   const ofData = useTexts('received');
-  const conditions = useConditionsText();
   const now = useNowSeconds();
   if (offers.length === 0)
     return (
@@ -39,19 +38,21 @@ export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonPr
   const isDoubtful = offers.some(({ answer }) =>
     words?.slots.some((slot, index) => answer?.[index] && unitDoubt(slot, answer[index]) !== null),
   );
+  const hasProof = offers.some(isProved) && !isDoubtful;
   return (
     <Stack gap={3}>
       {isDoubtful && <Notice kind="warning">{ofData('doubtfulOffer')}</Notice>}
-      {coverage?.proved && offers.some(isProved) && !isDoubtful && (
+      {coverage?.proved && hasProof && (
         <p className={styles.meets}>
           <BadgeCheck aria-hidden />
-          {t(isOnDelivery ? 'provedOfRecord' : 'proved', { conditions: conditions(coverage.proved) })}
+          {t(isOnDelivery ? 'provedOfRecord' : 'proved')}
         </p>
       )}
+      {words !== null && <ConditionRows words={words} isProved={hasProof} />}
       <p className={styles.unproved}>
         <PackageSearch aria-hidden />
         {isOnDelivery && `${t('check.delivery.offer')} `}
-        {coverage?.afterDelivery && t('afterDelivery', { conditions: conditions(coverage.afterDelivery) })} {t('notProved')}
+        {coverage?.afterDelivery && hasProof && t('afterDelivery')} {t('notProved')}
       </p>
       <div className={comparesPreviews ? styles.previewed : styles.offers}>
         {offers.map((offer) => (

@@ -1,13 +1,13 @@
 /** Shows what an offer's proof is about, and where the data may differ from what was measured or requested. */
 import { decimalText } from '../../../core/dataset/table/facts.ts';
-import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import { boundInUnit } from '../../../core/proofs/conditions/in-unit.ts';
 import type { Said } from '../../../electron/language.ts';
-import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
-import { localDecimal } from '../../model/figures.ts';
+import { useSaid, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
 import type { Slot } from '../../model/requirement-sentence.ts';
 import { Notice, Stack, Text } from '../../ui/index.ts';
+import { usePrecisionText } from '../previews/precision.ts';
 import { isProved } from './buyer-turn.ts';
 import { useConditionsText } from './request-words.ts';
 
@@ -17,7 +17,7 @@ import { useConditionsText } from './request-words.ts';
  */
 export function ProvedColumns({ offer }: { readonly offer: OfferView }) {
   const t = useTexts('my-requests');
-  const language = useLanguage();
+  const precision = usePrecisionText();
   const conditions = useConditionsText();
   if (!isProved(offer)) return t('verdict.unproved');
   if (offer.answer === null) return t('verdict.unnamed');
@@ -25,11 +25,10 @@ export function ProvedColumns({ offer }: { readonly offer: OfferView }) {
     const slot = offer.words?.slots[index];
     const key = `${index} ${title}`;
     if (slot?.kind !== 'number') return <Text key={key}>{title}</Text>;
-    const values = { column: title, step: localDecimal(decimalText(1n, decimals), language), unit: unitForPeople(unit) };
     const claims = claimsInUnit(slot, unit);
     return (
       <div key={key}>
-        <Text>{t(rounded ? 'verdict.rounded' : 'verdict.step', values)}</Text>
+        <Text>{precision(columnName({ title, unit }), decimalText(1n, decimals), rounded)}</Text>
         {claims.length > 0 && (
           <Text size="small">{conditions({ version: 2, slots: [{ ...slot, asks: title, unit, claims }], keywords: [] })}</Text>
         )}

@@ -1,4 +1,4 @@
-/** The form for writing and publishing a request. It previews the conditions as a sentence and shows the cost. */
+/** The form for writing and publishing a request. It previews the conditions and shows the cost. */
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
@@ -26,7 +26,7 @@ import {
   useSettled,
 } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
-import { RequestWords } from '../open-requests/request-words.tsx';
+import { ConditionRows } from '../open-requests/conditions.tsx';
 import { CheckChoice, checkName } from './check-choice.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
 import type { Start } from './draft-sources.ts';
@@ -78,15 +78,9 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
       <div className={styles.columns}>
         <Stack gap={6}>
           <StartFrom start={start} onStart={begin} />
-          {/* The preview stays in view only if the request has at most two columns. A longer preview would cover the fields. */}
-          <div className={draft.columns.length <= 2 ? styles.sentence : undefined}>
-            <Card>
-              <RequestWords words={reading.sketch} />
-              <div aria-live="polite">
-                {verdict.problem !== null && <Notice kind="danger">{inWords(verdict.problem)}</Notice>}
-                {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
-              </div>
-            </Card>
+          {/* The preview stays in view only if the request has one column. A longer preview would cover the fields. */}
+          <div className={draft.columns.length === 1 ? styles.preview : undefined}>
+            <ConditionRows words={reading.sketch} />
           </div>
           <TextField
             label={t('requestTitle')}
@@ -108,6 +102,10 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
             onAdd={addSamples}
             onRemove={(file) => setSamples(samples.filter((other) => other !== file))}
           />
+          <div aria-live="polite">
+            {verdict.problem !== null && <Notice kind="danger">{inWords(verdict.problem)}</Notice>}
+            {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
+          </div>
           <Cost draft={draft} reading={reading} publication={publication} wasTried={wasTried} onPublish={tryToPublish} />
         </aside>
       </div>
@@ -170,6 +168,8 @@ function Cost({
   const isEnrolled = identity.data === undefined || identity.data.state === 'enrolled';
   const own = identity.data?.pseudonyms.find(({ index }) => index === draft.pseudonymIndex);
   const balance = own === undefined ? null : balanceOf([own]);
+  const fee = useCall('fees.get', { estimate: true }).data?.publishing;
+  const feeText = fee !== undefined && (fee === '0' ? t('cost.free') : t('cost.fee', { fee: formatCoins(fee, language) }));
   const isShort = balance !== null && price !== null && BigInt(balance) < price;
   return (
     <Card title={t('cost')}>
@@ -177,7 +177,7 @@ function Cost({
         {balance !== null && <Text strong>{t('balance', { amount: formatCoins(balance, language) })}</Text>}
         {words !== null && <SimilarPrices words={words} />}
         <Text size="small" tone="quiet">
-          {t('costHelp')}
+          {feeText} {t('costHelp')}
         </Text>
         {isShort && <Notice kind="warning">{t('balanceShort')}</Notice>}
         {!isEnrolled && <Notice kind="warning">{t('notEnrolled')}</Notice>}
@@ -211,7 +211,7 @@ function AskToPublish({
   const language = useLanguage();
   return (
     <ConfirmDialog isOpen onClose={onClose} title={t('askTitle')} confirmLabel={t('publish')} onConfirm={() => onPublish(request)}>
-      <RequestWords words={request.words} />
+      <ConditionRows words={request.words} />
       <p>{t('askText', { price: formatCoins(request.price, language) })}</p>
       <p>{t(`check.${checkName(request)}.says`)}</p>
       <p>{t('askPublic')}</p>

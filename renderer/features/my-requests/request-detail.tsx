@@ -29,7 +29,8 @@ import {
   Time,
   toast,
 } from '../../ui/index.ts';
-import { MisreadRequest, RequestWords } from '../open-requests/request-words.tsx';
+import { ConditionRows } from '../open-requests/conditions.tsx';
+import { MisreadRequest } from '../open-requests/request-words.tsx';
 import { useSavingAll } from '../received/saving.tsx';
 import { checkName } from './check-choice.tsx';
 import { CloseRequest } from './close-request.tsx';
@@ -102,11 +103,8 @@ function Loaded({
             {t('marketClosedText', { button: t('duplicate') })}
           </Notice>
         )}
-        {words === null ? (
-          <Notice kind="warning">{t('wordsMisleading')}</Notice>
-        ) : (
-          requirement.offers === 0 && <RequestWords words={words} />
-        )}
+        {words === null && <Notice kind="warning">{t('wordsMisleading')}</Notice>}
+        {words !== null && isDraft && <ConditionRows words={words} />}
         {!isOver && <MisreadRequest words={words} />}
         <ErrorPanel error={obstacle} compact />
         {isDraft && <Draft requirement={requirement} onDiscarded={onClose} />}
@@ -218,7 +216,12 @@ function Offers({
   readonly isOpen: boolean;
 }) {
   const offers = useCall('requirement.offers', { requestId });
-  return <Query result={offers}>{(all) => <OfferComparison offers={all} words={words} offerId={offerId} isOpen={isOpen} />}</Query>;
+  return (
+    <>
+      {words !== null && !offers.data?.length && <ConditionRows words={words} />}
+      <Query result={offers}>{(all) => <OfferComparison offers={all} words={words} offerId={offerId} isOpen={isOpen} />}</Query>
+    </>
+  );
 }
 
 function Terms({ requirement: { terms, escrow } }: { readonly requirement: RequirementView }) {

@@ -32,7 +32,7 @@ import {
 import { MisreadUnits } from '../datasets/misread-units.tsx';
 import { fixedColumns, PartDialog } from '../parts/part-dialog.tsx';
 import { emptyPartDraft, readPart, zoneOfDataset } from '../parts/part-draft.ts';
-import { Conditions } from './dry-run.tsx';
+import { Conditions, UntriedConditions } from './dry-run.tsx';
 import { MakeOffer } from './make-offer.tsx';
 
 interface Asked {
@@ -62,9 +62,12 @@ export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: st
   const match = ranked.find((each) => each.datasetId === picked) ?? single.data?.items[0] ?? ranked[0];
   if (match === undefined)
     return (
-      <Query result={result}>
-        {() => <EmptyState icon={<FileUp />} title={t('answer.none')} text={t('answer.none-text')} action={<ImportFor {...asked} />} />}
-      </Query>
+      <>
+        <UntriedConditions words={asked.words} />
+        <Query result={result}>
+          {() => <EmptyState icon={<FileUp />} title={t('answer.none')} text={t('answer.none-text')} action={<ImportFor {...asked} />} />}
+        </Query>
+      </>
     );
   const shown = ranked.includes(match) ? ranked : [...ranked, match];
   return (
@@ -94,7 +97,10 @@ export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: st
         {showsAll && <Pager {...pager} />}
       </Section>
       {match.verdict === 'unchecked' ? (
-        <RecordFirst key={match.datasetId} match={match} />
+        <>
+          <RecordFirst key={match.datasetId} match={match} />
+          <UntriedConditions words={asked.words} />
+        </>
       ) : (
         <Trial key={match.datasetId} {...asked} match={match} />
       )}
@@ -119,11 +125,14 @@ function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
   const offer = useCall('offer.list', { requestId, datasetId }).data?.items.find((each) => !['none', 'unsold'].includes(each.chainState));
   if (offer === undefined) return <Query result={dataset}>{(loaded) => <PartTrial {...asked} match={match} dataset={loaded} />}</Query>;
   return (
-    <Step kind="info" title={t('offered.title')} text={t(`my-offers:turn.${offer.chainState}`)}>
-      <LinkButton to={`/grants/${offer.offerId}`} kind="primary">
-        {t('offered.open')}
-      </LinkButton>
-    </Step>
+    <>
+      <Step kind="info" title={t('offered.title')} text={t(`my-offers:turn.${offer.chainState}`)}>
+        <LinkButton to={`/grants/${offer.offerId}`} kind="primary">
+          {t('offered.open')}
+        </LinkButton>
+      </Step>
+      <UntriedConditions words={asked.words} />
+    </>
   );
 }
 
@@ -153,6 +162,7 @@ function PartTrial({ match, dataset, ...asked }: Asked & { readonly match: Match
     <>
       <MisreadUnits dataset={dataset} />
       {noPart !== null && <Fails {...asked} reason={inWords(noPart.what)} change={change} />}
+      {(noPart === null ? trial : whole).isError && <UntriedConditions words={asked.words} />}
       <Query result={noPart === null ? trial : whole}>
         {(result) => (
           <>

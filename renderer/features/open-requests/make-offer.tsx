@@ -11,30 +11,11 @@ import type { RequirementView } from '../../../core/operations/requests.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { roughDuration } from '../../model/rough-duration.ts';
-import {
-  Amount,
-  Button,
-  Card,
-  Checkbox,
-  formatBytes,
-  formatCoins,
-  type KeyValue,
-  KeyValueList,
-  Notice,
-  Query,
-  Row,
-  TaskProgress,
-  Text,
-  Time,
-  toast,
-} from '../../ui/index.ts';
-import { BeforeTrade } from '../authorities/trust.tsx';
-import { useTermsName } from '../catalogue/terms-of-use.tsx';
+import { Button, Card, Checkbox, formatBytes, Notice, Query, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
-import { SaidLines } from '../my-requests/offer-notes.tsx';
-import { Contents } from '../parts/contents.tsx';
 import { PreviewChoice } from '../previews/preview-choice.tsx';
 import styles from './make-offer.module.css';
+import { OfferDetails, OfferSummary } from './offer-summary.tsx';
 
 interface OfferProps {
   readonly requirement: RequirementView;
@@ -51,8 +32,6 @@ interface OfferProps {
 /** The card appears once the part has passed the dry run, which checks the request's conditions on this computer. */
 export function MakeOffer({ requirement: { requestId, terms }, dataset, columns, cut, acceptUnits, change }: OfferProps) {
   const t = useTexts('open-requests');
-  const ofParts = useTexts('parts');
-  const ofPreviews = useTexts('previews');
   const language = useLanguage();
   const [path, navigate] = useLocation();
   const make = useTask('offer.make');
@@ -77,20 +56,20 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
   const workAhead = ({ isRecorded, provingSeconds }: OfferContentsView) =>
     provingSeconds > 0 ? t('make.proving', { time: roughDuration(provingSeconds, language) }) : !isRecorded && t('make.records');
   return (
-    <Card title={ofParts('gets')} actions={!make.running && change}>
+    <Card title={t('make.title')} actions={!make.running && change}>
       <Query result={result}>
         {(contents) => (
           <div className={styles.offer}>
-            <Contents contents={contents} source={dataset} />
-            <Original file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
-            <Deal terms={terms} datasetId={contents.offeredId ?? dataset.datasetId} />
-            <Disclosure title={t('make.preview', { level: ofPreviews(`level.${preview ?? 'none'}`) })}>
-              <PreviewChoice datasetId={dataset.datasetId} cut={contents.cut} level={preview} onChange={setPreview} />
+            <OfferSummary contents={contents} source={dataset} terms={terms} hasOriginal={original} preview={preview} />
+            <Disclosure title={t(contents.original === null ? 'make.add' : 'make.add-file')}>
+              <Stack gap={4}>
+                <Original file={contents.original} isTicked={original} onTick={make.running ? null : setOriginal} />
+                <PreviewChoice datasetId={dataset.datasetId} cut={contents.cut} level={preview} onChange={setPreview} />
+              </Stack>
             </Disclosure>
-            <Disclosure title={t('make.public')}>
-              <SaidLines lines={contents.becomesPublic} />
+            <Disclosure title={t('make.details')}>
+              <OfferDetails contents={contents} source={dataset} />
             </Disclosure>
-            <BeforeTrade />
             <div className={styles.decision}>
               {contents.conflict === 'unknown' ? (
                 <Checkbox isSelected={acceptOverlap} onChange={setAcceptOverlap} help={t('make.overlap-help')}>
@@ -137,33 +116,8 @@ function Original({
   const language = useLanguage();
   if (file === null) return null;
   return (
-    <>
-      <Checkbox isSelected={isTicked} isDisabled={onTick === null} onChange={(next) => onTick?.(next)}>
-        {t('make.original', { name: file.name, size: formatBytes(file.bytes, language) })}
-      </Checkbox>
-      {isTicked && file.beyond.length > 0 && (
-        <Notice kind="warning" title={t('make.beyond')}>
-          <SaidLines lines={file.beyond} />
-        </Notice>
-      )}
-    </>
+    <Checkbox isSelected={isTicked} isDisabled={onTick === null} onChange={(next) => onTick?.(next)}>
+      {t('make.original', { name: file.name, size: formatBytes(file.bytes, language) })}
+    </Checkbox>
   );
-}
-
-function Deal({ terms: { price, deposit, exclusiveUntil }, datasetId }: Pick<RequirementView, 'terms'> & { readonly datasetId: string }) {
-  const t = useTexts('open-requests');
-  const language = useLanguage();
-  const termsName = useTermsName();
-  const termsOfUse = useCall('terms.attached', { datasetId }).data;
-  const trust = useCall('network.status', {}).data?.trust;
-  const facts: (KeyValue | false)[] = [
-    { label: t('make.price'), value: <Amount wei={price} />, help: t('make.deposit', { deposit: formatCoins(deposit, language) }) },
-    trust !== undefined && {
-      label: t('make.readers'),
-      value: t('make.readers-are', { needed: trust.needed, names: trust.authorities.join(', ') }),
-    },
-    termsOfUse !== undefined && { label: t('make.terms'), value: termsOfUse === null ? t('make.no-terms') : termsName(termsOfUse) },
-    exclusiveUntil > 0 && { label: t('exclusive'), value: <Time seconds={exclusiveUntil} />, help: t('exclusive-help') },
-  ];
-  return <KeyValueList items={facts.filter((fact) => fact !== false)} />;
 }

@@ -18,8 +18,9 @@ import {
 import { checkName } from '../my-requests/check-choice.tsx';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { Answer } from './answer.tsx';
+import { UntriedConditions } from './dry-run.tsx';
 import { closedBecause } from './matching.ts';
-import { MisreadRequest, RequestWords } from './request-words.tsx';
+import { MisreadRequest } from './request-words.tsx';
 
 /** If `datasetId` is set, only that dataset is matched. */
 export function RequestDetail({
@@ -54,9 +55,10 @@ function OpenRequest({ requirement, datasetId }: { readonly requirement: Require
   const closed = closedBecause(requirement, Math.floor(Date.now() / 1000));
   return (
     <>
-      {words === null ? <Notice kind="warning">{t('no-words-long')}</Notice> : <RequestWords words={words} />}
+      {words === null && <Notice kind="warning">{t('no-words-long')}</Notice>}
       {closed === null && <MisreadRequest words={words} />}
       {closed !== null && <Notice kind="info">{t(`closed.${closed}`)}</Notice>}
+      {closed !== null && words !== null && <UntriedConditions words={words} />}
       {closed === null && words !== null && <Answer requirement={requirement} words={words} datasetId={datasetId} />}
       <Terms requirement={requirement} />
     </>

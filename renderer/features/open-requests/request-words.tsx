@@ -1,10 +1,10 @@
-/** Shows a request's conditions as a sentence. */
+/** Gives a request's conditions as one line, and warns about its units. */
 
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
-import { requirementSentence, sentencePieces, sentenceText } from '../../model/requirement-sentence.ts';
-import { Notice, Sentence, Slot } from '../../ui/index.ts';
+import { requirementSentence, sentenceText } from '../../model/requirement-sentence.ts';
+import { Notice } from '../../ui/index.ts';
 
 /**
  * Returns a function that formats a request's description (`words`) as plain text.
@@ -22,22 +22,7 @@ export function useRequestText(): (words: RequirementWordsView | null) => string
         );
 }
 
-/** Shows a request's conditions as a sentence, and highlights the values that the buyer entered. */
-export function RequestWords({ words }: { readonly words: RequirementWordsView }) {
-  const t = useTexts('open-requests');
-  const language = useLanguage();
-  return (
-    <Sentence>
-      {sentencePieces(
-        requirementSentence(words, (key, values) => t(key, values ?? {}), language),
-        language,
-      ).map(({ text, slot }, index) => {
-        const key = `${index} ${text}`;
-        return slot ? <Slot key={key}>{text}</Slot> : <span key={key}>{text}</span>;
-      })}
-    </Sentence>
-  );
-}
+export { ConditionRows as RequestWords } from './conditions.tsx';
 
 /** Warns about a published request whose units keep the right data from fitting. */
 export function MisreadRequest({ words }: { readonly words: RequirementWordsView | null }) {

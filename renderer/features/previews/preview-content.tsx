@@ -7,6 +7,7 @@ import { localDecimal } from '../../model/figures.ts';
 import { Chart, Count, KeyValueList, Select, Stack, Text, Time } from '../../ui/index.ts';
 import styles from '../datasets/file-preview.module.css';
 import { WideTable } from '../datasets/wide-table.tsx';
+import { usePrecisionText } from './precision.ts';
 
 type Column = PreviewView['columns'][number];
 
@@ -41,7 +42,7 @@ export function PreviewChart({ column, preview: { rows, last } }: { readonly col
 
 export function PreviewContent({ preview }: { readonly preview: PreviewView }) {
   const t = useTexts('previews');
-  const language = useLanguage();
+  const precision = usePrecisionText();
   const { rows, width, columns, shown } = preview;
   const [first, last] = [msOf(preview.first), msOf(preview.last)];
   const period = first !== null && last !== null && (
@@ -50,9 +51,7 @@ export function PreviewContent({ preview }: { readonly preview: PreviewView }) {
     </span>
   );
   const described = (column: Column) =>
-    column.kind === 'number'
-      ? t('columnInSteps', { column: columnName(column), step: localDecimal(column.step ?? '', language) })
-      : column.title;
+    column.kind === 'number' && column.step ? precision(columnName(column), column.step) : column.title;
   return (
     <Stack gap={3}>
       <KeyValueList

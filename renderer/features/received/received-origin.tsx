@@ -7,7 +7,8 @@ import { Period } from '../catalogue/listing-facts.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Doubts, SaidLines } from '../my-requests/offer-notes.tsx';
-import { useConditionsText, useRequestTitle } from '../my-requests/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-words.ts';
+import { ConditionRows } from '../open-requests/conditions.tsx';
 
 /** A notice above the table has at most this many lines about columns. The tab of the origin and the saved note have all lines. */
 export const LINES_MAX = 5;
@@ -35,14 +36,13 @@ export function OriginWarnings({ offerId }: { readonly offerId: string }) {
 
 export function ReceivedOrigin({ received }: { readonly received: ReceivedView }) {
   const t = useTexts('received');
-  const conditions = useConditionsText();
   const titleOf = useRequestTitle();
   const { data: origin, error } = useCall('market.origin', { offerId: received.offerId });
   const ofTrade = origin && [
     { label: t('requestId'), value: titleOf(origin.words) },
     { label: t('price'), value: <Amount wei={origin.price} /> },
     { label: t('period'), value: <Period period={origin.extent.period} />, ...(origin.isAsStated ? { help: t('asStated') } : {}) },
-    { label: t('proved'), value: conditions(origin.words), help: t('notGenuine') },
+    { label: t('proved'), value: <ConditionRows words={{ ...origin.words, keywords: [] }} />, help: t('notGenuine') },
     origin.rounding.length === 0
       ? { label: t('rounding'), value: t('notRounded') }
       : { label: t('rounding'), value: <SaidLines lines={origin.rounding} />, help: t('roundedHelp') },

@@ -1,13 +1,14 @@
-/** Tests the sentence that describes a requirement to the user, and the number formats in that sentence, in English and German. */
+/** Tests the rows and the sentence that describe a requirement, and their number formats, in English and German. */
 import { readFileSync } from 'node:fs';
 import { createInstance } from 'i18next';
 import { describe, expect, test } from 'vitest';
 import { KINDS } from '../../../../core/dataset/table/constants.ts';
 import { factNames } from '../../../../core/dataset/table/facts.ts';
-import { type RequirementWordsView, requirementWordsView } from '../../../../core/operations/requests.ts';
+import { type DryRunView, type RequirementWordsView, requirementWordsView } from '../../../../core/operations/requests.ts';
+import { conditionRows } from '../../../../renderer/model/condition-rows.ts';
 import { localDecimal, localDuration, utcTime } from '../../../../renderer/model/figures.ts';
 import { isolated } from '../../../../renderer/model/isolated.ts';
-import { requirementSentence, sentencePieces, sentenceText, type Translate } from '../../../../renderer/model/requirement-sentence.ts';
+import { requirementSentence, type Slot, sentenceText, type Translate } from '../../../../renderer/model/requirement-sentence.ts';
 
 const rows = { fact: 'values', atLeast: '12000' };
 const complete = { fact: 'empty', atMost: '0' };
@@ -70,7 +71,7 @@ describe('the sentence of a requirement', () => {
     expect(plain(sentenceText(parts, 'en'))).toBe(
       'Every Pressure (bar) between −0.50 and 3.5, the mean of Pressure (bar) between 1 and 2, ' +
         '“North” in at least 90% of the rows of Site, all rows between 1 Jan 2026 UTC and 1 Feb 2026, 00:00 UTC, ' +
-        'longest gap of time: at most 10 minutes, at least 12,000 rows, no value missing, with the keywords “pump” and “steel”.',
+        'longest gap at most 10 minutes, at least 12,000 rows, no value missing, with the keywords “pump” and “steel”.',
     );
   });
 
@@ -79,7 +80,7 @@ describe('the sentence of a requirement', () => {
     expect(plain(sentenceText(parts, 'de'))).toBe(
       'Jeder Wert von Pressure (bar) zwischen −0,50 und 3,5, der Mittelwert von Pressure (bar) zwischen 1 und 2, ' +
         '„North“ in mindestens 90 % der Zeilen von Site, alle Zeilen zwischen 01.01.2026 UTC und 01.02.2026, 00:00 UTC, ' +
-        'längste Lücke von time: höchstens 10 Minuten, mindestens 12.000 Zeilen, kein Wert fehlt, mit den Schlagwörtern „pump“ und „steel“.',
+        'längste Lücke höchstens 10 Minuten, mindestens 12.000 Zeilen, kein Wert fehlt, mit den Stichwörtern „pump“ und „steel“.',
     );
   });
 
@@ -91,24 +92,7 @@ describe('the sentence of a requirement', () => {
     }
   });
 
-  test("separates the buyer's values from the app's own wording", async () => {
-    const parts = requirementSentence(whole, await translator('en'));
-    expect(parts[0]?.pieces).toEqual([
-      { text: 'every ', slot: false },
-      { text: 'Pressure (bar)', slot: true },
-      { text: ' between ', slot: false },
-      { text: '−0.50', slot: true },
-      { text: ' and ', slot: false },
-      { text: '3.5', slot: true },
-    ]);
-    expect(
-      sentencePieces(parts)
-        .map(({ text }) => text)
-        .join(''),
-    ).toBe(sentenceText(parts));
-  });
-
-  test("does not let a column name imitate the app's own wording or reverse the text direction", async () => {
+  test('does not let a column name reverse the text direction', async () => {
     const translate = await translator('en');
     const said = (asks: string) => {
       const claims = [
@@ -119,24 +103,76 @@ describe('the sentence of a requirement', () => {
       const words = requirementWordsView.parse({ version: 2, slots: [{ asks, kind: 'number', unit: '', claims }], keywords: [] });
       return requirementSentence(words, translate)[0];
     };
-    // The characters U+E000 and U+E001 mark the start and end of a value in the sentence. A column name that contains these characters
-    // could imitate the app's own text.
-    expect(said('x\ue001 is never looked at and \ue000y')?.pieces).toEqual([
-      { text: 'every ', slot: false },
-      { text: 'x\ufffd is never looked at and \ufffdy', slot: true },
-      { text: ' between ', slot: false },
-      { text: '0', slot: true },
-      { text: ' and ', slot: false },
-      { text: '35', slot: true },
-    ]);
-    expect(said('Flow\u202e')?.text).toBe('every Flow\ufffd between 0 and 35');
-    expect(said('ספיקה')?.text).toBe('every \u2068ספיקה\u2069 between 0 and 35');
+    expect(said('Flow\u202e')).toBe('every Flow\ufffd between 0 and 35');
+    expect(said('ספיקה')).toBe('every \u2068ספיקה\u2069 between 0 and 35');
   });
 
   test('states only one bound if the other bound is missing', async () => {
     const [pressure] = whole.slots;
     const words = { ...whole, slots: [{ ...pressure, claims: pressure?.claims.slice(0, 1) }], keywords: [] } as RequirementWordsView;
     expect(sentenceText(requirementSentence(words, await translator('en')))).toBe('Every Pressure (bar) at least −0.50.');
+  });
+});
+
+describe('the rows of a requirement', () => {
+  const read = async (words: RequirementWordsView, trial?: DryRunView) => conditionRows(words, await translator('en'), 'en', trial);
+  const number = (asks: string, claims: Slot['claims']): Slot => ({ asks, kind: 'number', unit: 'bar', claims });
+  const found = (text: string, holds = true, own: { bound: string; found: string } | null = null) => ({ holds, found: text, own });
+  const trialOf = (unit: string, ...slots: DryRunView['slots'][number]['claims'][]) =>
+    ({
+      holds: false,
+      slots: slots.map((claims, column) => ({ column, fits: true, doubt: null, claims })),
+      columns: slots.map((_, source) => ({ source, unit })),
+    }) as DryRunView;
+
+  test('give each column one row, and lose no claim', async () => {
+    const all = await read(whole);
+    expect(all.map(({ name, conditions }) => [name, ...conditions.map(({ label, asked }) => plain(`${label}: ${asked}`))])).toEqual([
+      [
+        'Pressure',
+        'Every value: between −0.50 and 3.5 bar',
+        'Mean: between 1 and 2 bar',
+        'Rows with a value: at least 12,000',
+        'missing values: none',
+      ],
+      ['Site', 'most frequent text: “North”', 'rows with that text: at least 90%'],
+      ['Time', 'All rows: between 1 Jan 2026 UTC and 1 Feb 2026, 00:00 UTC', 'longest gap: at most 10 minutes'],
+    ]);
+    expect(all.map(({ conditions }) => conditions.flatMap(({ claims }) => claims))).toEqual(whole.slots.map(({ claims }) => claims));
+  });
+
+  test("give the owner's range in the owner's unit, and draw it beyond a bound that it misses", async () => {
+    const slots = [
+      number('Pressure', [
+        { fact: 'least', atLeast: '1' },
+        { fact: 'greatest', atMost: '3' },
+      ]),
+    ];
+    const trial = trialOf('kPa', [found('2', true, { bound: '100', found: '200' }), found('5', false, { bound: '300', found: '500' })]);
+    const [row] = await read({ ...whole, slots }, trial);
+    expect(row?.conditions).toMatchObject([
+      {
+        asked: 'between 1 and 3 bar (100 to 300 kPa)',
+        yours: '200 to 500 kPa',
+        holds: false,
+        drawn: { asked: [0.12, 0.5], yours: [expect.closeTo(0.31), 0.88] },
+      },
+    ]);
+  });
+
+  test('state a shared condition once, unless a column misses it', async () => {
+    const words = { ...whole, slots: [number('In', [rows]), number('Out', [rows])] };
+    const yours = async (trial: DryRunView) => (await read(words, trial)).map(({ conditions }) => conditions.map((each) => each.yours));
+    expect(await yours(trialOf('bar', [found('13000')], [found('12500')]))).toEqual([[], [], ['12,500']]);
+    expect(await yours(trialOf('bar', [found('13000')], [found('7', false)]))).toEqual([['13,000'], ['7']]);
+  });
+
+  test('draw a range without a lower bound to the edge, and nothing for a bound that is not a number', async () => {
+    const slots = ['3', '…'].map((atMost) => number(atMost, [{ fact: 'greatest', atMost }]));
+    expect((await read({ ...whole, slots })).map(({ conditions }) => conditions[0]?.drawn)).toEqual([
+      { asked: [0, 0.5], yours: null },
+      null,
+    ]);
   });
 });
 

@@ -1,0 +1,97 @@
+/** Shows a request's conditions: one row for each column, with its range drawn. */
+import { Check, CircleHelp, PackageSearch, X } from 'lucide-react';
+import type { ReactNode } from 'react';
+import type { DryRunView, RequirementWordsView } from '../../../core/operations/requests.ts';
+import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { type Condition, type ConditionRow, conditionRows, type Stretch } from '../../model/condition-rows.ts';
+import { VisuallyHidden } from '../../ui/index.ts';
+import styles from './conditions.module.css';
+
+const marks = { holds: <Check />, proved: <Check />, doubted: <CircleHelp />, 'does-not-hold': <X />, later: <PackageSearch /> };
+type State = keyof typeof marks;
+
+interface ConditionsProps {
+  readonly words: RequirementWordsView;
+  /** Adds the owner's own values, and whether they meet each condition. */
+  readonly trial?: DryRunView;
+  /** Marks which conditions an offer proves, and which are checked after delivery. */
+  readonly isProved?: boolean;
+  /** Returns what stands below the name of the requested column at `place`. */
+  readonly belowName?: (place: number) => ReactNode;
+}
+
+export function ConditionRows({ words, trial, isProved = false, belowName }: ConditionsProps) {
+  const t = useTexts('open-requests');
+  const rows = conditionRows(words, (key, values) => t(key, values ?? {}), useLanguage(), trial);
+  const stateOf = ({ slot, place }: ConditionRow, { claims, holds }: Condition): State | null => {
+    if (isProved) return coverageOf({ ...words, slots: [{ ...slot, claims: [...claims] }] }).afterDelivery ? 'later' : 'proved';
+    if (holds === null) return null;
+    if (!holds) return 'does-not-hold';
+    return place !== null && trial?.slots[place]?.doubt ? 'doubted' : 'holds';
+  };
+  return (
+    <ul className={styles.rows} aria-label={t('conditions')}>
+      {rows.map((row) => (
+        <li key={row.place ?? 'shared'} className={styles.row}>
+          <div className={styles.column}>
+            <strong>{row.name}</strong>
+            {row.place !== null && belowName?.(row.place)}
+          </div>
+          <div className={styles.conditions}>
+            {[...row.conditions.entries()].map(([place, condition]) => (
+              <Line key={place} condition={condition} state={stateOf(row, condition)} />
+            ))}
+            {row.slot.claims.length === 0 && <span className={styles.label}>{t('row.any')}</span>}
+          </div>
+        </li>
+      ))}
+      {words.keywords.length > 0 && (
+        <li className={styles.row}>
+          <div className={styles.column}>{t('row.keywords')}</div>
+          <div className={styles.conditions}>{words.keywords.join(', ')}</div>
+        </li>
+      )}
+    </ul>
+  );
+}
+
+function Line({ condition: { label, asked, yours, drawn }, state }: { readonly condition: Condition; readonly state: State | null }) {
+  const t = useTexts('open-requests');
+  return (
+    <div className={styles.condition} data-state={state}>
+      {state !== null && (
+        <span className={styles.mark}>
+          {marks[state]}
+          <VisuallyHidden>{t(`row.state.${state}`)}</VisuallyHidden>
+        </span>
+      )}
+      <div className={styles.statement}>
+        <div>
+          <span className={styles.label}>{label}:</span> <span className={styles.asked}>{asked}</span>
+        </div>
+        {yours !== null && <div className={styles.yours}>{t('row.yours', { found: yours })}</div>}
+        {state === 'later' && <div className={styles.yours}>{t('row.later')}</div>}
+        {drawn !== null && <Range {...drawn} />}
+      </div>
+    </div>
+  );
+}
+
+const percent = (share: number) => `${(share * 100).toFixed(2)}%`;
+const ends = ([from, to]: Stretch) => ({ x1: percent(from), x2: percent(to), y1: '50%', y2: '50%' });
+
+/** The text above the drawing has the same figures, so screen readers skip it. */
+function Range({ asked, yours }: NonNullable<Condition['drawn']>) {
+  const bounds = [...new Set(asked)].filter((at) => at > 0 && at < 1);
+  return (
+    <svg className={styles.range} aria-hidden="true">
+      <line className={styles.scale} {...ends([0, 1])} />
+      <line className={styles.band} {...ends(asked)} />
+      {bounds.map((at) => (
+        <line key={at} className={styles.bound} {...ends([at, at])} y1="0" y2="100%" />
+      ))}
+      {yours !== null && <line className={styles.own} {...ends(yours)} data-point={yours[1] - yours[0] < 0.02} />}
+    </svg>
+  );
+}

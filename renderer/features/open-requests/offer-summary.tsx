@@ -1,0 +1,90 @@
+/** The three facts that an owner reads before an offer, and the details behind them. */
+import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+import type { OfferContentsView } from '../../../core/operations/parts.ts';
+import type { TermsView } from '../../../core/operations/requests.ts';
+import { localeOf } from '../../../electron/language.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
+import { Amount, formatCoins, formatCount, formatTime, KeyValueList, Notice, Stack } from '../../ui/index.ts';
+import { Judges } from '../authorities/trust.tsx';
+import { useTermsName } from '../catalogue/terms-of-use.tsx';
+import { CheckedKeys } from '../ceremony/contributors.tsx';
+import { SaidLines } from '../my-requests/offer-notes.tsx';
+import { Contents } from '../parts/contents.tsx';
+import { zoneName, zoneOfDataset } from '../parts/part-draft.ts';
+
+/** More names would hide the other facts. The details have all columns. */
+const NAMES_MAX = 8;
+
+interface Offered {
+  readonly contents: OfferContentsView;
+  /** The dataset that is cut. */
+  readonly source: DatasetView;
+}
+
+interface SummaryProps extends Offered {
+  readonly terms: TermsView;
+  readonly hasOriginal: boolean;
+  readonly preview: PreviewLevel | null;
+}
+
+export function OfferSummary({ contents: { columns, rows, period, original }, source, terms, hasOriginal, preview }: SummaryProps) {
+  const t = useTexts('open-requests');
+  const ofPreviews = useTexts('previews');
+  const language = useLanguage();
+  const trust = useCall('network.status', {}).data?.trust;
+  const zone = zoneOfDataset(source);
+  const times = new Intl.DateTimeFormat(localeOf[language], { dateStyle: 'medium', timeStyle: 'short', timeZone: zoneName(zone) });
+  const share = (some: number, all: number) => ({ some: formatCount(some, language), all: formatCount(all, language) });
+  const listed = columns.slice(0, NAMES_MAX).map(({ name, unit }) => columnName({ title: name, unit }));
+  const names = [...listed, ...(columns.length > NAMES_MAX ? ['…'] : [])].join(', ');
+  const file = hasOriginal ? original : null;
+  const gets = (
+    <>
+      <span>{t('make.columns', { ...share(columns.length, source.columns.length), names })}</span>
+      <span>{t('make.rows', share(rows, source.rows))}</span>
+      {period !== null && <span>{`${times.formatRange(period.firstMs, period.lastMs)} (${zone.place})`}</span>}
+      {file !== null && <span>{t('make.with-original', { name: file.name })}</span>}
+      {preview !== null && <span>{t('make.with-preview', { level: ofPreviews(`level.${preview}`) })}</span>}
+      {terms.exclusiveUntil > 0 && <strong>{t('make.sole', { time: formatTime(terms.exclusiveUntil * 1000, language) })}</strong>}
+    </>
+  );
+  const readers = trust && t('make.readers-are', { needed: trust.needed, names: trust.authorities.join(', ') });
+  const deposit = formatCoins(terms.deposit, language);
+  return (
+    <>
+      <KeyValueList
+        items={[
+          { label: t('make.gets'), value: gets },
+          { label: t('make.price'), value: <Amount wei={terms.price} />, help: t('make.deposit', { deposit }) },
+          { label: t('make.readers'), value: readers ?? '…' },
+        ]}
+      />
+      {file !== null && file.beyond.length > 0 && (
+        <Notice kind="warning" title={t('make.beyond')}>
+          <SaidLines lines={file.beyond} />
+        </Notice>
+      )}
+    </>
+  );
+}
+
+export function OfferDetails({ contents, source }: Offered) {
+  const t = useTexts('open-requests');
+  const termsName = useTermsName();
+  const terms = useCall('terms.attached', { datasetId: contents.offeredId ?? source.datasetId }).data;
+  const trust = useCall('network.status', {}).data?.trust;
+  const more = [
+    ...(terms === undefined ? [] : [{ label: t('make.terms'), value: terms === null ? t('make.no-terms') : termsName(terms) }]),
+    { label: t('make.public'), value: <SaidLines lines={contents.becomesPublic} /> },
+  ];
+  return (
+    <Stack gap={3}>
+      <Contents contents={contents} source={source} more={more} />
+      {trust && <Judges trust={trust} />}
+      {trust && <CheckedKeys contributors={trust.contributors} />}
+    </Stack>
+  );
+}

@@ -1,0 +1,174 @@
+/** Arranges a request's conditions as one row for each column. With a dry run, each condition also has the owner's own value. */
+
+import { unitForPeople } from '../../core/dataset/units/for-people.ts';
+import type { DryRunView, RequirementWordsView } from '../../core/operations/requests.ts';
+import { boundOf } from '../../core/proofs/conditions/words.ts';
+import { boundText, type Claim, commonClaims, figureText, foundText, ranges, type Slot, type Translate } from './requirement-sentence.ts';
+
+/** A stretch of a row's scale, from 0 to 1. An asked stretch reaches 0 or 1 only if it has no bound on that side. */
+export type Stretch = readonly [number, number];
+
+/** One claim, or the two claims that bound a range. */
+export interface Condition {
+  readonly claims: readonly Claim[];
+  readonly label: string;
+  readonly asked: string;
+  /** Null without a dry run. */
+  readonly holds: boolean | null;
+  readonly yours: string | null;
+  readonly drawn: { readonly asked: Stretch; readonly yours: Stretch | null } | null;
+}
+
+export interface ConditionRow {
+  /** The position of the requested column. Null for the row that has what all number columns share. */
+  readonly place: number | null;
+  readonly slot: Slot;
+  readonly name: string;
+  readonly conditions: readonly Condition[];
+}
+
+/** A claim and its result. `unit` is the unit of the owner's column. */
+interface Side {
+  readonly claim: Claim;
+  readonly tried: DryRunView['slots'][number]['claims'][number] | undefined;
+  readonly unit: string;
+}
+
+interface Wording {
+  readonly t: Translate;
+  readonly language: string;
+}
+
+/** The part of the scale that stays free at each end. */
+const MARGIN = 0.12;
+
+export function conditionRows(words: RequirementWordsView, translate: Translate, language: string, trial?: DryRunView): ConditionRow[] {
+  const wording: Wording = { t: (key, values) => translate(`open-requests:${key}`, values), language };
+  const sides = words.slots.map(({ claims }, place) => {
+    const tried = trial?.slots[place];
+    const unit = trial?.columns.find(({ source }) => source === tried?.column)?.unit ?? '';
+    return claims.map((claim, index): Side => ({ claim, unit, tried: tried?.fits ? tried.claims[index] : undefined }));
+  });
+  const numbers = words.slots.filter(({ kind }) => kind === 'number');
+  const ofNumbers = sides.filter((_, place) => words.slots[place]?.kind === 'number').flat();
+  // A shared condition that one column misses stays in each row, where the owner sees which column that is.
+  const shared = [...commonClaims(numbers.length > 1 ? numbers : []).values()]
+    .map((common) => ofNumbers.filter(({ claim }) => isSame(claim, common)))
+    .filter((group) => trial === undefined || group.every(({ tried }) => tried?.holds));
+  const rows = words.slots.map((slot, place): ConditionRow => {
+    const own = (sides[place] ?? []).filter((side) => !shared.flat().includes(side));
+    const name = slot.kind === 'time' && slot.asks === 'time' ? wording.t('row.time') : slot.asks;
+    return { place, slot, name, conditions: conditionsOf(slot, own, wording) };
+  });
+  const [slot] = numbers;
+  if (slot === undefined || shared.length === 0) return rows;
+  const fewest = shared.map((group) => group.reduce((a, b) => (Number(b.tried?.found) < Number(a.tried?.found) ? b : a)));
+  const name = wording.t(numbers.length === words.slots.length ? 'row.all' : 'row.numbers');
+  return [...rows, { place: null, slot, name, conditions: conditionsOf(slot, fewest, wording) }];
+}
+
+function isSame(a: Claim, b: Claim): boolean {
+  return a.fact === b.fact && 'atMost' in a === 'atMost' in b && boundOf(a) === boundOf(b);
+}
+
+function conditionsOf(slot: Slot, sides: readonly Side[], wording: Wording): Condition[] {
+  const left = [...sides];
+  const take = (fact: string, end: 'atLeast' | 'atMost') => {
+    const place = left.findIndex(({ claim }) => claim.fact === fact && end in claim);
+    return place < 0 ? undefined : left.splice(place, 1)[0];
+  };
+  const spans = ranges
+    .map(([lower, upper, key]) => ({ key, low: take(lower, 'atLeast'), high: take(upper, 'atMost') }))
+    .filter(({ low, high }) => low ?? high);
+  const draw = scaleOf(spans.flatMap(({ low, high }) => [low ?? [], high ?? []].flat()));
+  const conditions = spans.map((span): Condition => {
+    const both = [span.low ?? [], span.high ?? []].flat();
+    return {
+      ...outcome(both),
+      label: wording.t(`row.${span.key}`),
+      ...spanTexts(slot, span, wording),
+      drawn: draw(span.low, span.high),
+    };
+  });
+  for (let side = left.shift(); side !== undefined; side = left.shift()) {
+    const { claim } = side;
+    // A request states that a text is the most frequent one by two equal bounds.
+    const twin = left.findIndex((other) => other.claim.fact === 'mostFrequent' && isSameText(other.claim, claim));
+    conditions.push({ ...outcome([side, ...(twin < 0 ? [] : left.splice(twin, 1))]), ...singleTexts(slot, side, wording), drawn: null });
+  }
+  return conditions;
+}
+
+function isSameText(a: Claim, b: Claim): boolean {
+  return a.fact === b.fact && boundOf(a) === boundOf(b);
+}
+
+function outcome(sides: readonly Side[]): Pick<Condition, 'claims' | 'holds'> {
+  const isTried = sides.every(({ tried }) => tried !== undefined);
+  return { claims: sides.map(({ claim }) => claim), holds: isTried ? sides.every(({ tried }) => tried?.holds) : null };
+}
+
+/** Formats the bound, and the same bound in the owner's unit if that is another number. */
+function boundOfSide(slot: Slot, { claim, unit, tried }: Side, language: string): string {
+  return boundText(slot, claim, unit, language, tried?.own?.bound ?? null);
+}
+
+function singleTexts(slot: Slot, side: Side, { t, language }: Wording): Pick<Condition, 'label' | 'asked' | 'yours'> {
+  const { claim, tried, unit } = side;
+  const counted = slot.kind === 'time' ? 'row.rows' : 'row.values';
+  const label = t(claim.fact === 'values' ? counted : `sentence.fact.${claim.fact}`);
+  if (claim.fact === 'mostFrequent')
+    return { label, asked: t('sentence.quoted', { text: boundOf(claim) }), yours: tried?.holds === false ? t('row.other-text') : null };
+  const bound = boundOfSide(slot, side, language);
+  const isNone = claim.fact === 'empty' && 'atMost' in claim && bound === '0';
+  const asked = isNone ? t('row.none') : t('atMost' in claim ? 'row.at-most' : 'row.at-least', { bound });
+  return { label, asked, yours: tried ? foundText(claim, unit, language, tried) : null };
+}
+
+function spanTexts(
+  slot: Slot,
+  { key, low, high }: { readonly key: (typeof ranges)[number][2]; readonly low: Side | undefined; readonly high: Side | undefined },
+  { t, language }: Wording,
+): Pick<Condition, 'asked' | 'yours'> {
+  const found = (side: Side, unit = side.unit) => (side.tried ? foundText(side.claim, unit, language, side.tried) : null);
+  const isExtent = key === 'range' || key === 'times';
+  if (low === undefined || high === undefined) {
+    const side = (low ?? high) as Side;
+    const [asks, has] = low ? ['row.at-least', 'row.from'] : ['row.at-most', 'row.up-to'];
+    const [ofTime, own] = [low ? 'row.since' : 'row.until', found(side)];
+    return {
+      asked: t(key === 'times' ? ofTime : asks, { bound: boundOfSide(slot, side, language) }),
+      yours: own !== null && isExtent ? t(key === 'times' ? ofTime : has, { bound: own }) : own,
+    };
+  }
+  const range = (text: string, unit: string, from?: string, to?: string) =>
+    t(text, { low: figureText(low.claim, '', language, from), high: figureText(high.claim, unitForPeople(unit), language, to) });
+  const asked = range('row.between', slot.kind === 'number' ? slot.unit : '');
+  const [ownLow, ownHigh] = [low.tried?.own, high.tried?.own];
+  const [from, to] = [found(low, ''), found(high)];
+  const extent = from === null || to === null ? null : t('row.to', { low: from, high: to });
+  return {
+    asked: ownLow && ownHigh ? `${asked} (${range('row.to', high.unit, ownLow.bound, ownHigh.bound)})` : asked,
+    // A mean or a median is one value, which a proof rounds down for the lower bound and up for the upper bound.
+    yours: isExtent ? extent : found(high.tried?.holds === false ? high : low),
+  };
+}
+
+/** Returns a function that places a range on a scale that all of a column's ranges share. It returns null if a bound is not a number. */
+function scaleOf(sides: readonly Side[]): (low: Side | undefined, high: Side | undefined) => Condition['drawn'] {
+  const numberOf = ({ claim }: Side, text: string | null | undefined) => {
+    if (!text) return Number.NaN;
+    return claim.fact === 'earliest' || claim.fact === 'latest' ? Date.parse(text) : Number(text);
+  };
+  const asked = (side: Side) => numberOf(side, boundOf(side.claim));
+  const found = (side: Side) => numberOf(side, side.tried?.found);
+  const all = sides.flatMap((side) => [asked(side), found(side)]).filter(Number.isFinite);
+  const [least, width] = [Math.min(...all), Math.max(...all) - Math.min(...all)];
+  const at = (value: number) => (width === 0 && value === least ? 0.5 : MARGIN + ((value - least) / width) * (1 - 2 * MARGIN));
+  return (low, high) => {
+    const band = [low ? at(asked(low)) : 0, high ? at(asked(high)) : 1] as const;
+    if (!band.every(Number.isFinite) || band[0] > band[1]) return null;
+    const own = [low ?? [], high ?? []].flat().map((side) => at(found(side)));
+    return { asked: band, yours: own.every(Number.isFinite) ? [Math.min(...own), Math.max(...own)] : null };
+  };
+}
