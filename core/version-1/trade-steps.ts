@@ -68,7 +68,7 @@ function readableError(error: unknown, step: TradeStep, offer: MarketOffer): unk
         ? say`The other side still has time until ${due}.`
         : say`The offer is ${stateWords[offer.state]}, so "${step}" is not possible.`,
       consequence: 'Nothing was sent. The offer and your money are unchanged.',
-      remedy: early ? 'Repeat the step after that time.' : 'Open the offer and look under Activity for the next step.',
+      remedy: early ? 'Repeat the step after that time.' : 'See the history and the next step with: vouchsafe activity OFFER.',
     },
     { data: { step, state: offer.state, reason }, cause: error },
   );

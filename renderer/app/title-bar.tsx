@@ -31,7 +31,7 @@ export function TitleBar({ onPalette, onTasks, tasksOpen }: TitleBarProps) {
       <AriaButton className={styles.paletteButton ?? ''} onPress={onPalette}>
         <Search />
         <span>{t('palette.open')}</span>
-        <kbd className={styles.kbd}>{platform === 'darwin' ? '⌘K' : 'Ctrl K'}</kbd>
+        <kbd className={styles.kbd}>{platform === 'darwin' ? '⌘K' : t('palette.shortcut')}</kbd>
       </AriaButton>
       <div className={styles.titleBarEnd}>
         {profile !== null && <NetworkState />}

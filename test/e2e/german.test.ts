@@ -36,7 +36,7 @@ test('an invalid link shows a German error', async () => {
   const boxes = await readMessageBoxes(running.app);
   expect(await startBare(running.userData, { words: ['vouchsafe://wallet/1'] }).ended).toBe(0);
   const [said] = await until('a box', boxes, (texts) => texts.length > 0, 30_000);
-  expect(said).toMatch(/^Den geöffneten Link kennt Vouchsafe nicht\.\n.*es wurde nichts geändert\. Bitten Sie den Absender/);
+  expect(said).toMatch(/^Vouchsafe erkennt diesen Link nicht\.\n.*es wurde nichts geändert\. Bitten Sie den Absender/);
 });
 
 test('the passphrase window shows its question and its errors in German', async () => {
@@ -50,7 +50,7 @@ test('the passphrase window shows its question and its errors in German', async 
     await page.getByRole('button', { name: 'Diese Passphrase verwenden' }).click();
   };
   await fill('sieben7');
-  await page.getByRole('alert').filter({ hasText: 'Die Passphrase hat 7 Zeichen; mindestens 8 sind nötig.' }).waitFor();
+  await page.getByRole('alert').filter({ hasText: 'Die Passphrase hat 7 Zeichen. Mindestens 8 sind nötig.' }).waitFor();
   await answered(page, () => fill('acht genügen'));
 });
 
@@ -86,7 +86,7 @@ test('errors and notices are German', async () => {
   );
   // Check only the last notification, because Ada may have been notified of the request earlier.
   expect(notices.slice(-1)).toEqual([
-    'Ein Angebot ist angekommen: Die Daten erfüllen Ihre Anfrage: Der Nachweis wurde geprüft. Sie können sie kaufen.',
+    'Ein Angebot ist eingegangen: Die Daten erfüllen Ihre Anfrage: Der Nachweis wurde geprüft. Sie können sie kaufen.',
   ]);
 
   await shell.followNotice();

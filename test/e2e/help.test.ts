@@ -49,7 +49,7 @@ test('the Help menu opens the manual on the first screen, with its pictures and 
   await leave();
 });
 
-test('Ctrl K finds a section by its title, by its text, and by the German title of its page', async () => {
+test('Ctrl+K finds a section by its title, by its text, and by the German title of its page', async () => {
   const { window } = running;
   await trySample(window);
   await handsAt(window).press('Help');

@@ -70,6 +70,7 @@ function Person({ person }: { readonly person: PersonView }) {
   const t = useTexts('people');
   const who = usePersonName()(person.address, onlyRole(person));
   const [isNaming, setNaming] = useState(false);
+  const action = person.name === null ? 'giveName' : 'changeName';
   return (
     <li className={styles.person}>
       <Identicon value={person.address} size={32} />
@@ -79,11 +80,7 @@ function Person({ person }: { readonly person: PersonView }) {
         ) : (
           <div className={styles.name}>
             <span className={person.name === null ? styles.unnamed : styles.named}>{person.mine ? (person.name ?? t('me')) : who}</span>
-            <IconButton
-              label={t(person.name === null ? 'giveName' : 'changeName', { who })}
-              icon={<Pencil />}
-              onPress={() => setNaming(true)}
-            />
+            <IconButton label={t(person.mine ? `own.${action}` : action, { who })} icon={<Pencil />} onPress={() => setNaming(true)} />
           </div>
         )}
         <Copyable text={person.address} label={t('address')}>
@@ -128,7 +125,7 @@ function Naming({ person, onDone }: { readonly person: PersonView; readonly onDo
       }}
     >
       <TextField
-        label={t('nameOf', { who })}
+        label={t(person.mine ? 'own.nameOf' : 'nameOf', { who })}
         hideLabel
         value={typed}
         onChange={setTyped}
