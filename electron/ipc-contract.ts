@@ -33,10 +33,13 @@ import {
   topicName,
   wei,
 } from '../core/operations/shapes.ts';
+import { monthText, owedWei, settledMonthView, settlementView } from '../core/operations/statements.ts';
 import { subscriptionView } from '../core/operations/subscriptions.ts';
 import { type OperationName, operations } from '../core/operations/table.ts';
 import { seriesView, statisticsView, tablePlace, tableView } from '../core/operations/tables.ts';
-import { monthPattern, noteLengthMax } from '../core/sharing/settlement.ts';
+import { backupRhythm, daySpans, quotaSettings, scheduleView } from '../core/operations/unattended.ts';
+import { currencyCode, moneyText, rateChange, ratesSchema } from '../core/sharing/rates.ts';
+import { noteLengthMax } from '../core/sharing/settlement.ts';
 import {
   applicationView,
   appView,
@@ -52,13 +55,11 @@ import {
   logLineView,
   misbehaviourView,
   networkFileView,
-  owedWei,
   paceView,
   proposalView,
   proxyStorageView,
   serviceView,
   settingsView,
-  settlementLineView,
   statementView,
   validatorsView,
 } from './views.ts';
@@ -146,7 +147,6 @@ const sourceUrl = line(4096).regex(/^(?!file:)[a-z][a-z.]+:\/\//i);
 const ownFeedChoice = feedChoice.omit({ pseudonymIndex: true });
 /** Where a subscription's deliveries go: a folder with a Delta table, or one growing CSV file. */
 const deliveredInto = z.enum(['table', 'csv']);
-const settledMonth = z.string().regex(monthPattern);
 const blockRef = z.strictObject({ networkId: localId, number: z.int().min(0) });
 
 /** The channels of the main window. */
@@ -170,8 +170,12 @@ export const contract = {
   'lock.lock': call('main', nothing, done),
   /** Opens the secret window if a passphrase is needed. */
   'lock.unlock': call('main', nothing, appView),
+  /** Says what can replace a forgotten passphrase or a lost keychain. */
+  'lock.ways': call('main', nothing, z.strictObject({ phrase: z.boolean(), backup: z.boolean(), startOver: z.boolean() })),
+  /** Asks for a recovery phrase, or for a backup and its passphrase. Then asks for a new passphrase, and unlocks. */
+  'lock.recover': call('main', z.strictObject({ from: z.enum(['phrase', 'backup']) }), appView),
   /**
-   * Starts over with an empty installation. This is allowed only if the system's keychain cannot decrypt the key to the app's data.
+   * Starts over with an empty installation. This is allowed only if `lock.ways` says so.
    * The old installation file is renamed, and `keptAs` is its new name.
    */
   'lock.startOver': call('main', nothing, z.strictObject({ keptAs: z.string().max(4096) })),
@@ -194,6 +198,10 @@ export const contract = {
     }),
     z.strictObject({ profileId: localId }),
   ),
+  /** Restores a profile from its recovery phrase. The network supplies the name, the contact and the roles. */
+  'profile.restore': task('main', z.strictObject({ file: token }), z.strictObject({ profileId: localId })),
+  /** Puts aside the active profile's ended delegate. The next source or subscription creates a new one. */
+  'profile.replaceDelegate': call('main', nothing, done),
   'profile.switch': call('main', z.strictObject({ profileId: localId }), appView),
   'profile.rename': call('main', z.strictObject({ profileId: localId, name }), appView),
   'profile.showPhrase': call('main', nothing, done),
@@ -317,6 +325,9 @@ export const contract = {
     'network.dismissWarning',
     'network.checkKeys',
     'network.keysProgress',
+    'statement.rates',
+    'statement.list',
+    'statement.get',
     'fees.get',
     'fees.setLimit',
     'ceremony.get',
@@ -466,6 +477,21 @@ export const contract = {
   'ownNetwork.remove': task('main', networkRef, done, false),
   /** Saves the whole network to one file. The network keeps running. */
   'ownNetwork.saveBackup': task('main', networkRef, z.strictObject({ saved: z.boolean(), bytes: z.int() })),
+  'ownNetwork.schedule': call('main', networkRef, scheduleView.nullable()),
+  /** A new schedule asks for a folder and a passphrase. `saved` is false if the user cancels. */
+  'ownNetwork.setSchedule': call(
+    'main',
+    backupRhythm.extend({ networkId: localId, newFolder: z.boolean() }),
+    z.strictObject({ saved: z.boolean() }),
+  ),
+  'ownNetwork.endSchedule': call('main', networkRef, done),
+  'ownNetwork.lastDay': call('main', networkRef, z.strictObject({ nowMs: z.int(), spans: daySpans })),
+  /** `nodes` are the numbers of storage nodes on this computer. */
+  'ownNetwork.setQuotas': call(
+    'operator',
+    z.strictObject({ networkId: localId, nodes: z.array(z.int().min(1).max(99)).min(1).max(99), quotas: quotaSettings }),
+    done,
+  ),
   'ownNetwork.saveFile': call('main', networkRef, z.strictObject({ path: z.string().max(4096).nullable() })),
   'ownNetwork.blocks': call(
     'operator',
@@ -504,18 +530,28 @@ export const contract = {
   ),
   'ownNetwork.fund': task('operator', z.strictObject({ networkId: localId, address, amount: wei }), done, false),
   'ownNetwork.file': call('main', networkRef, networkFileView),
-  'ownNetwork.settlement': call(
+  'ownNetwork.settlement': call('operator', networkRef, z.array(settledMonthView)),
+  /** Returns a month with every trade, for all members or for one. */
+  'ownNetwork.statement': call(
     'operator',
-    networkRef,
-    z.array(z.strictObject({ month: settledMonth, isOver: z.boolean(), lines: z.array(settlementLineView) })),
+    networkRef.extend({ month: monthText, applicationId: applicationIdText.exactOptional() }),
+    settlementView,
   ),
+  'ownNetwork.rates': call('operator', networkRef, ratesSchema.nullable()),
+  'ownNetwork.changeRate': call('operator', networkRef.extend({ change: rateChange }), done),
   /** Records a payment that was made outside the app. If `outside` is null, removes that record. */
   'ownNetwork.markPaid': call(
     'operator',
     networkRef.extend({
-      month: settledMonth,
+      month: monthText,
       applicationId: applicationIdText,
-      outside: z.strictObject({ paid: owedWei, note: line(noteLengthMax) }).nullable(),
+      outside: z
+        .strictObject({
+          paid: owedWei,
+          note: line(noteLengthMax),
+          money: z.strictObject({ amount: moneyText, currency: currencyCode }).exactOptional(),
+        })
+        .nullable(),
     }),
     done,
   ),
@@ -643,7 +679,7 @@ export const secretPurpose = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('show-phrase'), phrase: words }),
   z.strictObject({ kind: z.literal('enter-phrase') }),
   z.strictObject({ kind: z.literal('rehearse-phrase') }),
-  z.strictObject({ kind: z.literal('unlock') }),
+  z.strictObject({ kind: z.literal('unlock'), offersRecovery: z.boolean() }),
   z.strictObject({ kind: z.literal('new-passphrase'), reason: z.enum(['no-keychain', 'wanted']) }),
   z.strictObject({ kind: z.literal('backup-passphrase'), fresh: z.boolean() }),
   z.strictObject({ kind: z.literal('machine-password'), user: line(256), address: line(4096) }),

@@ -24,9 +24,11 @@ import { mainAnswers } from './main-answers.ts';
 import { setMenu } from './menu.ts';
 import { readNetworkText } from './network-files.ts';
 import { Networks } from './networks.ts';
+import { showNotice } from './notifications.ts';
 import { userPlaces } from './places.ts';
 import { Profiles } from './profiles.ts';
 import { endWithServices, quitIfConfirmed } from './quit.ts';
+import { Recovery } from './recovery.ts';
 import type { WindowCalls } from './router.ts';
 import { forgetUnfinishedSample } from './sample.ts';
 import { sampleMarket } from './sample-market.ts';
@@ -34,9 +36,11 @@ import { SecretWindow } from './secret-window.ts';
 import { eventsOfServices } from './service-events.ts';
 import { utilityProcesses } from './service-forks.ts';
 import { ServiceLogs } from './service-logs.ts';
+import { askOnce } from './short-lived-service.ts';
 import { Services } from './supervisor.ts';
 import { Tasks } from './tasks.ts';
 import { showTray } from './tray.ts';
+import { watchNetworks } from './unattended.ts';
 import { clearUnfinished } from './unfinished.ts';
 import { watchForUpdates } from './updates.ts';
 import type { WindowFrame } from './window-frame.ts';
@@ -86,6 +90,12 @@ export function startApp(frame: WindowFrame): RunningApp {
   watchForUpdates(() => installation.state.settings.updates, log);
   app.on('activate', () => window.show());
   clearInterruptedWork(parts);
+  const notices = {
+    words,
+    isWanted: () => installation.state.settings.notifications,
+    open: (_: unknown, about: AboutView) => show(about, null),
+  };
+  watchNetworks({ ...parts, notify: (notice) => showNotice(notices, null, notice) });
 
   const activeRoles = () => installation.state.profiles.find(({ id }) => id === installation.state.activeProfile)?.roles ?? null;
   return {
@@ -144,9 +154,9 @@ function openParts(frame: WindowFrame) {
     validators.startWanted();
     void profiles.startVaults().then(() => delegates.startAll());
   };
-  const stopDelegates = () => delegates.stopAll();
-  const endConnections = () => delegates.endConnections();
-  const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked, stopDelegates, endConnections });
+  const recovery = new Recovery({ installation, places, ask, openSpare: (request) => askOnce('unseal', 'openSpare', request) });
+  const ofDelegates = { stopDelegates: () => delegates.stopAll(), endConnections: () => delegates.endConnections() };
+  const lock = newLock({ installation, services, tasks, files, secretWindow, recovery, log, changed, unlocked, ...ofDelegates });
   const key = () => lock.key();
   const networks = new Networks({
     changed: () => window.tell('app.changed', {}),
@@ -163,7 +173,7 @@ function openParts(frame: WindowFrame) {
   const backups = new Backups({ services, installation, networks, profiles, delegates, places, key, ask, askWhereToSave, log });
   return {
     ...{ window, words, tray, show, installation, places, setAside: unreadable, services, logs, log, tasks, files, networkText },
-    ...{ lock, networks, validators, profiles, delegates, backups, dialogs, askSecret: ask },
+    ...{ lock, recovery, networks, validators, profiles, delegates, backups, dialogs, askSecret: ask },
   };
 }
 type Parts = ReturnType<typeof openParts>;
@@ -218,6 +228,7 @@ function newLock(parts: {
   readonly tasks: Tasks;
   readonly files: ChosenFiles;
   readonly secretWindow: SecretWindow;
+  readonly recovery: Recovery;
   log(line: string): void;
   changed(): void;
   unlocked(): void;
@@ -230,6 +241,7 @@ function newLock(parts: {
     system: systemKeychain,
     sealing: passphraseSealing,
     ask: (purpose, accept) => secretWindow.ask(purpose, accept),
+    hasSpare: () => Object.values(parts.recovery.ways()).includes(true),
     unlocked: () => {
       services.resume('LOCKED');
       void proofs.takeBack().then(unlocked);
@@ -247,7 +259,7 @@ function newLock(parts: {
       files.clear();
       tasks.forgetEnded();
     },
-    leaving: () => parts.stopDelegates().then(() => services.stopKinds(['proxy', 'pkg', 'validator'])),
+    leaving: () => parts.stopDelegates().then(() => services.stopKinds(['scheduler', 'proxy', 'pkg', 'validator'])),
     changed,
     wait: (ms) => setTimeout(ms),
   });

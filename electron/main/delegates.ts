@@ -6,6 +6,8 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { renameDurably } from '../../core/adapters/system/atomic-file.ts';
+import { AppError } from '../../core/base/app-error.ts';
 import { takeTurns } from '../../core/base/in-turn.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../core/operations/table.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
@@ -70,6 +72,25 @@ export class Delegates {
   async stop(profile: string): Promise<void> {
     this.#forgetKey(profile);
     await this.#ports.services.stop(delegateId(profile));
+  }
+
+  /**
+   * Puts an ended delegate's home aside, without deleting it. The next source or subscription makes a new delegate.
+   * After a crash between the two changes, the app finds the old home again, and the user repeats the step.
+   * @throws AppError `DELEGATE_NOT_ENDED`
+   */
+  replace(profile: string): Promise<void> {
+    const { installation, profiles, places } = this.#ports;
+    return this.#making(async () => {
+      const { delegate } = installation.profile(profile);
+      if (delegate === null) return;
+      const own = (await this.#ask(await profiles.startVault(profile), 'delegate.list', {})).find(({ address }) => address === delegate);
+      if (own?.state !== 'ended') throw notEnded();
+      installation.updateProfile(profile, { delegate: null });
+      await this.stop(profile);
+      const home = delegateHome(places.profile(profile));
+      if (existsSync(home)) await renameDurably(home, `${home}-ended-${own.number}`);
+    });
   }
 
   /** Ends the connections for browsing machines. They hold passwords, and no window needs them while the app is locked. */
@@ -175,4 +196,12 @@ export class Delegates {
     this.#keys.get(profile)?.fill(0);
     this.#keys.delete(profile);
   }
+}
+
+function notEnded(): AppError {
+  return new AppError('DELEGATE_NOT_ENDED', {
+    what: 'The feeds and subscriptions on this computer have not ended yet.',
+    consequence: 'Nothing was changed.',
+    remedy: 'End them for good in Settings, and wait until their coins have returned.',
+  });
 }

@@ -21,9 +21,11 @@ import {
 import type { Acceptance } from './secret-window.ts';
 
 export interface LockPorts {
-  readonly system: () => SystemKeychain;
+  readonly system: () => Promise<SystemKeychain>;
   readonly sealing: PassphraseSealing;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
+  /** Whether a recovery phrase or a backup can open the key (recovery.ts). */
+  hasSpare(): boolean;
   /** Called once the key is available. */
   unlocked(): void;
   /** Closes the secret window without an answer. */
@@ -73,7 +75,7 @@ export class Lock {
   begin(withPassphrase: boolean): Promise<void> {
     return this.#inTurn(async () => {
       if (this.state !== 'first-start') return;
-      const system = this.#ports.system();
+      const system = await this.#ports.system();
       const mode = modeFor(system, withPassphrase);
       const key = createSealingKey();
       const passphrase = mode === 'keychain' ? null : await this.#newPassphrase(mode === 'passphrase' ? 'no-keychain' : 'wanted');
@@ -86,8 +88,39 @@ export class Lock {
   unlock(): Promise<void> {
     return this.#inTurn(async () => {
       if (this.state !== 'locked') return;
-      this.#unlockWith((await this.#openWithPassphrase()).key);
+      this.#unlockWith((await this.#openWithPassphrase(true)).key);
     });
+  }
+
+  /**
+   * Unlocks with the key that `find` returns, and protects that key with a new passphrase. The key and all data stay the same.
+   * The only change is one atomic write, so after a crash either the old or the new passphrase works.
+   * @throws the error of `find`, or an AbortError if the user cancels
+   */
+  recover(find: () => Promise<Uint8Array>): Promise<void> {
+    return this.#inTurn(async () => {
+      if (this.state !== 'locked') return;
+      const key = await find();
+      try {
+        const system = await this.#ports.system();
+        const mode = modeFor(system, this.#installation.state.keychain.mode !== 'keychain');
+        const passphrase = mode === 'keychain' ? null : await this.#newPassphrase(mode === 'passphrase' ? 'no-keychain' : 'wanted');
+        this.#installation.update({ keychain: await sealKey(system, this.#ports.sealing, mode, key, passphrase) });
+      } catch (error) {
+        key.fill(0);
+        throw error;
+      }
+      this.#unlockWith(key);
+    });
+  }
+
+  /**
+   * Starting over needs no secret, so it is allowed only where nothing else helps: the keychain has lost the key, or the passphrase has
+   * no spare key.
+   */
+  async mayStartOver(): Promise<boolean> {
+    if (this.state !== 'locked') return false;
+    return (this.#installation.state.keychain.mode !== 'keychain' && !this.#ports.hasSpare()) || !(await this.#systemOpens());
   }
 
   /**
@@ -107,13 +140,13 @@ export class Lock {
   }
 
   /**
-   * Starts an empty installation if the system's keychain cannot decrypt the key. Nothing is deleted: the data folders stay, and the old
+   * Starts an empty installation if {@link mayStartOver} allows it. Nothing is deleted: the data folders stay, and the old
    * installation file is renamed. Returns that file's new name.
    * @throws AppError `KEY_NOT_LOST`
    */
   startOver(): Promise<string> {
     return this.#inTurn(async () => {
-      if (this.state !== 'locked' || (await this.#systemOpens())) throw notLost();
+      if (!(await this.mayStartOver())) throw notLost();
       await this.#ports.leaving();
       return this.#installation.beginAnew();
     });
@@ -122,7 +155,7 @@ export class Lock {
   /** Asks for the old passphrase, if any, and for a new one. Returns false if the user cancels. */
   changePassphrase(): Promise<boolean> {
     return this.#inTurn(async () => {
-      const system = this.#ports.system();
+      const system = await this.#ports.system();
       return this.#unlessClosed(async () => {
         const { key } = await this.#openWithPassphrase();
         const mode = modeFor(system, true);
@@ -135,7 +168,7 @@ export class Lock {
   /** Removes the passphrase, so only the system's keychain protects the key. @throws AppError `KEYCHAIN_UNAVAILABLE` */
   removePassphrase(): Promise<boolean> {
     return this.#inTurn(async () => {
-      const system = this.#ports.system();
+      const system = await this.#ports.system();
       if (!system.available)
         throw new AppError('KEYCHAIN_UNAVAILABLE', {
           what: 'This system has no keychain, so Vouchsafe needs a passphrase to protect your key.',
@@ -149,17 +182,19 @@ export class Lock {
     });
   }
 
-  /** Decrypts the stored key. If a passphrase is set, the user must enter it. */
-  async #openWithPassphrase(): Promise<{ readonly key: Uint8Array }> {
+  /** Decrypts the stored key. If a passphrase is set, the user must enter it. @throws AppError `PASSPHRASE_FORGOTTEN` */
+  async #openWithPassphrase(offersRecovery = false): Promise<{ readonly key: Uint8Array }> {
     const record = this.#installation.state.keychain;
     if (record.mode === 'none') throw new TypeError('there is no key yet');
-    const system = this.#ports.system();
+    const system = await this.#ports.system();
     if (record.mode === 'keychain') return { key: await openKey(system, this.#ports.sealing, record, null) };
-    requireSystemOpens(system, record);
+    await requireSystemOpens(system, record);
     let key: Uint8Array | undefined;
     let failure: unknown;
-    const given = await this.#ports.ask({ kind: 'unlock' }, async (text) => {
+    const given = await this.#ports.ask({ kind: 'unlock', offersRecovery }, async (text) => {
       try {
+        // No passphrase is empty. The prompt's button for a forgotten passphrase sends that text.
+        if (offersRecovery && text === '') throw forgotten();
         await this.#ports.wait(tryDelayMs(this.#wrong));
         key = await openKey(system, this.#ports.sealing, record, text);
         this.#wrong = 0;
@@ -181,10 +216,10 @@ export class Lock {
   /** Whether the system's keychain can still decrypt what it encrypted. The passphrase is not checked. */
   async #systemOpens(): Promise<boolean> {
     const record = this.#installation.state.keychain;
-    const system = this.#ports.system();
+    const system = await this.#ports.system();
     try {
       if (record.mode === 'keychain') (await openKey(system, this.#ports.sealing, record, null)).fill(0);
-      else requireSystemOpens(system, record);
+      else await requireSystemOpens(system, record);
       return true;
     } catch (error) {
       if (isAppError(error, 'KEYCHAIN_RESET') || isAppError(error, 'KEYCHAIN_UNAVAILABLE')) return false;
@@ -218,6 +253,14 @@ export class Lock {
     this.#ports.unlocked();
     this.#ports.changed();
   }
+}
+
+function forgotten(): AppError {
+  return new AppError('PASSPHRASE_FORGOTTEN', {
+    what: 'Vouchsafe is locked.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Unlock it with your 24 words or a backup.',
+  });
 }
 
 function notLost(): AppError {

@@ -8,7 +8,9 @@ import { utf8 } from '../../core/base/bytes.ts';
 import { say } from '../../core/base/sentence.ts';
 import { dataEndings } from '../../core/dataset/import/formats/file-names.ts';
 import type { WatchedFolderView } from '../../core/operations/datasets.ts';
+import { statementCsv, statementPage } from '../../core/operations/statement-file.ts';
 import type { SubscriptionView } from '../../core/operations/subscriptions.ts';
+import { endSchedule, scheduleView } from '../../core/services/backup/schedule.ts';
 import type { RequestOf } from '../ipc-contract.ts';
 import { chosenLanguage } from '../language.ts';
 import type { AppView, SettingsView } from '../views.ts';
@@ -20,18 +22,19 @@ import type { Dialogs } from './dialogs.ts';
 import type { ChosenFiles } from './files.ts';
 import type { Installation } from './installation.ts';
 import type { JoinedValidators } from './joined-validators.ts';
-import { systemKeychain } from './keychain.ts';
+import { keychainBackend, systemKeychain } from './keychain.ts';
 import type { Lock } from './lock.ts';
 import { viewOfNetworkFile, viewOfValidatorFile } from './network-files.ts';
 import type { Networks } from './networks.ts';
 import { sampleFile, type UserPlaces } from './places.ts';
 import { type Profiles, proverId } from './profiles.ts';
+import type { Recovery } from './recovery.ts';
 import { trySample } from './sample.ts';
 import type { ServiceLogs } from './service-logs.ts';
 import { setStartAtLogin } from './start-at-login.ts';
-import { statementCsv, statementPage } from './statement.ts';
 import type { Services } from './supervisor.ts';
 import type { Tasks } from './tasks.ts';
+import { lastDayOf } from './unattended.ts';
 import { checkForUpdate, updatesItself } from './updates.ts';
 import type { MainWindow } from './windows.ts';
 
@@ -44,6 +47,7 @@ interface AnsweringParts {
   readonly tasks: Tasks;
   readonly files: ChosenFiles;
   readonly lock: Lock;
+  readonly recovery: Recovery;
   readonly networks: Networks;
   readonly validators: JoinedValidators;
   readonly profiles: Profiles;
@@ -82,6 +86,7 @@ export function mainAnswers(parts: AnsweringParts): MainAnswers {
     ...profileAnswers(parts),
     ...fileAnswers(parts),
     ...networkAnswers(parts),
+    ...unattendedAnswers(parts),
     ...validatorAnswers(parts),
   };
 }
@@ -129,7 +134,7 @@ function appAnswers(parts: AnsweringParts): MainAnswers {
 }
 
 function lockAnswers(parts: AnsweringParts): MainAnswers {
-  const { lock } = parts;
+  const { lock, recovery, dialogs } = parts;
   return {
     'lock.begin': async ({ withPassphrase }) => {
       await lock.begin(withPassphrase);
@@ -143,6 +148,15 @@ function lockAnswers(parts: AnsweringParts): MainAnswers {
       await lock.unlock();
       return viewOf(parts);
     },
+    'lock.ways': async () => ({ ...recovery.ways(), startOver: await lock.mayStartOver() }),
+    'lock.recover': async ({ from }) => {
+      if (from === 'phrase') await lock.recover(() => recovery.byPhrase());
+      else {
+        const [file] = await dialogs.chooseFiles(filtersOf.backup, false);
+        if (file !== undefined) await lock.recover(() => recovery.byBackup(file));
+      }
+      return viewOf(parts);
+    },
     'lock.startOver': async () => ({ keptAs: await lock.startOver() }),
     'lock.changePassphrase': async () => ({ changed: await lock.changePassphrase() }),
     'lock.removePassphrase': async () => ({ changed: await lock.removePassphrase() }),
@@ -153,6 +167,11 @@ function profileAnswers(parts: AnsweringParts): MainAnswers {
   const { installation, services, networks, profiles, places, backups, files } = parts;
   return {
     'profile.create': (request, context) => profiles.create(request, context),
+    'profile.restore': ({ file }, context) => profiles.restore(file, context),
+    'profile.replaceDelegate': async () => {
+      await parts.delegates.replace(profiles.activeId());
+      return {};
+    },
     'profile.switch': async ({ profileId }) => {
       await profiles.switch(profileId);
       return viewOf(parts);
@@ -259,6 +278,19 @@ function networkAnswers(parts: AnsweringParts): MainAnswers {
   };
 }
 
+function unattendedAnswers({ networks, backups, dialogs }: AnsweringParts): MainAnswers {
+  return {
+    'ownNetwork.schedule': ({ networkId }) => scheduleView(networks.homeOf(networkId), Date.now()),
+    'ownNetwork.setSchedule': (request) => backups.schedule(request, () => dialogs.askForFolder()),
+    'ownNetwork.endSchedule': async ({ networkId }) => {
+      await endSchedule(networks.homeOf(networkId));
+      await networks.followSchedule(networkId);
+      return {};
+    },
+    'ownNetwork.lastDay': async ({ networkId }) => ({ spans: await lastDayOf(networks.homeOf(networkId)), nowMs: Date.now() }),
+  };
+}
+
 function validatorAnswers(parts: AnsweringParts): MainAnswers {
   const { validators, dialogs } = parts;
   return {
@@ -287,9 +319,9 @@ function validatorAnswers(parts: AnsweringParts): MainAnswers {
 }
 
 /** Builds the answer to `app.get`. */
-function viewOf({ installation, lock, networks, setAside }: AnsweringParts): AppView {
+async function viewOf({ installation, lock, networks, setAside }: AnsweringParts): Promise<AppView> {
+  const { backend, available } = await systemKeychain();
   const { keychain, profiles: known, activeProfile, settings } = installation.state;
-  const { backend, available } = systemKeychain();
   return {
     version: app.getVersion(),
     platform: process.platform,
@@ -312,7 +344,7 @@ function diagnosticsInput({ installation, services, logs }: AnsweringParts) {
   return {
     versions: { vouchsafe: app.getVersion(), ...(process.versions as Record<string, string>) },
     packaged: app.isPackaged,
-    keychain: { mode: keychain.mode, backend: systemKeychain().backend },
+    keychain: { mode: keychain.mode, backend: keychainBackend() },
     settings,
     services: services.views(),
     profiles: known.length,

@@ -25,6 +25,7 @@ import { whileForgetting, whileMaking } from './unfinished.ts';
 /** A new profile gets 100 coins if this installation runs the profile's network. */
 const welcomeWei = (100n * 10n ** 18n).toString();
 
+const knownAnswer = z.strictObject({ name: z.string(), roles: z.array(roleName) }).nullable();
 const phraseAnswer = z.strictObject({ phrase: z.string() });
 /** A vault's summary of its profile. */
 export const summaryAnswer = z.object({
@@ -74,6 +75,9 @@ export interface NewProfile {
   readonly ownNetwork: string | null;
   readonly phrase: PhraseWay;
 }
+
+/** A profile to restore, whose details the network knows. */
+type KnownProfile = Pick<NewProfile, 'networkFile' | 'ownNetwork'> & { readonly phrase: 'entered' };
 
 export class Profiles {
   readonly #ports: ProfilePorts;
@@ -203,8 +207,15 @@ export class Profiles {
     return { profileId };
   }
 
+  /** Restores a profile from its recovery phrase alone. @throws AppError `MEMBER_UNKNOWN` */
+  async restore(file: string, context: CallContext): Promise<ResponseOf<'profile.restore'>> {
+    const networkFile = await this.#ports.networkText(file);
+    const ownNetwork = await this.#ports.networks.idOfFile(networkFile);
+    return { profileId: await this.make({ networkFile, ownNetwork, phrase: 'entered' }, context) };
+  }
+
   /** Creates a profile, and enrols it at once if that is possible. */
-  async make(profile: NewProfile, { signal, onProgress }: CallContext): Promise<string> {
+  async make(profile: NewProfile | KnownProfile, { signal, onProgress }: CallContext): Promise<string> {
     const { installation, services, places } = this.#ports;
     const tell = (step: string, fraction: number) => {
       signal.throwIfAborted();
@@ -218,20 +229,18 @@ export class Profiles {
       const vault = await this.startVault(id, { networkFile: profile.networkFile, ...(phrase === undefined ? {} : { phrase }) });
       tell('phrase', 0.3);
       if (profile.phrase === 'shown') await this.#showNewPhrase(vault);
-      if (profile.phrase === 'entered') {
-        await this.#enrol(vault, profile, tell);
-        await this.#rebuild(id, scaled({ signal, onProgress }, 0.8, 1));
-      }
+      if (profile.phrase === 'entered') await this.#rebuild(id, scaled({ signal, onProgress }, 0.3, 1));
+      const { name, roles } = profile.phrase === 'entered' ? await this.#resume(vault, profile) : profile;
       const own = installation.state.networks.find((known) => known.id === profile.ownNetwork);
       installation.update({
         profiles: [
           ...installation.state.profiles,
           {
             id,
-            name: profile.name,
+            name,
             networkName: network.name,
             networkId: own?.id ?? null,
-            roles: [...profile.roles],
+            roles: [...roles],
             createdAtMs: Date.now(),
             phraseUnseen: profile.phrase === 'unseen',
             watchesFolder: false,
@@ -248,6 +257,23 @@ export class Profiles {
     const vault = await whileMaking(places.profile(id), makeHome, () => services.stop(vaultId(id)));
     if (profile.phrase !== 'entered') await this.#enrol(vault, profile, tell);
     return id;
+  }
+
+  /** Gives a restored profile its application. What the network knows counts for more than what the user has typed. */
+  async #resume(vault: string, profile: NewProfile | KnownProfile): Promise<Pick<NewProfile, 'name' | 'roles'>> {
+    const { services } = this.#ports;
+    const known = knownAnswer.parse(await services.call(vault, 'resumeApplication', {}));
+    // A profile's name has at most 80 UTF-16 units. The cut must not split a character.
+    const shortened = (name: string) =>
+      name
+        .slice(0, 80)
+        .replace(/\p{Surrogate}$/u, '')
+        .trim();
+    if (known !== null) return { name: 'name' in profile ? profile.name : shortened(known.name), roles: known.roles };
+    if (!('name' in profile)) throw memberUnknown();
+    const { realName, contact, roles } = profile;
+    await services.call(vault, 'identity.apply', { realName, contact, roles });
+    return profile;
   }
 
   /** Rebuilds the profile's history from the network. The profile's vault is stopped meanwhile. Warns the user if items are missing. */
@@ -318,9 +344,8 @@ export class Profiles {
     try {
       tell('apply', 0.45);
       await services.call(vault, 'identity.apply', { realName, contact, roles });
-      // If the network runs elsewhere, its operator must approve the application first. A restored profile needs no enrolment, because its
-      // pseudonyms are already on the chain.
-      if (ownNetwork === null || profile.phrase === 'entered') return;
+      // If the network runs elsewhere, its operator must approve the application first.
+      if (ownNetwork === null) return;
       tell('approve', 0.6);
       const operator = await networks.operatorOf(ownNetwork);
       const { applicationId } = summaryAnswer.parse(await services.call(vault, 'summary', {}));
@@ -391,6 +416,14 @@ function threePlaces(): number[] {
 
 function cancelled(): DOMException {
   return new DOMException('cancelled', 'AbortError');
+}
+
+function memberUnknown(): AppError {
+  return new AppError('MEMBER_UNKNOWN', {
+    what: 'This network has no name and contact for these 24 words.',
+    consequence: 'The profile was not restored.',
+    remedy: 'Check that you chose the file of the right network. If you did, enter your details and restore again.',
+  });
 }
 
 function restoredInPart(): AppError {

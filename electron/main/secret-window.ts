@@ -117,7 +117,7 @@ export class SecretWindow {
 }
 
 function heightFor(kind: SecretPurpose['kind']): number {
-  if (kind === 'unlock') return 380;
+  if (kind === 'unlock') return 420;
   return kind.endsWith('phrase') && !kind.endsWith('passphrase') ? 640 : 500;
 }
 

@@ -1,5 +1,5 @@
 /**
- * A short-lived process that encrypts or decrypts the sealing key with a passphrase. The sealing key protects the app's secrets.
+ * A short-lived process that encrypts or decrypts the sealing key with a passphrase. It also opens the key's spare copies.
  * The process is separate because Argon2id would block the main process for half a second.
  * When this process exits, the memory with its copy of the passphrase is freed.
  */
@@ -15,9 +15,27 @@ const documentSchema = z.strictObject({ version: z.literal(1), key: hexOfLength(
 
 const sealRequest = z.strictObject({ passphrase: z.string(), key: z.instanceof(Uint8Array) });
 const openRequest = z.strictObject({ passphrase: z.string(), sealed: z.instanceof(Uint8Array) });
+const homes = z.array(z.string());
+const spareRequest = z.union([
+  z.strictObject({ homes, phrase: z.string() }),
+  z.strictObject({ homes, file: z.string(), passphrase: z.string() }),
+]);
+
+/** Loads its modules here, because an ordinary unlock must not wait for them. */
+async function openSpare(value: unknown): Promise<Uint8Array | null> {
+  const request = spareRequest.parse(value);
+  const { openSpareKey } = await import('../../core/adapters/home/spare-key.ts');
+  if ('phrase' in request) {
+    const { parsePhrase } = await import('../../core/crypto/key-derivation.ts');
+    return openSpareKey(request.homes, { phrase: parsePhrase(request.phrase) });
+  }
+  const { readBackupManifest } = await import('../../core/services/backup/backup.ts');
+  return openSpareKey(request.homes, { homeKey: fromHex((await readBackupManifest(request.file, request.passphrase)).homeKey) });
+}
 
 runService(async () => ({
   handlers: {
+    openSpare,
     seal: async (value: unknown) => {
       const { passphrase, key } = sealRequest.parse(value);
       requireAcceptablePassphrase(passphrase);

@@ -1,48 +1,87 @@
-/** The lock screen. It shows no user data. If the keychain has lost the key to the user's data, the screen offers to start over. */
-import { useState } from 'react';
-import { CallError, useAction, useCall } from '../api/client.ts';
-import { Button, ConfirmDialog, ErrorPanel, toast } from '../ui/index.ts';
+/** The lock screen. It shows no user data. It asks for the passphrase by itself, and offers a way back in without it. */
+import { useEffect, useRef, useState } from 'react';
+import { errorViewOf, useAction } from '../api/client.ts';
+import { Button, ErrorPanel } from '../ui/index.ts';
 import { Mark } from './mark.tsx';
+import { RecoveryDialog } from './recovery-dialog.tsx';
 import styles from './shell.module.css';
+import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
 
 /** After these errors, unlocking keeps failing until the system keychain is restored. */
 const lost = ['KEYCHAIN_RESET', 'KEYCHAIN_UNAVAILABLE'];
+/** Input after a pause of this length means that the user has come back. */
+const AWAY_MS = 60_000;
 
 export function LockedScreen() {
   const t = useTexts('app');
-  const app = useCall('app.get', {});
+  const { keychain, profiles } = useApp();
   const unlock = useAction('lock.unlock');
-  const over = useAction('lock.startOver');
-  const [isAsking, setAsking] = useState(false);
-  const isLost = unlock.error instanceof CallError && lost.includes(unlock.error.view.code);
-  const startOver = async () => {
-    const { keptAs } = await over.run({});
-    toast({ text: t('locked.over.kept', { path: keptAs }), kind: 'success', stays: true });
+  const [isRecovering, setRecovering] = useState(false);
+  const hasPassphrase = keychain.mode !== 'keychain';
+  const code = unlock.error === null ? '' : errorViewOf(unlock.error).code;
+  const isForgotten = code === 'PASSPHRASE_FORGOTTEN';
+  const isLost = lost.includes(code);
+  const ask = () => {
+    if (!unlock.running) unlock.start({});
+  };
+  useArrival(hasPassphrase && !isLost && !isForgotten && !isRecovering, unlock.running, ask);
+  const closeRecovery = () => {
+    setRecovering(false);
+    if (isForgotten) unlock.reset();
   };
   return (
     <main className={styles.locked}>
       <Mark className={styles.bigMark} />
       <h1 className={styles.lockedTitle}>{t('locked.title')}</h1>
       <p className={styles.lockedText}>
-        {t('locked.text')} {app.data?.profiles.some(({ watchesFolder }) => watchesFolder) === true && t('locked.watched')}
+        {t('locked.text')} {profiles.some(({ watchesFolder }) => watchesFolder) && t('locked.watched')}
       </p>
-      <Button kind="primary" busy={unlock.running} autoFocus onPress={() => unlock.start({})}>
+      <Button kind="primary" busy={unlock.running && !hasPassphrase} autoFocus onPress={ask}>
         {t('locked.unlock')}
       </Button>
+      {hasPassphrase && !isLost && (
+        <Button kind="quiet" onPress={() => setRecovering(true)}>
+          {t('locked.forgot')}
+        </Button>
+      )}
       <div className={styles.lockedError}>
-        <ErrorPanel error={unlock.error} />
+        <ErrorPanel error={isForgotten ? null : unlock.error} />
       </div>
-      {isLost && <Button onPress={() => setAsking(true)}>{t('locked.lost')}</Button>}
-      <ConfirmDialog
-        isOpen={isAsking}
-        onClose={() => setAsking(false)}
-        title={t('locked.over.title')}
-        confirmLabel={t('locked.over.confirm')}
-        onConfirm={startOver}
-      >
-        <p>{t('locked.over.text')}</p>
-      </ConfirmDialog>
+      {isLost && <Button onPress={() => setRecovering(true)}>{t('locked.lost')}</Button>}
+      {(isRecovering || isForgotten) && <RecoveryDialog onClose={closeRecovery} />}
     </main>
   );
+}
+
+/**
+ * Calls `ask` when the user first sees the screen, and each time that the user comes back to it.
+ * A window without the focus never asks, because the prompt would take the keyboard from another program.
+ */
+function useArrival(isWanted: boolean, isAsking: boolean, ask: () => void): void {
+  const seenAtMs = useRef(Number.NEGATIVE_INFINITY);
+  const latest = useRef({ isWanted, ask });
+  useEffect(() => {
+    latest.current = { isWanted, ask };
+  });
+  // A cancelled prompt returns the focus to this window. That must not open the prompt again.
+  useEffect(() => {
+    if (!isAsking) return;
+    seenAtMs.current = Number.POSITIVE_INFINITY;
+    return () => {
+      seenAtMs.current = Date.now();
+    };
+  }, [isAsking]);
+  useEffect(() => {
+    const seen = () => {
+      if (!document.hasFocus() || seenAtMs.current === Number.POSITIVE_INFINITY) return;
+      const wasAway = Date.now() - seenAtMs.current > AWAY_MS;
+      seenAtMs.current = Date.now();
+      if (wasAway && latest.current.isWanted) latest.current.ask();
+    };
+    const listening = new AbortController();
+    for (const event of ['focus', 'pointermove']) window.addEventListener(event, seen, { signal: listening.signal });
+    seen();
+    return () => listening.abort();
+  }, []);
 }

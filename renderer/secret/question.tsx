@@ -17,7 +17,7 @@ export function Question({ purpose }: { readonly purpose: SecretPurpose }) {
     case 'rehearse-phrase':
       return <EnterPhrase area="rehearse" />;
     case 'unlock':
-      return <Unlock area="unlock" />;
+      return <Unlock area="unlock" offersRecovery={purpose.offersRecovery} />;
     case 'new-passphrase':
       return <NewPassphrase area={purpose.reason === 'no-keychain' ? 'passphrase.needed' : 'passphrase.wanted'} />;
     case 'backup-passphrase':

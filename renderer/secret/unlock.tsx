@@ -1,10 +1,11 @@
 /** Asks for the passphrase that unlocks the app or opens a backup. */
 import { useState } from 'react';
 import { useTexts } from '../app/texts.ts';
+import { Button } from '../ui/button.tsx';
 import { TextField } from '../ui/fields.tsx';
 import { Frame, useGiving } from './frame.tsx';
 
-export function Unlock({ area }: { readonly area: 'unlock' | 'backup.open' }) {
+export function Unlock({ area, offersRecovery = false }: { readonly area: 'unlock' | 'backup.open'; readonly offersRecovery?: boolean }) {
   const t = useTexts('secret');
   const [text, setText] = useState('');
   const giving = useGiving();
@@ -28,6 +29,13 @@ export function Unlock({ area }: { readonly area: 'unlock' | 'backup.open' }) {
           giving.clear();
         }}
       />
+      {offersRecovery && (
+        <div>
+          <Button kind="quiet" isDisabled={giving.busy} onPress={() => giving.give('')}>
+            {t('unlock.forgot')}
+          </Button>
+        </div>
+      )}
     </Frame>
   );
 }

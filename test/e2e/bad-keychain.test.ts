@@ -14,6 +14,7 @@ import { lookAt } from './look.ts';
 import { saveTo } from './message-boxes.ts';
 import { trySample } from './sample-trade.ts';
 import { givePassphrase } from './secret-window.ts';
+import { willChoose } from './system-dialogs.ts';
 
 const userData = newFolder();
 const backupFolder = newFolder();
@@ -76,13 +77,19 @@ test('after a keychain reset, the app keeps the unreadable key, and a backup res
   await alertOf(window, 'KEYCHAIN_RESET');
   expect(kept()).toEqual(before);
 
-  await window.getByRole('button', { name: 'Restore from your 24 words or a backup' }).click();
   const question = window.getByRole('dialog');
+  const startOver = async () => {
+    await window.getByRole('button', { name: 'Use your 24 words or a backup' }).click();
+    await question.getByRole('button', { name: 'Enter the words' }).waitFor();
+    await question.getByRole('button', { name: 'Start over…' }).click();
+    await question.getByText('Nothing is deleted').waitFor();
+  };
+  await startOver();
   expect(await question.textContent()).toMatch(/Nothing is deleted/);
   expect(await lookAt(running, 'ask-begin-anew')).toEqual([]);
   await question.getByRole('button', { name: 'Cancel' }).click();
   expect(kept()).toEqual(before);
-  await window.getByRole('button', { name: 'Restore from your 24 words or a backup' }).click();
+  await startOver();
   await question.getByRole('button', { name: 'Start over' }).click();
   await window.getByRole('button', { name: /^Restore/ }).waitFor();
   const [aside, ...more] = setAside();
@@ -111,4 +118,20 @@ test('after a keychain reset, the app keeps the unreadable key, and a backup res
   await running.window.getByRole('button', { name: 'Unlock' }).click();
   await running.window.getByRole('navigation').waitFor();
   expect(kept(aside).state).toEqual(before.state);
+  await running.close();
+});
+
+test('after a keychain reset, a backup opens the data that is on this computer', async () => {
+  const { profiles } = kept().state;
+  expect(resetKeyring()).toBeGreaterThan(0);
+  running = await launch({ userData });
+  const { app, window } = running;
+  await window.getByRole('button', { name: 'Unlock' }).click();
+  await window.getByRole('button', { name: 'Use your 24 words or a backup' }).click();
+  await window.getByText('A backup and its passphrase').click();
+  await willChoose(app, backup);
+  await window.getByRole('button', { name: 'Choose the backup' }).click();
+  await givePassphrase(app, passphrase);
+  await window.getByRole('navigation').waitFor({ timeout: 120_000 });
+  expect(kept().state).toMatchObject({ keychain: { mode: 'keychain' }, profiles });
 });

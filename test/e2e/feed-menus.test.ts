@@ -281,7 +281,7 @@ test('a profile that is restored from its phrase ends the delegate of the lost c
   await ask(window, 'source.add', { name: 'Meter', url: 'influx://127.0.0.1:0' });
   const phrase = await shownPhrase();
   const own = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
-  const profile = { name: 'Restored', realName: 'Carl', contact: 'sample', network: { own }, restore: true };
+  const profile = { name: 'Restored', realName: 'Carl', contact: 'another contact', network: { own }, restore: true };
   await Promise.all([ask(window, 'profile.create', { ...profile, roles: ['consumer'] }), enterPhrase(app, phrase)]);
   await hands.become('Restored');
   await openSettings('Identity and coins');

@@ -12,7 +12,7 @@ import { licences } from '../../core/base/licences.ts';
 import { alertOf } from './alert.ts';
 import { launch, newFolder, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
-import { lookAt } from './look.ts';
+import { lookAt, lookAtSecret } from './look.ts';
 import { answered, choosePassphrase, confirmNewPhrase, enterPhrase, secretPage, typePassphrase } from './secret-page.ts';
 import { importFewRows, record, requireFewRows } from './small-trade.ts';
 import { willChoose, willSaveTo } from './system-dialogs.ts';
@@ -130,7 +130,7 @@ describe('backup and restore', () => {
     window.setDefaultTimeout(120_000);
     await window.getByRole('heading', { name: 'Vouchsafe is locked' }).waitFor();
     await expect(ask(window, 'dataset.list', {})).rejects.toThrow('LOCKED');
-    await window.getByRole('button', { name: 'Unlock' }).click();
+    // The prompt opens without a click.
     const page = await secretPage(app);
     await typePassphrase(page, 'another passphrase');
     await page.getByRole('alert').filter({ hasText: 'This is not the passphrase.' }).waitFor();
@@ -147,6 +147,54 @@ describe('backup and restore', () => {
     await ask(window, 'ownNetwork.saveFile', { networkId: network?.id ?? '' });
   });
 
+  test('the 24 words replace a forgotten passphrase, and other words or a cancelled prompt change nothing', async () => {
+    const { app, window, userData } = first;
+    const stored = () => readFileSync(join(userData, 'installation.json'), 'utf8');
+    await ask(window, 'lock.lock', {});
+    const before = stored();
+    let page = await secretPage(app);
+    await answered(page, () => page.getByRole('button', { name: 'Cancel' }).click());
+    await window.getByRole('button', { name: 'Unlock' }).click();
+    page = await secretPage(app);
+    expect(await lookAtSecret(first, 'secret-forgot', page)).toEqual([]);
+    await answered(page, () => page.getByRole('button', { name: 'Forgot your passphrase?' }).click());
+    await window.getByRole('button', { name: 'Enter the words' }).waitFor();
+    expect(await lookAt(first, 'locked-recovery')).toEqual([]);
+    await expect(ask(window, 'lock.startOver', {})).rejects.toThrow('KEY_NOT_LOST');
+    await window.getByRole('button', { name: 'Enter the words' }).click();
+    page = await secretPage(app);
+    await page.getByRole('textbox').first().focus();
+    await page.keyboard.type(`${'abandon '.repeat(23)}art `);
+    await page.getByRole('button', { name: 'Restore' }).click();
+    await page.getByRole('alert').filter({ hasText: 'belong to no profile on this computer' }).waitFor();
+    await answered(page, () => page.getByRole('button', { name: 'Cancel' }).click());
+    await window.getByRole('button', { name: 'Enter the words' }).click();
+    await enterPhrase(app, phrase);
+    await secretPage(app);
+    expect(await window.getByRole('alert').count(), 'a cancelled prompt is no error').toBe(0);
+    expect(stored(), 'a kill at this point loses nothing').toBe(before);
+    await choosePassphrase(app, 'a second passphrase');
+    await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor();
+    expect((await ask(window, 'dataset.list', {})).items).toMatchObject([{ datasetId, name, fileName: 'few-rows.csv' }]);
+  });
+
+  test('the backup of the network replaces a forgotten passphrase', async () => {
+    const { app, window } = first;
+    await ask(window, 'lock.lock', {});
+    let page = await secretPage(app);
+    await answered(page, () => page.getByRole('button', { name: 'Forgot your passphrase?' }).click());
+    await window.getByText('A backup and its passphrase').click();
+    await willChoose(app, networkBackup);
+    await window.getByRole('button', { name: 'Choose the backup' }).click();
+    page = await secretPage(app);
+    await typePassphrase(page, passphrase);
+    await page.getByRole('alert').filter({ hasText: 'This is not the passphrase.' }).waitFor();
+    await answered(page, () => typePassphrase(page, backupPassphrase));
+    await choosePassphrase(app, 'a third passphrase');
+    await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor();
+    expect((await ask(window, 'app.get', {})).networks).toMatchObject([{ state: 'running' }]);
+  });
+
   test('the recovery phrase restores identity and history, even after a failed attempt', async () => {
     second = await launch();
     const { app, window } = second;
@@ -157,8 +205,6 @@ describe('backup and restore', () => {
     await willChoose(app, networkFile);
     await window.getByRole('button', { name: 'Choose a file' }).click();
     await window.getByRole('button', { name: 'Join this network' }).click();
-    await fillProfile(window, 'Ada again');
-    await window.getByRole('button', { name: 'Restore' }).click();
     // An invalid phrase is refused before a profile is created.
     const page = await secretPage(app);
     await page.getByRole('textbox').first().focus();
@@ -177,8 +223,9 @@ describe('backup and restore', () => {
     await ask(first.window, 'ownNetwork.start', { networkId });
     await window.getByRole('button', { name: 'Restore' }).click();
     await enterPhrase(app, phrase);
-    await window.getByRole('heading', { name: 'Hello, Ada again' }).waitFor({ timeout: PATIENCE_MS });
+    await window.getByRole('heading', { name: 'Hello, Ada Lovelace' }).waitFor({ timeout: PATIENCE_MS });
     await picture(app, 'restored');
+    expect((await ask(window, 'app.get', {})).profiles).toMatchObject([{ roles: ['owner', 'consumer'] }]);
 
     expect(await ask(window, 'identity.get', {})).toMatchObject({ state: 'enrolled', pseudonyms: [{}, {}, {}, {}] });
     expect((await ask(window, 'dataset.list', {})).items).toMatchObject([{ datasetId, state: 'ready', rows: 40 }]);
@@ -214,7 +261,7 @@ describe('backup and restore', () => {
     await restore(damaged, backupPassphrase);
     await refused('BACKUP_DAMAGED');
     await restore(backup, backupPassphrase);
-    await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: PATIENCE_MS });
+    await window.getByRole('heading', { name: 'Hello, Ada', exact: true }).waitFor({ timeout: PATIENCE_MS });
     const { profiles, activeProfile } = await ask(window, 'app.get', {});
     expect(profiles).toHaveLength(2);
     expect(profiles.find(({ id }) => id === activeProfile)).toMatchObject({

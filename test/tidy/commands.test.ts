@@ -8,12 +8,18 @@ import { projectFiles, readProjectFile } from './project.ts';
 
 /** Each command, with the app's channels that do the same or show the same. */
 const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
-  join: ['profile.create'],
+  join: ['profile.create', 'profile.restore'],
   'identity phrase': ['profile.showPhrase'],
   demo: ['profile.trySample'],
   'backup save': ['backup.save', 'ownNetwork.saveBackup'],
+  'backup schedule set': ['ownNetwork.setSchedule'],
+  'backup schedule show': ['ownNetwork.schedule'],
+  'backup schedule stop': ['ownNetwork.endSchedule'],
+  'proxy quota': ['ownNetwork.setQuotas'],
   'backup restore': ['backup.restore'],
-  'network settlement': ['file.saveStatement', 'ownNetwork.settlement', 'ownNetwork.markPaid'],
+  'network settlement': ['file.saveStatement', 'ownNetwork.settlement', 'ownNetwork.statement', 'ownNetwork.markPaid'],
+  'network rate': ['ownNetwork.rates', 'ownNetwork.changeRate', 'statement.rates'],
+  statement: ['statement.list', 'statement.get'],
   'requirement check': ['file.try', 'requirement.check'],
   'network show': ['file.readNetwork', 'ownNetwork.file'],
   'dataset inspect': ['file.inspect'],
@@ -141,7 +147,15 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
 
 /** The channels that need no command, by reason. Names that end in a dot stand for all channels that begin with them. */
 const withoutCommand = {
-  'the installation of the app': ['app.', 'lock.', 'profile.switch', 'profile.rename', 'profile.rehearsePhrase', 'validator.list'],
+  'the installation of the app': [
+    'app.',
+    'lock.',
+    'profile.switch',
+    'profile.rename',
+    'profile.rehearsePhrase',
+    'profile.replaceDelegate',
+    'validator.list',
+  ],
   'a command takes or writes the file itself': [
     'file.choose',
     'file.dropped',
@@ -160,7 +174,14 @@ const withoutCommand = {
     'validator.stop',
     'validator.remove',
   ],
-  'only shows a table, a chart or progress': ['table.', 'source.recent', 'ownNetwork.blocks', 'ownNetwork.pace', 'validator.follow'],
+  'only shows a table, a chart or progress': [
+    'table.',
+    'source.recent',
+    'ownNetwork.blocks',
+    'ownNetwork.pace',
+    'ownNetwork.lastDay',
+    'validator.follow',
+  ],
 };
 
 const sourceOf = (folder: string) =>

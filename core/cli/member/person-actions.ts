@@ -26,7 +26,9 @@ interface ApplicantOptions {
   readonly roles: readonly string[];
 }
 
-interface JoinOptions extends HomeOptions, ApplicantOptions {
+interface JoinOptions extends HomeOptions, Omit<ApplicantOptions, 'name'> {
+  /** Without a name, a restore takes the application that the network knows. */
+  readonly name?: string;
   readonly network: string;
   readonly restore?: boolean;
   readonly phraseFd?: string;
@@ -34,20 +36,31 @@ interface JoinOptions extends HomeOptions, ApplicantOptions {
 
 /** Creates a home and applies for membership. */
 export async function join(options: JoinOptions): Promise<void> {
-  const applicant = applicantOf(options);
+  const applicant = options.name === undefined ? undefined : applicantOf({ ...options, name: options.name });
   const networkFile = await textFile(options.network, say`the network file`);
   const restored = options.restore || options.phraseFd !== undefined;
   const lock = await newLockOf(options, 'New passphrase for this home: ');
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
   const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };
-  const { createParticipant, openUnfinishedParticipant } = await import('../../services/member/home/participant-home.ts');
+  const { createParticipant, openParticipant, openUnfinishedParticipant, withLatestNetwork } = await import(
+    '../../services/member/home/participant-home.ts'
+  );
   const created = (await openUnfinishedParticipant(joining)) ?? (await createParticipant(joining)).participant;
   await created.close();
   addResult({ home: options.home, phrase: restored ? null : created.phrase });
   if (!restored)
     print('Write these 24 words down and keep them secret. They restore everything that is yours:', '', `  ${created.phrase}`, '');
   // Opening the home fetches the latest network file. Companies that have left the network must not receive the application.
-  await withMember(options, (call) => apply(call, applicant, options.home, restored));
+  if (applicant !== undefined) return withMember(options, (call) => apply(call, applicant, options.home, restored));
+  const opened = await openParticipant(joining);
+  const participant = await withLatestNetwork(opened, joining, (error) => tell(error.message));
+  try {
+    if ((await participant.membership.resume()) === undefined)
+      throw argumentInvalid('this network has no name and contact for these words; check the network file, or repeat with --name');
+    printAdmission(await participant.membership.application(), options.home, true);
+  } finally {
+    await participant.close();
+  }
 }
 
 /** Submits the membership application again. This is needed if `join` could not submit it. */
@@ -192,7 +205,10 @@ function applicantOf({ name, contact, roles: names }: ApplicantOptions): Request
 }
 
 async function apply(call: Call, applicant: RequestOf<'identity.apply'>, home: string, restored = false): Promise<void> {
-  const admission = await call('identity.apply', applicant);
+  printAdmission(await call('identity.apply', applicant), home, restored);
+}
+
+function printAdmission(admission: AdmissionView, home: string, restored: boolean): void {
   const { applicationId, state } = admission;
   addResult({ applicationId, state });
   print(`application ${applicationId} is ${state}`);

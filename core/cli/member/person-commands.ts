@@ -9,13 +9,17 @@ export function personCommands(): Command[] {
     .description('join a network with its file: create a home and a recovery phrase, and apply for membership')
     .requiredOption('--home <folder>', 'folder for the new home')
     .requiredOption('--network <file>', 'the network file')
-    .requiredOption('--name <name>', "your real name: only the PKG's operator sees it")
+    .option('--name <name>', "your real name: only the PKG's operator sees it (required, unless you restore)")
     .option('--contact <text>', 'how the operator reaches you', 'none given')
     .option('--roles <names...>', 'owner, consumer', ['owner', 'consumer'])
     .option('--restore', 'enter an existing recovery phrase instead of creating a new one')
     .option('--phrase-fd <number>', 'read the existing phrase from this file descriptor')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
-    .action(async (options) => (await actions()).join(options));
+    .action(async (options, command: Command) => {
+      if (options.name === undefined && !options.restore && options.phraseFd === undefined)
+        command.error("error: required option '--name <name>' not specified", { code: 'commander.missingMandatoryOptionValue' });
+      await (await actions()).join(options);
+    });
   const identity = new Command('identity').description('your application and your pseudonyms');
   const home = (command: Command) =>
     command

@@ -62,6 +62,10 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
         return {};
       },
       enrolFirst: () => enrolFirst(member),
+      resumeApplication: async () => {
+        const person = await participant.membership.resume();
+        return person === undefined ? null : { name: person.name, roles: roleNames(person.roles) };
+      },
       phrase: () => ({ phrase: participant.phrase }),
       summary: () => ({
         address: participant.pseudonyms[0]?.address ?? null,

@@ -10,7 +10,7 @@ import { useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Card, Checkbox, ErrorPanel, Notice, Row, Stack, Text, TextField } from '../../ui/index.ts';
 import styles from './first-start.module.css';
-import { ownProfileSteps, profileSteps, TaskSteps } from './task-steps.tsx';
+import { ownProfileSteps, profileSteps, restoreSteps, TaskSteps } from './task-steps.tsx';
 
 export interface ProfileFormProps {
   readonly network: RequestOf<'profile.create'>['network'];
@@ -39,7 +39,7 @@ export function ProfileForm({ network, restore, onDone }: ProfileFormProps) {
       .then(onDone, () => undefined);
   };
   if (task.running) {
-    const steps = restore ? [...profileSteps, 'enrol'] : 'own' in network ? ownProfileSteps : profileSteps;
+    const steps = restore ? restoreSteps : 'own' in network ? ownProfileSteps : profileSteps;
     return <TaskSteps task={task} title={t(restore ? 'profile.restoring' : 'profile.making')} expected={steps} />;
   }
   return (

@@ -5,20 +5,45 @@
 import { Archive, ScrollText } from 'lucide-react';
 import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';
-import { useTask } from '../../api/client.ts';
+import { errorViewOf, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { DropZone, ErrorPanel, RadioCards, Stack } from '../../ui/index.ts';
+import { Button, DropZone, ErrorPanel, Notice, RadioCards, Row, Stack } from '../../ui/index.ts';
 import { NetworkFile } from './network-file.tsx';
 import { ProfileForm } from './profile-form.tsx';
-import { TaskSteps } from './task-steps.tsx';
+import { restoreSteps, TaskSteps } from './task-steps.tsx';
 
 export function RestoreProfile({ onDone }: { readonly onDone: () => void }) {
   const t = useTexts('first-start');
   const [from, setFrom] = useState<'backup' | 'phrase'>('backup');
   const [network, setNetwork] = useState<string | null>(null);
   const task = useTask('backup.restore');
+  const words = useTask('profile.restore');
+  if (words.running) return <TaskSteps task={words} title={t('profile.restoring')} expected={restoreSteps} />;
   if (task.running) return <TaskSteps task={task} title={t('restore.running')} expected={['read', 'verify', 'write']} />;
-  if (network !== null) return <ProfileForm network={{ file: network }} restore onDone={onDone} />;
+  const fromWords = (file: string) => {
+    setNetwork(file);
+    // The error is in `words.error`, which the panel below shows.
+    words.run({ file }).then(onDone, () => undefined);
+  };
+  if (network !== null)
+    return (
+      <Stack gap={4}>
+        <ErrorPanel error={words.error} />
+        {words.error !== null && errorViewOf(words.error).code === 'MEMBER_UNKNOWN' ? (
+          <ProfileForm network={{ file: network }} restore onDone={onDone} />
+        ) : (
+          <>
+            <Notice>{t('profile.enter-phrase')}</Notice>
+            <Row justify="end">
+              <Button onPress={() => setNetwork(null)}>{t('join.other')}</Button>
+              <Button kind="primary" onPress={() => fromWords(network)}>
+                {t('profile.restore')}
+              </Button>
+            </Row>
+          </>
+        )}
+      </Stack>
+    );
   const restore = (file: FileView) => {
     // The error is in `task.error`, which the panel below shows.
     task.run({ file: file.token }).then(onDone, () => undefined);
@@ -38,7 +63,7 @@ export function RestoreProfile({ onDone }: { readonly onDone: () => void }) {
       {from === 'backup' ? (
         <DropZone kind="backup" title={t('restore.drop')} detail={t('restore.drop.text')} onFile={restore} />
       ) : (
-        <NetworkFile onAccept={setNetwork} />
+        <NetworkFile onAccept={fromWords} />
       )}
       <ErrorPanel error={task.error} />
     </Stack>

@@ -61,5 +61,7 @@ export const networkSteps = [
 ] as const;
 /** Steps of setting up a profile. */
 export const profileSteps = ['join', 'phrase', 'apply'] as const;
+/** Steps of restoring a profile from its recovery phrase. */
+export const restoreSteps = ['join', 'phrase', 'rebuild-pseudonyms', 'rebuild-datasets', 'rebuild-offers', 'rebuild-purchases'] as const;
 /** Steps of setting up a profile on a network that this computer hosts. The app approves the membership automatically. */
 export const ownProfileSteps = [...profileSteps, 'approve', 'enrol', 'fund'] as const;

@@ -1,4 +1,5 @@
 /** The coins that the profile has set aside for feeds and subscriptions, here and on other computers. */
+import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { DelegateView } from '../../../core/operations/delegates.ts';
 import { useAction, useCall } from '../../api/client.ts';
@@ -11,14 +12,43 @@ export function DelegateSettings() {
   const { profiles, activeProfile } = useApp();
   const here = profiles.find(({ id }) => id === activeProfile)?.delegate;
   const list = useCall('delegate.list', {});
-  const shown = list.data?.filter(({ state }) => state !== 'ended') ?? [];
+  const shown = list.data?.filter(({ state, address }) => state !== 'ended' || address === here) ?? [];
   if (shown.length === 0) return <ErrorPanel error={list.error} />;
   return (
     <Rows>
-      {shown.map((delegate) => (
-        <DelegateRow key={delegate.number} delegate={delegate} isHere={delegate.address === here} onChanged={() => list.refetch()} />
-      ))}
+      {shown.map((delegate) =>
+        delegate.state === 'ended' ? (
+          <EndedRow key={delegate.number} />
+        ) : (
+          <DelegateRow key={delegate.number} delegate={delegate} isHere={delegate.address === here} onChanged={() => list.refetch()} />
+        ),
+      )}
     </Rows>
+  );
+}
+
+/** The delegate on this computer has ended. Its data stays readable until the user starts again. */
+function EndedRow() {
+  const t = useTexts('settings');
+  const queries = useQueryClient();
+  const replace = useAction('profile.replaceDelegate');
+  const [isAsking, setAsking] = useState(false);
+  return (
+    <>
+      <SettingRow title={t('aside.ended')} help={t('aside.ended.help')}>
+        <Button onPress={() => setAsking(true)}>{t('aside.again')}</Button>
+      </SettingRow>
+      <ConfirmDialog
+        isOpen={isAsking}
+        onClose={() => setAsking(false)}
+        title={t('aside.again.title')}
+        confirmLabel={t('aside.again')}
+        onConfirm={() => replace.run({}).then(() => queries.invalidateQueries())}
+        danger
+      >
+        <p>{t('aside.again.text')}</p>
+      </ConfirmDialog>
+    </>
   );
 }
 
@@ -48,18 +78,18 @@ function DelegateRow({ delegate: { number, name, balance, workingBalance, obstac
             {t('aside.fill', { amount: formatCoins(workingBalance, language) })}
           </Button>
         )}
-        {!isHere && <Button onPress={() => setEnding(true)}>{t('aside.end')}</Button>}
+        <Button onPress={() => setEnding(true)}>{t('aside.end')}</Button>
       </SettingRow>
       <ErrorPanel error={fill.error ?? obstacle} compact />
       <ConfirmDialog
         isOpen={isEnding}
         onClose={() => setEnding(false)}
-        title={t('aside.end.title', { name })}
+        title={isHere ? t('aside.end.here.title') : t('aside.end.title', { name })}
         confirmLabel={t('aside.end')}
         onConfirm={() => end.run({ number }).then(onChanged)}
         danger
       >
-        <p>{t('aside.end.text')}</p>
+        <p>{t(isHere ? 'aside.end.here.text' : 'aside.end.text')}</p>
       </ConfirmDialog>
     </Stack>
   );

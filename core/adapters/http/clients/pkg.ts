@@ -116,8 +116,8 @@ export class PkgClient {
   }
 
   /** Returns the details that the signer gave in their application for membership. */
-  async applicant(signer: RequestSigner): Promise<Applicant> {
-    return this.#connection.requestJson({ method: 'GET', path: '/v3/applicant', signer }, applicantSchema);
+  async applicant(signer: RequestSigner, signal?: AbortSignal): Promise<Applicant> {
+    return this.#connection.requestJson({ method: 'GET', path: '/v3/applicant', signer, ...(signal && { signal }) }, applicantSchema);
   }
 
   /** Lists all applications with the applicants' real names. Only the operator may call this. */

@@ -83,7 +83,7 @@ class Delegates {
     // An authority revokes only those of a member's pseudonyms that it knows.
     const count = (records.findLast(({ state }) => state === 'working')?.number ?? -1) + 1;
     const { pkg, membership, delegateKeys, clock } = participant;
-    if (count > 0) await pkg.report(membership.applicationId(), count, delegateKeys, clock.nowMs(), 'delegates-reported');
+    if (count > 0) await pkg.report(await membership.ownApplication(), count, delegateKeys, clock.nowMs(), 'delegates-reported');
   }
 
   async #tend(record: DelegateRecord): Promise<void> {

@@ -47,7 +47,7 @@ async function revoke(participant: Participant, { number, address, pseudonymInde
   const { chain, pkg, membership, outbox } = participant;
   const isDone = async () => (await chain.entity(address))?.revoked !== false;
   if (await isDone()) return;
-  const signature = await pkg.revocation(membership.applicationId(), participant.delegateKeys(number));
+  const signature = await pkg.revocation(await membership.ownApplication(), participant.delegateKeys(number));
   const call = { contract: 'entityRegistry', method: 'revoke(address,bytes)', arguments: [address, signature] } as const;
   await bring(isDone, () => outbox.perform(`revoke-delegate-${number}`, participant.keysOf(pseudonymIndex).account, call, signal));
 }

@@ -125,7 +125,7 @@ export function delegateEnded(name: string): AppError {
   return new AppError('DELEGATE_ENDED', {
     what: say`The delegate ${name} was ended or revoked.`,
     consequence: 'It cannot trade, and gets no more coins.',
-    remedy: 'Create a new delegate.',
+    remedy: 'Create a new delegate. In the app, end this one under "Identity and coins" in Settings, and choose "Start again".',
   });
 }
 
@@ -161,7 +161,7 @@ export async function renewIfDue(participant: Participant, record: DelegateRecor
 /** The member's pseudonym sends the enrolment, because only the delegate may use the delegate's nonces. Returns the new expiry. */
 async function enrol(participant: Participant, { number, address, pseudonymIndex }: DelegateRecord, signal: AbortSignal): Promise<number> {
   const { pkg, membership, chain, outbox } = participant;
-  const [signed] = await pkg.enrol(membership.applicationId(), [participant.delegateKeys(number)]);
+  const [signed] = await pkg.enrol(await membership.ownApplication(), [participant.delegateKeys(number)]);
   const { enrolment, signature } = signed as NonNullable<typeof signed>;
   const call = { contract: 'entityRegistry', method: 'enrol', arguments: [enrolment, signature] } as const;
   await bring(

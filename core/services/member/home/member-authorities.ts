@@ -19,7 +19,7 @@ import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
 import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import { type Admission, jointStatus } from '../../../sharing/authorities/admission.ts';
-import { noMajority, type PanelMember, panelOf } from '../../../sharing/authorities/panel.ts';
+import { largestGroup, noMajority, type PanelMember, panelOf } from '../../../sharing/authorities/panel.ts';
 import type { AuthoritiesReader } from '../../../sharing/authorities/reader.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { enrolmentBatchMax, type SignedEnrolment } from '../../../sharing/enrolment.ts';
@@ -91,6 +91,23 @@ export class MemberAuthorities implements TradePkg {
     const admission = await admissionAt(this.listed(), (client, signal) => client.apply(applicant, person, signal));
     await documents.save(applicantDocument, applicantSchema, person);
     return admission;
+  }
+
+  /**
+   * Returns the details under which this person has applied, or undefined if the authorities know no application.
+   * Each authority keeps the roles that its own operator approved, so the result has the roles that any of them has.
+   * @throws AppError `SERVICE_UNREACHABLE`
+   */
+  async knownApplicant(): Promise<Applicant | undefined> {
+    const authorities = this.listed();
+    const answers = await authorities.ask((client, _, signal) => client.applicant(this.#options.applicant, signal));
+    const known = [...answers.values.values()];
+    const [person] = largestGroup(known, ({ name, contact }) => JSON.stringify([name, contact]));
+    if (person !== undefined) return { ...person, roles: known.reduce((bits, { roles }) => bits | roles, 0) };
+    const failure = noMajority(authorities.panel, answers);
+    // The PKG of the first release lacks the route.
+    if (['PKG_APPLICATION_UNKNOWN', 'NOT_FOUND'].includes(failure.code)) return undefined;
+    throw failure;
   }
 
   /** Asks for the authorities' decisions, and sends the application to each authority that does not have it yet. */

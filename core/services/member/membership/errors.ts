@@ -88,7 +88,7 @@ export function delegateWarning([term]: readonly { expires: number; isRevoked: b
     return new AppError('DELEGATE_REVOKED', {
       what: 'This delegate was ended by its member, or revoked by the operator.',
       consequence: 'It cannot start trades. The data in its home stays readable.',
-      remedy: 'Create a new delegate.',
+      remedy: 'Create a new delegate. In the app, end this one under "Identity and coins" in Settings, and choose "Start again".',
     });
   return term !== undefined && term.expires - nowMs / 1000 < DELEGATE_WARNING_SECONDS ? delegateExpiring(term.expires) : undefined;
 }

@@ -101,11 +101,28 @@ export class Membership {
   }
 
   /**
+   * Takes over the application that the authorities have for this recovery phrase. Returns its details, or undefined if there is none.
+   * Safe to repeat. @throws AppError `SERVICE_UNREACHABLE`
+   */
+  async resume(): Promise<Applicant | undefined> {
+    const person = await this.#parts.pkg.knownApplicant();
+    if (person !== undefined) await this.apply(person);
+    return person;
+  }
+
+  /** Returns the application's id. A home that was restored without its application first takes that over. */
+  async ownApplication(): Promise<Hex> {
+    const { phrase, applicationId, pseudonyms } = this.#identity;
+    if (phrase !== null && applicationId === null && pseudonyms.length > 0) await this.resume();
+    return this.applicationId();
+  }
+
+  /**
    * Asks the authorities for the status of the application.
    * An enrolled member counts as approved even if the application is still pending at authorities that joined later.
    */
   async application(): Promise<Admission> {
-    const admission = await this.#parts.pkg.admission(this.applicationId());
+    const admission = await this.#parts.pkg.admission(await this.ownApplication());
     const isMember = this.#identity.pseudonyms.length > 0 && admission.companies.every(({ state }) => state !== 'revoked');
     return admission.state === 'pending' && isMember ? { ...admission, state: 'approved' } : admission;
   }
@@ -140,7 +157,7 @@ export class Membership {
     if (count < 1 || count > enrolmentBatchMax) throw batchInvalid(count);
     const first = (this.#identity.pseudonyms.at(-1)?.index ?? -1) + 1;
     const keys = Array.from({ length: count }, (_, offset) => this.#parts.keysOf(first + offset));
-    const enrolments = await this.#parts.pkg.enrol(this.applicationId(), keys);
+    const enrolments = await this.#parts.pkg.enrol(await this.ownApplication(), keys);
     for (const [position, pseudonym] of keys.entries()) {
       try {
         await this.#record(pseudonym, enrolments[position] as SignedEnrolment);
@@ -244,7 +261,7 @@ export class Membership {
     for (let first = 0; first < terms.length; first += enrolmentBatchMax) {
       const batch = terms.slice(first, first + enrolmentBatchMax).map((term) => ({ ...term, keys: this.#parts.keysOf(term.index) }));
       const enrolments = await this.#parts.pkg.enrol(
-        this.applicationId(),
+        await this.ownApplication(),
         batch.map(({ keys }) => keys),
       );
       for (const [position, { keys, index, address, expires }] of batch.entries()) {

@@ -16,8 +16,8 @@ function keychain(mark: string, available = true): SystemKeychain {
   return {
     available,
     backend: available ? 'gnome_libsecret' : 'basic_text',
-    seal: (text) => Buffer.from(`${mark}:${text}`),
-    open: (sealed) => {
+    seal: async (text) => Buffer.from(`${mark}:${text}`),
+    open: async (sealed) => {
       const text = Buffer.from(sealed).toString();
       if (!text.startsWith(`${mark}:`)) throw new Error('cannot decrypt');
       return text.slice(mark.length + 1);
@@ -41,6 +41,7 @@ function installation(system: SystemKeychain) {
   const problems: string[] = [];
   const events: string[] = [];
   const waits: number[] = [];
+  const spare = { exists: true };
   let current = system;
   let isPatient = false;
   let dismiss: (() => void) | undefined;
@@ -51,7 +52,8 @@ function installation(system: SystemKeychain) {
   };
   const state = new Installation({ read: () => emptyInstallation, write: () => undefined, setAside: () => 'kept' }, () => undefined);
   const lock = new Lock(state, {
-    system: () => current,
+    system: async () => current,
+    hasSpare: () => spare.exists,
     sealing,
     ask: async (purpose, accept) => {
       asked.push(purpose);
@@ -84,7 +86,7 @@ function installation(system: SystemKeychain) {
   const whileLocking = (step: () => Promise<void>) => {
     locking = step;
   };
-  return { lock, texts, asked, problems, events, state, waits, replace, wait, whileLocking };
+  return { lock, texts, asked, problems, events, state, waits, replace, wait, whileLocking, spare };
 }
 
 test('with a system keychain, the app creates and unlocks its key without a passphrase', async () => {
@@ -238,6 +240,37 @@ test('the user may start over with a new key only if the keychain has lost the o
   expect(events.at(-1)).toBe('leaving');
   await lock.begin(false);
   expect(lock.state).toBe('unlocked');
+});
+
+test('a recovery keeps the key, replaces the passphrase, and changes nothing before its last step', async () => {
+  const { lock, texts, state, problems } = installation(keychain('none', false));
+  texts.push('the old passphrase');
+  await lock.begin(true);
+  const key = lock.key();
+  await lock.lock();
+  const before = state.state;
+  texts.push('');
+  await expect(lock.unlock()).rejects.toMatchObject({ code: 'PASSPHRASE_FORGOTTEN' });
+  await expect(lock.recover(() => Promise.reject(new Error('no words')))).rejects.toThrow('no words');
+  const found = key.slice();
+  await expect(lock.recover(async () => found)).rejects.toMatchObject({ name: 'AbortError' });
+  expect([lock.state, state.state, found]).toEqual(['locked', before, new Uint8Array(32)]);
+  texts.push('the new passphrase');
+  await lock.recover(async () => key.slice());
+  await lock.lock();
+  texts.push('the old passphrase', 'the new passphrase');
+  await lock.unlock();
+  expect([lock.key(), problems.length]).toEqual([key, 1]);
+});
+
+test('a passer-by cannot start over while a spare key exists', async () => {
+  const { lock, texts, spare } = installation(keychain('mine'));
+  texts.push('the old passphrase');
+  await lock.begin(true);
+  await lock.lock();
+  await expect(lock.startOver()).rejects.toMatchObject({ code: 'KEY_NOT_LOST' });
+  spare.exists = false;
+  expect(await lock.startOver()).toBe('kept');
 });
 
 test('an open prompt does not prevent locking', async () => {

@@ -1,0 +1,69 @@
+/** Offers the ways back in after a forgotten passphrase or a lost keychain: the 24 words, or a backup. */
+import { Archive, ScrollText } from 'lucide-react';
+import { useState } from 'react';
+import { useAction, useCall } from '../api/client.ts';
+import { Button, ConfirmDialog, Dialog, ErrorPanel, Notice, Query, RadioCards, Stack, Text, toast } from '../ui/index.ts';
+import { useTexts } from './texts.ts';
+
+type Way = 'phrase' | 'backup';
+const icons = { phrase: <ScrollText />, backup: <Archive /> };
+
+export function RecoveryDialog({ onClose }: { readonly onClose: () => void }) {
+  const t = useTexts('app');
+  const found = useCall('lock.ways', {});
+  const recover = useAction('lock.recover');
+  const over = useAction('lock.startOver');
+  const [chosen, choose] = useState<Way>();
+  const [isStartingOver, setStartingOver] = useState(false);
+  const ways = (['phrase', 'backup'] as const).filter((way) => found.data?.[way]);
+  const way = chosen ?? ways[0];
+  const startOver = async () => {
+    const { keptAs } = await over.run({});
+    toast({ text: t('locked.over.kept', { path: keptAs }), kind: 'success', stays: true });
+  };
+  if (isStartingOver)
+    return (
+      <ConfirmDialog isOpen onClose={onClose} title={t('locked.over.title')} confirmLabel={t('locked.over.confirm')} onConfirm={startOver}>
+        <p>{t('locked.over.text')}</p>
+      </ConfirmDialog>
+    );
+  const footer = (
+    <>
+      <Button onPress={onClose}>{t('locked.recover.cancel')}</Button>
+      {found.data?.startOver === true && <Button onPress={() => setStartingOver(true)}>{t('locked.over')}</Button>}
+      {way !== undefined && (
+        <Button kind="primary" busy={recover.running} onPress={() => recover.start({ from: way })}>
+          {t(`locked.recover.${way}.go`)}
+        </Button>
+      )}
+    </>
+  );
+  return (
+    <Dialog isOpen onClose={onClose} title={t('locked.recover')} footer={footer}>
+      <Query result={found}>
+        {({ startOver: mayStartOver }) =>
+          way === undefined ? (
+            <Notice>{t('locked.recover.none')}</Notice>
+          ) : (
+            <Stack gap={4}>
+              <Text>{t('locked.recover.lead')}</Text>
+              <RadioCards
+                label={t('locked.recover.from')}
+                value={way}
+                onChange={choose}
+                options={ways.map((id) => ({
+                  id,
+                  title: t(`locked.recover.${id}`),
+                  detail: t(`locked.recover.${id}.text`),
+                  icon: icons[id],
+                }))}
+              />
+              <ErrorPanel error={recover.error} />
+              {!mayStartOver && <Text tone="quiet">{t('locked.recover.neither')}</Text>}
+            </Stack>
+          )
+        }
+      </Query>
+    </Dialog>
+  );
+}
