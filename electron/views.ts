@@ -26,7 +26,7 @@ import { contentView } from '../core/operations/tables.ts';
 /** The content of an invitation link. The link does not contain the network file. That file must be signed by `signer`. */
 export const invitationView = z.strictObject({ signer: id32, name: line(80).nullable() });
 export type InvitationView = z.infer<typeof invitationView>;
-export const serviceKind = z.enum(['vault', 'delegate', 'data', 'prover', 'operator', 'validator', 'pkg', 'proxy']);
+export const serviceKind = z.enum(['vault', 'delegate', 'data', 'prover', 'operator', 'validator', 'pkg', 'proxy', 'scheduler']);
 export type ServiceKind = z.infer<typeof serviceKind>;
 
 /**
@@ -148,25 +148,7 @@ export const inspectionView = contentView.extend({ file: fileView });
 export type InspectionView = z.infer<typeof inspectionView>;
 
 /** A cell holds text, a signed amount, or a time that is shown as a date. */
-const statementCell = z.union([line(1000), z.strictObject({ wei: z.string().regex(/^-?\d{1,78}$/) }), z.strictObject({ seconds })]);
-const statementRow = z.array(statementCell).max(20);
-
-/** An account statement, already translated into `language`. */
-export const statementView = z.strictObject({
-  language: languageName,
-  /** The title is also the suggested file name. */
-  title: line(200),
-  /** Lines under the title of the page. */
-  notes: z.array(line(1000)).max(20),
-  columns: z.array(line(100)).max(20),
-  rows: z.array(statementRow),
-  /**
-   * The last row of the printed page, with the totals. The CSV omits this row.
-   * Otherwise a spreadsheet that sums a column would add the total to the sum.
-   */
-  total: statementRow.nullable(),
-});
-export type StatementView = z.infer<typeof statementView>;
+export { type StatementView, statementView } from '../core/operations/statement-file.ts';
 
 // The catalogue, terms of use, and where data comes from
 
@@ -187,19 +169,6 @@ export const applicationView = z.strictObject({
   address: address.nullable(),
 });
 export type ApplicationView = z.infer<typeof applicationView>;
-/** An amount that is owed to a member. The amount is negative if the member has to pay. */
-export const owedWei = z.string().regex(/^(0|-?[1-9][0-9]{0,77})$/);
-export const settlementLineView = applicationView.pick({ applicationId: true, name: true, contact: true }).extend({
-  bought: wei,
-  sold: wei,
-  deposits: owedWei,
-  owed: owedWei,
-  paid: owedWei,
-  open: owedWei,
-  note: line(200),
-  markedAtMs: z.int().nullable(),
-});
-export type SettlementLineView = z.infer<typeof settlementLineView>;
 export const blockView = z.strictObject({
   number: z.int(),
   hash: id32,
@@ -377,6 +346,10 @@ export const proxyStorageView = z.strictObject({
   headers: z.int(),
   grants: z.array(z.strictObject({ offerId: offerIdText, state: line(40), liveUntil: seconds.nullable() })),
   freeBytes: z.int(),
+  /** The quotas for all files and for one pseudonym, and the most that one pseudonym uses. */
+  totalBytesMax: z.int(),
+  ownerBytesMax: z.int(),
+  largestOwnerBytes: z.int(),
 });
 export type ProxyStorageView = z.infer<typeof proxyStorageView>;
 

@@ -16,6 +16,7 @@ import { backupCommand, identityRestoreCommand } from './member/backup-commands.
 import { addFeesCommand } from './member/fees-command.ts';
 import { personCommands } from './member/person-commands.ts';
 import { runCommand } from './member/run-command.ts';
+import { addStatementCommand } from './member/statement-command.ts';
 import { demoCommand } from './network/demo-command.ts';
 import { networkCommand } from './network/network-commands.ts';
 import { verifyCommand } from './network/verify-command.ts';
@@ -49,6 +50,7 @@ export function commandLine(): Command {
   const group = (name: string) => program.commands.find((command) => command.name() === name) as Command;
   group('identity').addCommand(identityRestoreCommand());
   addOrderCommands(group('catalogue'));
+  addStatementCommand(program);
   addFeesCommand(program);
   program.addCommand(runCommand());
   program.addCommand(completionCommand(program));

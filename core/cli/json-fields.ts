@@ -28,6 +28,7 @@ const deletion = 'datasetId state name deletedAt nodes(number url retired state 
 const trial = 'holds trial(asks column fits doubt conditions)';
 const request = 'requestId buyer price deadline exclusiveUntil checkOnDelivery requirement';
 const backup = 'file kind savedAt bytes documents datasets received ciphertexts';
+const schedule = 'scheduled folder everyHours keep kept lastAt nextAt overdue failure';
 const survey = 'threshold mayFail handOverPending members(name url account answers hasShare isOwn)';
 const proposal = 'id state words proposer signed needed until';
 const storage = 'storage folder endpoint region bucket prefix';
@@ -77,7 +78,13 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
     fields: 'nodes changed behind',
     note: '`changed` and `behind` appear with `--add` or `--remove`. `behind` lists the services that lack the new network file.',
   },
-  'network settlement': { list: 'month isOver applicationId name contact bought sold deposits owed paid open note' },
+  'network settlement': {
+    list: 'month isOver applicationId name contact bought sold deposits owed paid open note currency money(bought sold deposits owed paid open)',
+  },
+  'network rate': {
+    fields: 'currency rates(from value) changed behind',
+    note: '`changed` and `behind` appear with `--set` or `--remove`, as for `network nodes`.',
+  },
   'network misbehaviour': { list: 'accused kind epoch height view recordedAt block' },
   'network show': { fields: 'signer signerCode …', note: 'The other fields are the content of the network file.' },
   verify: { fields: 'block hash final parentHash time epoch view transactions stateRoot signers(group keys)' },
@@ -114,6 +121,7 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'pkg compare': { fields: 'sameFile rows common columns(titles compared equal)' },
   proxy: service,
   'proxy init': { fields: 'url signingKey networkSigner file' },
+  'proxy quota': { fields: 'totalBytes perPseudonymBytes' },
   'proxy storage show': { fields: storage, note: 'A disk has `folder`, and a bucket has the fields after it.' },
   'proxy storage s3': moved,
   'proxy storage disk': moved,
@@ -121,6 +129,9 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
 
   'backup save': { fields: backup },
   'backup check': { fields: backup },
+  'backup schedule set': { fields: schedule },
+  'backup schedule show': { fields: schedule, note: 'Without a schedule, only `scheduled` is printed.' },
+  'backup schedule stop': { fields: 'scheduled' },
   'backup restore': { fields: `${backup} home` },
 
   join: { fields: 'home applicationId state phrase', note: '`phrase` is **secret**. It is null if you entered it.' },
@@ -138,6 +149,10 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'identity renew': { fields: 'pseudonyms(index address expires revoked renewed)' },
   'identity withdraw': { fields: 'to coins block' },
   'identity restore': { fields: 'restored(kind id state known) missing(kind id what why)' },
+  statement: {
+    list: 'coins money currency month isOver trades endedAt kind offerId subject other rate',
+    note: 'Without a month, each entry is a month. With a month, each entry is a trade. `money` is null if there is no rate.',
+  },
   fees: { fields: 'limit chargesFees' },
   activity: { fields: `${offer} events(event block transactionHash)` },
   'history list': {

@@ -21,6 +21,7 @@ import { partOperations } from './parts.ts';
 import { purchaseOperations } from './purchases.ts';
 import { requestOperations } from './requests.ts';
 import { sourceOperations } from './sources.ts';
+import { statementOperations } from './statements.ts';
 import { subscriptionOperations } from './subscriptions.ts';
 import { version1Operations } from './version-1.ts';
 
@@ -43,6 +44,7 @@ export const operations = {
   ...identityOperations,
   ...networkOperations,
   ...feeOperations,
+  ...statementOperations,
   ...version1Operations,
 } as const;
 

@@ -16,6 +16,7 @@ import { authoritiesMax, networkNameMax, proxiesMax } from '../base/limits.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { ceremonySchema } from './ceremony.ts';
 import { type ContractAddresses, noContract } from './chain.ts';
+import { type Rates, ratesSchema } from './rates.ts';
 
 /** The newest version of the network file that this program reads. */
 export const NETWORK_FILE_VERSION = 2;
@@ -182,6 +183,7 @@ const secondVersion = z.object({
   authority: authority.optional(),
   authorities: authorities.optional(),
   earlier: earlier.optional(),
+  rates: ratesSchema.optional(),
   contracts: z.object({
     entityRegistry: hexOf(20),
     dataRecords: hexOf(20),
@@ -209,6 +211,8 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   /** A network that began with version 1 has this field only after its PKG is split into several authorities. */
   readonly authorities?: z.infer<typeof authorities> | undefined;
   readonly earlier?: z.infer<typeof earlier> | undefined;
+  /** What a coin is worth. Absent until the operator sets a rate. */
+  readonly rates?: Rates | undefined;
   /** The markets of version 2, oldest first. New trades use the last market. */
   readonly markets: readonly TradeMarket[];
 }

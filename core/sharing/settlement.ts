@@ -3,6 +3,7 @@
  * Invariant: in each month, the net amounts of all members add up to zero. The statements leave out coins from the treasury.
  */
 import type { Hex } from '../base/bytes.ts';
+import { isZeroMoney, negatedMoney, type Rates, rateAt, sumOfMoney, worthOf } from './rates.ts';
 
 /** A calendar month in UTC, such as 2026-03. */
 export const monthPattern = /^\d{4}-(?:0[1-9]|1[0-2])$/;
@@ -30,40 +31,62 @@ export interface PaidMark {
   readonly applicationId: Hex;
   /** The amount in wei. It is positive if the member received money, and negative if the member paid. */
   readonly paid: string;
+  /** The money that was paid. If a rate is corrected later, the difference is open again. */
+  readonly money?: { readonly amount: string; readonly currency: string } | undefined;
   readonly note: string;
   readonly atMs: number;
+}
+
+/** A payment from the side of the pseudonym `own`. `wei` and `money` are negative for the payer. */
+export interface Entry<Payment extends TradePayment = TradePayment> {
+  readonly payment: Payment;
+  readonly kind: 'bought' | 'sold' | 'deposit-lost' | 'deposit-received';
+  readonly own: Hex;
+  readonly other: Hex;
+  readonly wei: bigint;
+  readonly rate: string | null;
+  readonly money: string | null;
+}
+
+interface Sums<Amount> {
+  readonly bought: Amount;
+  readonly sold: Amount;
+  /** Deposits received minus deposits lost. */
+  readonly deposits: Amount;
+  readonly owed: Amount;
 }
 
 /**
  * One member's totals for one month, in wei. `owed` is the member's net amount, and `open` is `owed` minus `paid`.
  * A negative `owed` or `open` means that the member has to pay.
  */
-export interface SettlementLine extends Omit<SettledMember, 'addresses'> {
-  readonly bought: bigint;
-  readonly sold: bigint;
-  /** Deposits received minus deposits lost. */
-  readonly deposits: bigint;
-  readonly owed: bigint;
+export interface SettlementLine<Payment extends TradePayment = TradePayment> extends Omit<SettledMember, 'addresses'>, Sums<bigint> {
   readonly paid: bigint;
   readonly open: bigint;
+  /** The same totals in the currency. A total is null if one of its trades has no rate. */
+  readonly money: Sums<string | null> & { readonly paid: string | null; readonly open: string | null };
+  readonly isSettled: boolean;
+  readonly entries: readonly Entry<Payment>[];
   readonly note: string;
   readonly markedAtMs: number | null;
 }
 
-export interface MonthlyStatement {
+export interface MonthlyStatement<Payment extends TradePayment = TradePayment> {
   readonly month: string;
   /** Whether the month has ended. Until the month ends, more trades can be added to the statement. */
   readonly isOver: boolean;
-  readonly lines: readonly SettlementLine[];
+  readonly currency: string | null;
+  readonly lines: readonly SettlementLine<Payment>[];
 }
 
 /** Returns the statements of all months with trades, the newest first. */
-export function monthlyStatements(
-  payments: readonly TradePayment[],
+export function monthlyStatements<Payment extends TradePayment>(
+  payments: readonly Payment[],
   members: readonly SettledMember[],
   marks: readonly PaidMark[],
   nowMs: number,
-): MonthlyStatement[] {
+  rates?: Rates,
+): MonthlyStatement<Payment>[] {
   const holders = new Map(members.flatMap((member) => member.addresses.map((address) => [address, member] as const)));
   // A PKG that was restored from an old backup may not know a pseudonym. That pseudonym's trades are listed under its address.
   for (const address of payments.flatMap(({ from, to }) => [from, to]))
@@ -71,42 +94,66 @@ export function monthlyStatements(
       holders.set(address, { applicationId: address.slice(0, 34) as Hex, name: address, contact: '', addresses: [address] });
   return [...Map.groupBy(payments, ({ atSeconds }) => monthOf(atSeconds * 1000))]
     .map(([month, ofMonth]) => {
-      const traders = new Set(ofMonth.flatMap(({ from, to }) => [holders.get(from), holders.get(to)] as SettledMember[]));
+      const entries = ofMonth.flatMap((payment) => entriesOf(payment, rates));
       const markOf = (member: SettledMember) => marks.find((mark) => mark.month === month && mark.applicationId === member.applicationId);
-      const lines = [...traders].map((member) => lineOf(member, ofMonth, markOf(member)));
-      return { month, isOver: month < monthOf(nowMs), lines: lines.sort((one, other) => one.name.localeCompare(other.name)) };
+      const lines = [...Map.groupBy(entries, ({ own }) => holders.get(own) as SettledMember)]
+        .map(([member, own]) => lineOf(member, own, rates, markOf(member)))
+        .sort((one, other) => one.name.localeCompare(other.name));
+      return { month, isOver: month < monthOf(nowMs), currency: rates?.currency ?? null, lines };
     })
     .sort((one, other) => other.month.localeCompare(one.month));
 }
 
-function lineOf(
-  { applicationId, name, contact, addresses }: SettledMember,
-  payments: readonly TradePayment[],
-  mark?: PaidMark,
-): SettlementLine {
-  const own = new Set(addresses);
-  const sum = (kind: TradePayment['kind'], side: 'from' | 'to') =>
-    payments.reduce((total, payment) => (payment.kind === kind && own.has(payment[side]) ? total + payment.wei : total), 0n);
-  const bought = sum('price', 'from');
-  const sold = sum('price', 'to');
-  const deposits = sum('deposit', 'to') - sum('deposit', 'from');
-  const owed = sold - bought + deposits;
-  const paid = BigInt(mark?.paid ?? 0);
+/** Returns a payment as the payer's entry and the payee's entry. Both have the same rounded amount, so money adds up to zero too. */
+export function entriesOf<Payment extends TradePayment>(payment: Payment, rates: Rates | undefined): Entry<Payment>[] {
+  const { kind, from, to, wei, atSeconds } = payment;
+  const [rate, money] = [rateAt(rates, atSeconds)?.value ?? null, worthOf(rates, wei, atSeconds)];
+  return [
+    { payment, kind: kind === 'price' ? 'bought' : 'deposit-lost', own: from, other: to, wei: -wei, rate, money: negatedMoney(money) },
+    { payment, kind: kind === 'price' ? 'sold' : 'deposit-received', own: to, other: from, wei, rate, money },
+  ];
+}
+
+/** Adds up one member's entries, in wei and in money. */
+export function sumsOf(entries: readonly Entry[], rates: Rates | undefined): Sums<bigint> & { readonly money: Sums<string | null> } {
+  const sum = (start: string) => {
+    const chosen = entries.filter(({ kind }) => kind.startsWith(start));
+    const amounts = chosen.map(({ money }) => money);
+    return { wei: chosen.reduce((total, { wei }) => total + wei, 0n), money: rates ? sumOfMoney(amounts, rates.digits) : null };
+  };
+  const [bought, sold, deposits, owed] = [sum('bought'), sum('sold'), sum('deposit'), sum('')];
   return {
-    applicationId,
-    name,
-    contact,
-    bought,
-    sold,
-    deposits,
-    owed,
-    paid,
-    open: owed - paid,
+    ...{ bought: -bought.wei, sold: sold.wei, deposits: deposits.wei, owed: owed.wei },
+    money: { bought: negatedMoney(bought.money), sold: sold.money, deposits: deposits.money, owed: owed.money },
+  };
+}
+
+function lineOf<Payment extends TradePayment>(
+  { applicationId, name, contact }: SettledMember,
+  entries: readonly Entry<Payment>[],
+  rates: Rates | undefined,
+  mark?: PaidMark,
+): SettlementLine<Payment> {
+  const sums = sumsOf(entries, rates);
+  const paid = BigInt(mark?.paid ?? 0);
+  const open = sums.owed - paid;
+  const paidMoney = rates ? moneyPaid(mark, rates, open === 0n ? sums.money.owed : null) : null;
+  const openMoney = rates ? sumOfMoney([sums.money.owed, negatedMoney(paidMoney)], rates.digits) : null;
+  return {
+    ...{ applicationId, name, contact, ...sums, paid, open, entries },
+    money: { ...sums.money, paid: paidMoney, open: openMoney },
+    isSettled: openMoney === null ? open === 0n : isZeroMoney(openMoney),
     note: mark?.note ?? '',
     markedAtMs: mark?.atMs ?? null,
   };
 }
 
-function monthOf(ms: number): string {
+/** A mark without an amount in this currency pays coins only. It counts as `whole` if it covers all coins of the month. */
+function moneyPaid(mark: PaidMark | undefined, { currency, digits }: Rates, whole: string | null): string | null {
+  if (mark === undefined) return sumOfMoney([], digits);
+  return mark.money?.currency === currency && (mark.money.amount.split('.')[1] ?? '').length === digits ? mark.money.amount : whole;
+}
+
+export function monthOf(ms: number): string {
   return new Date(ms).toISOString().slice(0, 7);
 }

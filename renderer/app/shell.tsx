@@ -10,7 +10,7 @@ import { Guide } from '../features/home/checklist.tsx';
 import { useOwnNetwork } from '../features/network/network-choice.tsx';
 import { OperatorLink } from '../features/network/operator-link.tsx';
 import { TasksDrawer } from '../features/tasks/index.tsx';
-import { clearToasts, Skeleton } from '../ui/index.ts';
+import { clearToasts, NetworkRates, Skeleton } from '../ui/index.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailingServices } from './failing-services.tsx';
 import { MembershipProblem } from './membership-problem.tsx';
@@ -33,6 +33,7 @@ export function Shell() {
   const joined = useCall('network.status', {}, { enabled: trader !== null });
   const operated = useCall('ownNetwork.file', { networkId: network?.id ?? '' }, { enabled: trader === null && network?.stage === 'ready' });
   const trust = (trader === null ? operated : joined).data?.trust;
+  const rates = useCall('statement.rates', {}, { enabled: trader !== null, everyMs: 15_000 });
   const who = trader?.id;
   // Toasts belong to one profile, so clear them when the profile changes or the app locks.
   // biome-ignore lint/correctness/useExhaustiveDependencies: the cleanup must run when the profile changes.
@@ -40,7 +41,9 @@ export function Shell() {
   return (
     <TraderState value={trader}>
       <SeveralAuthorities value={(trust?.authorities.length ?? 1) > 1}>
-        <Frame />
+        <NetworkRates value={(trader && rates.data) ?? null}>
+          <Frame />
+        </NetworkRates>
       </SeveralAuthorities>
     </TraderState>
   );

@@ -11,17 +11,20 @@ type Statement = Omit<StatementView, 'language'>;
 export function SaveStatement({
   statement,
   kind = 'secondary',
+  totalsLabel,
 }: {
   /** A function loads a long statement only when the user saves it. */
   readonly statement: Statement | (() => Promise<Statement>);
   readonly kind?: ButtonKind;
+  /** The name of a further choice, which saves the statement's summary as CSV. */
+  readonly totalsLabel?: string;
 }) {
   const t = useTexts('ui');
   const language = useLanguage();
   const saving = useAction('file.saveStatement');
-  const save = (format: 'csv' | 'html') =>
+  const save = (format: 'csv' | 'html', isTotals = false) =>
     Promise.resolve(typeof statement === 'function' ? statement() : statement)
-      .then((loaded) => saving.run({ format, statement: { ...loaded, language } }))
+      .then((loaded) => saving.run({ format, statement: { ...loaded, ...(isTotals && loaded.summary), language } }))
       .then(({ path }) => {
         if (path !== null) toast({ kind: 'success', text: t(`statement.saved-${format}`, { path }) });
       }, toastError);
@@ -35,6 +38,7 @@ export function SaveStatement({
       }
       items={[
         { id: 'csv', label: t('statement.csv'), icon: <Sheet />, onAction: () => void save('csv') },
+        ...(totalsLabel ? [{ id: 'totals', label: totalsLabel, icon: <Sheet />, onAction: () => void save('csv', true) }] : []),
         { id: 'html', label: t('statement.html'), icon: <Printer />, onAction: () => void save('html') },
       ]}
     />

@@ -10,15 +10,34 @@ import { useLanguage, useTexts } from '../app/texts.ts';
 import { formatBytes, formatCoins, formatCount, formatDistance, formatTime, shortHex } from './format.ts';
 import { TextTooltip, Tooltip } from './tooltip.tsx';
 import styles from './values.module.css';
+import { type PricedAt, useWorth } from './worth.tsx';
 
-/** An amount of coins. */
-export function Amount({ wei, sign = false }: { readonly wei: string; readonly sign?: boolean }) {
+export interface AmountProps {
+  readonly wei: string;
+  readonly sign?: boolean;
+  /** Adds what a price is worth at this time. A sum of past trades has no single rate, and takes `worth` instead. */
+  readonly at?: PricedAt | undefined;
+  readonly worth?: string | null;
+  /** Puts the money on a second line, for a narrow column. */
+  readonly stacked?: boolean;
+}
+
+/** An amount of coins, and what it is worth in the network's currency. */
+export function Amount({ wei, sign = false, at, worth = null, stacked = false }: AmountProps) {
   const t = useTexts('ui');
   const language = useLanguage();
-  return (
+  const worthAt = useWorth();
+  const money = at === undefined ? worth : worthAt(wei, at);
+  const coins = (
     <span className={styles.number}>
       {sign ? '+' : ''}
       {t('amount', { amount: formatCoins(wei, language) })}
+    </span>
+  );
+  if (money === null) return coins;
+  return (
+    <span>
+      {coins} <span className={stacked ? styles.worthBelow : styles.number}>{stacked ? money : `(${money})`}</span>
     </span>
   );
 }

@@ -60,7 +60,7 @@ export function networkCommand(): Command {
     .requiredOption('--home <folder>', 'folder of the network')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (account, coins, options) => (await actions()).fund(account, coins, options));
-  network.addCommand(membersCommand()).addCommand(nodesCommand()).addCommand(settlementCommand());
+  network.addCommand(membersCommand()).addCommand(nodesCommand()).addCommand(settlementCommand()).addCommand(rateCommand());
   network
     .command('misbehaviour')
     .description('list the recorded proofs that validators broke the rules')
@@ -85,6 +85,18 @@ function nodesCommand(): Command {
     .action(async (options) => (await import('./network-file-actions.ts')).nodes(options));
 }
 
+function rateCommand(): Command {
+  return new Command('rate')
+    .description('list or change what a coin is worth in a currency')
+    .requiredOption('--home <folder>', 'folder of the network')
+    .option('--set <amount>', 'what one coin is worth, such as 2.50')
+    .option('--currency <code>', 'with --set: the currency, such as EUR')
+    .option('--from <day>', 'with --set: the first day of the rate in UTC, such as 2026-03-01')
+    .option('--remove <day>', 'remove the rate that begins on this day')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .action(async (options) => (await import('./rate-action.ts')).rate(options));
+}
+
 function settlementCommand(): Command {
   return new Command('settlement')
     .description('show what each member bought, sold and is owed, month by month')
@@ -93,6 +105,8 @@ function settlementCommand(): Command {
     .option('--paid <application>', "mark this member's total for --month as paid outside the network")
     .option('--note <text>', 'a note for --paid, such as an invoice number', '')
     .option('--unpaid <application>', 'undo --paid for this member and --month')
+    .option('--out <file>', 'save every trade of --month to a new file: .csv, or .html for printing')
+    .option('--member <application>', 'with --out: save only the statement of this member')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (options) => (await import('./settlement-action.ts')).settlement(options));
 }

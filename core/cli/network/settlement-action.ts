@@ -1,10 +1,13 @@
 /** Implements `vouchsafe network settlement`. */
 import { formatCoins } from '../../base/coins.ts';
+import { english } from '../../base/sentence.ts';
 import { typedHex } from '../../base/typed-text.ts';
+import { settlementSheet } from '../../operations/statement-sheets.ts';
 import { asOperator } from '../../services/operator/as-operator.ts';
 import { type MonthlyStatement, monthPattern, noteLengthMax } from '../../sharing/settlement.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { addEntries, print } from '../output.ts';
+import { checkOut, saveSheet } from '../statement-output.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
 
 interface SettlementOptions extends HomeOptions {
@@ -12,13 +15,16 @@ interface SettlementOptions extends HomeOptions {
   readonly paid?: string;
   readonly unpaid?: string;
   readonly note: string;
+  readonly out?: string;
+  readonly member?: string;
 }
 
 const amounts = ['bought', 'sold', 'deposits', 'owed', 'paid', 'open'] as const;
 
 /** Prints the monthly statements. With `--paid` or `--unpaid`, first marks one member's amount for the month as paid or unpaid. */
 export async function settlement(options: SettlementOptions): Promise<void> {
-  const { month, paid, unpaid, note } = options;
+  const { month, paid, unpaid, note, out } = options;
+  const only = options.member === undefined ? undefined : typedHex(options.member, 16);
   const named = paid ?? unpaid;
   const member = named === undefined ? undefined : typedHex(named, 16);
   if (month !== undefined && !monthPattern.test(month)) throw argumentInvalid('--month takes a month such as 2026-03');
@@ -26,33 +32,42 @@ export async function settlement(options: SettlementOptions): Promise<void> {
   if (member !== undefined && month === undefined) throw argumentInvalid('--paid and --unpaid need --month');
   if (paid !== undefined && unpaid !== undefined) throw argumentInvalid('--paid and --unpaid exclude each other');
   if (note.length > noteLengthMax) throw argumentInvalid(`--note takes at most ${noteLengthMax} characters`);
+  if (only === null) throw argumentInvalid(`"${options.member}" is not the id of an application`);
+  if (only !== undefined && out === undefined) throw argumentInvalid('--member needs --out');
+  checkOut(out, month);
   await asOperator({ networkHome: options.home, lock: await lockOf(options) }, async ({ settlement: books }) => {
     const wanted = async () => (await books.statements()).filter((statement) => month === undefined || statement.month === month);
     if (member !== undefined && month !== undefined) {
-      const line = (await wanted())[0]?.lines.find(({ applicationId }) => applicationId === member);
-      await books.mark(month, member, paid === undefined || line === undefined ? null : { paid: String(line.owed), note });
+      const [{ lines = [], currency = null } = {}] = await wanted();
+      const line = lines.find(({ applicationId }) => applicationId === member);
+      const money = currency !== null && line?.money.owed ? { money: { amount: line.money.owed, currency } } : {};
+      await books.mark(month, member, paid === undefined || line === undefined ? null : { paid: String(line.owed), note, ...money });
     }
     const statements = await wanted();
     addEntries(statements.flatMap(entriesOf));
     if (statements.length === 0) print('There is nothing to settle.');
     for (const statement of statements) printStatement(statement);
+    if (out !== undefined && month !== undefined)
+      await saveSheet(out, settlementSheet(await books.statement(month, only), only !== undefined, english));
   });
 }
 
-function entriesOf({ month, isOver, lines }: MonthlyStatement): object[] {
+function entriesOf({ month, isOver, currency, lines }: MonthlyStatement): object[] {
   return lines.map((line) => {
-    const { applicationId, name, contact, note } = line;
+    const { applicationId, name, contact, note, money } = line;
     const figures = Object.fromEntries(amounts.map((amount) => [amount, formatCoins(line[amount])]));
-    return { month, isOver, applicationId, name, contact, ...figures, note };
+    return { month, isOver, applicationId, name, contact, ...figures, note, currency, money };
   });
 }
 
-function printStatement({ month, isOver, lines }: MonthlyStatement): void {
+function printStatement({ month, isOver, currency, lines }: MonthlyStatement): void {
   const row = (first: string, figures: readonly string[], last: string) =>
-    print([first.padEnd(34), ...figures.map((figure) => figure.padStart(9)), last].join('  '));
+    print([first.padEnd(34), ...figures.map((figure) => figure.padStart(9)), last].join('  ').trimEnd());
   row(isOver ? month : `${month} (not over yet)`, amounts, 'member');
   for (const line of lines) {
     const figures = amounts.map((amount) => formatCoins(line[amount]));
     row(line.applicationId, figures, line.note === '' ? line.name : `${line.name} (${line.note})`);
+    const inMoney = amounts.map((amount) => line.money[amount] ?? 'no rate');
+    if (currency !== null) row(`  in ${currency}`, inMoney, '');
   }
 }

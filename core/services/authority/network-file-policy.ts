@@ -1,6 +1,6 @@
 /**
  * Checks a proposed network file before the operator sees the proposal.
- * Invariant: an accepted file either adds one market or changes the chain nodes. All other content is unchanged,
+ * Invariant: an accepted file adds one market, changes the chain nodes or changes one rate. All other content is unchanged,
  * except for the serial number and the signer.
  */
 
@@ -8,8 +8,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { argumentsOf, isSameEffect, nameEffect } from '../../adapters/chain/call-effects.ts';
 import { isKnownCode } from '../../adapters/chain/code-check.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import { isAppError } from '../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
-import { chainNodeWords, marketWords } from '../../sharing/authorities/call-words.ts';
+import { chainNodeWords, marketWords, rateWords } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import {
   isPadded,
@@ -19,6 +20,7 @@ import {
   readNetworkFile,
   type TradeMarket,
 } from '../../sharing/network-file.ts';
+import { changedRates } from '../../sharing/rates.ts';
 import { nextNodes, requireServingNodes } from '../operator/changes/chain-nodes.ts';
 import type { AuthorityContext } from './context.ts';
 import { storeNetworkFile } from './network-files.ts';
@@ -41,7 +43,9 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (!isCurrent()) await followed.refresh();
       if (!isCurrent()) return refuse(say`the proposed network file is missing or is not based on the current network file`);
       if (networkFile === null) return { kind: 'ask', words: say`Require a majority of the authorities for changes to the network file.` };
-      const keepsNodes = isDeepStrictEqual(readNetworkFile(text).network.chain.rpcUrls, followed.network.chain.rpcUrls);
+      const proposed = readNetworkFile(text).network;
+      if (!isDeepStrictEqual(proposed.rates, followed.network.rates)) return ruleOnRates(followed, text);
+      const keepsNodes = isDeepStrictEqual(proposed.chain.rpcUrls, followed.network.chain.rpcUrls);
       return keepsNodes ? ruleOnMarket(context, text, checkKeys) : ruleOnNodes(followed, text);
     },
     async beforeSigning(call, text) {
@@ -51,6 +55,27 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (isNaming(call)) await followed.refresh();
     },
   };
+}
+
+export function ruleOnRates({ network, text: presentText }: Pick<AuthorityContext['followed'], 'network' | 'text'>, text: string): Ruling {
+  const [known, proposed] = [network.rates, readNetworkFile(text).network.rates];
+  const refusal = refuse(say`the proposed network file may only set or remove one rate`);
+  // Build the expected file from the one change that the operator reads, and refuse any other file.
+  const isOtherCurrency = known?.currency !== proposed?.currency;
+  const added = proposed?.history.find((rate) => isOtherCurrency || !known?.history.some((old) => isDeepStrictEqual(old, rate)));
+  const changed = added ?? known?.history.find(({ from }) => !proposed?.history.some((rate) => rate.from === from));
+  if (changed === undefined || network.chain.genesisHash === null) return refusal;
+  const to = added && proposed ? { value: added.value, currency: proposed.currency } : null;
+  let rates: Network['rates'];
+  try {
+    rates = changedRates(known, { from: changed.from, to });
+  } catch (error) {
+    if (isAppError(error, 'RATE_REFUSED')) return refusal;
+    throw error;
+  }
+  const { rates: _, ...present } = rawContent(presentText) as Extract<NetworkContent, { version: 2 }>;
+  const expected = { ...present, serial: network.serial + 1, ...(rates && { rates }) };
+  return isDeepStrictEqual(rawContent(text), expected) && !isPadded(text) ? { kind: 'ask', words: rateWords(known, rates) } : refusal;
 }
 
 async function ruleOnNodes({ network, text: presentText }: AuthorityContext['followed'], text: string): Promise<Ruling> {

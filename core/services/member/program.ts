@@ -25,6 +25,7 @@ import { offerAnswers } from './answers/offers.ts';
 import { purchaseAnswers } from './answers/purchases.ts';
 import { receivedAnswers } from './answers/received.ts';
 import { requestAnswers } from './answers/request-answers.ts';
+import { statementAnswers } from './answers/statements.ts';
 import { withVersion1 } from './answers/version-1-overlay.ts';
 import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
 import { ChainWatch, ownTopics, POLL_MS } from './chain-watch.ts';
@@ -133,6 +134,7 @@ async function callOf(member: Member, ofParts: PartAnswers, watched: WatchedFile
     ...identityAnswers(member),
     ...networkAnswers(member),
     ...feeAnswers(member),
+    ...statementAnswers(member),
   });
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);

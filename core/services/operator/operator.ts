@@ -31,11 +31,13 @@ import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { type ListedValidator, type ValidatorList, validatorChangeFault } from '../../ledger/validators.ts';
+import type { IndexedPayment } from '../../sharing/chain-index.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import type { ApplicationList } from '../../sharing/pkg-messages.ts';
 import type { ComparisonAnswer, JudgementAnswer } from '../../sharing/trade/messages.ts';
 import { ownDestination } from '../authority/cards.ts';
 import { CeremonyOperator } from '../ceremony/operator.ts';
+import { entryViews } from '../network/statement-entries.ts';
 import { surveyNetwork } from './inspection/validators.ts';
 import { type OperatorKeys, openOperatorKeys } from './keys.ts';
 import { ownAuthority } from './own-authority.ts';
@@ -76,7 +78,7 @@ export interface NetworkOperator {
   /** The company's own authority, which stores the proposals that need approval. */
   readonly authority: AuthorityOperatorClient;
   readonly startingCoins: StartingCoins;
-  readonly settlement: Settlement;
+  readonly settlement: Settlement<IndexedPayment>;
   readonly ceremony: CeremonyOperator;
   members(): Promise<Member[]>;
   /** Lists all applications, including the applicants' real names. */
@@ -209,7 +211,11 @@ function booksOf(
       sign,
       deliver: (transfer, signal, store) => sender.deliver(transfer, signal, { privateKey: fromHex(wallet.privateKey as Hex), store }),
     }),
-    settlement: new Settlement({ documents, members, payments, clock: systemClock, hasOwnChain: genesisHash !== null }),
+    settlement: new Settlement({
+      ...{ documents, members, payments, clock: systemClock },
+      ...{ hasOwnChain: genesisHash !== null, networkName: network.name, rates: network.rates },
+      entryViews: (entries) => entryViews(index, entries),
+    }),
   };
 }
 

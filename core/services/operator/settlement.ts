@@ -8,14 +8,20 @@ import type { Hex } from '../../base/bytes.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
+import type { EntryView, SettledMonthView, SettlementLineView, SettlementView } from '../../operations/statements.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
+import { currencyCode, moneyText, type Rates } from '../../sharing/rates.ts';
 import {
+  type Entry,
   type MonthlyStatement,
   monthlyStatements,
+  monthOf,
   monthPattern,
   noteLengthMax,
+  type PaidMark,
   type SettledMember,
+  type SettlementLine,
   type TradePayment,
 } from '../../sharing/settlement.ts';
 
@@ -24,36 +30,71 @@ const mark = z.strictObject({
   month: z.string().regex(monthPattern),
   applicationId: hexOfLength(16),
   paid: z.string().regex(/^-?\d+$/),
+  money: z.strictObject({ amount: moneyText, currency: currencyCode }).optional(),
   note: z.string().max(noteLengthMax),
   atMs: z.int(),
 });
 const marksSchema = z.strictObject({ version: z.literal(1), marks: z.array(mark) });
 
-interface SettlementPorts {
+interface SettlementPorts<Payment extends TradePayment> {
+  readonly networkName: string;
+  readonly rates: Rates | undefined;
   readonly hasOwnChain: boolean;
   readonly documents: Documents;
   readonly clock: Clock;
   members(): Promise<readonly SettledMember[]>;
-  payments(): Promise<readonly TradePayment[]>;
+  payments(): Promise<readonly Payment[]>;
+  entryViews(entries: readonly Entry<Payment>[]): Promise<EntryView[]>;
 }
 
-export class Settlement {
-  readonly #ports: SettlementPorts;
+export function noSettlement(): AppError {
+  return new AppError('SETTLEMENT_NOT_NEEDED', {
+    what: 'This network uses an external chain, so it has no settlement.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Members pay each other in the coins of that chain. You need not do anything.',
+  });
+}
+
+function lineUnknown(month: string): AppError {
+  return new AppError('SETTLEMENT_LINE_UNKNOWN', {
+    what: say`The statement of ${month} has no such member.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'Choose a member from the statement.',
+  });
+}
+
+function viewOfLine({ bought, sold, deposits, owed, paid, open, entries: _, ...line }: SettlementLine): SettlementLineView {
+  return { ...line, bought: `${bought}`, sold: `${sold}`, deposits: `${deposits}`, owed: `${owed}`, paid: `${paid}`, open: `${open}` };
+}
+
+export class Settlement<Payment extends TradePayment> {
+  readonly #ports: SettlementPorts<Payment>;
   readonly #inTurn = takeTurns();
 
-  constructor(ports: SettlementPorts) {
+  constructor(ports: SettlementPorts<Payment>) {
     this.#ports = ports;
   }
 
   /** Returns all statements, newest month first. @throws AppError `SETTLEMENT_NOT_NEEDED`, `CHAIN_UNREACHABLE`, `SERVICE_*` */
-  async statements(): Promise<MonthlyStatement[]> {
-    const { hasOwnChain, payments, members, clock } = this.#ports;
-    if (hasOwnChain) return monthlyStatements(await payments(), await members(), await this.#marks(), clock.nowMs());
-    throw new AppError('SETTLEMENT_NOT_NEEDED', {
-      what: 'This network uses an external chain, so it has no settlement.',
-      consequence: 'Nothing was changed.',
-      remedy: 'Members pay each other in the coins of that chain. You need not do anything.',
-    });
+  async statements(): Promise<MonthlyStatement<Payment>[]> {
+    const { hasOwnChain, payments, members, clock, rates } = this.#ports;
+    if (!hasOwnChain) throw noSettlement();
+    return monthlyStatements(await payments(), await members(), await this.#marks(), clock.nowMs(), rates);
+  }
+
+  /** Returns the totals of {@link statements}, without the trades. */
+  async months(): Promise<SettledMonthView[]> {
+    return (await this.statements()).map((statement) => ({ ...statement, lines: statement.lines.map(viewOfLine) }));
+  }
+
+  /** Returns a month with every trade, for all members or for one. @throws AppError `SETTLEMENT_LINE_UNKNOWN` */
+  async statement(month: string, applicationId?: Hex): Promise<SettlementView> {
+    const { networkName: network, rates, clock, entryViews } = this.#ports;
+    const all = (await this.statements()).find((statement) => statement.month === month)?.lines ?? [];
+    const chosen = all.filter((line) => line.applicationId === (applicationId ?? line.applicationId));
+    if (applicationId !== undefined && chosen.length === 0) throw lineUnknown(month);
+    const lines = await Promise.all(chosen.map(async (line) => ({ ...viewOfLine(line), entries: await entryViews(line.entries) })));
+    return { network, month, isOver: month < monthOf(clock.nowMs()), currency: rates?.currency ?? null, lines };
   }
 
   /**
@@ -61,16 +102,11 @@ export class Settlement {
    * The mark applies only to the amount `paid`. If more trades end later, their amounts still show as unpaid.
    * @throws AppError `SETTLEMENT_LINE_UNKNOWN`, and the errors of {@link statements}
    */
-  mark(month: string, applicationId: Hex, outside: { readonly paid: string; readonly note: string } | null): Promise<void> {
+  mark(month: string, applicationId: Hex, outside: Pick<PaidMark, 'paid' | 'money' | 'note'> | null): Promise<void> {
     const { documents, clock } = this.#ports;
     return this.#inTurn(async () => {
       const lines = (await this.statements()).find((statement) => statement.month === month)?.lines ?? [];
-      if (!lines.some((line) => line.applicationId === applicationId))
-        throw new AppError('SETTLEMENT_LINE_UNKNOWN', {
-          what: say`The statement of ${month} has no such member.`,
-          consequence: 'Nothing was changed.',
-          remedy: 'Choose a member from the statement.',
-        });
+      if (!lines.some((line) => line.applicationId === applicationId)) throw lineUnknown(month);
       const marks = (await this.#marks()).filter((known) => known.month !== month || known.applicationId !== applicationId);
       if (outside !== null) marks.push({ month, applicationId, ...outside, atMs: clock.nowMs() });
       await documents.save(marksDocument, marksSchema, { version: 1, marks });

@@ -4,6 +4,7 @@ import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import type { ListedValidator, ValidatorList } from '../../ledger/validators.ts';
 import type { TradeMarket } from '../network-file.ts';
+import type { Rates } from '../rates.ts';
 
 export function validatorChangeWords(present: ValidatorList, next: ValidatorList): Sentence {
   const placed = (list: ValidatorList) => list.flatMap((group, index) => group.map((validator) => ({ ...validator, group: index + 1 })));
@@ -37,6 +38,13 @@ export function chainNodeWords(present: readonly string[], next: readonly string
   const removed = missingFrom(next, present).map((url) => say`Remove the chain node at ${shownUrl(url)}.`);
   const added = missingFrom(present, next).map((url) => say`Add the chain node at ${shownUrl(url)}.`);
   return listed([...removed, ...added, say`Members trust the answers of every listed chain node.`], ' ');
+}
+
+export function rateWords(present: Rates | undefined, next: Rates | undefined): Sentence {
+  const all = (rates?: Rates) => rates?.history.map((rate) => ({ ...rate, worth: `${rate.value} ${rates.currency}` })) ?? [];
+  const removed = missingFrom(all(next), all(present)).map(({ from, worth }) => say`Remove the rate of ${worth} that begins on ${from}.`);
+  const added = missingFrom(all(present), all(next)).map(({ from, worth }) => say`Set one coin to ${worth} from ${from} on.`);
+  return listed([...removed, ...added, say`The change also applies to trades that have already ended since that day.`], ' ');
 }
 
 /** Normalizes a URL for display. A normalized URL has no spaces, so a proposer cannot insert a misleading sentence into the URL. */

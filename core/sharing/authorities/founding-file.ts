@@ -31,7 +31,8 @@ export function withHash(engine: PairingEngine, parameters: Hex): FoundedParamet
 /** Whether `network` is the new network that the operators approved, and has the public parameters that the founders generated. */
 export function matchesFounding(network: Network, proposal: Proposal, founded: FoundedParameters): boolean {
   const { authorities, pkg, contracts, markets } = network;
-  if (authorities === undefined) return false;
+  // The founders have approved no rate.
+  if (authorities === undefined || network.rates !== undefined) return false;
   const { name, chain, authority, firstBlock } = network;
   const approved = termsOf(proposal);
   const stated = {

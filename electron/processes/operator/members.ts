@@ -1,11 +1,12 @@
 /** Handles the operator's calls about membership applications, the starting coins of new members, and the monthly settlement. */
 
 import type { Hex } from '../../../core/base/bytes.ts';
+import { networkIn } from '../../../core/services/network/renewal.ts';
+import { changeRate } from '../../../core/services/operator/changes/rate-change.ts';
 import type { Member } from '../../../core/services/operator/operator.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
-import type { SettlementLine } from '../../../core/sharing/settlement.ts';
-import type { RequestOf, ResponseOf } from '../../ipc-contract.ts';
-import type { ApplicationView, SettlementLineView } from '../../views.ts';
+import type { RequestOf } from '../../ipc-contract.ts';
+import type { ApplicationView } from '../../views.ts';
 import { type Operating, retried } from './context.ts';
 
 /**
@@ -13,7 +14,7 @@ import { type Operating, retried } from './context.ts';
  * It also calls `sendStartingCoins` when a member has enrolled.
  */
 export function memberHandlers(operating: Operating) {
-  const { operator, changed, signal } = operating;
+  const { home, lock, operator, changed, signal } = operating;
   const sendStartingCoins = retried(operating, 'sending the starting coins', async () => {
     if ((await operator.use(({ startingCoins }) => startingCoins.send(signal))) > 0) changed();
   });
@@ -33,11 +34,14 @@ export function memberHandlers(operating: Operating) {
       await operator.use((working) => working.fund(address as Hex, BigInt(amount))).finally(changed);
       return {};
     },
-    'ownNetwork.settlement': async (): Promise<ResponseOf<'ownNetwork.settlement'>> =>
-      (await operator.use(({ settlement }) => settlement.statements())).map((statement) => ({
-        ...statement,
-        lines: statement.lines.map(viewOfLine),
-      })),
+    'ownNetwork.settlement': () => operator.use(({ settlement }) => settlement.months()),
+    'ownNetwork.statement': ({ month, applicationId }: RequestOf<'ownNetwork.statement'>) =>
+      operator.use(({ settlement }) => settlement.statement(month, applicationId as Hex | undefined)),
+    'ownNetwork.rates': async () => (await networkIn(home)).network.rates ?? null,
+    'ownNetwork.changeRate': async ({ change }: RequestOf<'ownNetwork.changeRate'>) => {
+      await operator.whileClosed(() => changeRate(home, lock, change)).finally(changed);
+      return {};
+    },
     'ownNetwork.markPaid': async ({ month, applicationId, outside }: RequestOf<'ownNetwork.markPaid'>) => {
       await operator.use(({ settlement }) => settlement.mark(month, applicationId as Hex, outside));
       changed();
@@ -49,8 +53,4 @@ export function memberHandlers(operating: Operating) {
 function viewOfMember({ applicationId, state, roles, name, contact, submittedAtMs, pseudonyms, addresses }: Member): ApplicationView {
   const named = Object.entries(entityRoles).flatMap(([role, bit]) => ((roles & bit) === 0 ? [] : [role]));
   return { applicationId, state, roles: named, name, contact, submittedAtMs, pseudonyms, address: addresses[0] ?? null };
-}
-
-function viewOfLine({ bought, sold, deposits, owed, paid, open, ...line }: SettlementLine): SettlementLineView {
-  return { ...line, bought: `${bought}`, sold: `${sold}`, deposits: `${deposits}`, owed: `${owed}`, paid: `${paid}`, open: `${open}` };
 }

@@ -29,6 +29,7 @@ import {
   usePage,
 } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
+import { OwnStatementButton } from '../settlement/own-statement.tsx';
 import styles from './activity.module.css';
 import { accountIn, activityEntries, timeFields, weiFields } from './activity-entries.ts';
 import { Coins, useEventWords } from './coins.tsx';
@@ -57,17 +58,20 @@ export default function Activity() {
         title={t('title')}
         lead={t('lead')}
         actions={
-          <Button
-            kind="secondary"
-            icon={<FileDown />}
-            busy={exporting.running}
-            isDisabled={(activity.data?.total ?? 0) === 0}
-            onPress={() => {
-              save().catch(() => undefined); // the task holds the error, and TaskProgress shows it
-            }}
-          >
-            {t('export')}
-          </Button>
+          <>
+            <OwnStatementButton />
+            <Button
+              kind="secondary"
+              icon={<FileDown />}
+              busy={exporting.running}
+              isDisabled={(activity.data?.total ?? 0) === 0}
+              onPress={() => {
+                save().catch(() => undefined); // the task holds the error, and TaskProgress shows it
+              }}
+            >
+              {t('export')}
+            </Button>
+          </>
         }
       />
       <Stack gap={5}>

@@ -6,11 +6,13 @@
 import { Scale } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
+import { settlementSheet } from '../../../core/operations/statement-sheets.ts';
+import type { SettlementLineView } from '../../../core/operations/statements.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
-import { useCall } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { call, useCall } from '../../api/client.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import {
-  Amount,
+  type DataColumn,
   DataTable,
   EmptyState,
   LinkButton,
@@ -27,7 +29,9 @@ import {
 } from '../../ui/index.ts';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { LineDetail, LineState, Result } from './line-detail.tsx';
-import { type Month, monthName, statementOf } from './statement.ts';
+import { RatesButton } from './rates.tsx';
+import { type Month, monthName } from './statement.ts';
+import { Sum } from './sums.tsx';
 
 interface NetworkProps {
   readonly network: OwnNetworkView;
@@ -48,7 +52,16 @@ function Months({ network, choice }: NetworkProps) {
   if (shown !== undefined && months.error === null) return <Statement {...{ network, choice, all, shown }} />;
   return (
     <Page>
-      <PageHeader title={t('title')} lead={t('lead')} actions={choice} />
+      <PageHeader
+        title={t('title')}
+        lead={t('lead')}
+        actions={
+          <Row wrap>
+            {choice}
+            {months.isSuccess && <RatesButton networkId={network.id} />}
+          </Row>
+        }
+      />
       <Query result={months}>
         {() => (
           <EmptyState
@@ -70,12 +83,15 @@ function Months({ network, choice }: NetworkProps) {
 function Statement({ network, choice, all, shown }: NetworkProps & { readonly all: readonly Month[]; readonly shown: Month }) {
   const t = useTexts('settlement');
   const language = useLanguage();
+  const said = useSaid();
   const [, navigate] = useLocation();
   const [query, setQuery] = useState('');
   const [selected, setSelected] = useState<string | null>(null);
   const open = shown.lines.find(({ applicationId }) => applicationId === selected);
+  const columns = useColumns(shown);
   const close = () => setSelected(null);
   const options = all.map(({ month }) => ({ id: month, label: monthName(month, language) }));
+  const sheet = async () => settlementSheet(await call('ownNetwork.statement', { networkId: network.id, month: shown.month }), false, said);
   const header = (
     <ListHeader
       title={t('title')}
@@ -84,7 +100,8 @@ function Statement({ network, choice, all, shown }: NetworkProps & { readonly al
         open === undefined && (
           <Row wrap>
             {choice}
-            <SaveStatement statement={statementOf(shown, network.name, t)} kind="primary" />
+            <RatesButton networkId={network.id} />
+            <SaveStatement statement={sheet} totalsLabel={t('totalsCsv')} kind="primary" />
           </Row>
         )
       }
@@ -92,7 +109,6 @@ function Statement({ network, choice, all, shown }: NetworkProps & { readonly al
       filter={{ label: t('month'), value: shown.month, onChange: (month) => navigate(`/settlement/${month}`), options }}
     />
   );
-  const figure = { width: '1fr', align: 'end', secondary: true } as const;
   return (
     <SplitView
       detailLabel={open?.name ?? t('member')}
@@ -107,24 +123,33 @@ function Statement({ network, choice, all, shown }: NetworkProps & { readonly al
             selected={selected}
             onOpen={({ applicationId }) => setSelected(applicationId)}
             empty={<EmptyState icon={<Scale />} title={t('noMatchTitle')} text={t('noMatchText')} />}
-            columns={[
-              {
-                id: 'member',
-                header: t('member'),
-                width: '2fr',
-                cell: ({ name, owed }) => (
-                  <TitleCell title={name}>
-                    <Result wei={owed} />
-                  </TitleCell>
-                ),
-              },
-              { id: 'bought', header: t('bought'), ...figure, cell: ({ bought }) => <Amount wei={bought} /> },
-              { id: 'sold', header: t('sold'), ...figure, cell: ({ sold }) => <Amount wei={sold} /> },
-              { id: 'state', header: t('state'), width: '8rem', cell: (line) => <LineState line={line} isDue={shown.isOver} /> },
-            ]}
+            columns={columns}
           />
         </ListPane>
       }
     />
   );
+}
+
+function useColumns({ currency, isOver }: Month): DataColumn<SettlementLineView>[] {
+  const t = useTexts('settlement');
+  const figure = (id: 'bought' | 'sold'): DataColumn<SettlementLineView> => ({
+    ...{ id, header: t(id), width: '1fr', align: 'end', secondary: true },
+    cell: (line) => <Sum wei={line[id]} money={line.money[id]} currency={currency} stacked />,
+  });
+  return [
+    {
+      id: 'member',
+      header: t('member'),
+      width: '2fr',
+      cell: (line) => (
+        <TitleCell title={line.name}>
+          <Result line={line} currency={currency} />
+        </TitleCell>
+      ),
+    },
+    figure('bought'),
+    figure('sold'),
+    { id: 'state', header: t('state'), width: '8rem', cell: (line) => <LineState line={line} isDue={isOver} /> },
+  ];
 }

@@ -3,29 +3,29 @@
  * This amount is paid outside the network, and the operator can mark it as paid.
  */
 
-import { Check } from 'lucide-react';
+import { Check, Undo2 } from 'lucide-react';
 import { useState } from 'react';
+import { settlementSheet } from '../../../core/operations/statement-sheets.ts';
+import type { SettlementLineView } from '../../../core/operations/statements.ts';
 import { noteLengthMax } from '../../../core/sharing/settlement.ts';
-import type { SettlementLineView } from '../../../electron/views.ts';
-import { useAction } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { call, useAction } from '../../api/client.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import {
-  Amount,
   Badge,
   Button,
+  ConfirmDialog,
   DetailPane,
   ErrorPanel,
-  formatCoins,
   formatTime,
   KeyValueList,
-  Menu,
   Notice,
   Row,
   SaveStatement,
   Stack,
   TextField,
 } from '../../ui/index.ts';
-import { type Month, monthName, statementOf } from './statement.ts';
+import { type Month, monthName } from './statement.ts';
+import { useDebt, useSumRows } from './sums.tsx';
 
 interface LineProps {
   readonly networkId: string;
@@ -37,68 +37,86 @@ interface LineProps {
 export function LineDetail({ networkId, month, line, onClose }: LineProps) {
   const t = useTexts('settlement');
   const language = useLanguage();
-  const marking = useAction('ownNetwork.markPaid');
-  const [note, setNote] = useState(line.note);
-  const { applicationId, name, markedAtMs } = line;
-  const isOpen = line.open !== '0';
+  const said = useSaid();
+  const debtOf = useDebt();
+  const undoing = useAction('ownNetwork.markPaid');
+  // The dialog keeps the line as it was when the dialog opened. A trade that ends meanwhile stays unpaid.
+  const [asked, setAsked] = useState<SettlementLineView | null>(null);
+  const { applicationId, name, markedAtMs, money, isSettled } = line;
+  const { currency } = month;
   const which = { networkId, month: month.month, applicationId };
-  const unmark = { id: 'unmark', label: t('unmark'), danger: true, onAction: () => marking.start({ ...which, outside: null }) };
+  const paid = debtOf({ wei: line.paid, money: money.paid, currency });
+  const help = markedAtMs === null || isSettled ? {} : { help: t('openHelp') };
+  const rows = [
+    ...useSumRows(line, currency),
+    { label: t('result'), value: <Result line={line} currency={currency} />, ...help },
+    { label: t('contact'), value: line.contact },
+  ];
   return (
     <DetailPane
       title={name}
       lead={monthName(month.month, language)}
       badge={<LineState line={line} isDue={month.isOver} />}
-      actions={markedAtMs !== null && <Menu label={t('actions')} items={[unmark]} />}
       onClose={onClose}
     >
       <Stack gap={5}>
-        <KeyValueList
-          items={[
-            { label: t('bought'), value: <Amount wei={line.bought} /> },
-            { label: t('sold'), value: <Amount wei={line.sold} /> },
-            ...(line.deposits === '0' ? [] : [{ label: t('deposits'), value: <Amount wei={line.deposits} />, help: t('depositsHelp') }]),
-            { label: t('result'), value: <Result wei={line.owed} /> },
-            ...(isOpen && markedAtMs !== null ? [{ label: t('open'), value: <Result wei={line.open} />, help: t('openHelp') }] : []),
-            { label: t('contact'), value: line.contact },
-          ]}
-        />
+        <KeyValueList items={rows} />
+        {currency !== null && money.owed === null && <Notice kind="warning">{t('noRate', { currency })}</Notice>}
         {markedAtMs !== null && (
-          <Notice
-            kind="success"
-            title={t('marked', { amount: formatCoins(line.paid.replace('-', ''), language), time: formatTime(markedAtMs, language) })}
-          >
+          <Notice kind="success" title={t('marked', { amount: paid.amount, time: formatTime(markedAtMs, language) })}>
             {line.note}
           </Notice>
         )}
-        {isOpen && <TextField label={t('note')} value={note} onChange={setNote} maxLength={noteLengthMax} help={t('noteHelp')} />}
-        <ErrorPanel error={marking.error} compact />
+        <ErrorPanel error={undoing.error} compact />
         <Row wrap>
-          {isOpen && (
-            <Button
-              kind="primary"
-              icon={<Check />}
-              busy={marking.running}
-              onPress={() => marking.start({ ...which, outside: { paid: line.owed, note } })}
-            >
-              {t('mark')}
+          {!isSettled && (
+            <Button kind="primary" icon={<Check />} onPress={() => setAsked(line)}>
+              {t('markAsk')}
             </Button>
           )}
-          <SaveStatement statement={statementOf({ ...month, lines: [line] }, name, t)} />
+          {markedAtMs !== null && (
+            <Button icon={<Undo2 />} busy={undoing.running} onPress={() => undoing.start({ ...which, outside: null })}>
+              {t('unmark')}
+            </Button>
+          )}
+          <SaveStatement statement={async () => settlementSheet(await call('ownNetwork.statement', which), true, said)} />
         </Row>
       </Stack>
+      {asked !== null && <MarkDialog networkId={networkId} month={month} line={asked} onClose={() => setAsked(null)} />}
     </DetailPane>
   );
 }
 
-/** Says how much the member owes (negative `wei`) or is owed (positive `wei`). */
-export function Result({ wei }: { readonly wei: string }) {
+function MarkDialog({ networkId, month: { month, currency, isOver }, line, onClose }: LineProps) {
   const t = useTexts('settlement');
-  const amount = formatCoins(wei.replace('-', ''), useLanguage());
-  return wei === '0' ? t('even') : t(wei.startsWith('-') ? 'owes' : 'isOwed', { amount });
+  const language = useLanguage();
+  const [note, setNote] = useState(line.note);
+  const { applicationId, name, money } = line;
+  const { side, amount } = useDebt()({ wei: line.open, money: money.open, currency });
+  const inMoney = currency !== null && money.owed !== null && { money: { amount: money.owed, currency } };
+  const mark = () => call('ownNetwork.markPaid', { networkId, month, applicationId, outside: { paid: line.owed, note, ...inMoney } });
+  return (
+    <ConfirmDialog isOpen onClose={onClose} title={t('markTitle')} confirmLabel={t('mark')} onConfirm={mark}>
+      <Stack gap={4}>
+        <p>{t(side === 'gets' ? 'markGets' : 'markPays', { name, amount, month: monthName(month, language) })}</p>
+        {!isOver && <Notice>{t('markEarly')}</Notice>}
+        <TextField label={t('note')} value={note} onChange={setNote} maxLength={noteLengthMax} help={t('noteHelp')} />
+      </Stack>
+    </ConfirmDialog>
+  );
+}
+
+/** Says what is still open, or what was paid if nothing is. */
+export function Result({ line, currency }: { readonly line: SettlementLineView; readonly currency: string | null }) {
+  const t = useTexts('settlement');
+  const which = line.isSettled ? 'paid' : 'open';
+  const { side, amount } = useDebt()({ wei: line[which], money: line.money[which], currency });
+  const keys = line.isSettled ? { pays: 'hasPaid', gets: 'wasPaid' } : { pays: 'owes', gets: 'isOwed' };
+  return side === 'even' ? t('even') : t(keys[side], { amount });
 }
 
 /** Shows a badge that says whether a member's amount is settled. The badge is amber if the month is over and an amount is still unpaid. */
-export function LineState({ line: { open }, isDue }: { readonly line: SettlementLineView; readonly isDue: boolean }) {
+export function LineState({ line: { isSettled }, isDue }: { readonly line: SettlementLineView; readonly isDue: boolean }) {
   const t = useTexts('settlement');
-  return open === '0' ? <Badge tone="success">{t('settled')}</Badge> : <Badge tone={isDue ? 'warning' : 'neutral'}>{t('open')}</Badge>;
+  return isSettled ? <Badge tone="success">{t('settled')}</Badge> : <Badge tone={isDue ? 'warning' : 'neutral'}>{t('open')}</Badge>;
 }

@@ -1,7 +1,6 @@
 /** Tests exporting account statements as CSV and HTML. */
 import { expect, test } from 'vitest';
-import { statementCsv, statementPage } from '../../../../electron/main/statement.ts';
-import type { StatementView } from '../../../../electron/views.ts';
+import { type StatementView, statementCsv, statementPage } from '../../../../core/operations/statement-file.ts';
 
 const statement: StatementView = {
   language: 'en',

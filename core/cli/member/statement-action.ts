@@ -1,0 +1,41 @@
+/** Implements `vouchsafe statement`. */
+import { formatCoins } from '../../base/coins.ts';
+import { english } from '../../base/sentence.ts';
+import { ownSheet } from '../../operations/statement-sheets.ts';
+import type { OwnMonth } from '../../operations/statements.ts';
+import { monthPattern } from '../../sharing/settlement.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { isoTime } from '../json-views.ts';
+import { addEntries, formatSeconds, print } from '../output.ts';
+import { amountWords, checkOut, saveSheet } from '../statement-output.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+
+const coins = (wei: string) => formatCoins(BigInt(wei));
+
+export async function statement(month: string | undefined, options: HomeOptions & { readonly out?: string }): Promise<void> {
+  if (month !== undefined && !monthPattern.test(month)) throw argumentInvalid('write a month as 2026-03');
+  checkOut(options.out, month);
+  if (month === undefined) return printMonths(await withMember(options, (call) => call('statement.list', {})));
+  const found = await withMember(options, (call) => call('statement.get', { month }));
+  const { currency, entries } = found;
+  addEntries(entries.map(({ atSeconds, wei, ...entry }) => ({ endedAt: isoTime(atSeconds), ...entry, coins: coins(wei), currency })));
+  for (const { atSeconds, kind, wei, money, subject } of entries)
+    print(`${formatSeconds(BigInt(atSeconds))}  ${kind}  ${amountWords(wei, money, currency)}  ${subject}`.trimEnd());
+  print(resultLine(found));
+  if (options.out !== undefined) await saveSheet(options.out, ownSheet(found, english));
+}
+
+function printMonths(months: readonly OwnMonth[]): void {
+  addEntries(
+    months.map(({ month, isOver, trades, owed, money, currency }) => {
+      return { month, isOver, trades, coins: coins(owed), money: money.owed, currency };
+    }),
+  );
+  if (months.length === 0) print('No paid trade yet.');
+  for (const month of months) print(resultLine(month));
+}
+
+function resultLine({ month, isOver, trades, owed, money, currency }: OwnMonth): string {
+  const count = `${trades} ${trades === 1 ? 'trade' : 'trades'}`;
+  return `${month}${isOver ? '' : ' (not over yet)'}: ${count}, result ${amountWords(owed, money.owed, currency)}`;
+}

@@ -1,0 +1,54 @@
+/** Implements `vouchsafe network rate`. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { readNumber } from '../../dataset/typed/numbers.ts';
+import { networkIn, renewedNetwork } from '../../services/network/renewal.ts';
+import { changeRate } from '../../services/operator/changes/rate-change.ts';
+import { currencyCode, dayText, type RateChange, type Rates, rateFrom } from '../../sharing/rates.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { addResult, print } from '../output.ts';
+import { type HomeOptions, lockOf } from '../unlock.ts';
+import { waitForServices } from './network-file-actions.ts';
+
+interface RateOptions extends HomeOptions {
+  readonly set?: string;
+  readonly currency?: string;
+  readonly from?: string;
+  readonly remove?: string;
+}
+
+export async function rate(options: RateOptions): Promise<void> {
+  const { home } = options;
+  const change = changeIn(options);
+  // Only an operator's file is renewed here. Renewing a member's file needs the member's passphrase.
+  if (change === null) return printRates((await (existsSync(join(home, 'operator')) ? renewedNetwork : networkIn)(home)).network.rates);
+  const { network, isNew } = await changeRate(home, await lockOf(options), change);
+  addResult({ changed: isNew });
+  if (!isNew) print('Nothing was changed.');
+  printRates(network.rates);
+  await waitForServices(network);
+}
+
+function changeIn({ set, currency, from, remove }: RateOptions): RateChange | null {
+  const isSetting = (set ?? currency ?? from) !== undefined;
+  if (remove !== undefined && isSetting) throw argumentInvalid('--remove excludes --set, --currency and --from');
+  if (remove !== undefined) return { from: dayIn(remove, '--remove'), to: null };
+  if (!isSetting) return null;
+  if (set === undefined || currency === undefined || from === undefined) throw argumentInvalid('a rate needs --set, --currency and --from');
+  const number = readNumber(set);
+  const value = number.ok ? rateFrom(number.value) : null;
+  if (value === null) throw argumentInvalid('--set takes one clear number above 0 with at most 9 decimal places, such as 2.50');
+  if (!currencyCode.safeParse(currency.toUpperCase()).success) throw argumentInvalid('--currency takes a code such as EUR');
+  return { from: dayIn(from, '--from'), to: { value, currency: currency.toUpperCase() } };
+}
+
+function dayIn(text: string, flag: string): string {
+  if (dayText.safeParse(text).success) return text;
+  throw argumentInvalid(`${flag} takes a day such as 2026-03-01`);
+}
+
+function printRates(rates: Rates | undefined): void {
+  addResult({ currency: rates?.currency ?? null, rates: rates?.history ?? [] });
+  if (rates === undefined) print('This network has no rate.');
+  for (const { from, value } of rates?.history ?? []) print(`from ${from} (UTC)  1 coin = ${value} ${rates?.currency}`);
+}

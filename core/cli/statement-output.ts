@@ -1,0 +1,29 @@
+/** Saves statements and words their amounts, for the commands of the operator and of members. */
+import { existsSync } from 'node:fs';
+import { extname, resolve } from 'node:path';
+import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
+import { utf8 } from '../base/bytes.ts';
+import { formatCoins } from '../base/coins.ts';
+import { type Sheet, statementCsv, statementPage } from '../operations/statement-file.ts';
+import { argumentInvalid } from './arguments.ts';
+import { tell } from './output.ts';
+
+/** Checks `--out` before any work is done. */
+export function checkOut(out: string | undefined, month: string | undefined): void {
+  if (out === undefined) return;
+  if (month === undefined) throw argumentInvalid('--out needs a month');
+  if (!/^\.(csv|html)$/i.test(extname(out))) throw argumentInvalid('--out takes a file name that ends in .csv or .html');
+  if (existsSync(out)) throw argumentInvalid(`${out} already exists`);
+}
+
+export async function saveSheet(out: string, sheet: Sheet): Promise<void> {
+  const format = extname(out).toLowerCase() === '.csv' ? statementCsv : statementPage;
+  await writeFileAtomically(resolve(out), utf8(format({ ...sheet, language: 'en' })));
+  tell(`The statement is saved in ${resolve(out)}.`);
+}
+
+export function amountWords(wei: string, money: string | null, currency: string | null): string {
+  const coins = formatCoins(BigInt(wei));
+  const worth = currency === null ? '' : money === null ? ' (no rate)' : ` (${money} ${currency})`;
+  return `${coins} ${/^-?1$/.test(coins) ? 'coin' : 'coins'}${worth}`;
+}

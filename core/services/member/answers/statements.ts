@@ -1,0 +1,49 @@
+/** Answers the operations on the rates and on the member's own statements. A statement includes the trades of the member's delegates. */
+import type { OwnMonth } from '../../../operations/statements.ts';
+import type { IndexedPayment } from '../../../sharing/chain-index.ts';
+import type { Rates } from '../../../sharing/rates.ts';
+import { type Entry, entriesOf, monthOf, sumsOf } from '../../../sharing/settlement.ts';
+import { entryViews } from '../../network/statement-entries.ts';
+import { ownAddresses } from '../delegates/records.ts';
+import type { Participant } from '../home/participant.ts';
+import type { Answers, Member } from '../member.ts';
+
+export function statementAnswers({ participant }: Member): Answers<'statement.'> {
+  const { index, network } = participant;
+  // A statement must not come from an old index.
+  const fresh = <Result>(work: () => Promise<Result>) => index.reading(work, { orOld: false });
+  return {
+    'statement.rates': () => network.rates ?? null,
+    'statement.list': () =>
+      fresh(async () => [...(await ownEntries(participant))].map(([month, entries]) => monthView(month, entries, network.rates)).reverse()),
+    'statement.get': ({ month }) =>
+      fresh(async () => {
+        const entries = (await ownEntries(participant)).get(month) ?? [];
+        return {
+          ...monthView(month, entries, network.rates),
+          network: network.name,
+          isSettled: network.chain.genesisHash !== null,
+          entries: await entryViews(index, entries),
+        };
+      }),
+  };
+}
+
+/** Returns the entries of each month, oldest first. */
+async function ownEntries(participant: Participant): Promise<Map<string, Entry<IndexedPayment>[]>> {
+  const { index, network } = participant;
+  const own = await ownAddresses(participant);
+  const side = async (filter: 'from' | 'to', place: number) =>
+    (await index.payments({ [filter]: own })).items.reverse().flatMap((payment) => entriesOf(payment, network.rates)[place] ?? []);
+  const entries = [...(await side('from', 0)), ...(await side('to', 1))];
+  entries.sort((one, other) => one.payment.atSeconds - other.payment.atSeconds);
+  return Map.groupBy(entries, ({ payment }) => monthOf(payment.atSeconds * 1000));
+}
+
+function monthView(month: string, entries: readonly Entry[], rates: Rates | undefined): OwnMonth {
+  const { bought, sold, deposits, owed, money } = sumsOf(entries, rates);
+  return {
+    ...{ month, isOver: month < monthOf(Date.now()), trades: entries.length, currency: rates?.currency ?? null, money },
+    ...{ bought: `${bought}`, sold: `${sold}`, deposits: `${deposits}`, owed: `${owed}` },
+  };
+}

@@ -1,0 +1,37 @@
+/** Sets and removes rates. Each change is a new network file, so several authorities must approve it like any other. */
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { HomeStore } from '../../../adapters/home/home-store.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import type { Network } from '../../../sharing/network-file.ts';
+import { changedRates, type RateChange } from '../../../sharing/rates.ts';
+import { requireUpgraded } from '../../member/trade/tools.ts';
+import { renewedNetwork } from '../../network/renewal.ts';
+import { noSettlement } from '../settlement.ts';
+import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
+
+/**
+ * Publishes a network file with the changed rates. Safe to repeat.
+ * @throws AppError `RATE_REFUSED`, `SETTLEMENT_NOT_NEEDED`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`
+ */
+export async function changeRate(home: string, lock: DocumentLock, change: RateChange): Promise<{ network: Network; isNew: boolean }> {
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  try {
+    const known = await renewedNetwork(home);
+    if (known.network.chain.genesisHash === null) throw noSettlement();
+    requireUpgraded(known);
+    const rates = changedRates(known.network.rates, change);
+    if (isDeepStrictEqual(rates, known.network.rates)) return { network: await distributeNetworkFile(home, known.text), isNew: false };
+    const network = await publishNetworkFile({
+      home,
+      operator,
+      known,
+      isFree: true,
+      intent: JSON.stringify({ rates: rates ?? null }),
+      build: async ({ rates: _, ...content }) => ({ ...content, ...(rates && { rates }) }),
+    });
+    return { network, isNew: true };
+  } finally {
+    await operator.close();
+  }
+}

@@ -1,0 +1,58 @@
+/** The button and the dialog in which a member sees and saves its own monthly statement. */
+import { ReceiptText } from 'lucide-react';
+import { useState } from 'react';
+import { ownSheet } from '../../../core/operations/statement-sheets.ts';
+import type { OwnMonth } from '../../../core/operations/statements.ts';
+import { call, useCall } from '../../api/client.ts';
+import { useProfile } from '../../app/state.tsx';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
+import { Button, Dialog, KeyValueList, Notice, Query, Row, SaveStatement, Select, Stack, Text } from '../../ui/index.ts';
+import { monthName } from './statement.ts';
+import { Sum, useSumRows } from './sums.tsx';
+
+export function OwnStatementButton() {
+  const t = useTexts('settlement');
+  const language = useLanguage();
+  const [isOpen, setOpen] = useState(false);
+  const [chosen, setChosen] = useState<string | null>(null);
+  const result = useCall('statement.list', {}, { enabled: isOpen, everyMs: 15_000 });
+  const content = (months: readonly OwnMonth[]) => {
+    const shown = months.find(({ month }) => month === chosen) ?? months[0];
+    if (shown === undefined) return <Text>{t('own.empty')}</Text>;
+    const options = months.map(({ month }) => ({ id: month, label: monthName(month, language) }));
+    return (
+      <Stack gap={4}>
+        <Select label={t('month')} value={shown.month} onChange={setChosen} options={options} />
+        <MonthSums shown={shown} />
+      </Stack>
+    );
+  };
+  return (
+    <>
+      <Button icon={<ReceiptText />} onPress={() => setOpen(true)}>
+        {t('own.open')}
+      </Button>
+      <Dialog isOpen={isOpen} onClose={() => setOpen(false)} title={t('own.title')} lead={t('own.lead')}>
+        <Query result={result}>{content}</Query>
+      </Dialog>
+    </>
+  );
+}
+
+function MonthSums({ shown }: { readonly shown: OwnMonth }) {
+  const t = useTexts('settlement');
+  const said = useSaid();
+  const profile = useProfile();
+  const { month, currency, money, owed, isOver } = shown;
+  const result = { label: t('result'), value: <Sum wei={owed} money={money.owed} currency={currency} />, help: t('own.resultHelp') };
+  return (
+    <>
+      <KeyValueList items={[...useSumRows(shown, currency), result]} />
+      {currency !== null && money.owed === null && <Notice kind="warning">{t('own.noRate', { currency })}</Notice>}
+      {!isOver && <Text tone="quiet">{t('running')}</Text>}
+      <Row>
+        <SaveStatement kind="primary" statement={async () => ownSheet(await call('statement.get', { month }), said, profile?.name)} />
+      </Row>
+    </>
+  );
+}

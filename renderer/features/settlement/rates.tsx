@@ -1,0 +1,168 @@
+/** The button and the dialog in which the operator sets what a coin is worth. */
+import { Banknote, Trash2 } from 'lucide-react';
+import { type SubmitEvent, useState } from 'react';
+import { readNumber } from '../../../core/dataset/typed/numbers.ts';
+import { readTime } from '../../../core/dataset/typed/times.ts';
+import { dayOf, dayText, type Rate, type RateChange, type Rates, rateAt, rateFrom } from '../../../core/sharing/rates.ts';
+import { call, isProposed, useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import {
+  Badge,
+  Button,
+  ConfirmDialog,
+  Dialog,
+  ErrorPanel,
+  formatMoney,
+  IconButton,
+  KeyValueList,
+  Notice,
+  Query,
+  Row,
+  Select,
+  Stack,
+  Text,
+  TextField,
+  toast,
+} from '../../ui/index.ts';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
+import { dayName } from './statement.ts';
+
+interface RatesProps {
+  readonly networkId: string;
+  readonly rates: Rates | null;
+}
+
+export function RatesButton({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('settlement');
+  const language = useLanguage();
+  const [isOpen, setOpen] = useState(false);
+  const result = useCall('ownNetwork.rates', { networkId });
+  const now = rateAt(result.data, Date.now() / 1000);
+  const label = result.data && now ? t('rate.is', { worth: formatMoney(now.value, result.data.currency, language) }) : t('rate.open');
+  return (
+    <>
+      <Button icon={<Banknote />} onPress={() => setOpen(true)}>
+        {label}
+      </Button>
+      <Dialog isOpen={isOpen} onClose={() => setOpen(false)} title={t('rate.title')} lead={t('rate.lead')}>
+        <Query result={result}>
+          {(rates) => (
+            <Stack gap={5}>
+              {rates !== null && <History networkId={networkId} rates={rates} />}
+              <RateForm networkId={networkId} rates={rates} onSaved={() => setOpen(false)} />
+            </Stack>
+          )}
+        </Query>
+      </Dialog>
+    </>
+  );
+}
+
+/** Returns a function that changes a rate, and says whether the change is in force or waits for other companies. */
+function useRateChange(networkId: string): (change: RateChange) => Promise<void> {
+  const t = useTexts('settlement');
+  return (change) =>
+    call('ownNetwork.changeRate', { networkId, change }).then(
+      () => toast({ kind: 'success', text: t('rate.saved') }),
+      (error: unknown) => {
+        if (!isProposed(error)) throw error;
+        toast({ kind: 'info', text: t('rate.proposed') });
+      },
+    );
+}
+
+function History({ networkId, rates }: RatesProps & { readonly rates: Rates }) {
+  const t = useTexts('settlement');
+  const language = useLanguage();
+  const change = useRateChange(networkId);
+  const [asked, setAsked] = useState<Rate | null>(null);
+  const now = rateAt(rates, Date.now() / 1000);
+  const words = ({ from, value }: Rate) => ({ day: dayName(from, language), worth: formatMoney(value, rates.currency, language) });
+  const items = rates.history.toReversed().map((rate) => ({
+    label: t('rate.since', words(rate)),
+    value: (
+      <Row>
+        {t('rate.is', words(rate))}
+        {rate === now && <Badge tone="success">{t('rate.current')}</Badge>}
+        <IconButton label={t('rate.removeOf', words(rate))} icon={<Trash2 />} onPress={() => setAsked(rate)} />
+      </Row>
+    ),
+  }));
+  return (
+    <>
+      <KeyValueList items={items} />
+      {asked !== null && (
+        <ConfirmDialog
+          isOpen
+          danger
+          onClose={() => setAsked(null)}
+          title={t('rate.removeTitle')}
+          confirmLabel={t('rate.remove')}
+          onConfirm={() => change({ from: asked.from, to: null })}
+        >
+          <p>{t('rate.removeText', words(asked))}</p>
+        </ConfirmDialog>
+      )}
+    </>
+  );
+}
+
+/** Reads a day in UTC. A time of day is refused, because a rate applies to whole days. */
+function dayIn(typed: string): string | null {
+  const read = readTime(typed);
+  return read.ok && read.value.isDay ? (dayText.safeParse(read.value.written).data ?? null) : null;
+}
+
+function RateForm({ networkId, rates, onSaved }: RatesProps & { readonly onSaved: () => void }) {
+  const t = useTexts('settlement');
+  const language = useLanguage();
+  const change = useRateChange(networkId);
+  const today = dayOf(Date.now() / 1000);
+  const [typed, setTyped] = useState('');
+  const [chosen, setCurrency] = useState('EUR');
+  const [typedDay, setDay] = useState(rates === null ? `${today.slice(0, 8)}01` : dayOf(Date.now() / 1000 + 86_400));
+  const [saving, setSaving] = useState<Error | boolean>(false);
+  const currency = rates?.currency ?? chosen;
+  const number = readNumber(typed, decimalMarkOf(language));
+  const [value, from] = [number.ok ? rateFrom(number.value) : null, dayIn(typedDay)];
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    if (value === null || from === null || saving === true) return;
+    setSaving(true);
+    change({ from, to: { value, currency } }).then(onSaved, setSaving);
+  };
+  const names = new Intl.DisplayNames(language, { type: 'currency' });
+  const currencies = Intl.supportedValuesOf('currency').map((id) => ({ id, label: `${id} · ${names.of(id)}` }));
+  return (
+    <form onSubmit={submit}>
+      <Stack gap={4}>
+        <TextField
+          label={t('rate.value')}
+          value={typed}
+          onChange={setTyped}
+          suffix={currency}
+          problem={value === null && typed !== '' ? t('rate.valueInvalid') : null}
+          autoFocus
+        />
+        {rates === null && <Select label={t('rate.currency')} value={currency} onChange={setCurrency} options={currencies} />}
+        <TextField
+          label={t('rate.from')}
+          value={typedDay}
+          onChange={setDay}
+          help={t('rate.fromHelp')}
+          problem={from === null ? t('rate.fromInvalid', { today }) : null}
+        />
+        {value !== null && from !== null && (
+          <Text strong>{t('rate.meaning', { day: dayName(from, language), worth: formatMoney(value, currency, language) })}</Text>
+        )}
+        {rates !== null && from !== null && from <= today && <Notice kind="warning">{t('rate.past')}</Notice>}
+        <ErrorPanel error={saving instanceof Error ? saving : null} />
+        <Row>
+          <Button kind="primary" type="submit" isDisabled={value === null || from === null} busy={saving === true}>
+            {t('rate.save')}
+          </Button>
+        </Row>
+      </Stack>
+    </form>
+  );
+}

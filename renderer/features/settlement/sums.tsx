@@ -1,0 +1,42 @@
+/** Shows the sums of a statement in coins and money, for the operator and for members. */
+import type { OwnMonth, SettlementLineView } from '../../../core/operations/statements.ts';
+import { isZeroMoney } from '../../../core/sharing/rates.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Amount, formatCoins, formatMoney, type KeyValue } from '../../ui/index.ts';
+
+interface SumProps {
+  readonly wei: string;
+  readonly money: string | null;
+  readonly currency: string | null;
+}
+
+export function Sum({ wei, money, currency, stacked = false }: SumProps & { readonly stacked?: boolean }) {
+  const language = useLanguage();
+  return <Amount wei={wei} worth={money === null || currency === null ? null : formatMoney(money, currency, language)} stacked={stacked} />;
+}
+
+/**
+ * Returns a function that says who pays how much. Money decides if it is known.
+ * When the rate changes within a month, the sum in money and the sum in coins can have different signs.
+ */
+export function useDebt(): (sum: SumProps) => { readonly side: 'pays' | 'gets' | 'even'; readonly amount: string } {
+  const t = useTexts('ui');
+  const language = useLanguage();
+  return ({ wei, money, currency }) => {
+    const size = (money ?? wei).replace('-', '');
+    const side = isZeroMoney(size) ? 'even' : size === (money ?? wei) ? 'gets' : 'pays';
+    const inCoins = money === null || currency === null;
+    return { side, amount: inCoins ? t('amount', { amount: formatCoins(size, language) }) : formatMoney(size, currency, language) };
+  };
+}
+
+/** Returns the rows for what a member bought and sold, and for the deposits if there are any. */
+export function useSumRows(line: OwnMonth | SettlementLineView, currency: string | null): KeyValue[] {
+  const t = useTexts('settlement');
+  const row = (name: 'bought' | 'sold' | 'deposits') => ({
+    label: t(name),
+    value: <Sum wei={line[name]} money={line.money[name]} currency={currency} />,
+  });
+  const hasDeposits = line.deposits !== '0' || !isZeroMoney(line.money.deposits ?? '0');
+  return [row('bought'), row('sold'), ...(hasDeposits ? [{ ...row('deposits'), help: t('depositsHelp') }] : [])];
+}
