@@ -1,23 +1,29 @@
-/** The system's file dialogs, shown over the main window. */
+/** The system's file dialogs, shown over the main window. Each opens in the folder where the user last used it. */
 
 import { existsSync } from 'node:fs';
-import { type BaseWindow, dialog, type FileFilter, shell } from 'electron';
+import { dirname, resolve } from 'node:path';
+import { app, type BaseWindow, dialog, type FileFilter, type OpenDialogOptions, shell } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
+import { LastFolders } from './last-folders.ts';
 import type { MainWindow } from './windows.ts';
 
 export class Dialogs {
   readonly #window: MainWindow;
   readonly #savedTo = new Set<string>();
+  readonly #lastFolders = new LastFolders(app.getPath('userData'));
 
   constructor(window: MainWindow) {
     this.#window = window;
   }
 
   /** Returns the chosen path, or null if the user cancels. */
-  async askWhereToSave(defaultPath: string): Promise<string | null> {
+  async askWhereToSave(suggestion: string): Promise<string | null> {
+    const folder = await this.#lastFolders.of('save');
+    const defaultPath = folder === undefined ? suggestion : resolve(folder, suggestion);
     const { canceled, filePath } = await dialog.showSaveDialog(this.#parent(), { defaultPath });
     if (canceled || filePath === '') return null;
     this.#savedTo.add(filePath);
+    await this.#lastFolders.keep('save', dirname(filePath));
     return filePath;
   }
 
@@ -38,14 +44,21 @@ export class Dialogs {
   /** Returns the chosen paths, or an empty list if the user cancels. */
   async chooseFiles(filters: FileFilter[], several: boolean): Promise<readonly string[]> {
     const properties = ['openFile' as const, ...(several ? ['multiSelections' as const] : [])];
-    const { canceled, filePaths } = await dialog.showOpenDialog(this.#parent(), { properties, filters });
-    return canceled ? [] : filePaths;
+    return this.#choose('open', { properties, filters });
   }
 
   /** Returns the chosen folder, or null if the user cancels. */
   async askForFolder(): Promise<string | null> {
-    const { canceled, filePaths } = await dialog.showOpenDialog(this.#parent(), { properties: ['openDirectory', 'createDirectory'] });
-    return canceled ? null : (filePaths[0] ?? null);
+    return (await this.#choose('folder', { properties: ['openDirectory', 'createDirectory'] }))[0] ?? null;
+  }
+
+  async #choose(kind: 'open' | 'folder', options: OpenDialogOptions): Promise<readonly string[]> {
+    const defaultPath = await this.#lastFolders.of(kind);
+    const { canceled, filePaths } = await dialog.showOpenDialog(this.#parent(), { ...options, ...(defaultPath && { defaultPath }) });
+    const [first] = filePaths;
+    if (canceled || first === undefined) return [];
+    await this.#lastFolders.keep(kind, kind === 'folder' ? first : dirname(first));
+    return filePaths;
   }
 
   #parent(): BaseWindow {

@@ -6,15 +6,31 @@ import { askOnce } from './short-lived-service.ts';
 const backends: Partial<Record<NodeJS.Platform, string>> = { darwin: 'keychain', win32: 'dpapi' };
 
 /** Returns the system's keychain. `available` says whether the keychain can protect a secret right now. */
-export function systemKeychain(): SystemKeychain {
-  const backend = process.platform === 'linux' ? safeStorage.getSelectedStorageBackend() : (backends[process.platform] ?? 'unknown');
+export async function systemKeychain(): Promise<SystemKeychain> {
+  const backend = keychainBackend();
   return {
-    // On Linux without a keyring, Chromium falls back to `basic_text`. That backend is not secure, because its password is hard-coded.
-    available: safeStorage.isEncryptionAvailable() && backend !== 'basic_text' && backend !== 'unknown',
+    available: backend !== 'basic_text' && backend !== 'unknown' && (await encryptsSecretly()),
     backend,
-    seal: (text) => safeStorage.encryptString(text),
-    open: (sealed) => safeStorage.decryptString(Buffer.from(sealed)),
+    seal: (text) => safeStorage.encryptStringAsync(text),
+    open: async (sealed) => (await safeStorage.decryptStringAsync(Buffer.from(sealed))).result,
   };
+}
+
+export function keychainBackend(): string {
+  return process.platform === 'linux' ? safeStorage.getSelectedStorageBackend() : (backends[process.platform] ?? 'unknown');
+}
+
+/**
+ * If a Linux keyring is locked or missing, Chromium encrypts with a public password, and still reports the keyring as its backend.
+ * Only the ciphertext's prefix `v10` reveals this. On macOS and Windows, the same prefix stands for the real keychain.
+ */
+async function encryptsSecretly(): Promise<boolean> {
+  try {
+    const probe = await safeStorage.encryptStringAsync('probe');
+    return process.platform !== 'linux' || probe.toString('latin1', 0, 3) !== 'v10';
+  } catch {
+    return false; // the system has no keychain, or the user denied access
+  }
 }
 
 /** Runs Argon2id in a separate process, because Argon2id would block the event loop of the main process. */

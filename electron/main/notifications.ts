@@ -27,7 +27,13 @@ const shownMax = 20;
 /** Shows a notification for a profile, or for the operator if `profile` is null. Ignores a malformed `value`. */
 export function showNotice(ports: NoticePorts, profile: string | null, value: unknown): void {
   const notice = noticeShape.safeParse(value).data;
-  if (notice === undefined || !ports.isWanted() || !Notification.isSupported() || shown.size >= shownMax) return;
+  if (notice === undefined || !ports.isWanted() || !Notification.isSupported()) return;
+  // Some systems never report that a notification has closed, so the oldest one makes room.
+  const [oldest] = shown;
+  if (oldest !== undefined && shown.size >= shownMax) {
+    shown.delete(oldest);
+    oldest.close();
+  }
   const notification = new Notification({ title: ports.words(notice.title), body: ports.words(notice.body) });
   shown.add(notification);
   notification.on('click', () => ports.open(profile, notice.about));

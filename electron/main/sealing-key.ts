@@ -16,9 +16,9 @@ export interface SystemKeychain {
    */
   readonly available: boolean;
   readonly backend: string;
-  seal(text: string): Uint8Array;
+  seal(text: string): Promise<Uint8Array>;
   /** Decrypts `sealed`. @throws the system's error if `sealed` was not encrypted by this keychain */
-  open(sealed: Uint8Array): string;
+  open(sealed: Uint8Array): Promise<string>;
 }
 
 /**
@@ -51,10 +51,10 @@ export async function sealKey(
   key: Uint8Array,
   passphrase: string | null,
 ): Promise<KeychainRecord> {
-  if (mode === 'keychain') return { mode, sealed: base64(system.seal(toHex(key))) };
+  if (mode === 'keychain') return { mode, sealed: base64(await system.seal(toHex(key))) };
   if (passphrase === null) throw new TypeError('this mode needs a passphrase');
   const sealed = await sealing.seal(passphrase, key);
-  return { mode, sealed: base64(mode === 'passphrase' ? sealed : system.seal(toHex(sealed))) };
+  return { mode, sealed: base64(mode === 'passphrase' ? sealed : await system.seal(toHex(sealed))) };
 }
 
 /**
@@ -70,9 +70,9 @@ export async function openKey(
   passphrase: string | null,
 ): Promise<Uint8Array> {
   const sealed = Buffer.from(record.sealed, 'base64');
-  if (record.mode === 'keychain') return keyOf(openBySystem(system, sealed));
+  if (record.mode === 'keychain') return keyOf(await openBySystem(system, sealed));
   if (passphrase === null) throw new TypeError('this mode needs a passphrase');
-  const document = record.mode === 'passphrase' ? sealed : bytesOf(openBySystem(system, sealed));
+  const document = record.mode === 'passphrase' ? sealed : bytesOf(await openBySystem(system, sealed));
   try {
     return await sealing.open(passphrase, document);
   } catch (error) {
@@ -84,26 +84,30 @@ export async function openKey(
  * Checks that the keychain can decrypt the stored record. Call this function before asking the user for the passphrase.
  * @throws AppError `KEYCHAIN_RESET`, `KEYCHAIN_UNAVAILABLE`
  */
-export function requireSystemOpens(system: SystemKeychain, record: KeychainRecord): void {
-  if (record.mode === 'keychain-and-passphrase') openBySystem(system, Buffer.from(record.sealed, 'base64'));
+export async function requireSystemOpens(system: SystemKeychain, record: KeychainRecord): Promise<void> {
+  if (record.mode === 'keychain-and-passphrase') await openBySystem(system, Buffer.from(record.sealed, 'base64'));
 }
 
-function openBySystem(system: SystemKeychain, sealed: Uint8Array): string {
-  if (!system.available)
-    throw new AppError(
-      'KEYCHAIN_UNAVAILABLE',
-      {
-        what: say`The system's keychain, which holds the key to your data, cannot be reached (${system.backend}).`,
-        consequence: 'Your data is intact and stays locked.',
-        remedy: "Unlock the system's keychain and try again. Or restore your profile from your recovery phrase or a backup.",
-      },
-      { data: { backend: system.backend } },
-    );
+async function openBySystem(system: SystemKeychain, sealed: Uint8Array): Promise<string> {
+  if (!system.available) throw keychainUnavailable(system);
   try {
-    return system.open(sealed);
+    return await system.open(sealed);
   } catch (cause) {
-    throw keychainReset(cause);
+    // Electron's errors have no codes. Only the message tells a locked keychain from a wrong key.
+    throw String(cause).includes('temporarily unavailable') ? keychainUnavailable(system) : keychainReset(cause);
   }
+}
+
+function keychainUnavailable({ backend }: SystemKeychain): AppError {
+  return new AppError(
+    'KEYCHAIN_UNAVAILABLE',
+    {
+      what: say`The system's keychain, which holds the key to your data, cannot be reached (${backend}).`,
+      consequence: 'Your data is intact and stays locked.',
+      remedy: "Unlock the system's keychain and start Vouchsafe again. Or restore your profile from your recovery phrase or a backup.",
+    },
+    { data: { backend } },
+  );
 }
 
 function keychainReset(cause?: unknown): AppError {

@@ -334,7 +334,7 @@ class AppRun {
       .object({ state: z.object({ keychain: z.object({ mode: z.literal('keychain-and-passphrase'), sealed: z.string() }) }) })
       .parse(JSON.parse(await readFile(this.#path('user-data/installation.json'), 'utf8')));
     const sealed = await this.#app.app.evaluate(
-      ({ safeStorage }, text) => safeStorage.decryptString(Buffer.from(text, 'base64')),
+      async ({ safeStorage }, text) => (await safeStorage.decryptStringAsync(Buffer.from(text, 'base64'))).result,
       state.keychain.sealed,
     );
     const opened = (await openDocument(systemSealing, 'sealing-key', { passphrase }, fromHex(sealed as Hex))) as { key: Hex };
