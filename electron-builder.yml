@@ -1,4 +1,4 @@
-# Package settings (docs/releasing.md). scripts/package/package-app.mjs adds the publisher's update URL, homepage and maintainer.
+# Package settings (docs/releasing.md). scripts/package/package-app.mjs adds the publisher's update URL and key, homepage and maintainer.
 appId: org.vouchsafe.app
 productName: Vouchsafe
 copyright: Copyright © The Vouchsafe authors. GPL-3.0-or-later

@@ -46,6 +46,7 @@ jobs:
         shell: bash
     env:
       VOUCHSAFE_UPDATE_URL: ${{ github.server_url }}/${{ github.repository }}/releases/latest/download
+      VOUCHSAFE_UPDATE_KEY: ${{ vars.UPDATE_KEY }}
       VOUCHSAFE_HOMEPAGE: ${{ github.server_url }}/${{ github.repository }}
       VOUCHSAFE_MAINTAINER: ${{ vars.MAINTAINER }}
     steps:
@@ -65,6 +66,7 @@ jobs:
       - name: Package and sign on Windows
         if: runner.os == 'Windows'
         env:
+          VOUCHSAFE_UPDATE_SIGNING_KEYS: ${{ secrets.UPDATE_SIGNING_KEYS }}
           AZURE_TENANT_ID: ${{ secrets.AZURE_TENANT_ID }}
           AZURE_CLIENT_ID: ${{ secrets.AZURE_CLIENT_ID }}
           AZURE_CLIENT_SECRET: ${{ secrets.AZURE_CLIENT_SECRET }}
@@ -78,6 +80,7 @@ jobs:
       - name: Package, sign and notarize on macOS
         if: runner.os == 'macOS'
         env:
+          VOUCHSAFE_UPDATE_SIGNING_KEYS: ${{ secrets.UPDATE_SIGNING_KEYS }}
           CSC_LINK: ${{ secrets.MAC_CSC_LINK }}
           CSC_KEY_PASSWORD: ${{ secrets.MAC_CSC_KEY_PASSWORD }}
           APPLE_API_KEY_TEXT: ${{ secrets.APPLE_API_KEY }}

@@ -28,8 +28,7 @@ export async function packageApp(words) {
   const check = words.includes('--check');
   const asked = words.includes('--targets') ? words[words.indexOf('--targets') + 1]?.split(',') : undefined;
   const targets = asked ?? localTargets[process.platform] ?? ['dir'];
-  const { VOUCHSAFE_UPDATE_URL: updates } = process.env;
-  if (updates && !updates.startsWith('https://')) throw failed('VOUCHSAFE_UPDATE_URL must start with https://');
+  const signing = takeUpdateSigning(process.env, process.platform);
   // If the installed Electron is not the version in package.json, retry the official download. GitHub may be reachable now.
   if (!check && installedVersion() !== namedVersion()) await whileAlone(installElectron);
   const today = new Date().toISOString().slice(0, 10);
@@ -53,6 +52,8 @@ export async function packageApp(words) {
   const app = packagedApp(path.join(outputFolder, unpacked));
   await requireFuses(app.executable);
   await requireArchive(app);
+  if (signing !== undefined)
+    await ended('signing the update', () => runElectronNode(['scripts/package/sign-update.ts', outputFolder], { env: signing }));
   if (process.platform === 'linux' && asked === undefined) {
     const archive = path.join(outputFolder, `vouchsafe-${version}-linux-${process.arch}.tar.gz`);
     await ended('packing the unpacked app', async () => {
@@ -77,15 +78,36 @@ export async function packageApp(words) {
   return 0;
 }
 
+/**
+ * Returns the environment for signing updates, or undefined if this package does not update itself.
+ * Removes the private keys from `environment`, so the build tools do not inherit them.
+ */
+export function takeUpdateSigning(environment, platform) {
+  const signing = { ...environment };
+  delete environment.VOUCHSAFE_UPDATE_SIGNING_KEYS;
+  if (!signing.VOUCHSAFE_UPDATE_URL) return undefined;
+  if (!signing.VOUCHSAFE_UPDATE_URL.startsWith('https://')) throw failed('VOUCHSAFE_UPDATE_URL must start with https://');
+  if (platform === 'linux') return undefined;
+  const missing = ['VOUCHSAFE_UPDATE_KEY', 'VOUCHSAFE_UPDATE_SIGNING_KEYS'].filter((variable) => !signing[variable]);
+  if (missing.length > 0) throw failed(`updates must be signed, so VOUCHSAFE_UPDATE_URL also needs ${missing.join(' and ')}`);
+  return signing;
+}
+
 function builderWords(targets, version) {
   const platform = { linux: '--linux', darwin: '--mac', win32: '--win' }[process.platform];
-  const { VOUCHSAFE_UPDATE_URL: updates, VOUCHSAFE_HOMEPAGE: homepage, VOUCHSAFE_MAINTAINER: maintainer } = process.env;
+  const {
+    VOUCHSAFE_UPDATE_URL: updates,
+    VOUCHSAFE_UPDATE_KEY: key,
+    VOUCHSAFE_HOMEPAGE: homepage,
+    VOUCHSAFE_MAINTAINER: maintainer,
+  } = process.env;
   return [
     platform,
     ...targets,
     `--${process.arch}`,
     '--publish=never',
     ...(updates ? ['-c.publish.provider=generic', `-c.publish.url=${updates}`] : []),
+    ...(updates && key ? [`-c.extraMetadata.updateKey=${key}`] : []),
     ...cloudSigningWords(process.env),
     `-c.extraMetadata.version=${version}`,
     `-c.extraMetadata.homepage=${homepage || 'https://vouchsafe.invalid'}`,

@@ -6,8 +6,11 @@ import { DebugLogger } from 'builder-util';
 import { expect, test } from 'vitest';
 import { projectRoot } from '../../tidy/project.ts';
 
-const { cloudSigningWords } = (await import(pathToFileURL(path.join(projectRoot, 'scripts/package/package-app.mjs')).href)) as {
+const { cloudSigningWords, takeUpdateSigning } = (await import(
+  pathToFileURL(path.join(projectRoot, 'scripts/package/package-app.mjs')).href
+)) as {
   cloudSigningWords(environment: Record<string, string>): string[];
+  takeUpdateSigning(environment: Record<string, string>, platform: string): Record<string, string> | undefined;
 };
 const config = await getConfig(projectRoot, null, null);
 const signing = {
@@ -28,6 +31,16 @@ test('electron-builder accepts the configuration, including the cloud signing op
   await expect(
     validateConfiguration({ ...config, win: { ...config.win, azureSignOptions } }, new DebugLogger(false)),
   ).resolves.toBeUndefined();
+});
+
+test('a package that updates itself needs both update keys, and only the signer gets the private one', () => {
+  const url = { VOUCHSAFE_UPDATE_URL: 'https://updates.invalid' };
+  expect(takeUpdateSigning({}, 'win32')).toBeUndefined();
+  expect(takeUpdateSigning({ ...url }, 'linux')).toBeUndefined();
+  expect(() => takeUpdateSigning({ ...url }, 'darwin')).toThrow('VOUCHSAFE_UPDATE_KEY and VOUCHSAFE_UPDATE_SIGNING_KEYS');
+  const environment = { ...url, VOUCHSAFE_UPDATE_KEY: 'public', VOUCHSAFE_UPDATE_SIGNING_KEYS: 'private' };
+  expect(takeUpdateSigning(environment, 'win32')).toHaveProperty('VOUCHSAFE_UPDATE_SIGNING_KEYS', 'private');
+  expect(environment).toEqual({ ...url, VOUCHSAFE_UPDATE_KEY: 'public' });
 });
 
 test('requires either all signing settings or none', () => {
