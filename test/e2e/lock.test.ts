@@ -279,7 +279,7 @@ const words: RequirementWordsView = { version: 2, slots: [{ asks: 'a', kind: 'te
 /** One request for each IPC channel that involves user data. The app must refuse all of them while it is locked. */
 const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock.${string}` | 'file.dropped'>]: RequestOf<Name> } = {
   'profile.create': { name: 'Eve', realName: 'Eve', contact: 'e', roles: ['owner'], network: { own: networkId }, restore: false },
-  'profile.restore': { file: 'token001' },
+  'profile.restore': { file },
   'profile.replaceDelegate': {},
   'profile.switch': { profileId: 'profile1' },
   'profile.rename': { profileId: 'profile1', name: 'Eve' },

@@ -156,10 +156,10 @@ describe('backup and restore', () => {
     await answered(page, () => page.getByRole('button', { name: 'Cancel' }).click());
     await window.getByRole('button', { name: 'Unlock' }).click();
     page = await secretPage(app);
-    expect(await lookAtSecret(first, 'secret-forgot', page)).toEqual([]);
+    expect.soft(await lookAtSecret(first, 'secret-forgot', page)).toEqual([]);
     await answered(page, () => page.getByRole('button', { name: 'Forgot your passphrase?' }).click());
     await window.getByRole('button', { name: 'Enter the words' }).waitFor();
-    expect(await lookAt(first, 'locked-recovery')).toEqual([]);
+    expect.soft(await lookAt(first, 'locked-recovery')).toEqual([]);
     await expect(ask(window, 'lock.startOver', {})).rejects.toThrow('KEY_NOT_LOST');
     await window.getByRole('button', { name: 'Enter the words' }).click();
     page = await secretPage(app);
@@ -171,7 +171,7 @@ describe('backup and restore', () => {
     await window.getByRole('button', { name: 'Enter the words' }).click();
     await enterPhrase(app, phrase);
     await secretPage(app);
-    expect(await window.getByRole('alert').count(), 'a cancelled prompt is no error').toBe(0);
+    expect.soft(await window.getByRole('alert').count(), 'a cancelled prompt is no error').toBe(0);
     expect(stored(), 'a kill at this point loses nothing').toBe(before);
     await choosePassphrase(app, 'a second passphrase');
     await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor();
@@ -233,6 +233,25 @@ describe('backup and restore', () => {
     expect(rows[0]?.[0]).toContain('2013-12-02');
     expect(await ask(window, 'terms.attached', { datasetId })).toMatchObject({ licence: 'CC0-1.0' });
     expect((await ask(window, 'requirement.mine', {})).items).toMatchObject([{ requestId, state: 'open' }]);
+  });
+
+  test('the restored profile ends its own delegate in Settings, and starts again with a new one', async () => {
+    const { window } = second as RunningApp;
+    const source = { name: 'Meter', url: 'influx://127.0.0.1:0' };
+    await ask(window, 'source.add', source);
+    await expect(ask(window, 'profile.replaceDelegate', {})).rejects.toThrow('DELEGATE_NOT_ENDED');
+    await window.evaluate(() => {
+      location.hash = '/settings/identity';
+    });
+    for (const step of ['End for good', 'Start again']) {
+      await window.getByRole('button', { name: step }).click();
+      await window.getByRole('dialog').waitFor();
+      if (step === 'Start again') expect.soft(await lookAt(second as RunningApp, 'delegate-again')).toEqual([]);
+      await window.getByRole('dialog').getByRole('button', { name: step }).click();
+      await window.getByRole('dialog').waitFor({ state: 'detached' });
+    }
+    await ask(window, 'source.add', source);
+    expect(await ask(window, 'delegate.list', {})).toMatchObject([{ state: 'ended' }, { state: 'working' }]);
   });
 
   test('a backup is restored only if the passphrase is correct and the file is intact', async () => {

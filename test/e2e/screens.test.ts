@@ -10,6 +10,7 @@ import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { lookAt, settled } from './look.ts';
 import { publishRequirement, type Sample, tradeSample, trySample } from './sample-trade.ts';
+import { answered, choosePassphrase, secretPage, typePassphrase } from './secret-page.ts';
 
 /** The timeout for a complete trade on a busy machine. */
 const PATIENCE_MS = 900_000;
@@ -34,6 +35,7 @@ const screens: readonly Screen[] = [
   { name: 'grants', route: '/grants', as: 'owner' },
   { name: 'grant', route: '/grants/:offerId', as: 'owner' },
   { name: 'earnings', route: '/earnings/all', as: 'owner' },
+  { name: 'earnings-month', route: '/earnings', as: 'owner' },
   { name: 'home-consumer', route: '/', as: 'consumer' },
   { name: 'requirements', route: '/requirements', as: 'consumer' },
   { name: 'requirement', route: '/requirements/:requestId', as: 'consumer' },
@@ -111,6 +113,62 @@ describe('every screen', () => {
     await running.window.getByRole('button', { name: /^ppot_0080_17\.ptau/ }).waitFor();
     const faults = await lookAt(running, 'ceremony-files');
     await running.window.keyboard.press('Escape');
+    expect(faults).toEqual([]);
+  });
+
+  test('each tab of the import form passes axe, and nothing overflows', async () => {
+    const { window } = running;
+    await show(window, { name: 'import', route: '/datasets/import', as: 'owner' });
+    await handsAt(window).press('Use the sample data');
+    for (const tab of ['Columns', 'Preview', 'How the file was read', 'Preset', 'Who sees what']) {
+      await window.getByRole('tab', { name: tab }).click();
+      expect(await lookAt(running, `import-tab-${tab.toLowerCase().replaceAll(' ', '-')}`)).toEqual([]);
+    }
+  });
+
+  test('the rates, the question before a payment is marked and the own statement pass axe, and nothing overflows', async () => {
+    const { window } = running;
+    const { press, type, choose } = handsAt(window);
+    await show(window, { name: 'operator-settlement', route: '/settlement', as: 'operator' });
+    await press('Set rate…');
+    await type({ 'One coin is worth': '2.50', 'First day': '2020-01-01' });
+    await press('Set rate');
+    await press('1 coin = €2.50');
+    const faults = await lookAt(running, 'settlement-rates');
+    await window.keyboard.press('Escape');
+    await window.getByRole('row', { name: /Owes €/ }).waitFor();
+    faults.push(...(await lookAt(running, 'settlement-money')));
+    await choose(/Owes €/);
+    await press('Mark as paid…');
+    faults.push(...(await lookAt(running, 'settlement-mark')));
+    await press('Mark as paid');
+    await window.getByRole('row', { name: /Paid €/ }).waitFor();
+    faults.push(...(await lookAt(running, 'settlement-paid')));
+    await press('Undo “paid”');
+    await window.getByRole('row', { name: /Owes €/ }).waitFor();
+    await show(window, { name: 'activity', route: '/activity', as: 'consumer' });
+    await press('Monthly statement…');
+    await window.getByRole('dialog').getByText(/-€/).waitFor();
+    faults.push(...(await lookAt(running, 'own-statement')));
+    await window.keyboard.press('Escape');
+    expect(faults).toEqual([]);
+  });
+
+  test('the lock screen and its ways back in pass axe, and nothing overflows', async () => {
+    const { app, window } = running;
+    const passphrase = 'a passphrase for the pictures';
+    await Promise.all([ask(window, 'lock.changePassphrase', {}), choosePassphrase(app, passphrase)]);
+    await ask(window, 'lock.lock', {});
+    const prompt = await secretPage(app);
+    await answered(prompt, () => prompt.getByRole('button', { name: 'Forgot your passphrase?' }).click());
+    await window.getByRole('button', { name: 'Enter the words' }).waitFor();
+    const faults = await lookAt(running, 'locked-recovery');
+    await window.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
+    faults.push(...(await lookAt(running, 'locked-passphrase')));
+    await window.getByRole('button', { name: 'Unlock' }).click();
+    const again = await secretPage(app);
+    await answered(again, () => typePassphrase(again, passphrase));
+    await window.getByRole('navigation').first().waitFor();
     expect(faults).toEqual([]);
   });
 
