@@ -11,6 +11,7 @@ const words: Readonly<Record<string, Sentence>> = {
   pkg: say`pkg`,
   proxy: say`proxy`,
   backup: say`backup`,
+  scheduler: say`backup`,
 };
 
 export function serviceWords(kind: string): Sentence {

@@ -53,12 +53,13 @@ export const aboutView = z.strictObject({
     'application',
     'membership',
     'proposal',
+    'network',
     'listing',
     'source',
     'feed',
     'subscription',
   ]),
-  /** The item's id, or the name of a source or feed. For received data, this is the offer's id. For an application or a proposal, it is the network's id. */
+  /** The item's id, or the name of a source or feed. For received data, this is the offer's id. For an application, a proposal or a network, it is the network's id. */
   id: line(80),
   side: roleName,
 });

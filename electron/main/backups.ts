@@ -7,8 +7,9 @@ import { rm } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';
 import { clearInterruptedRestores } from '../../core/adapters/home/interrupted-restores.ts';
 import { takeTurns } from '../../core/base/in-turn.ts';
+import { readSchedule } from '../../core/services/backup/schedule.ts';
 import type { Handlers } from '../../core/services/hosting/link.ts';
-import type { ResponseOf, SecretPurpose } from '../ipc-contract.ts';
+import type { RequestOf, ResponseOf, SecretPurpose } from '../ipc-contract.ts';
 import type { CallContext } from './call-routing.ts';
 import { delegateHome, delegateKey } from './delegate-key.ts';
 import type { Delegates } from './delegates.ts';
@@ -61,6 +62,19 @@ export class Backups {
     const saved = await this.#save(networks.nameOf(id), () => this.#home(places.network(id)), context, { copyLedger });
     if (saved.saved) installation.updateNetwork(id, { lastBackupAtMs: Date.now() });
     return saved;
+  }
+
+  /** Sets or changes a network's backup schedule. A new schedule asks for its folder and passphrase. */
+  async schedule({ networkId, newFolder, ...rhythm }: RequestOf<'ownNetwork.setSchedule'>, askForFolder: () => Promise<string | null>) {
+    const { networks, log } = this.#ports;
+    const home = networks.homeOf(networkId);
+    const before = await readSchedule(home);
+    const folder = before === null || newFolder ? await askForFolder() : before.folder;
+    const passphrase = folder !== null && before === null ? await this.#passphrase(true) : null;
+    if (folder === null || (before === null && passphrase === null)) return { saved: false };
+    await askOnce('backup', 'schedule', { ...this.#home(home), ...rhythm, folder, passphrase }, { log });
+    await networks.followSchedule(networkId);
+    return { saved: true };
   }
 
   async #save(name: string, homes: () => object, context: CallContext, answers: Handlers = {}): Promise<ResponseOf<'backup.save'>> {

@@ -4,12 +4,14 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { z } from 'zod';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
 import { textFile } from '../../core/adapters/system/text-file.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { english, say } from '../../core/base/sentence.ts';
 import { progressView } from '../../core/operations/shapes.ts';
+import { hasSchedule } from '../../core/services/backup/schedule.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import { networkFolders, smallestGroups } from '../../core/services/network/folders.ts';
 import { firstProxies } from '../../core/sharing/network-proxies.ts';
@@ -39,6 +41,7 @@ export interface NetworkPorts {
   log(line: string): void;
 }
 
+const savedBackup = z.object({ savedAtMs: z.int() });
 const upgraded = ownNetworkView.pick({ proxies: true });
 const created = ownNetworkView.pick({ name: true, development: true, groups: true, proxies: true, threshold: true });
 
@@ -188,7 +191,35 @@ export class Networks {
     });
     if (isNew) this.#ports.onUpgraded(id);
     this.#catchUp(id);
+    void this.followSchedule(id).catch(() => undefined); // the service's state shows the error
     if (failures.length > 0) throw failures[0];
+  }
+
+  /** Runs the process for scheduled backups if the network runs and has a schedule, and stops it otherwise. */
+  async followSchedule(id: string): Promise<void> {
+    const { services, installation, places } = this.#ports;
+    const home = places.network(id);
+    if (!hasSchedule(home) || services.stateOf(`pkg-${id}`) === 'stopped' || !this.#record(id).wanted)
+      return services.stop(schedulerId(id));
+    await services.startAnew({
+      id: schedulerId(id),
+      kind: 'scheduler',
+      belongsTo: id,
+      configuration: () => ({ home, key: this.#ports.key() }),
+      peers: [],
+      answers: {
+        // The backup must not open a stopped validator's ledger, because the validator could then not restart.
+        copyLedger: async ({ folder }: { readonly folder: string }) => {
+          if (await this.copyLedger(id, folder)) return true;
+          throw noValidatorRuns();
+        },
+      },
+      onEvent: (event, value) => {
+        const saved = event === 'backup-saved' ? savedBackup.safeParse(value).data : undefined;
+        if (saved !== undefined) installation.updateNetwork(id, { lastBackupAtMs: saved.savedAtMs });
+        this.#ports.onEvent(schedulerId(id), event, value);
+      },
+    });
   }
 
   /**
@@ -229,6 +260,7 @@ export class Networks {
     const { services, installation } = this.#ports;
     const servers = this.#servers(this.#record(id));
     installation.updateNetwork(id, { wanted: false });
+    await services.stop(schedulerId(id));
     await services.stop(operatorId(id));
     for (const { id: server } of servers.reverse()) await services.stop(server);
   }
@@ -267,7 +299,7 @@ export class Networks {
 
   /** Returns the ids of a network's services. */
   servicesOf(id: string): string[] {
-    return [operatorId(id), ...this.#servers(this.#record(id)).map((plan) => plan.id)];
+    return [operatorId(id), schedulerId(id), ...this.#servers(this.#record(id)).map((plan) => plan.id)];
   }
 
   /**
@@ -359,6 +391,11 @@ export class Networks {
     await writeFileAtomically(path, utf8(await this.networkFile(id)), 0o644);
   }
 
+  /** @throws AppError `NETWORK_UNKNOWN` */
+  homeOf(id: string): string {
+    return this.#ports.places.network(this.#record(id).id);
+  }
+
   nameOf(id: string): string {
     return this.#record(id).name;
   }
@@ -435,6 +472,18 @@ function hereAlready(name: string): AppError {
     remedy:
       'Keep using the existing network. If that network is broken, stop it, and remove it together with its profiles. Then restore the backup.',
   });
+}
+
+function noValidatorRuns(): AppError {
+  return new AppError('BACKUP_WITHOUT_VALIDATOR', {
+    what: 'No validator is running, so the chain cannot be saved.',
+    consequence: 'No backup was made, and none was removed.',
+    remedy: 'Start the validators. The backup is tried again within 15 minutes.',
+  });
+}
+
+function schedulerId(network: string): string {
+  return `scheduler-${network}`;
 }
 
 function operatorId(network: string): string {

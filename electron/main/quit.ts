@@ -29,7 +29,7 @@ export function endWithServices(services: Services): void {
     event.preventDefault();
     const force = setTimeout(() => app.exit(0), quitMsMax);
     void services
-      .stopKinds(['vault', 'delegate', 'operator', 'data', 'prover'])
+      .stopKinds(['vault', 'delegate', 'operator', 'data', 'prover', 'scheduler'])
       .then(() => services.stopKinds(['proxy', 'pkg']))
       .then(() => services.stopKinds(['validator']))
       .finally(() => {

@@ -42,6 +42,8 @@ export interface ServicePlan {
   readonly configuration: () => unknown;
   /** The other services (peers) that this service calls directly. This service refers to each peer by `name`. */
   readonly peers: readonly { readonly id: string; readonly name: string }[];
+  /** Handlers for the calls that only this service may make to the main process. */
+  readonly answers?: Handlers;
   /** Receives the service's events. The supervisor adds the event `ended` whenever the service's process exits. */
   readonly onEvent?: (event: string, value: unknown) => void;
 }
@@ -62,6 +64,7 @@ const eventNames = [
   'network-joined',
   'network-file-renewed',
   'share-received',
+  'backup-saved',
   'changed',
   'data.changed',
   'work',
@@ -225,7 +228,7 @@ export class Services {
       return;
     }
     const child = this.#ports.fork(plan.kind, plan.id);
-    const link = new Link(child, this.#ports.answers);
+    const link = new Link(child, { ...this.#ports.answers, ...plan.answers });
     service.process = child;
     service.link = link;
     link.listen('log', (line) => this.#logs.add(plan.id, line));

@@ -9,7 +9,9 @@ import { z } from 'zod';
 import { delegateBackup, kindOfBackup } from '../../core/adapters/home/backup-manifest.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
+import { backupRhythm } from '../../core/operations/unattended.ts';
 import { openForBackup, readBackupManifest, rehearseBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
+import { setSchedule } from '../../core/services/backup/scheduled-backups.ts';
 import type { CallContext } from '../../core/services/hosting/link.ts';
 import { restoreHome } from '../../core/services/member/restore/restore.ts';
 import { serviceWords } from '../service-words.ts';
@@ -22,6 +24,7 @@ const delegateHome = homeRequest.pick({ home: true, key: true });
 const backupRequest = homeRequest.extend({ file: path, passphrase: z.string(), delegate: delegateHome.optional() });
 /** A profile's backup is restored into the folder `home`. A network's backup is restored into the folder `network`. */
 const restoreRequest = backupRequest.extend({ network: path });
+const scheduleRequest = homeRequest.extend({ ...backupRhythm.shape, folder: path, passphrase: z.string().nullable() });
 
 type Progress = { readonly step: string; readonly done: number; readonly total: number };
 
@@ -58,6 +61,11 @@ runService(async (_, { main }) => ({
       } finally {
         await rm(inner, { force: true });
       }
+    },
+    schedule: async (value: unknown) => {
+      const { home, key, artifactFolder: _, ...wish } = scheduleRequest.parse(value);
+      await setSchedule(await openForBackup(home, { key }), wish);
+      return {};
     },
     restore: async (value: unknown, context: CallContext) => {
       const { home, network, key, file, passphrase, delegate } = restoreRequest.parse(value);

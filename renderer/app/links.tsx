@@ -34,9 +34,8 @@ export function Links({
   const [next, setNext] = useState<{ readonly route: string; readonly profile: string } | null>(null);
   useEvent('app.show', ({ about, profile }) => {
     const route = routeOf(about);
-    // Only deep links need confirmation. Applications and proposals are only ever opened by a click on a notification, so show them at
-    // once.
-    if (about.kind === 'application' || about.kind === 'proposal') navigate(route);
+    // Only deep links need confirmation. Only a click on a notification opens an operator's screen, so show it at once.
+    if (['application', 'proposal', 'network'].includes(about.kind)) navigate(route);
     else if (profile === null) setAsked({ route, invitation: null });
     else setNext({ route, profile });
   });

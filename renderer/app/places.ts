@@ -23,6 +23,8 @@ export function routeOf({ kind, id, side }: AboutView): string {
       return `/network/${id}/members`;
     case 'proposal':
       return `/network/${id}/authorities`;
+    case 'network':
+      return `/network/${id}/overview`;
     case 'membership':
       return '/';
     case 'received':

@@ -27,6 +27,26 @@ groups:
         for: 10m
         annotations:
           summary: "{{ $labels.home }} has less than 2 GB free. Make room."
+      - alert: VouchsafeQuotaNearlyUsed
+        expr: vouchsafe_stored_bytes / vouchsafe_quota_bytes >= 0.8
+        for: 10m
+        annotations:
+          summary: "{{ $labels.home }} has used 80 % of its quota. Raise it with `vouchsafe proxy quota --total`."
+      - alert: VouchsafePseudonymQuotaNearlyUsed
+        expr: vouchsafe_largest_pseudonym_bytes / vouchsafe_pseudonym_quota_bytes >= 0.8
+        for: 10m
+        annotations:
+          summary: "A member has used 80 % of its quota on {{ $labels.home }}. Raise it with `vouchsafe proxy quota --per-pseudonym`."
+      - alert: VouchsafeBackupOverdue
+        expr: vouchsafe_backup_overdue == 1
+        for: 10m
+        annotations:
+          summary: "The backup of {{ $labels.home }} is overdue. Run `vouchsafe backup schedule show`."
+      - alert: VouchsafeBackupFailed
+        expr: vouchsafe_backup_failed == 1
+        for: 30m
+        annotations:
+          summary: "The backup of {{ $labels.home }} keeps failing. Run `vouchsafe backup schedule show`."
       - alert: VouchsafeErrors
         expr: rate(vouchsafe_requests_total{status=~"5.."}[5m]) > 0
         for: 10m

@@ -29,6 +29,13 @@ export function proxyCommand(): Command {
     .option('--certificate <file>', 'certificate chain for --host (PEM); by default the node creates its own certificate authority')
     .option('--private-key <file>', 'private key of the certificate (PEM)')
     .action(async (options) => (await actions()).init(options));
+  proxy
+    .command('quota')
+    .description('show or change how much a storage node accepts; the node may be running')
+    .requiredOption('--home <folder>', 'folder of the storage node')
+    .option('--total <size>', 'quota for all encrypted files, such as 500GB or 2TiB')
+    .option('--per-pseudonym <size>', 'quota for the files of one pseudonym')
+    .action(async (options) => (await import('./quota-actions.ts')).quota(options));
   const storage = proxy.command('storage').description('show or change where a storage node keeps encrypted files; stop the node first');
   inHome(storage.command('show'))
     .description('show where the files are')

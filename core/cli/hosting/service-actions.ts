@@ -1,6 +1,7 @@
 /** Implements `vouchsafe validator|pkg|proxy`. */
 
 import { join } from 'node:path';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { type Running, readServiceDescription, startService } from '../../services/hosting/service-home.ts';
 import { asOperator } from '../../services/operator/as-operator.ts';
@@ -24,7 +25,14 @@ export async function serveUntilStopped(
   next: () => Promise<readonly string[]> = async () => [],
 ): Promise<void> {
   const lock = await lockOf(options);
-  const metrics = await serveMetrics(options);
+  // `validator --home` is a list, and a validator has no backups.
+  const folder = 'home' in options && typeof options.home === 'string' ? options.home : undefined;
+  const metrics = await serveMetrics(options, folder);
+  const log: ServiceLog = ({ event, data }) => printEvent(event, data ?? {});
+  const logOf = (home: string) => metrics?.counting(home, log) ?? log;
+  const backedUp = folder === undefined ? [] : [folder];
+  const stopping = new AbortController();
+  let backingUp: Promise<void> | undefined;
   const running: Running[] = [];
   const stopped = Promise.withResolvers<void>();
   let isStopped = false;
@@ -40,16 +48,21 @@ export async function serveUntilStopped(
   try {
     const start = async (home: string): Promise<void> => {
       if (isStopped) return;
-      const log = ({ event, data }: { event: string; data?: unknown }) => printEvent(event, data ?? {});
-      const service = await startService(home, lock, metrics?.counting(home, log) ?? log, (error) => stopped.reject(error));
+      const service = await startService(home, lock, logOf(home), (error) => stopped.reject(error));
       running.push(service);
+      if (service.name !== 'validator') backedUp.push(home);
       await metrics?.add(home, service);
       printEvent('ready', { service: service.name, url: service.url }, `ready: ${service.name} at ${service.url}`);
     };
     for (const home of homes) await start(home);
     if (!isStopped) for (const home of await next()) await start(home);
+    backingUp = import('./schedule-actions.ts')
+      .then(({ followSchedules }) => followSchedules(backedUp, running, { lock, signal: stopping.signal, logOf }))
+      .catch(stopped.reject);
     await stopped.promise;
   } finally {
+    stopping.abort();
+    await backingUp;
     metrics?.close();
     for (const service of running.reverse()) await service.stop();
     for (const signal of stopSignals) process.off(signal, stop);
@@ -57,10 +70,10 @@ export async function serveUntilStopped(
   }
 }
 
-async function serveMetrics({ metrics: address }: MetricsOptions) {
+async function serveMetrics({ metrics: address }: MetricsOptions, folder: string | undefined) {
   if (address === undefined) return undefined;
   const { Metrics } = await import('../../services/hosting/metrics.ts');
-  const metrics = new Metrics();
+  const metrics = new Metrics(folder);
   const url = await metrics.listen(address.host, address.port);
   printEvent('metrics', { url }, `metrics at ${url}`);
   return metrics;

@@ -2,6 +2,7 @@
 import { Command } from 'commander';
 
 const actions = () => import('./backup-actions.ts');
+const scheduleActions = () => import('../hosting/schedule-actions.ts');
 
 export function backupCommand(): Command {
   const backup = new Command('backup').description('save or restore the home of a member, the operator, the PKG or a storage node');
@@ -26,6 +27,23 @@ export function backupCommand(): Command {
   secret(home(backup.command('restore').description('restore a home from a backup'), 'an empty folder, or one that does not exist yet'))
     .argument('<file>', 'the backup')
     .action(async (file, options) => (await actions()).restore(file, options));
+  const schedule = backup.command('schedule').description('back up a network, a PKG or a storage node regularly while it runs');
+  const scheduled = "the network's folder, or the home of a PKG or a storage node";
+  secret(home(schedule.command('set').description('set or change the schedule; omitted options keep their values'), scheduled))
+    .option('--folder <folder>', 'an existing folder for the backups, best on another disk')
+    .option('--every-hours <number>', 'hours between two backups (at first 24)')
+    .option('--keep <number>', "how many of this schedule's backups stay; older ones go once a new one is verified (at first 7)")
+    .action(async (options) => (await scheduleActions()).set(options));
+  schedule
+    .command('show')
+    .description('show the schedule, its last backup, and whether one is overdue')
+    .requiredOption('--home <folder>', scheduled)
+    .action(async (options) => (await scheduleActions()).show(options));
+  schedule
+    .command('stop')
+    .description('end the schedule, and keep its backups')
+    .requiredOption('--home <folder>', scheduled)
+    .action(async (options) => (await scheduleActions()).stop(options));
   return backup;
 }
 

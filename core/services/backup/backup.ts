@@ -101,6 +101,8 @@ export async function saveBackup(
     readonly cost?: PassphraseCost;
     /** Whether the user agreed to overwrite any file at `path`. */
     readonly replaces?: boolean;
+    /** Where the backup will be kept, if `path` is temporary. */
+    readonly knownAs?: string;
   } = {},
 ): Promise<{ bytes: number; summary: BackupSummary }> {
   requireAcceptablePassphrase(passphrase);
@@ -125,7 +127,7 @@ export async function saveBackup(
       ...(cost ? { cost } : {}),
       onProgress: stepOf('write', options),
     });
-    await notePkgBackup(kind, opened.folder, { path, savedAtMs: createdAtMs });
+    await notePkgBackup(kind, opened.folder, { path: options.knownAs ?? path, savedAtMs: createdAtMs });
     return { bytes, summary: summaryOf(kind, { createdAtMs, files: inputs }) };
   } finally {
     await rm(staging, { recursive: true, force: true });

@@ -7,8 +7,12 @@ import type { AddressInfo } from 'node:net';
 import { basename, join, resolve } from 'node:path';
 import { Counter, Gauge, Registry } from '@prometheus-io/client';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
 import type { OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
+import type { ScheduleView } from '../../operations/unattended.ts';
+import { scheduleView } from '../backup/schedule.ts';
+import { viewOfError } from './link.ts';
 import { MetricsPage } from './metrics-page.ts';
 import { type Running, readServiceDescription } from './service-home.ts';
 
@@ -28,12 +32,26 @@ const gauges: readonly [string, string, (service: Running, home: string) => numb
     ({ status }) => status && spareIn(status()),
   ],
   ['stored_bytes', 'Total size of the encrypted files on a storage node.', async ({ storage }) => (await storage?.())?.ciphertextBytes],
+  ['quota_bytes', 'Quota of a storage node for all encrypted files.', async ({ storage }) => (await storage?.())?.totalBytesMax],
+  ['pseudonym_quota_bytes', 'Quota of a storage node for each pseudonym.', async ({ storage }) => (await storage?.())?.ownerBytesMax],
+  [
+    'largest_pseudonym_bytes',
+    'The most that one pseudonym uses of its quota.',
+    async ({ storage }) => (await storage?.())?.largestOwnerBytes,
+  ],
   ['home_bytes', 'Size of the home folder.', (_, home) => realpath(home).then(bytesIn)],
   [
     'disk_free_bytes',
     'Free space on the disk that holds the home folder.',
     (_, home) => statfs(home).then(({ bavail, bsize }) => bavail * bsize),
   ],
+];
+
+/** These gauges exist for each folder that has a backup schedule. A damaged schedule counts as failed and overdue. */
+const backupGauges: readonly [string, string, (schedule: Pick<ScheduleView, 'lastAtMs' | 'isOverdue' | 'failure'>) => number][] = [
+  ['last_timestamp_seconds', 'When the last verified backup began, or 0.', ({ lastAtMs }) => (lastAtMs ?? 0) / 1000],
+  ['overdue', '1 if a scheduled backup is more than an hour late.', ({ isOverdue }) => Number(isOverdue)],
+  ['failed', '1 if the last scheduled backup failed.', ({ failure }) => Number(failure !== null)],
 ];
 
 export class Metrics {
@@ -44,8 +62,24 @@ export class Metrics {
   readonly #events = this.#counter('log_events', 'Number of log lines.', 'event');
   readonly #page = new MetricsPage(() => this.#registry.metrics());
 
-  constructor() {
+  /** `folder` is the folder that the command was given, which may hold a whole network. */
+  constructor(folder?: string) {
     const services = this.#services;
+    const damaged = (error: unknown) => ({ lastAtMs: null, isOverdue: true, failure: viewOfError(error) });
+    for (const [name, help, read] of backupGauges)
+      new Gauge({
+        name: `vouchsafe_backup_${name}`,
+        help,
+        labelNames: ['home'],
+        registers: [this.#registry],
+        async collect() {
+          this.reset();
+          for (const home of [...(folder === undefined ? [] : [folder]), ...services.keys()]) {
+            const schedule = await scheduleView(home, systemClock.nowMs()).catch(damaged);
+            if (schedule !== null) this.set(labelOf(home), read(schedule));
+          }
+        },
+      });
     for (const [name, help, read] of gauges)
       new Gauge({
         name: `vouchsafe_${name}`,

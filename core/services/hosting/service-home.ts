@@ -30,6 +30,7 @@ import type { Verify } from '../../consensus/signing.ts';
 import { createMclEngine } from '../../crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { quotaSettings } from '../../operations/unattended.ts';
 import { withJudges } from '../../sharing/authorities/judges.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import { authorityCard, serviceUrl } from '../../sharing/network-file.ts';
@@ -78,7 +79,13 @@ const serviceSchema = z.discriminatedUnion('service', [
     /** If set, the authority reads the chain only through this node. Otherwise it uses the nodes that the network file lists. */
     rpcUrl: serviceUrl.optional(),
   }),
-  z.strictObject({ version: z.literal(1), service: z.literal('proxy'), listen, artifactsFolder: z.string().max(4096) }),
+  z.strictObject({
+    version: z.literal(1),
+    service: z.literal('proxy'),
+    listen,
+    artifactsFolder: z.string().max(4096),
+    quotas: quotaSettings.optional(),
+  }),
 ]);
 /** The content of `service.json`. */
 type ServiceDescription = z.infer<typeof serviceSchema>;
@@ -351,6 +358,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
     ...common,
     chain: withJudges(common.chain, followed),
     artifactsFolder,
+    quotas: () => readServiceDescription(home).then((read) => (read.service === 'proxy' && read.quotas) || {}),
     ...(hasMarket && { sales: { trade, index } }),
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
   }).catch(abandon);

@@ -21,6 +21,7 @@ import {
 } from '../../adapters/http/server/http-service.ts';
 import { type RateLimit, RateLimiter } from '../../adapters/http/server/rate-limiter.ts';
 import { createReplayStore, replayStoreSchema } from '../../adapters/http/server/replay-store.ts';
+import { keepDoing } from '../../adapters/system/polling.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { mapInTurns } from '../../base/in-turn.ts';
@@ -28,6 +29,7 @@ import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
+import { defaultQuotas, type QuotaSettings } from '../../operations/unattended.ts';
 import type { RecordAddresses } from '../../sharing/chain.ts';
 import { type ChainReader, entityRoles } from '../../sharing/chain-reader.ts';
 import type { Documents } from '../../sharing/documents.ts';
@@ -42,6 +44,7 @@ import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { type HeaderLimits, ProxyHeaders } from './headers.ts';
 import { addListingRoutes, listingTables } from './listings.ts';
 import { type PreviewLimits, previewSchema } from './previews.ts';
+import { quotaWatch } from './quota-watch.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './sales.ts';
 import { ProxyShares } from './shares.ts';
 import { openProxyKeys, proxySchema } from './state.ts';
@@ -58,8 +61,7 @@ interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits, Previ
 
 const defaultProxyLimits: ProxyLimits = {
   ciphertextBytesMax: 16 * 2 ** 30,
-  ownerBytesMax: 64 * 2 ** 30,
-  totalBytesMax: 512 * 2 ** 30,
+  ...defaultQuotas,
   ownerUploadsMax: 8,
   freeBytesMin: 256 * 2 ** 20,
   uploadLifetimeMs: 7 * 24 * 3600 * 1000,
@@ -94,11 +96,15 @@ export interface ProxyConfig {
   /** Returns the text of the signed network file, which clients fetch to update their copy. */
   readonly networkFile?: () => string;
   readonly limits?: Partial<ProxyLimits>;
+  /** Reads the quotas that the node's operator has set. They override `limits`, and may change while the proxy runs. */
+  readonly quotas?: () => Promise<QuotaSettings>;
   readonly httpLimits?: Partial<HttpLimits>;
 }
 
 /** How often the proxy deletes the shares of offers that have ended, and the datasets whose deletion had to wait. */
 const deletionMs = 24 * 3600 * 1000;
+
+const quotaLookMs = 10_000;
 
 const statuses = {
   PROXY_UPLOAD_UNKNOWN: 404,
@@ -138,7 +144,7 @@ const statuses = {
   REQUEST_RANGE_REFUSED: 416,
 };
 
-export type ProxyStorage = UploadStorage & GrantStorage;
+export type ProxyStorage = UploadStorage & GrantStorage & Required<QuotaSettings>;
 
 interface RunningProxy extends RunningService {
   /** Returns storage statistics from the database. This method is cheap enough to be called every second. */
@@ -192,6 +198,17 @@ function deleteEndedDaily(app: FastifyInstance, holders: readonly { deleteEnded(
     clearInterval(timer);
   });
   void deleteEnded();
+}
+
+/** Applies the quotas before the proxy listens, and again until it stops. Returns the function that reports their use. */
+async function followQuotas(app: FastifyInstance, { quotas, log }: ProxyConfig, limits: ProxyLimits, uploads: ProxyUploads) {
+  const look = quotaWatch({ limits, read: async () => (await quotas?.()) ?? {}, storage: () => uploads.storage(), log });
+  await look();
+  const stopping = new AbortController();
+  const onFailure = (error: unknown) => log({ event: 'request-failed', data: { service: 'proxy', reason: String(error) } });
+  app.addHook('onListen', async () => void keepDoing(look, onFailure, { everyMs: quotaLookMs, signal: stopping.signal }));
+  app.addHook('onClose', async () => stopping.abort());
+  return look;
 }
 
 async function addProxy(config: ProxyConfig, database: DatabaseSync, app: FastifyInstance): Promise<() => Promise<ProxyStorage>> {
@@ -268,7 +285,8 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
   addListingRoutes(app, { ...common, network, authenticateParty });
   if (config.artifactsFolder !== undefined) addArtifactRoutes(app, new DiskBlobStore(config.artifactsFolder));
-  return async () => ({ ...(await uploads.storage()), ...grants.storage() });
+  const quotaUse = await followQuotas(app, config, limits, uploads);
+  return async () => ({ ...(await quotaUse()), ...grants.storage() });
 }
 
 /** These routes are public, because a new member has no pseudonym yet. The client checks the hash of each file that it downloads. */

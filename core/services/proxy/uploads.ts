@@ -68,6 +68,8 @@ export interface UploadStorage {
   readonly ciphertextBytes: number;
   readonly uploads: number;
   readonly uploadBytes: number;
+  /** The most that one pseudonym uses of its quota. */
+  readonly largestOwnerBytes: number;
   readonly freeBytes: number;
 }
 
@@ -192,8 +194,12 @@ export class ProxyUploads {
     // Count each file once. Two owners may have uploaded the same file, and the proxy then stores only one copy.
     const kept = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM (SELECT DISTINCT sha256, size FROM ciphertext)');
     const coming = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM upload');
+    const owners =
+      'SELECT SUM(size) AS bytes FROM (SELECT owner, size FROM ciphertext UNION ALL SELECT owner, size FROM upload) GROUP BY owner';
+    const largest = read(`SELECT COALESCE(MAX(bytes), 0) AS bytes FROM (${owners})`);
     const disk = await statfs(folder);
     return {
+      largestOwnerBytes: largest.bytes,
       ciphertexts: kept.count,
       ciphertextBytes: kept.bytes,
       uploads: coming.count,

@@ -17,6 +17,7 @@ import { paceSeries } from '../../../core/ledger/pace.ts';
 import type { ProgressView } from '../../../core/operations/shapes.ts';
 import { path } from '../../../core/operations/shapes.ts';
 import type { CallContext } from '../../../core/services/hosting/link.ts';
+import { changeQuotas } from '../../../core/services/hosting/quotas.ts';
 import { smallestGroups } from '../../../core/services/network/folders.ts';
 import { upgradeNetwork } from '../../../core/services/operator/changes/upgrade.ts';
 import { createNetwork, ownChainId } from '../../../core/services/operator/founding/creation.ts';
@@ -108,6 +109,11 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
       'ownNetwork.changeValidators': changeValidators,
       'ownNetwork.misbehaviour': misbehaviour,
       'ownNetwork.pace': pace,
+      'ownNetwork.setQuotas': async ({ nodes, quotas }: RequestOf<'ownNetwork.setQuotas'>) => {
+        for (const node of nodes) await changeQuotas(join(home, `proxy-${node}`), quotas);
+        changed();
+        return {};
+      },
       ...memberHandlers(operating),
       ...ownAuthorityHandlers(operating),
       ...authoritiesHandlers(operating),

@@ -5,6 +5,7 @@ import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Notice, Skeleton } from '../../ui/index.ts';
+import { DownParts } from './down-parts.tsx';
 import { operatorHealth } from './network-health.ts';
 
 const kinds = { working: 'success', weakened: 'warning', down: 'danger' } as const;
@@ -34,17 +35,14 @@ export function Health({
   const ownRuns = services.data.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
   const keysWork = hasSeveral ? (authorities?.mayFail ?? 0) >= 0 : ownRuns;
   const failed = authorities?.members.filter(({ answers, hasShare }) => !(answers && hasShare)).map(({ name }) => name) ?? [];
-  const { standing: rest, storageToSpare } = operatorHealth(
-    validators.data,
-    storage.data.filter(({ retired }) => !retired),
-    file.data.threshold,
-    keysWork,
-  );
+  const current = storage.data.filter(({ retired }) => !retired);
+  const { standing: rest, storageToSpare } = operatorHealth(validators.data, current, file.data.threshold, keysWork);
   const standing = rest === 'working' && failed.length > 0 ? 'weakened' : rest;
   const { makesBlocks, membersToSpare } = validators.data.resilience;
   if (standing === 'down' && state === 'starting') return <Notice title={t('health.starting')} />;
   return (
     <Notice kind={kinds[standing]} title={t(`health.${standing}`)}>
+      <DownParts groups={validators.data.groups} storage={current} isPkgDown={!ownRuns} />
       {!keysWork && <p>{t('health.noPkg')}</p>}
       {failed.length > 0 && <p>{t('health.authorities', { names: failed.join(', ') })}</p>}
       {!makesBlocks && <p>{t('health.noBlocks')}</p>}

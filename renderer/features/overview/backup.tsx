@@ -4,14 +4,15 @@ import { Archive } from 'lucide-react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, formatBytes, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
+import { Button, formatBytes, formatTime, Notice, Row, Section, Stack, TaskProgress, toast } from '../../ui/index.ts';
+import { ScheduleButtons, ScheduleFacts, useSchedule } from './schedule.tsx';
 
 /**
- * Saves the whole network to one file.
+ * Saves the whole network to one file, now or on a schedule.
  * Shows a warning if there is no backup yet, or if this computer's authority has received a new share since the last backup.
  */
 export function Backup({
-  network: { id: networkId, lastBackupAtMs },
+  network: { id: networkId, lastBackupAtMs, state },
   kind,
 }: {
   readonly network: OwnNetworkView;
@@ -20,6 +21,7 @@ export function Backup({
   const t = useTexts('network');
   const language = useLanguage();
   const saving = useTask('ownNetwork.saveBackup');
+  const schedule = useSchedule(networkId).data;
   const save = () => {
     saving.run({ networkId }).then(
       ({ saved, bytes }) => {
@@ -34,20 +36,23 @@ export function Backup({
     </Button>
   );
   return (
-    <Stack gap={4}>
-      {lastBackupAtMs === null ? (
-        <Notice kind="warning" title={t('backupNever')} action={button}>
-          {t('backupNeverText')}
-        </Notice>
-      ) : (
+    <Section
+      title={t('backups')}
+      lead={lastBackupAtMs === null ? undefined : t('backupLast', { time: formatTime(lastBackupAtMs, language) })}
+    >
+      <Stack gap={4}>
+        {lastBackupAtMs === null && (
+          <Notice kind="warning" title={t('backupNever')}>
+            {t('backupNeverText')}
+          </Notice>
+        )}
+        {schedule && <ScheduleFacts schedule={schedule} isRunning={state !== 'stopped'} />}
         <Row gap={2} wrap>
           {button}
-          <Text as="span" tone="quiet" size="small">
-            {t('backupLast', { time: formatTime(lastBackupAtMs, language) })}
-          </Text>
+          <ScheduleButtons networkId={networkId} />
         </Row>
-      )}
-      <TaskProgress task={saving} title={t('backup')} />
-    </Stack>
+        <TaskProgress task={saving} title={t('backup')} />
+      </Stack>
+    </Section>
   );
 }

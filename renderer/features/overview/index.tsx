@@ -10,9 +10,12 @@ import { Invite } from '../members/invite.tsx';
 import { Health } from '../network/health.tsx';
 import { isUp, useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { monthName } from '../settlement/statement.ts';
+import { QuotaWarning } from '../storage/quotas.tsx';
 import { Backup } from './backup.tsx';
 import { NetworkFigures } from './figures.tsx';
+import { LastDay } from './last-day.tsx';
 import { PowerMenu } from './power-menu.tsx';
+import { ScheduleWarning } from './schedule.tsx';
 
 export default function Overview() {
   const t = useTexts('overview');
@@ -38,7 +41,6 @@ export default function Overview() {
 
 function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView; readonly choice: ReactNode }) {
   const t = useTexts('overview');
-  const language = useLanguage();
   const { id: networkId, state } = network;
   const starting = useTask('ownNetwork.start');
   const whenUp = { enabled: isUp(network) && state !== 'starting' };
@@ -71,6 +73,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
         }
       />
       <Stack gap={4}>
+        <ScheduleWarning networkId={networkId} />
         <WhileRunning network={network}>
           {() => (
             <>
@@ -79,37 +82,14 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
                 <ErrorPanel key={id} error={error} compact />
               ))}
               <TaskProgress task={starting} />
+              <QuotaWarning networkId={networkId} action={<LinkButton to="/storage">{t('toStorage')}</LinkButton>} />
               <NetworkFigures networkId={networkId} members={members} months={months} />
-              {pending > 0 && (
-                <Notice
-                  kind="warning"
-                  title={t('pending', { count: pending })}
-                  action={
-                    <LinkButton to="/members" kind={kindOf('review')}>
-                      {t('review')}
-                    </LinkButton>
-                  }
-                >
-                  {t('review.text')}
-                </Notice>
-              )}
-              {unsettled !== undefined && (
-                <Notice
-                  kind="warning"
-                  title={t('unsettled', { month: monthName(unsettled, language) })}
-                  action={
-                    <LinkButton to={`/settlement/${unsettled}`} kind={kindOf('settle')}>
-                      {t('settle')}
-                    </LinkButton>
-                  }
-                >
-                  {t('settle.text')}
-                </Notice>
-              )}
+              <Decisions pending={pending} unsettled={unsettled} kind={{ review: kindOf('review'), settle: kindOf('settle') }} />
             </>
           )}
         </WhileRunning>
         <Backup network={network} kind={kindOf('backup')} />
+        {whenUp.enabled && <LastDay network={network} />}
         {trust?.contributors.length === 0 && (
           <Text size="small" tone="quiet">
             {t('development')}
@@ -117,5 +97,46 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
         )}
       </Stack>
     </Page>
+  );
+}
+
+interface DecisionsProps {
+  readonly pending: number;
+  readonly unsettled: string | undefined;
+  readonly kind: Readonly<Record<'review' | 'settle', 'primary' | 'secondary'>>;
+}
+
+function Decisions({ pending, unsettled, kind }: DecisionsProps) {
+  const t = useTexts('overview');
+  const language = useLanguage();
+  return (
+    <>
+      {pending > 0 && (
+        <Notice
+          kind="warning"
+          title={t('pending', { count: pending })}
+          action={
+            <LinkButton to="/members" kind={kind.review}>
+              {t('review')}
+            </LinkButton>
+          }
+        >
+          {t('review.text')}
+        </Notice>
+      )}
+      {unsettled !== undefined && (
+        <Notice
+          kind="warning"
+          title={t('unsettled', { month: monthName(unsettled, language) })}
+          action={
+            <LinkButton to={`/settlement/${unsettled}`} kind={kind.settle}>
+              {t('settle')}
+            </LinkButton>
+          }
+        >
+          {t('settle.text')}
+        </Notice>
+      )}
+    </>
   );
 }

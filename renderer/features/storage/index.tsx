@@ -4,6 +4,7 @@
  */
 
 import { RotateCw } from 'lucide-react';
+import { useState } from 'react';
 import type { OwnNetworkView, ProxyStorageView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -27,6 +28,7 @@ import {
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Health } from '../network/health.tsx';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { QuotaDialog, QuotaWarning } from './quotas.tsx';
 import styles from './storage.module.css';
 import { isNearlyFull, storageShares } from './storage-shares.ts';
 
@@ -46,6 +48,7 @@ function Nodes({ network }: { readonly network: OwnNetworkView }) {
   return (
     <Stack gap={4}>
       <Health network={network} />
+      <QuotaWarning networkId={network.id} />
       <div className={styles.nodes}>
         {nodes.data?.map((storage) => (
           <StorageNode key={`${storage.url} ${storage.retired}`} networkId={network.id} storage={storage} />
@@ -71,7 +74,8 @@ function StorageNode({ networkId, storage }: { readonly networkId: string; reado
             <Text tone="quiet">{t(reachable ? 'externalText' : 'externalSilent')}</Text>
           </>
         )}
-        {index !== null && (reachable ? <Storage storage={storage} /> : <Silent networkId={networkId} index={index} />)}
+        {index !== null &&
+          (reachable ? <Storage networkId={networkId} index={index} storage={storage} /> : <Silent networkId={networkId} index={index} />)}
       </Stack>
     </Card>
   );
@@ -93,7 +97,9 @@ function Silent({ networkId, index }: { readonly networkId: string; readonly ind
   );
 }
 
-function Storage({ storage }: { readonly storage: ProxyStorageView }) {
+function Storage(props: { readonly networkId: string; readonly index: number; readonly storage: ProxyStorageView }) {
+  const { storage } = props;
+  const [isChanging, setChanging] = useState(false);
   const t = useTexts('storage');
   const { ciphertexts, uploads, headers, grants } = storage;
   const language = useLanguage();
@@ -105,6 +111,18 @@ function Storage({ storage }: { readonly storage: ProxyStorageView }) {
         </Notice>
       )}
       <Space storage={storage} />
+      <KeyValueList
+        items={(['totalBytesMax', 'ownerBytesMax'] as const).map((name) => ({
+          label: t(`quota.${name}`),
+          value: formatBytes(storage[name], language),
+        }))}
+      />
+      <Row>
+        <Button size="small" onPress={() => setChanging(true)}>
+          {t('quota.change')}
+        </Button>
+      </Row>
+      {isChanging && <QuotaDialog {...props} onClose={() => setChanging(false)} />}
       <Disclosure title={t('details')}>
         <Stack gap={3}>
           <KeyValueList

@@ -9,8 +9,9 @@ export interface StorageShare {
   readonly share: number;
 }
 
-/** Returns the parts of the bar in display order. */
-export function storageShares({ ciphertextBytes, uploadBytes, freeBytes }: ProxyStorageView): StorageShare[] {
+/** Returns the parts of the bar in display order. The free space ends at the quota or with the disk, whichever comes first. */
+export function storageShares({ ciphertextBytes, uploadBytes, freeBytes: diskBytes, totalBytesMax }: ProxyStorageView): StorageShare[] {
+  const freeBytes = Math.max(0, Math.min(diskBytes, totalBytesMax - ciphertextBytes - uploadBytes));
   const whole = ciphertextBytes + uploadBytes + freeBytes;
   const share = (bytes: number) => (whole === 0 ? 0 : bytes / whole);
   return [

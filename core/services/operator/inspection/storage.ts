@@ -12,7 +12,10 @@ type Peer = (name: string) => Promise<Link>;
 
 /** A node counts as unreachable if it has not answered within this time. */
 const ANSWER_MS = 5000;
-const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadBytes: 0, headers: 0, freeBytes: 0, grants: [] };
+const nothingKnown = {
+  ...{ ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadBytes: 0, headers: 0, freeBytes: 0, grants: [] },
+  ...{ largestOwnerBytes: 0, totalBytesMax: 0, ownerBytesMax: 0 },
+};
 
 /**
  * Lists the storage nodes of the newest market, then the retired nodes, which serve only earlier trades.

@@ -98,6 +98,9 @@ describe('the storage of a proxy', () => {
     headers: 1,
     grants: [],
     freeBytes: 60,
+    totalBytesMax: 1000,
+    ownerBytesMax: 1000,
+    largestOwnerBytes: 40,
     ...change,
   });
 

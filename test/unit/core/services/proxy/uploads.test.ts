@@ -240,6 +240,16 @@ describe('ciphertext transfers', () => {
     expect((await create(url, sourceFile(200))).code).toBe('PROXY_QUOTA_EXCEEDED');
   });
 
+  it('the proxy applies a changed quota while it runs, and reports how much of it is used', async () => {
+    let quotas = { ownerBytesMax: 1000 };
+    const proxy = await world.startProxy({ quotas: async () => quotas });
+    expect((await create(proxy.url, sourceFile(800))).status).toBe(201);
+    expect((await create(proxy.url, sourceFile(300))).code).toBe('PROXY_QUOTA_EXCEEDED');
+    quotas = { ownerBytesMax: 1100 };
+    expect(await proxy.storage()).toMatchObject({ largestOwnerBytes: 800, ownerBytesMax: 1100 });
+    expect((await create(proxy.url, sourceFile(300))).status).toBe(201);
+  });
+
   it('the proxy drops an announced upload after an hour if no data has arrived', async () => {
     const { url } = await world.startProxy({ limits: { ownerBytesMax: 1000 } });
     const [begun, announced, wanted] = [sourceFile(300), sourceFile(700), sourceFile(600)];

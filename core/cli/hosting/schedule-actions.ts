@@ -1,0 +1,87 @@
+/** Implements `vouchsafe backup schedule ...`, and makes the scheduled backups of the commands that run services. */
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { readNewPassphrase } from '../../adapters/home/passphrase-input.ts';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { english } from '../../base/sentence.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { backupHoursMax, backupsKeptMax, defaultRhythm } from '../../operations/unattended.ts';
+import { openForBackup } from '../../services/backup/backup.ts';
+import { endSchedule, readSchedule, scheduleView } from '../../services/backup/schedule.ts';
+import { keepBackingUp, setSchedule } from '../../services/backup/scheduled-backups.ts';
+import { type Running, readServiceDescription } from '../../services/hosting/service-home.ts';
+import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { addResult, print, printFields, tell, warn } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
+
+interface SetOptions extends HomeOptions {
+  readonly folder?: string;
+  readonly everyHours?: string;
+  readonly keep?: string;
+  readonly backupPassphraseFd?: string;
+}
+
+export async function set(options: SetOptions): Promise<void> {
+  const { home, backupPassphraseFd } = options;
+  const runner = await runnerOf(home);
+  const before = await readSchedule(home);
+  const folder = options.folder ?? before?.folder;
+  if (folder === undefined) throw argumentInvalid('specify the folder for the backups with --folder');
+  const present = before ?? defaultRhythm;
+  const everyHours = wholeNumber(options.everyHours ?? `${present.everyHours}`, '--every-hours', 1, backupHoursMax);
+  const keep = wholeNumber(options.keep ?? `${present.keep}`, '--keep', 1, backupsKeptMax);
+  const opened = await openForBackup(home, await lockOf(options));
+  const secret = secretFrom(backupPassphraseFd, '--backup-passphrase-fd', 'New passphrase for the backups: ');
+  const passphrase = before === null || backupPassphraseFd !== undefined ? await readNewPassphrase(secret) : null;
+  await setSchedule(opened, { folder, everyHours, keep, passphrase });
+  await show(options);
+  tell(`Backups are made while this runs, the next one at once: ${command(runner, home)}`);
+}
+
+export async function show({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
+  await runnerOf(home);
+  const view = await scheduleView(home, systemClock.nowMs());
+  addResult({ scheduled: view !== null });
+  if (view === null) return print('No backups are scheduled.');
+  const { folder, everyHours, keep, kept, isOverdue, failure } = view;
+  const lastAt = view.lastAtMs === null ? null : new Date(view.lastAtMs).toISOString();
+  const nextAt = new Date(view.nextAtMs).toISOString();
+  const reason = failure && [failure.what, failure.consequence, failure.remedy].map(english).join(' ');
+  addResult({ folder, everyHours, keep, kept, lastAt, nextAt, overdue: isOverdue, failure: reason });
+  printFields({ folder, every: `${everyHours} h`, kept: `${kept} of ${keep}`, last: lastAt ?? 'none yet', next: nextAt });
+  if (isOverdue) warn('A backup is overdue.');
+  if (reason !== null) warn(`The last attempt failed: ${reason}`);
+}
+
+export async function stop({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
+  await runnerOf(home);
+  await endSchedule(home);
+  addResult({ scheduled: false });
+  print('No backups are scheduled. Existing backups stay in their folder.');
+}
+
+/** Returns the command that makes the scheduled backups of this folder. */
+async function runnerOf(home: string): Promise<string> {
+  if (existsSync(join(home, 'operator'))) return 'network start';
+  const service = existsSync(join(home, 'service.json')) ? (await readServiceDescription(home)).service : null;
+  if (service === 'pkg' || service === 'proxy') return service;
+  throw argumentInvalid(`${home} is neither a network's folder nor the home of a PKG or a storage node`);
+}
+
+/** Follows the schedules of `homes` until `signal` aborts. The longest chain among `running` goes into a network's backup. */
+export async function followSchedules(
+  homes: readonly string[],
+  running: readonly Running[],
+  { lock, signal, logOf }: { readonly lock: DocumentLock; readonly signal: AbortSignal; logOf(home: string): ServiceLog },
+): Promise<void> {
+  const copyRunning = async (folder: string) => {
+    const heightOf = ({ status }: Running) => status?.().height ?? 0;
+    const [highest] = running.filter(({ copyLedger }) => copyLedger).sort((one, other) => heightOf(other) - heightOf(one));
+    await highest?.copyLedger?.(folder);
+    return highest !== undefined;
+  };
+  const follow = (home: string) => keepBackingUp({ home, open: () => openForBackup(home, lock, copyRunning), log: logOf(home), signal });
+  await Promise.all([...new Set(homes.map((home) => resolve(home)))].map(follow));
+}

@@ -1,0 +1,72 @@
+/** The settings and reports of a network that runs unattended: its backup schedule, its nodes' quotas and its last day. */
+import { z } from 'zod';
+import { errorView, path } from './shapes.ts';
+
+export const backupHoursMax = 30 * 24;
+export const backupsKeptMax = 365;
+export const backupRhythm = z.strictObject({ everyHours: z.int().min(1).max(backupHoursMax), keep: z.int().min(1).max(backupsKeptMax) });
+export type BackupRhythm = z.infer<typeof backupRhythm>;
+export const defaultRhythm: BackupRhythm = { everyHours: 24, keep: 7 };
+
+export const scheduleView = backupRhythm.extend({
+  folder: path,
+  /** The number of backups that the folder held after the last one. */
+  kept: z.int(),
+  /** When the last verified backup began. */
+  lastAtMs: z.int().nullable(),
+  nextAtMs: z.int(),
+  isOverdue: z.boolean(),
+  /** Why the last attempt failed. */
+  failure: errorView.nullable(),
+});
+export type ScheduleView = z.infer<typeof scheduleView>;
+
+export const quotaBytes = { least: 10 ** 6, most: 10 ** 15 } as const;
+const quota = z.int().min(quotaBytes.least).max(quotaBytes.most).exactOptional();
+/** The quotas that a node's operator has set: for all files, and for those of one pseudonym. */
+export const quotaSettings = z.strictObject({ totalBytesMax: quota, ownerBytesMax: quota });
+export type QuotaSettings = z.infer<typeof quotaSettings>;
+export const defaultQuotas: Required<QuotaSettings> = { totalBytesMax: 512 * 2 ** 30, ownerBytesMax: 64 * 2 ** 30 };
+
+interface QuotaUse extends Required<QuotaSettings> {
+  readonly ciphertextBytes: number;
+  readonly largestOwnerBytes: number;
+}
+
+/** Lists the quotas of which at least 80 % are used. A quota of 0 is unknown. */
+export function nearlyUsedQuotas(use: QuotaUse) {
+  const quotas = [
+    { quota: 'total', usedBytes: use.ciphertextBytes, bytesMax: use.totalBytesMax },
+    { quota: 'owner', usedBytes: use.largestOwnerBytes, bytesMax: use.ownerBytesMax },
+  ] as const;
+  return quotas.filter(({ usedBytes, bytesMax }) => bytesMax > 0 && 5 * usedBytes >= 4 * bytesMax);
+}
+
+export const dayMs = 86_400_000;
+/** A group of validators, the key service or a storage node. They are numbered from 1. */
+const part = z.strictObject({ kind: z.enum(['validator', 'pkg', 'proxy']), number: z.int() });
+export type NetworkPart = z.infer<typeof part>;
+/** Times in which the same parts were down, oldest first. Between two spans, the network or the app did not run. */
+export const daySpans = z.array(z.strictObject({ fromMs: z.int(), toMs: z.int(), down: z.array(part).max(200) })).max(5000);
+export type DaySpans = z.infer<typeof daySpans>;
+
+/** Adds what was seen at `nowMs`, and drops what is older than a day. A pause of more than `gapMs` stays a gap. */
+export function withSample(spans: DaySpans, down: NetworkPart[], nowMs: number, gapMs: number): DaySpans {
+  const kept = spans.filter(({ toMs }) => toMs > nowMs - dayMs && toMs <= nowMs).slice(-4999);
+  const last = kept.at(-1);
+  if (last === undefined || nowMs - last.toMs > gapMs) return [...kept, { fromMs: nowMs, toMs: nowMs, down }];
+  if (JSON.stringify(last.down) === JSON.stringify(down)) return kept.with(-1, { ...last, toMs: nowMs });
+  return [...kept, { fromMs: last.toMs, toMs: nowMs, down }];
+}
+
+/** Lists the times in which each part was down, newest first. */
+export function outagesIn(spans: DaySpans): (NetworkPart & { fromMs: number; toMs: number })[] {
+  const outages: ReturnType<typeof outagesIn> = [];
+  for (const { fromMs, toMs, down } of spans)
+    for (const { kind, number } of down) {
+      const open = outages.findLast((outage) => outage.kind === kind && outage.number === number);
+      if (open?.toMs === fromMs) open.toMs = toMs;
+      else outages.push({ kind, number, fromMs, toMs });
+    }
+  return outages.reverse();
+}

@@ -1,0 +1,36 @@
+/** Applies changed quotas to a running proxy, and logs when 80 % of a quota are used. */
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { nearlyUsedQuotas, type QuotaSettings } from '../../operations/unattended.ts';
+import type { UploadStorage } from './uploads.ts';
+
+type Quotas = Required<QuotaSettings>;
+
+interface QuotaPorts {
+  /** The limits that the proxy checks at each upload. The watch changes them in place. */
+  readonly limits: Quotas;
+  read(): Promise<QuotaSettings>;
+  storage(): Promise<UploadStorage>;
+  readonly log: ServiceLog;
+}
+
+/** Returns a function that reads the settings again, and reports the quotas with their use. */
+export function quotaWatch({ limits, read, storage, log }: QuotaPorts): () => Promise<UploadStorage & Quotas> {
+  const defaults = { totalBytesMax: limits.totalBytesMax, ownerBytesMax: limits.ownerBytesMax };
+  let told: string[] = [];
+  let isUnreadable = false;
+  return async () => {
+    try {
+      Object.assign(limits, defaults, await read());
+      isUnreadable = false;
+    } catch (error) {
+      // The last quotas stay in force, for example while somebody edits the file.
+      if (!isUnreadable) log({ event: 'quotas-unreadable', data: { reason: String(error) } });
+      isUnreadable = true;
+    }
+    const use = { ...(await storage()), totalBytesMax: limits.totalBytesMax, ownerBytesMax: limits.ownerBytesMax };
+    const nearlyUsed = nearlyUsedQuotas(use);
+    for (const data of nearlyUsed) if (!told.includes(data.quota)) log({ event: 'quota-nearly-used', data });
+    told = nearlyUsed.map(({ quota }) => quota);
+    return use;
+  };
+}

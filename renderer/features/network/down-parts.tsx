@@ -1,0 +1,36 @@
+/** Names the validators, storage nodes and the key service that are down. */
+import type { ProxyStorageView, ValidatorsView } from '../../../electron/views.ts';
+import { useTexts } from '../../app/texts.ts';
+
+interface DownPartsProps {
+  readonly groups: ValidatorsView['groups'];
+  readonly storage: readonly ProxyStorageView[];
+  readonly isPkgDown: boolean;
+}
+
+export function DownParts({ groups, storage, isPkgDown }: DownPartsProps) {
+  const t = useTexts('network');
+  const validators = (isAffected: (state: string) => boolean) =>
+    groups.flatMap((members, index) => {
+      const affected = members.flatMap(({ state }, place) => (isAffected(state) ? [place + 1] : []));
+      if (affected.length === members.length) return [t('part.validator', { number: index + 1 })];
+      return affected.map((member) => t('part.member', { group: index + 1, member }));
+    });
+  const nodes = storage.filter(({ reachable }) => !reachable);
+  const lists = {
+    down: [
+      ...validators((state) => state === 'unreachable'),
+      ...(isPkgDown ? [t('part.pkg')] : []),
+      ...nodes.map(({ index, url }) => (index === null ? t('part.external', { url }) : t('part.proxy', { number: index }))),
+    ],
+    notVoting: validators((state) => state !== 'unreachable' && state !== 'running'),
+  };
+  return Object.entries(lists).map(
+    ([list, names]) =>
+      names.length > 0 && (
+        <p key={list}>
+          <strong>{t(`parts.${list}`, { names: names.join(', ') })}</strong>
+        </p>
+      ),
+  );
+}

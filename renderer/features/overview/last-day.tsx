@@ -1,0 +1,111 @@
+/** The last 24 hours of a network: when its parts on this computer ran, and how many transactions it recorded. */
+import { type DaySpans, dayMs, type NetworkPart, outagesIn } from '../../../core/operations/unattended.ts';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Chart, formatTime, Query, Section, Stack, Text } from '../../ui/index.ts';
+import styles from './overview.module.css';
+
+const outagesShown = 5;
+const hoursAgo = [24, 18, 12, 6, 0];
+
+export function LastDay({ network }: { readonly network: OwnNetworkView }) {
+  const t = useTexts('overview');
+  const day = useCall('ownNetwork.lastDay', { networkId: network.id }, { everyMs: 15_000 });
+  const counts = { validator: network.groups.length, pkg: 1, proxy: network.proxies };
+  const kinds = (['validator', 'pkg', 'proxy'] as const).filter((kind) => counts[kind] > 0);
+  return (
+    <Section title={t('day')} lead={t('day.lead')}>
+      <Stack gap={4}>
+        <Query result={day}>
+          {({ spans: all, nowMs }) => {
+            const spans = all.filter(({ toMs }) => toMs > nowMs - dayMs && toMs <= nowMs);
+            return (
+              <Stack gap={3}>
+                <div className={styles.rows}>
+                  {kinds.map((kind) => (
+                    <Strip key={kind} kind={kind} spans={spans} nowMs={nowMs} />
+                  ))}
+                  <div className={styles.axis} aria-hidden>
+                    {hoursAgo.map((hours) => (
+                      <span key={hours}>{hours === 0 ? t('day.now') : t('day.ago', { hours })}</span>
+                    ))}
+                  </div>
+                </div>
+                <ul className={styles.legend}>
+                  {(['up', 'down', 'unknown'] as const).map((state) => (
+                    <li key={state}>
+                      <span className={styles[state]} aria-hidden />
+                      {t(`day.${state}`)}
+                    </li>
+                  ))}
+                </ul>
+                <Outages spans={spans} />
+              </Stack>
+            );
+          }}
+        </Query>
+        <Transactions networkId={network.id} />
+      </Stack>
+    </Section>
+  );
+}
+
+function Strip({ kind, spans, nowMs }: { readonly kind: NetworkPart['kind']; readonly spans: DaySpans; readonly nowMs: number }) {
+  const t = useTexts('overview');
+  const outages = outagesIn(spans).filter((outage) => outage.kind === kind);
+  const place = ({ fromMs, toMs }: { fromMs: number; toMs: number }) => ({
+    insetInlineEnd: `${(100 * (nowMs - toMs)) / dayMs}%`,
+    inlineSize: `${(100 * (toMs - fromMs)) / dayMs}%`,
+  });
+  return (
+    <>
+      <span>{t(`day.${kind}`)}</span>
+      <div role="img" aria-label={t('day.outages', { part: t(`day.${kind}`), count: outages.length })} className={styles.strip}>
+        {spans.map((span) => (
+          <span key={`${span.fromMs} ${span.toMs}`} className={styles.up} style={place(span)} />
+        ))}
+        {outages.map((outage) => (
+          <span key={`${outage.number} down ${outage.fromMs}`} className={styles.down} style={place(outage)} />
+        ))}
+      </div>
+    </>
+  );
+}
+
+function Outages({ spans }: { readonly spans: DaySpans }) {
+  const t = useTexts('overview');
+  const parts = useTexts('network');
+  const language = useLanguage();
+  const outages = outagesIn(spans);
+  return (
+    <div>
+      {outages.slice(0, outagesShown).map(({ kind, number, fromMs, toMs }) => (
+        <Text key={`${kind} ${number} ${fromMs}`} size="small">
+          {t('day.outage', {
+            part: parts(`part.${kind}`, { number }),
+            time: formatTime(fromMs, language),
+            count: Math.max(1, Math.round((toMs - fromMs) / 60_000)),
+          })}
+        </Text>
+      ))}
+      {outages.length > outagesShown && <Text size="small">{t('day.more', { count: outages.length - outagesShown })}</Text>}
+    </div>
+  );
+}
+
+/** The validators know only the time since they started. A failure to ask them is shown by the network's status above. */
+function Transactions({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('overview');
+  const pace = useCall('ownNetwork.pace', { networkId, minutes: 1440 }, { everyMs: 60_000 }).data;
+  if (!pace?.transactions) return null;
+  return (
+    <Chart
+      label={t('day.transactions')}
+      description={t('day.transactionsChart', { count: pace.transactions })}
+      axis="time"
+      at={pace.at}
+      maximum={pace.perSecond.map((rate) => (rate === null ? null : Math.round(rate * 3600)))}
+    />
+  );
+}

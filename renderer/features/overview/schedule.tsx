@@ -1,0 +1,147 @@
+/** The backup schedule of a network: its warning, its facts and its dialog. */
+import { CalendarClock } from 'lucide-react';
+import { useState } from 'react';
+import { backupsKeptMax, defaultRhythm, type ScheduleView } from '../../../core/operations/unattended.ts';
+import { useAction, useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import {
+  Button,
+  Checkbox,
+  ConfirmDialog,
+  Dialog,
+  ErrorPanel,
+  formatTime,
+  KeyValueList,
+  Notice,
+  NumberField,
+  Select,
+  Stack,
+  Text,
+} from '../../ui/index.ts';
+import styles from './overview.module.css';
+
+const intervals = [1, 6, 12, 24, 168];
+
+/** The answer is polled, because no event says that a backup has become overdue. */
+export const useSchedule = (networkId: string) => useCall('ownNetwork.schedule', { networkId }, { everyMs: 15_000 });
+
+export function ScheduleWarning({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('overview');
+  const { data: schedule, error } = useSchedule(networkId);
+  return (
+    <>
+      {schedule?.isOverdue && (
+        <Notice kind="warning" title={t('schedule.overdue')}>
+          {t('schedule.overdueText')}
+        </Notice>
+      )}
+      <ErrorPanel error={error ?? schedule?.failure ?? null} compact />
+    </>
+  );
+}
+
+export function ScheduleFacts({ schedule, isRunning }: { readonly schedule: ScheduleView; readonly isRunning: boolean }) {
+  const t = useTexts('overview');
+  const language = useLanguage();
+  const { folder, everyHours, kept, keep, nextAtMs } = schedule;
+  const next = nextAtMs <= Date.now() ? t('schedule.now') : formatTime(nextAtMs, language);
+  return (
+    <KeyValueList
+      columns={2}
+      items={[
+        { label: t('schedule.interval'), value: t('schedule.every', { count: everyHours }) },
+        { label: t('schedule.next'), value: isRunning ? next : t('schedule.stopped') },
+        { label: t('schedule.folder'), value: <span className={styles.folder}>{folder}</span> },
+        { label: t('schedule.kept'), value: t('of', { some: kept, all: keep }) },
+      ]}
+    />
+  );
+}
+
+export function ScheduleButtons({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('overview');
+  const { data: schedule, error, refetch } = useSchedule(networkId);
+  const ending = useAction('ownNetwork.endSchedule');
+  const [asked, setAsked] = useState<'set' | 'end' | null>(null);
+  const close = () => {
+    setAsked(null);
+    void refetch();
+  };
+  return (
+    <>
+      {schedule !== undefined && (
+        <Button icon={<CalendarClock />} onPress={() => setAsked('set')}>
+          {t(schedule === null ? 'schedule.begin' : 'schedule.change')}
+        </Button>
+      )}
+      {(schedule || error) && (
+        <Button kind="quiet" onPress={() => setAsked('end')}>
+          {t('schedule.end')}
+        </Button>
+      )}
+      {asked === 'set' && <ScheduleDialog networkId={networkId} schedule={schedule ?? null} onClose={close} />}
+      <ConfirmDialog
+        isOpen={asked === 'end'}
+        onClose={close}
+        title={t('schedule.endTitle')}
+        confirmLabel={t('schedule.end')}
+        onConfirm={() => ending.run({ networkId })}
+      >
+        {t('schedule.endText')}
+      </ConfirmDialog>
+    </>
+  );
+}
+
+function ScheduleDialog(props: { readonly networkId: string; readonly schedule: ScheduleView | null; readonly onClose: () => void }) {
+  const { networkId, schedule, onClose } = props;
+  const t = useTexts('overview');
+  const saving = useAction('ownNetwork.setSchedule');
+  const [everyHours, setEveryHours] = useState((schedule ?? defaultRhythm).everyHours);
+  const [keep, setKeep] = useState((schedule ?? defaultRhythm).keep);
+  const [newFolder, setNewFolder] = useState(false);
+  const save = () => {
+    saving.run({ networkId, everyHours, keep, newFolder }).then(
+      ({ saved }) => saved && onClose(),
+      () => undefined, // the dialog shows the error
+    );
+  };
+  const footer = (
+    <>
+      <Button onPress={onClose}>{t('cancel')}</Button>
+      <Button kind="primary" busy={saving.running} isDisabled={Number.isNaN(keep)} onPress={save}>
+        {t(schedule === null || newFolder ? 'schedule.choose' : 'schedule.save')}
+      </Button>
+    </>
+  );
+  return (
+    <Dialog isOpen onClose={onClose} title={t('schedule.title')} lead={t('schedule.lead')} footer={footer}>
+      <Stack gap={4}>
+        <Select
+          label={t('schedule.interval')}
+          value={String(everyHours)}
+          onChange={(hours) => setEveryHours(Number(hours))}
+          options={[...new Set([...intervals, everyHours])].map((count) => ({ id: String(count), label: t('schedule.every', { count }) }))}
+        />
+        <NumberField
+          label={t('schedule.keep')}
+          help={t('schedule.keepHelp')}
+          value={keep}
+          onChange={setKeep}
+          min={1}
+          max={backupsKeptMax}
+          step={1}
+        />
+        {schedule !== null && (
+          <Checkbox isSelected={newFolder} onChange={setNewFolder} help={t('schedule.moveHelp')}>
+            {t('schedule.move')}
+          </Checkbox>
+        )}
+        <Text size="small" tone="quiet">
+          {t('schedule.locked')}
+        </Text>
+        <ErrorPanel error={saving.error} compact />
+      </Stack>
+    </Dialog>
+  );
+}

@@ -1,0 +1,85 @@
+/** The quotas of the storage nodes on this computer: their warnings and their dialog. */
+import { type ReactNode, useState } from 'react';
+import { nearlyUsedQuotas, type QuotaSettings, quotaBytes } from '../../../core/operations/unattended.ts';
+import type { ProxyStorageView } from '../../../electron/views.ts';
+import { useAction, useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button, Checkbox, Dialog, ErrorPanel, formatBytes, Notice, NumberField, Stack, Text } from '../../ui/index.ts';
+
+const gigabyte = 1e9;
+const quotaNames = ['totalBytesMax', 'ownerBytesMax'] as const;
+
+/** One notice for all nodes, because they usually hold the same files and fill up together. */
+export function QuotaWarning({ networkId, action }: { readonly networkId: string; readonly action?: ReactNode }) {
+  const t = useTexts('storage');
+  const language = useLanguage();
+  const nodes = useCall('ownNetwork.proxies', { networkId }).data ?? [];
+  const used = nodes
+    .filter(({ retired }) => !retired)
+    .flatMap((node) => nearlyUsedQuotas(node).map((use) => ({ ...use, index: node.index })));
+  if (used.length === 0) return null;
+  return (
+    <Notice kind="warning" title={t('quota.warning')} action={action}>
+      {used.map(({ index, quota, usedBytes, bytesMax }) => (
+        <p key={`${index} ${quota}`}>
+          {t(`quota.used.${quota}`, { index, used: formatBytes(usedBytes, language), quota: formatBytes(bytesMax, language) })}
+        </p>
+      ))}
+      <p>{t('quota.warningText')}</p>
+    </Notice>
+  );
+}
+
+interface QuotaDialogProps {
+  readonly networkId: string;
+  readonly index: number;
+  readonly storage: ProxyStorageView;
+  readonly onClose: () => void;
+}
+
+export function QuotaDialog({ networkId, index, storage, onClose }: QuotaDialogProps) {
+  const t = useTexts('storage');
+  const saving = useAction('ownNetwork.setQuotas');
+  const local = useCall('ownNetwork.proxies', { networkId }).data?.flatMap((node) => node.index ?? []) ?? [index];
+  // The quotas are kept in bytes. A field that the user leaves alone therefore keeps its exact value, although it shows a rounded one.
+  const [quotas, setQuotas] = useState<Required<QuotaSettings>>({
+    totalBytesMax: storage.totalBytesMax,
+    ownerBytesMax: storage.ownerBytesMax,
+  });
+  const [forAll, setForAll] = useState(false);
+  const save = () => {
+    saving.run({ networkId, nodes: forAll ? local : [index], quotas }).then(onClose, () => undefined); // the dialog shows the error
+  };
+  const footer = (
+    <>
+      <Button onPress={onClose}>{t('cancel')}</Button>
+      <Button kind="primary" busy={saving.running} isDisabled={Object.values(quotas).some(Number.isNaN)} onPress={save}>
+        {t('quota.save')}
+      </Button>
+    </>
+  );
+  return (
+    <Dialog isOpen onClose={onClose} title={t('quota.title', { index })} footer={footer}>
+      <Stack gap={4}>
+        {quotaNames.map((name) => (
+          <NumberField
+            key={name}
+            label={t(`quota.${name}`)}
+            suffix="GB"
+            min={quotaBytes.least / gigabyte}
+            max={quotaBytes.most / gigabyte}
+            value={Math.round(quotas[name] / 1e6) / 1000}
+            onChange={(size) => setQuotas({ ...quotas, [name]: Math.round(size * gigabyte) })}
+          />
+        ))}
+        <Checkbox isSelected={forAll} onChange={setForAll}>
+          {t('quota.forAll')}
+        </Checkbox>
+        <Text size="small" tone="quiet">
+          {t('quota.help')}
+        </Text>
+        <ErrorPanel error={saving.error} compact />
+      </Stack>
+    </Dialog>
+  );
+}

@@ -1,0 +1,57 @@
+/** Tests what an operator needs to leave a network alone: scheduled backups, quotas, and the name of a part that is down. */
+import { readdirSync } from 'node:fs';
+import { expect, onTestFinished, test } from 'vitest';
+import { rehearseBackup } from '../../core/services/backup/backup.ts';
+import { launch, newFolder } from './app.ts';
+import { ask, until } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { lookAt } from './look.ts';
+import { trySample } from './sample-trade.ts';
+import { choosePassphrase } from './secret-page.ts';
+import { willChoose } from './system-dialogs.ts';
+
+const passphrase = 'a passphrase for the backups';
+
+test('an operator sets quotas, sees which part is down, and gets a verified backup while the app is locked', async () => {
+  const running = await launch();
+  onTestFinished(() => running.close());
+  const { app, window } = running;
+  await trySample(window);
+  window.setDefaultTimeout(120_000);
+  const networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
+  const hands = handsAt(window);
+  await hands.become('Operator');
+
+  await hands.open('Storage');
+  await window.getByRole('button', { name: 'Change quotas…' }).first().click();
+  await window.getByRole('textbox', { name: 'Total quota' }).fill('2');
+  expect.soft(await lookAt(running, 'operator-quotas')).toEqual([]);
+  await hands.press('Save');
+  await window.getByText('2 GB', { exact: true }).waitFor();
+  expect((await ask(window, 'ownNetwork.proxies', { networkId })).slice(0, 2)).toMatchObject([
+    { totalBytesMax: 2e9, ownerBytesMax: 64 * 2 ** 30 },
+    { totalBytesMax: 512 * 2 ** 30 },
+  ]);
+
+  await hands.open('Overview');
+  await ask(window, 'ownNetwork.stopGroup', { networkId, group: 1 });
+  await window.getByText('Down: Validator group 2').waitFor();
+  const folder = newFolder();
+  await willChoose(app, folder);
+  await hands.press('Schedule backups…');
+  expect.soft(await lookAt(running, 'operator-schedule')).toEqual([]);
+  await hands.press('Choose folder…');
+  await choosePassphrase(app, passphrase);
+  await window.getByText('Every 24 hours').and(window.locator('dd')).waitFor();
+  expect.soft(await lookAt(running, 'operator-part-down')).toEqual([]);
+  await window.getByText('1 of 7').waitFor();
+  await window.getByText('Validator group 2: down for').scrollIntoViewIfNeeded();
+  expect.soft(await lookAt(running, 'operator-last-day')).toEqual([]);
+
+  const backups = async () => readdirSync(folder).filter((name) => name.endsWith('.vouchsafe-backup'));
+  const [first] = await backups();
+  await ask(window, 'ownNetwork.setSchedule', { networkId, everyHours: 1, keep: 1, newFolder: false });
+  await ask(window, 'lock.lock', {});
+  await until('the second backup', backups, (names) => names.length === 1 && names[0] !== first, 180_000);
+  expect(await rehearseBackup(`${folder}/${(await backups())[0]}`, passphrase)).toMatchObject({ kind: 'network' });
+}, 900_000);

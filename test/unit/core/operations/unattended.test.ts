@@ -1,0 +1,21 @@
+/** Tests the warning threshold of quotas, and the record of a network's last day. */
+import { expect, test } from 'vitest';
+import { type DaySpans, dayMs, nearlyUsedQuotas, outagesIn, withSample } from '../../../../core/operations/unattended.ts';
+
+test('a quota warns from 80 %, and an unknown quota never does', () => {
+  const use = { totalBytesMax: 1000, ownerBytesMax: 100, ciphertextBytes: 799, largestOwnerBytes: 80 };
+  expect(nearlyUsedQuotas(use)).toEqual([{ quota: 'owner', usedBytes: 80, bytesMax: 100 }]);
+  expect(nearlyUsedQuotas({ ...use, ciphertextBytes: 800, ownerBytesMax: 0 })).toMatchObject([{ quota: 'total' }]);
+});
+
+test('the last day joins the samples of an outage, leaves gaps, and forgets older times', () => {
+  const [node, pkg] = [{ kind: 'proxy', number: 2 } as const, { kind: 'pkg', number: 1 } as const];
+  const seen = { 0: [], 10: [], 20: [node], 30: [pkg, node], 40: [], 500: [node], 510: [node] };
+  const spans = Object.entries(seen).reduce<DaySpans>((all, [atMs, down]) => withSample(all, down, Number(atMs), 50), []);
+  expect(outagesIn(spans)).toEqual([
+    { ...node, fromMs: 500, toMs: 510 },
+    { ...pkg, fromMs: 20, toMs: 30 },
+    { ...node, fromMs: 10, toMs: 30 },
+  ]);
+  expect(withSample(spans, [], dayMs + 100, 50).map(({ fromMs }) => fromMs)).toEqual([500, dayMs + 100]);
+});
