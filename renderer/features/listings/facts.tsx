@@ -4,7 +4,7 @@ import type { RequirementWordsView } from '../../../core/operations/requests.ts'
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import { requirementSentence } from '../../model/requirement-sentence.ts';
-import { formatCoins, type KeyValue } from '../../ui/index.ts';
+import { type KeyValue, usePriceText as useAmountText } from '../../ui/index.ts';
 import { ConditionRows } from '../open-requests/conditions.tsx';
 import styles from './listings.module.css';
 
@@ -12,9 +12,10 @@ import styles from './listings.module.css';
 export function usePriceText(): (price: string, cadence?: CadenceView | null) => string {
   const t = useTexts('listings');
   const language = useLanguage();
+  const priceText = useAmountText();
   return (wei, cadence = null) => {
     if (wei === '0') return t('price.free');
-    const price = formatCoins(wei, language);
+    const price = priceText(wei);
     if (cadence === null) return t('price.once', { price });
     if (cadence.periodSeconds === 3600) return t('price.hour', { price });
     if (cadence.periodSeconds === 86_400) return t('price.day', { price });

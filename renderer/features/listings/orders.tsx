@@ -9,7 +9,6 @@ import {
   Button,
   EmptyState,
   ErrorPanel,
-  formatCoins,
   formatTime,
   KeyValueList,
   LinkButton,
@@ -25,6 +24,7 @@ import {
   Stack,
   TaskProgress,
   Text,
+  usePriceText as useAmountText,
   usePage,
   usePersonName,
 } from '../../ui/index.ts';
@@ -37,7 +37,7 @@ import { useFacts, usePriceText } from './facts.tsx';
 export function OrderDialog({ entry, onClose }: { readonly entry: PricedEntry; readonly onClose: () => void }) {
   const t = useTexts('listings');
   const ofRequests = useTexts('my-requests');
-  const language = useLanguage();
+  const priceText = useAmountText();
   const nameOf = usePersonName();
   const facts = useFacts();
   const placing = useTask('order.place');
@@ -45,7 +45,7 @@ export function OrderDialog({ entry, onClose }: { readonly entry: PricedEntry; r
   const [pseudonym, setPseudonym] = useState('0');
   const [isAgreed, setAgreed] = useState(entry.terms === null);
   const { priced, title } = entry;
-  const paying = { price: formatCoins(priced.price, language), owner: nameOf(entry.owner, 'owner') };
+  const paying = { price: priceText(priced.price), owner: nameOf(entry.owner, 'owner') };
   const place = () => placing.run({ ...acceptedOf(entry), pseudonymIndex: Number(pseudonym), waitSeconds: 0 });
   return (
     <DecisionDialog title={ofRequests('ask.buy.title')} confirmLabel={t('buy')} onConfirm={isAgreed ? place : null} onClose={onClose}>

@@ -178,16 +178,17 @@ function Steps({ offer }: { readonly offer: OfferView }) {
   );
 }
 
-function Money({ offer: { price, deposit, chainState } }: { readonly offer: OfferView }) {
+function Money({ offer: { price, deposit, chainState, sale } }: { readonly offer: OfferView }) {
   const t = useTexts('my-offers');
   const over = isOver({ chainState });
+  const rateDay = over ? sale && chainState === 'paid' && { at: sale.atSeconds } : { at: 'now' as const };
   return (
     <Section title={t('money.title')}>
       <KeyValueList
         items={[
           {
             label: t('money.price'),
-            value: <Amount wei={price} />,
+            value: <Amount wei={price} {...rateDay} />,
             help: t(
               over
                 ? 'money.price-over'
@@ -196,7 +197,11 @@ function Money({ offer: { price, deposit, chainState } }: { readonly offer: Offe
                   : 'money.price-locked',
             ),
           },
-          { label: t('money.deposit'), value: <Amount wei={deposit} />, help: t(over ? 'money.deposit-over' : 'money.deposit-help') },
+          {
+            label: t('money.deposit'),
+            value: <Amount wei={deposit} {...rateDay} />,
+            help: t(over ? 'money.deposit-over' : 'money.deposit-help'),
+          },
         ]}
       />
     </Section>

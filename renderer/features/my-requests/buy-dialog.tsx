@@ -3,8 +3,8 @@
 import { useState } from 'react';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import { useCall } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Checkbox, formatCoins, KeyValueList, Notice, Query, Text, usePersonName } from '../../ui/index.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Checkbox, KeyValueList, Notice, Query, Text, usePersonName, usePriceText } from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
@@ -29,7 +29,7 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
   const ofData = useTexts('received');
   const ofOffer = useTexts('catalogue');
   const t = useTexts('my-requests');
-  const language = useLanguage();
+  const priceText = usePriceText();
   const nameOf = usePersonName();
   const stated = useCall('market.stated', { offerId });
   const notes = stated.data?.notes;
@@ -50,7 +50,7 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
       onConfirm={canBuy ? () => onBuy({ described, ...(hash === undefined ? {} : { terms: hash }) }) : null}
       onClose={onClose}
     >
-      <Text strong>{t('ask.buy.text', { price: formatCoins(price, language), owner: nameOf(owner, 'owner') })}</Text>
+      <Text strong>{t('ask.buy.text', { price: priceText(price), owner: nameOf(owner, 'owner') })}</Text>
       <Text>{t('ask.buy.consequence')}</Text>
       {described !== undefined && stated.data?.preview !== undefined && <PreviewAssurance offerId={offerId} described={described} />}
       <Doubts doubts={notes?.doubts ?? []} />

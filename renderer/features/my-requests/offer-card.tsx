@@ -11,7 +11,6 @@ import {
   ConfirmDialog,
   Copyable,
   ErrorPanel,
-  formatCoins,
   formatTime,
   LinkButton,
   Menu,
@@ -21,6 +20,7 @@ import {
   TaskProgress,
   Text,
   toast,
+  usePriceText,
 } from '../../ui/index.ts';
 import { OfferBadge } from '../my-offers/offer-badge.tsx';
 import { OfferChart } from '../previews/offer-preview.tsx';
@@ -53,11 +53,12 @@ export function OfferCard({ offer, isPrimary, isSought, comparesPreviews }: Offe
   const described = previewedAs(offer);
   const { turn, mine, next, others } = buyerTurn(offer, useNowSeconds());
   const language = useLanguage();
+  const priceText = usePriceText();
   const actions = useBuyerActions(offer);
   const [asked, setAsked] = useState<BuyerAction | null>(null);
   const begin = (action: BuyerAction) => (isAskedFirst(action) ? setAsked(action) : actions.take(action));
   const more = others.map((id) => ({ id, label: t(`action.${id}`), isDisabled: actions.running, onAction: () => begin(id) }));
-  const price = formatCoins(offer.price, language);
+  const price = priceText(offer.price);
   const kind = isPrimary ? 'primary' : 'secondary';
   return (
     <article className={styles.offer} aria-label={t('offerId')} ref={isSought ? bringIntoSight : null}>

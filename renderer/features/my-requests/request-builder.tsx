@@ -23,6 +23,7 @@ import {
   Text,
   TextField,
   toast,
+  usePriceText,
   useSettled,
 } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
@@ -208,11 +209,11 @@ function AskToPublish({
   readonly onPublish: (request: PublishRequest) => void;
 }) {
   const t = useTexts('my-requests');
-  const language = useLanguage();
+  const priceText = usePriceText();
   return (
     <ConfirmDialog isOpen onClose={onClose} title={t('askTitle')} confirmLabel={t('publish')} onConfirm={() => onPublish(request)}>
       <ConditionRows words={request.words} />
-      <p>{t('askText', { price: formatCoins(request.price, language) })}</p>
+      <p>{t('askText', { price: priceText(request.price) })}</p>
       <p>{t(`check.${checkName(request)}.says`)}</p>
       <p>{t('askPublic')}</p>
     </ConfirmDialog>

@@ -231,8 +231,8 @@ function Terms({ requirement: { terms, escrow } }: { readonly requirement: Requi
       <KeyValueList
         columns={2}
         items={[
-          { label: t('price'), value: <Amount wei={terms.price} />, help: t('priceHelp') },
-          { label: t('deposit'), value: <Amount wei={terms.deposit} />, help: t('depositHelp') },
+          { label: t('price'), value: <Amount wei={terms.price} at="now" />, help: t('priceHelp') },
+          { label: t('deposit'), value: <Amount wei={terms.deposit} at="now" />, help: t('depositHelp') },
           {
             label: t('deadline'),
             value: (
@@ -247,7 +247,7 @@ function Terms({ requirement: { terms, escrow } }: { readonly requirement: Requi
           ...(terms.checkOnDelivery === undefined
             ? []
             : [{ label: t('check'), value: t(`check.${checkName(terms)}`), help: t(`check.${checkName(terms)}.says`) }]),
-          ...(escrow === '0' ? [] : [{ label: t('escrow'), value: <Amount wei={escrow} />, help: t('escrowHelp') }]),
+          ...(escrow === '0' ? [] : [{ label: t('escrow'), value: <Amount wei={escrow} at="now" />, help: t('escrowHelp') }]),
         ]}
       />
     </Section>

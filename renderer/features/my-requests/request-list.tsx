@@ -87,7 +87,7 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
                   width: '6rem',
                   align: 'end',
                   secondary: true,
-                  cell: ({ terms }: RequirementView) => <Amount wei={terms.price} />,
+                  cell: ({ terms }: RequirementView) => <Amount wei={terms.price} at="now" stacked />,
                 },
                 {
                   id: 'deadline',

@@ -58,7 +58,7 @@ export function OfferSummary({ contents: { columns, rows, period, original }, so
       <KeyValueList
         items={[
           { label: t('make.gets'), value: gets },
-          { label: t('make.price'), value: <Amount wei={terms.price} />, help: t('make.deposit', { deposit }) },
+          { label: t('make.price'), value: <Amount wei={terms.price} at="now" />, help: t('make.deposit', { deposit }) },
           { label: t('make.readers'), value: readers ?? '…' },
         ]}
       />

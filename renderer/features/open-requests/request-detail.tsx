@@ -1,12 +1,11 @@
 /** The detail pane of a buyer's request as an owner sees it: conditions, price, deadline and the steps to make an offer. */
 import type { RequirementView } from '../../../core/operations/requests.ts';
 import { useCall } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { useTexts } from '../../app/texts.ts';
 import {
   Amount,
   DetailPane,
   Due,
-  formatCoins,
   KeyValueList,
   Notice,
   PersonName,
@@ -14,6 +13,7 @@ import {
   Section,
   Time,
   usePersonName,
+  usePriceText,
 } from '../../ui/index.ts';
 import { checkName } from '../my-requests/check-choice.tsx';
 import { useRequestTitle } from '../my-requests/request-words.ts';
@@ -33,15 +33,13 @@ export function RequestDetail({
   readonly onClose: () => void;
 }) {
   const t = useTexts('open-requests');
-  const language = useLanguage();
+  const priceText = usePriceText();
   const titleOf = useRequestTitle();
   const nameOf = usePersonName();
   const requirement = useCall('requirement.get', { requestId });
   const { data } = requirement;
   const lead =
-    data?.mine === false
-      ? t('pays', { buyer: nameOf(data.publisher, 'consumer'), price: formatCoins(data.terms.price, language) })
-      : undefined;
+    data?.mine === false ? t('pays', { buyer: nameOf(data.publisher, 'consumer'), price: priceText(data.terms.price) }) : undefined;
   return (
     <DetailPane title={titleOf(data?.words ?? null)} lead={lead} onClose={onClose}>
       <Query result={requirement}>{(loaded) => <OpenRequest requirement={loaded} datasetId={datasetId} />}</Query>
@@ -72,8 +70,8 @@ function Terms({ requirement: { terms, publisher } }: { readonly requirement: Re
     <Section title={t('terms')}>
       <KeyValueList
         items={[
-          { label: t('price'), value: <Amount wei={terms.price} />, help: t('price-help') },
-          { label: t('deposit'), value: <Amount wei={terms.deposit} />, help: t('deposit-help') },
+          { label: t('price'), value: <Amount wei={terms.price} at="now" />, help: t('price-help') },
+          { label: t('deposit'), value: <Amount wei={terms.deposit} at="now" />, help: t('deposit-help') },
           { label: t('deadline'), value: <Due seconds={terms.deadline} />, help: t('deadline-help') },
           ...(terms.exclusiveUntil === 0
             ? []

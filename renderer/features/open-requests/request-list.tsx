@@ -118,7 +118,7 @@ function useColumns(isWide: boolean): readonly DataColumn<OpenRequestView>[] {
       id: 'words',
       header: t('detail'),
       cell: ({ requirement: { words, terms } }) => (
-        <TitleCell title={titleOf(words)}>{isWide ? text(words) : <Amount wei={terms.price} />}</TitleCell>
+        <TitleCell title={titleOf(words)}>{isWide ? text(words) : <Amount wei={terms.price} at="now" />}</TitleCell>
       ),
     },
     {
@@ -140,7 +140,7 @@ function useColumns(isWide: boolean): readonly DataColumn<OpenRequestView>[] {
       width: '7rem',
       align: 'end',
       secondary: true,
-      cell: ({ requirement }) => <Amount wei={requirement.terms.price} />,
+      cell: ({ requirement }) => <Amount wei={requirement.terms.price} at="now" stacked />,
     },
   ];
 }

@@ -22,8 +22,6 @@ export function useRequestText(): (words: RequirementWordsView | null) => string
         );
 }
 
-export { ConditionRows as RequestWords } from './conditions.tsx';
-
 /** Warns about a published request whose units keep the right data from fitting. */
 export function MisreadRequest({ words }: { readonly words: RequirementWordsView | null }) {
   const inWords = useSaid();

@@ -11,13 +11,13 @@ import {
   ConfirmDialog,
   DetailPane,
   ErrorPanel,
-  formatCoins,
   formatTime,
   Notice,
   PagedTable,
   Tabs,
   TaskProgress,
   toast,
+  usePriceText,
 } from '../../ui/index.ts';
 import { buyerTurn, isDone } from '../my-requests/buyer-turn.ts';
 import { useNowSeconds } from '../my-requests/now.ts';
@@ -75,6 +75,7 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
 function Payment({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
   const language = useLanguage();
+  const priceText = usePriceText();
   const now = useNowSeconds();
   const offer = useCall('offer.get', { offerId });
   const confirming = useTask('purchase.confirm');
@@ -114,7 +115,7 @@ function Payment({ offerId }: { readonly offerId: string }) {
           confirm().catch(() => undefined); // the task holds the error, and TaskProgress shows it
         }}
       >
-        {t('confirmConsequence', { price: formatCoins(price, language) })}
+        {t('confirmConsequence', { price: priceText(price) })}
       </ConfirmDialog>
     </>
   );

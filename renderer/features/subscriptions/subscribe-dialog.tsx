@@ -17,6 +17,7 @@ import {
   TaskProgress,
   Text,
   TextField,
+  usePriceText as useAmountText,
   usePersonName,
 } from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
@@ -43,6 +44,7 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
   const language = useLanguage();
+  const priceText = useAmountText();
   const [, navigate] = useLocation();
   const [nameOf, priceOf, facts] = [usePersonName(), usePriceText(), useFacts()];
   const adding = useTask('subscription.add');
@@ -67,7 +69,7 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
     if (added !== null) navigate(`/subscriptions/${added.subscriptionId}`);
   };
   const onConfirm = isAgreed && untilMs !== null && budget !== null && covered > 0 ? () => subscribe(untilMs, budget) : null;
-  const paying = { budget: formatCoins(budget ?? '0', language), owner: nameOf(entry.owner, 'owner') };
+  const paying = { budget: priceText(budget ?? '0'), owner: nameOf(entry.owner, 'owner') };
   return (
     <DecisionDialog title={t('subscribe.title')} confirmLabel={t('subscribe')} onConfirm={onConfirm} onClose={onClose}>
       {adding.running && <TaskProgress task={adding} />}

@@ -135,7 +135,7 @@ function Overview({ subscription }: Shown) {
   const { price, cadence, paid, spent, budget, months, into } = subscription;
   const money = [
     { label: t('spent'), value: <Amount wei={spent} /> },
-    { label: t('budget'), value: <Amount wei={budget} /> },
+    { label: t('budget'), value: <Amount wei={budget} at="now" /> },
   ];
   return (
     <Stack gap={5}>
