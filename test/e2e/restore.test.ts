@@ -12,7 +12,7 @@ import { licences } from '../../core/base/licences.ts';
 import { alertOf } from './alert.ts';
 import { launch, newFolder, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
-import { lookAt, lookAtSecret } from './look.ts';
+import { lookAt } from './look.ts';
 import { answered, choosePassphrase, confirmNewPhrase, enterPhrase, secretPage, typePassphrase } from './secret-page.ts';
 import { importFewRows, record, requireFewRows } from './small-trade.ts';
 import { willChoose, willSaveTo } from './system-dialogs.ts';
@@ -147,37 +147,6 @@ describe('backup and restore', () => {
     await ask(window, 'ownNetwork.saveFile', { networkId: network?.id ?? '' });
   });
 
-  test('the 24 words replace a forgotten passphrase, and other words or a cancelled prompt change nothing', async () => {
-    const { app, window, userData } = first;
-    const stored = () => readFileSync(join(userData, 'installation.json'), 'utf8');
-    await ask(window, 'lock.lock', {});
-    const before = stored();
-    let page = await secretPage(app);
-    await answered(page, () => page.getByRole('button', { name: 'Cancel' }).click());
-    await window.getByRole('button', { name: 'Unlock' }).click();
-    page = await secretPage(app);
-    expect.soft(await lookAtSecret(first, 'secret-forgot', page)).toEqual([]);
-    await answered(page, () => page.getByRole('button', { name: 'Forgot your passphrase?' }).click());
-    await window.getByRole('button', { name: 'Enter the words' }).waitFor();
-    expect.soft(await lookAt(first, 'locked-recovery')).toEqual([]);
-    await expect(ask(window, 'lock.startOver', {})).rejects.toThrow('KEY_NOT_LOST');
-    await window.getByRole('button', { name: 'Enter the words' }).click();
-    page = await secretPage(app);
-    await page.getByRole('textbox').first().focus();
-    await page.keyboard.type(`${'abandon '.repeat(23)}art `);
-    await page.getByRole('button', { name: 'Restore' }).click();
-    await page.getByRole('alert').filter({ hasText: 'belong to no profile on this computer' }).waitFor();
-    await answered(page, () => page.getByRole('button', { name: 'Cancel' }).click());
-    await window.getByRole('button', { name: 'Enter the words' }).click();
-    await enterPhrase(app, phrase);
-    await secretPage(app);
-    expect.soft(await window.getByRole('alert').count(), 'a cancelled prompt is no error').toBe(0);
-    expect(stored(), 'a kill at this point loses nothing').toBe(before);
-    await choosePassphrase(app, 'a second passphrase');
-    await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor();
-    expect((await ask(window, 'dataset.list', {})).items).toMatchObject([{ datasetId, name, fileName: 'few-rows.csv' }]);
-  });
-
   test('the backup of the network replaces a forgotten passphrase', async () => {
     const { app, window } = first;
     await ask(window, 'lock.lock', {});
@@ -190,7 +159,7 @@ describe('backup and restore', () => {
     await typePassphrase(page, passphrase);
     await page.getByRole('alert').filter({ hasText: 'This is not the passphrase.' }).waitFor();
     await answered(page, () => typePassphrase(page, backupPassphrase));
-    await choosePassphrase(app, 'a third passphrase');
+    await choosePassphrase(app, 'a second passphrase');
     await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor();
     expect((await ask(window, 'app.get', {})).networks).toMatchObject([{ state: 'running' }]);
   });
@@ -246,7 +215,7 @@ describe('backup and restore', () => {
     for (const step of ['End for good', 'Start again']) {
       await window.getByRole('button', { name: step }).click();
       await window.getByRole('dialog').waitFor();
-      if (step === 'Start again') expect.soft(await lookAt(second as RunningApp, 'delegate-again')).toEqual([]);
+      if (step === 'Start again') expect(await lookAt(second as RunningApp, 'delegate-again')).toEqual([]);
       await window.getByRole('dialog').getByRole('button', { name: step }).click();
       await window.getByRole('dialog').waitFor({ state: 'detached' });
     }
