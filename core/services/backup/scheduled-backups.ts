@@ -139,6 +139,8 @@ async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Pr
   const time = new Date(atMs).toISOString().replaceAll(/:|\.\d+/g, '');
   const name = `${label}-${time}-${randomBytes(4).toString('hex')}.vouchsafe-backup`;
   let record = await readRecord(home, schedule);
+  // On a full disk, fail here. A failure that cannot be recorded is retried at once, and must not cost a whole backup each time.
+  await writeRecord(home, record);
   try {
     const { bytes } = await saveBackup(opened, unverified, passphrase, { signal, replaces: true, knownAs: folder, ...(cost && { cost }) });
     await rehearseBackup(unverified, passphrase, { signal });

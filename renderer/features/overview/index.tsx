@@ -50,7 +50,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
   const services = useCall('app.services', {}).data ?? [];
   const failing = services.filter((service) => service.belongsTo === networkId && service.state === 'failing');
   const pending = members?.filter((member) => member.state === 'pending').length ?? 0;
-  const unsettled = months?.findLast(({ isOver, lines }) => isOver && lines.some(({ open }) => open !== '0'))?.month;
+  const unsettled = months?.findLast(({ isOver, lines }) => isOver && lines.some(({ isSettled }) => !isSettled))?.month;
   const due = { start: state !== 'running', review: pending > 0, settle: unsettled, invite: reach, backup: true };
   const next = Object.entries(due).find(([, isDue]) => isDue)?.[0];
   const kindOf = (step: keyof typeof due) => (step === next ? 'primary' : 'secondary');
