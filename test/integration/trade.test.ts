@@ -30,6 +30,8 @@ import { leafHash, rootOver } from '../../core/dataset/table/commitment.ts';
 import { previewHash } from '../../core/dataset/table/preview.ts';
 import { FALSE_PREVIEW } from '../../core/dataset/table/preview-shape.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
+import { feeAnswers } from '../../core/services/member/answers/fees.ts';
+import { offerGet } from '../../core/services/member/answers/offer-views.ts';
 import { planPreview } from '../../core/services/member/answers/preview-plan.ts';
 import { viewOfOwn } from '../../core/services/member/answers/preview-views.ts';
 import { previewAnswers } from '../../core/services/member/answers/previews.ts';
@@ -327,7 +329,10 @@ describe('a sale', () => {
   test('returns the deposit if the offer is taken back or expires, and the owner can offer again', async () => {
     const requestId = await asked({ days: 3 });
     const offerId = await offered(requestId);
+    const member = { participant: owner, agenda: { view: () => undefined } } as unknown as Member;
+    const isTakenBack = async () => (await offerGet(member, String(offerId), {}, { isCommand: true })).sale?.isTakenBack;
     expect((await gains(() => takeBack(owner, String(offerId)))).owner).toBe(DEPOSIT);
+    expect(await isTakenBack()).toBe(true);
     expect(await offered(requestId)).toBe(offerId);
     const gained = await gains(async () => {
       await net.wait(4 * DAY);
@@ -335,6 +340,12 @@ describe('a sale', () => {
     });
     // The owner paid the second deposit out of the balance before `gains` was called. So only the return of that deposit is measured.
     expect(gained.owner).toBe(DEPOSIT);
+    expect(await isTakenBack()).toBeUndefined();
+  });
+
+  test('has an estimate of the fee for its request', async () => {
+    const { publishing } = await feeAnswers({ participant: buyer } as Member)['fees.get']({ estimate: true }, {} as never);
+    expect(publishing).toMatch(/^[1-9]\d*$/);
   });
 
   test('can be exclusive only if the dataset was never sold', async () => {
