@@ -7,10 +7,11 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { CreateBucketCommand, DeleteBucketCommand, DeleteObjectCommand, PutObjectLockConfigurationCommand } from '@aws-sdk/client-s3';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
-import { type BucketChoice, moveStorage } from '../../core/services/proxy/storage.ts';
-import { startBucketServer } from '../kit/bucket-servers.ts';
+import { type BucketChoice, bucketOf, moveStorage } from '../../core/services/proxy/storage.ts';
+import { bucketClient, startBucketServer } from '../kit/bucket-servers.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { codeOf } from '../kit/services-scene.ts';
 import { storageScene, storageSuite } from '../kit/storage-suite.ts';
@@ -19,16 +20,18 @@ import { startTradeNetwork, writeReadings } from '../kit/trade-network.ts';
 /** Starts a relay to the bucket. If a request's HTTP method is in the returned set `failing`, the relay drops the request. */
 async function relayTo(bucket: BucketChoice) {
   const failing = new Set<string | undefined>();
+  const uploadChecksums: unknown[] = [];
   const server = createServer((asked, answer) => {
     const { method, url, headers } = asked;
     if (failing.has(method)) return void asked.socket.destroy();
+    if (method === 'PUT') uploadChecksums.push(headers['content-md5']);
     const passed = request(`${bucket.endpoint}${url}`, { method, headers });
     passed.on('response', (given) => given.pipe(answer.writeHead(given.statusCode ?? 502, given.headers)));
     asked.pipe(passed).on('error', (error) => answer.destroy(error));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => void server.close());
-  return { failing, relayed: { ...bucket, endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}` } };
+  return { failing, uploadChecksums, relayed: { ...bucket, endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}` } };
 }
 
 describe.each(['minio', 'weed'] as const)('on %s', (program) => {
@@ -43,6 +46,37 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
 
   test('refuses a wrong secret access key', async () => {
     await expect(storageScene({ ...bucket, secretAccessKey: 'wrong' })).rejects.toThrow('HTTP 403');
+  });
+
+  test('stores and deletes small and large files in a bucket with Object Lock', async () => {
+    const client = bucketClient(bucket);
+    onTestFinished(() => client.destroy());
+    await client.send(new CreateBucketCommand({ Bucket: 'locked', ObjectLockEnabledForBucket: true }));
+    const lock = { ObjectLockEnabled: 'Enabled', Rule: { DefaultRetention: { Mode: 'COMPLIANCE', Days: 1 } } } as const;
+    await client.send(new PutObjectLockConfigurationCommand({ Bucket: 'locked', ObjectLockConfiguration: lock }));
+    const { relayed, uploadChecksums } = await relayTo({ ...bucket, name: 'locked' });
+    const scene = await storageScene(relayed, 9 * 2 ** 20);
+    await scene.upload();
+    expect(await scene.isServed()).toBe(true);
+    // Not every server insists on the checksums. The uploads are the small test file and the two parts of the large file.
+    expect(uploadChecksums).toEqual(Array(3).fill(expect.stringMatching(/^[\w+/]{22}==$/)));
+    expect([(await scene.ask('DELETE')).status, (await scene.ask('HEAD')).status]).toEqual([204, 404]);
+  });
+
+  test('reports a bucket that was deleted, and does not call its files missing', async () => {
+    const client = bucketClient(bucket);
+    onTestFinished(() => client.destroy());
+    await client.send(new CreateBucketCommand({ Bucket: 'gone' }));
+    const scene = await storageScene({ ...bucket, name: 'gone' });
+    await scene.upload();
+    const { prefix } = (await bucketOf(scene.documents))!;
+    await client.send(new DeleteObjectCommand({ Bucket: 'gone', Key: `${prefix}${scene.file.sha256.slice(2)}` }));
+    expect((await scene.ask('GET')).status).toBe(404);
+    await client.send(new DeleteBucketCommand({ Bucket: 'gone' }));
+    expect((await scene.ask('GET')).status).toBe(502);
+    await expect(scene.whileStopped(() => moveStorage(scene, null))).rejects.toThrow('bucket of the storage node does not exist');
+    await client.send(new CreateBucketCommand({ Bucket: 'gone' }));
+    expect(await scene.whileStopped(() => moveStorage(scene, null))).toEqual({ files: 0, lost: [scene.file.sha256] });
   });
 
   test('the proxy starts while the bucket is offline, and finishes an upload and a deletion when the bucket is back', async () => {

@@ -28,6 +28,11 @@ const argumentsOf = {
   },
 };
 
+/** Returns a client with which a test manages the buckets of its server. The caller must destroy it. */
+export function bucketClient({ endpoint, region }: Pick<BucketChoice, 'endpoint' | 'region'>): S3Client {
+  return new S3Client({ endpoint, region, credentials: { ...credentials }, defaultsMode: 'standard', forcePathStyle: true });
+}
+
 export async function startBucketServer(program: keyof typeof argumentsOf): Promise<{ bucket: BucketChoice; stop(): Promise<void> }> {
   const folder = mkdtempSync(join(tmpdir(), 'bucket-'));
   const ports = await freePorts(8);
@@ -47,7 +52,7 @@ export async function startBucketServer(program: keyof typeof argumentsOf): Prom
     rmSync(folder, { recursive: true, force: true });
   };
   const place = { endpoint: `http://127.0.0.1:${ports[0]}`, region: 'us-east-1' };
-  const client = new S3Client({ ...place, credentials: { ...credentials }, defaultsMode: 'standard', forcePathStyle: true });
+  const client = bucketClient(place);
   try {
     await once(child, 'spawn');
     await vi.waitFor(() => client.send(new CreateBucketCommand({ Bucket: 'files' })), { timeout: 180_000, interval: 500 });

@@ -2,6 +2,7 @@
  * Stores blobs in an S3-compatible bucket. Import this file only where a bucket is used, because the AWS SDK is large.
  * Invariant: the SDK never queries a cloud metadata service. To ensure this, we set endpoint, region, credentials and modes explicitly.
  */
+import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
@@ -28,6 +29,12 @@ export interface Bucket {
 /** The size of one part of a multipart upload. An upload keeps four parts in memory at a time. */
 const PART_BYTES = 8 * 2 ** 20;
 
+/** Adds the MD5 hash to a request that uploads a file or a part of it. */
+function withChecksum<Input extends object>(input: Input): Input {
+  if (!('Body' in input && input.Body instanceof Uint8Array)) return input;
+  return { ...input, ContentMD5: createHash('md5').update(input.Body).digest('base64') };
+}
+
 /** On failure, every method calls `onFailure` and throws AppError `PROXY_BUCKET_FAILED`. */
 export class BucketBlobStore implements BlobStore {
   readonly #client: S3Client;
@@ -53,6 +60,8 @@ export class BucketBlobStore implements BlobStore {
       expectContinueHeader: false,
       requestHandler: { httpAgent: agent, httpsAgent: agent, connectionTimeout: 10_000, socketTimeout: 60_000 },
     });
+    // A bucket with Object Lock refuses an upload without a checksum. Content-MD5 is the checksum that S3 has always had.
+    this.#client.middlewareStack.add((next) => (args) => next({ ...args, input: withChecksum(args.input) }), { step: 'initialize' });
     this.#object = (sha256) => ({ Bucket: name, Key: `${prefix}${sha256.slice(2)}` });
     this.#onFailure = onFailure;
   }
@@ -60,7 +69,7 @@ export class BucketBlobStore implements BlobStore {
   size(sha256: Hex): Promise<number | null> {
     return this.#client.send(new HeadObjectCommand(this.#object(sha256))).then(
       ({ ContentLength }) => ContentLength ?? null,
-      (error: unknown) => (error instanceof NotFound ? null : this.#fail(error)),
+      (error: unknown) => (error instanceof NotFound ? this.#confirmMissing(sha256) : this.#fail(error)),
     );
   }
 
@@ -79,13 +88,26 @@ export class BucketBlobStore implements BlobStore {
     await rm(path);
   }
 
+  /** If the object is missing, Amazon's S3 reports success, but Google's storage answers 404. */
   async remove(sha256: Hex): Promise<void> {
-    await this.#client.send(new DeleteObjectCommand(this.#object(sha256))).catch(this.#fail);
+    await this.#client.send(new DeleteObjectCommand(this.#object(sha256))).catch(this.#failUnlessMissing);
   }
 
   close(): void {
     this.#client.destroy();
   }
+
+  /** HEAD gets the same empty 404 for a missing object and a missing bucket. The answer to GET names the cause, and needs no other right. */
+  #confirmMissing(sha256: Hex): Promise<number | null> {
+    return this.#client.send(new GetObjectCommand(this.#object(sha256))).then(({ Body, ContentLength }) => {
+      // The object has arrived since the HEAD request.
+      (Body as Readable).destroy();
+      return ContentLength ?? null;
+    }, this.#failUnlessMissing);
+  }
+
+  readonly #failUnlessMissing = (error: unknown): null =>
+    error instanceof S3ServiceException && error.name === 'NoSuchKey' ? null : this.#fail(error);
 
   /**
    * Converts an SDK error to an AppError. Members may see that AppError.
@@ -95,6 +117,12 @@ export class BucketBlobStore implements BlobStore {
     const { name, code = name } = error as NodeJS.ErrnoException;
     const reason = error instanceof S3ServiceException ? `HTTP ${error.$metadata.httpStatusCode} ${name.slice(0, 60)}` : code;
     this.#onFailure?.(reason);
+    if (name === 'NoSuchBucket')
+      throw new AppError('PROXY_BUCKET_FAILED', {
+        what: 'The bucket of the storage node does not exist.',
+        consequence: 'This step was not done. The node cannot store or serve files without its bucket.',
+        remedy: 'The operator of the node must check the endpoint and the name of the bucket, or create the bucket.',
+      });
     throw new AppError('PROXY_BUCKET_FAILED', {
       what: say`The storage node cannot use its bucket (${verbatim(reason)}).`,
       consequence: 'This step was not done. Files that were saved before are safe.',
