@@ -8,7 +8,8 @@ interface WebProxySettings {
   /** The web proxy's address, with or without a scheme. Empty if there is no proxy. */
   readonly address: string;
   /**
-   * The hosts that we reach without the proxy. An entry is a name, a pattern with `*`, or an IPv4 range.
+   * The hosts that we reach without the proxy. An entry is a name, a pattern with `*`, an address or an IPv4 range.
+   * An entry that ends in `:PORT` matches only that port.
    * The special entry `<local>` matches all names without a dot.
    */
   readonly exceptions: readonly string[];
@@ -109,7 +110,7 @@ function systemSettings(): Promise<WebProxySettings> {
 export async function webProxyFor(host: string, port = 443): Promise<string | null> {
   skippedScript = false;
   const { https_proxy, HTTPS_PROXY, no_proxy, NO_PROXY } = process.env;
-  const isAmong = (exceptions: readonly string[]) => exceptions.some((exception) => matches(host, exception.toLowerCase()));
+  const isAmong = (exceptions: readonly string[]) => exceptions.some((exception) => matches(host, port, exception.toLowerCase()));
   if (isAmong(['localhost', '127.0.0.0/8', '::1', ...listOf(no_proxy || NO_PROXY)])) return null;
   const named = https_proxy || HTTPS_PROXY;
   const { address, exceptions, hasScript } = named ? { ...none, address: named } : await systemSettings();
@@ -135,7 +136,13 @@ function isThisMachine(host: string): boolean {
   );
 }
 
-function matches(host: string, exception: string): boolean {
+function matches(host: string, port: number, exception: string): boolean {
+  // An IPv6 address has a port only if it is in brackets. Otherwise its last group would look like a port.
+  const [, bracketed, plain = exception, onlyPort] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(exception) ?? [];
+  return (onlyPort === undefined || Number(onlyPort) === port) && matchesHost(host, bracketed ?? plain);
+}
+
+function matchesHost(host: string, exception: string): boolean {
   if (exception === '<local>') return !/[.:]/.test(host);
   const [, start, bits] = /^([\d.]+)\/(3[0-2]|[12]?\d)$/.exec(exception) ?? [];
   if (start === undefined) {

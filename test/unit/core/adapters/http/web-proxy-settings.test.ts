@@ -43,3 +43,22 @@ test('prefers HTTPS_PROXY to the script', async () => {
   vi.stubEnv('HTTPS_PROXY', 'named:8080');
   expect(await webProxyFor('service.test')).toBe('http://named:8080');
 });
+
+test.each([
+  ['service.test:17600', 'service.test', true],
+  ['service.test:443', 'service.test', false],
+  ['service.test:443, .TEST:17600', 'service.test', true],
+  ['other.test:17600', 'service.test', false],
+  ['*:17600', 'service.test', true],
+  ['192.0.2.7:17600', '192.0.2.7', true],
+  ['192.0.2.0/24:17600', '192.0.2.7', true],
+  ['[2001:db8::7]:17600', '2001:db8::7', true],
+  ['[2001:db8::7]:443', '2001:db8::7', false],
+  ['[2001:db8::7]', '2001:db8::7', true],
+  ['2001:db8::7', '2001:db8::7', true],
+  ['service.test:port', 'service.test', false],
+])('with NO_PROXY=%s, port 17600 of %s bypasses the proxy: %s', async (exceptions, host, isDirect) => {
+  vi.stubEnv('HTTPS_PROXY', 'named:8080');
+  vi.stubEnv('NO_PROXY', exceptions);
+  expect(await webProxyFor(host, 17600)).toBe(isDirect ? null : 'http://named:8080');
+});
