@@ -338,7 +338,8 @@ describe('the child process for a contribution', () => {
     const facts = await contribute({ first, latest: first, name: 'Ada', out }, { onProgress: (fraction) => fractions.push(fraction) });
     expect(await jobs.checkKey(arithmetic, { first, latest: out })).toEqual(facts);
     expect(facts.verifyingKey.vk_delta_2).not.toEqual(afterAda.verifyingKey.vk_delta_2);
-    expect(fractions).toEqual([expect.closeTo(0.4, 1), expect.closeTo(1, 1), 1]);
+    // The first two reports come from the check of the latest key.
+    expect(fractions).toEqual([...[0.1, 0.2, 0.5, 1].map((fraction) => expect.closeTo(fraction, 1)), 1]);
   });
 
   it('writes nothing if it is cancelled', async () => {
