@@ -32,6 +32,10 @@ export const contentView = z.strictObject({
   columns: z.array(
     z.strictObject({
       name: line(titleLengthMax),
+      /** The new name that an answer or a preset gives the column. */
+      title: line(titleLengthMax).nullable(),
+      /** The place of the column in the file, counted from 1. Null for a sensor. */
+      number: z.int().nullable(),
       unit: line(unitLengthMax),
       /** What the file says about the unit. It differs from `unit` if an answer or a preset has replaced it. */
       fileUnit: z.string().max(1000),
@@ -48,7 +52,7 @@ export const contentView = z.strictObject({
   ),
   /** The file's first rows, and the rows that have problems. All cells are shown as raw text. */
   preview: z.strictObject({
-    columns: z.array(z.strictObject({ name: line(titleLengthMax), type: columnView.shape.type })),
+    columns: z.array(z.strictObject({ name: line(titleLengthMax), number: z.int(), type: columnView.shape.type })),
     /** The number of columns that the preview omits. */
     hidden: z.int(),
     first: z.array(previewRow),

@@ -10,6 +10,7 @@ import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type ReadingAnswers, withExpectedUnits } from '../../dataset/import/answers.ts';
 import { type BeyondTable, beyondTable, readingKey } from '../../dataset/import/beyond-table.ts';
+import { choosableOf, isAmong, namesForLater } from '../../dataset/import/columns/renaming.ts';
 import { answersForLater } from '../../dataset/import/columns/units.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
@@ -136,7 +137,7 @@ export class TableDatasets extends HomeFolders {
     );
     isInspected = true;
     if (accepted !== undefined) requireSettled(reading, accepted);
-    const found = reading.series.length > 0 ? reading.series : reading.columns;
+    const found = choosableOf(reading.recipe);
     const chosen = picked ?? indexesOfColumns(found, names);
     if (chosen?.some((index) => found[index] === undefined)) throw fileChanged();
     const kept = chosen === undefined ? {} : { columns: new Set(chosen) };
@@ -147,7 +148,7 @@ export class TableDatasets extends HomeFolders {
     const document = await writeTableFolder(folder, (room) => fillTable(reading, kept, room), keepsFile ? named : null, signal);
     await confirmUnitsIn(folder);
     const { decisions, questions, losses } = reading;
-    const some = found.filter((_, index) => picked?.includes(index) !== false).map(({ name }) => name);
+    const some = found.filter((_, index) => picked?.includes(index) !== false).map(({ id }) => id);
     const report = { decisions, questions, losses, chosen: some.length < found.length ? some : (names ?? null) };
     const origin = {
       ...(await hashedFiles(files, document.original ?? named, signal)),
@@ -155,7 +156,7 @@ export class TableDatasets extends HomeFolders {
       beyond: beyondTable(reading, answers, kept.columns),
       period: (await withTable(folder, (table) => planCut(table, {}))).period,
     };
-    return { ...document, report: { ...report, answers: answersForLater(reading, answers), source: origin } };
+    return { ...document, report: { ...report, answers: namesForLater(reading, answersForLater(reading, answers)), source: origin } };
   }
 
   /** Writes a table from memory into a temporary folder. `finishImport` completes it. */
@@ -484,13 +485,10 @@ function checked(folder: KeyedFolder): KeyedFolder {
 }
 
 /** @throws AppError `DATASET_NO_COLUMN` */
-function indexesOfColumns(
-  found: readonly { readonly name: string }[],
-  names: readonly string[] | undefined,
-): readonly number[] | undefined {
-  const missing = names?.find((name) => found.every((column) => column.name !== name));
+function indexesOfColumns(found: ReturnType<typeof choosableOf>, names: readonly string[] | undefined): readonly number[] | undefined {
+  const missing = names?.find((name) => found.every((column) => !isAmong([name], column)));
   if (missing !== undefined) throw noColumn(missing);
-  return names && found.flatMap(({ name }, index) => (names.includes(name) ? [index] : []));
+  return names && found.flatMap((column, index) => (isAmong(names, column) ? [index] : []));
 }
 
 function withIntegers(_: string, value: unknown): unknown {

@@ -2,6 +2,7 @@
 
 import { isAppError } from '../../base/app-error.ts';
 import { placeAnswers, type ReadingAnswers } from '../../dataset/import/answers.ts';
+import { withNames } from '../../dataset/import/columns/renaming.ts';
 import { inRange } from '../../dataset/import/layout/tables.ts';
 import type { RowSource } from '../../dataset/import/plan.ts';
 import { readFiles } from '../../dataset/import/read-files.ts';
@@ -22,9 +23,10 @@ import { delimitedRows, openTextFile } from './text-file.ts';
  * @throws AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_EMPTY`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`
  */
 export async function inspectTable(inputs: Inputs, options: TransferOptions = {}, answers: ReadingAnswers = {}): Promise<Reading> {
-  const reading = await withSources(inputs, options, answers, (files) =>
+  const found = await withSources(inputs, options, answers, (files) =>
     readFiles(files, answers, (work) => withScratchFile(work, options.signal)),
   );
+  const reading = withNames(found, answers);
   const isAsFound = reading.recipe.source.tables === undefined && [...placeAnswers, 'unitsLine'].every((name) => !(name in answers));
   return isAsFound ? reading : { ...reading, header: await readHeader(inputs, answers) };
 }

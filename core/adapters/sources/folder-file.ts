@@ -6,6 +6,7 @@ import { basename, join } from 'node:path';
 import { AppError } from '../../base/app-error.ts';
 import { withExpectedUnits } from '../../dataset/import/answers.ts';
 import { ColumnCells } from '../../dataset/import/columns/cells.ts';
+import { isAmong } from '../../dataset/import/columns/renaming.ts';
 import { sensorOf } from '../../dataset/import/columns/series.ts';
 import { acceptedBy, requireSettled } from '../../dataset/import/doubts.ts';
 import { type Preset, presetFor } from '../../dataset/import/preset.ts';
@@ -123,7 +124,8 @@ interface Column {
 async function inspected(context: SourceContext, file: InputFile): Promise<{ recipe: Recipe; columns: Column[] }> {
   const { presets, preset: chosen } = context.settings();
   const preset = chosen === undefined ? presetFor(presets, await readHeader(file)) : presets.find(({ name }) => name === chosen);
-  const answers = withExpectedUnits({ ...preset?.answers, defaultsToUtc: false }, Object.entries(preset?.units ?? {}));
+  // A series keeps the name from the file. Otherwise a rename in a later import would cut off the feeds that sell it.
+  const answers = withExpectedUnits({ ...preset?.answers, names: {}, defaultsToUtc: false }, Object.entries(preset?.units ?? {}));
   const reading = await inspectTable(file, {}, answers);
   if (reading.time === null)
     throw new AppError('SOURCE_FILE_WITHOUT_TIME', {
@@ -139,11 +141,11 @@ function columnsOf({ plan, series, columns }: Recipe, preset: Preset | undefined
   const isLong = series.size > 0 && plan.series !== null;
   const all: (readonly [string | null, ColumnRecipe])[] = isLong ? [...series] : columns.map((column) => [null, column]);
   // A sensor may have no row yet, but a missing column means that the file is of another kind.
-  const missing = isLong ? undefined : preset?.columns?.find((name) => columns.every((column) => column.name !== name));
+  const missing = isLong ? undefined : preset?.columns?.find((name) => columns.every((column) => !isAmong([name], column)));
   if (missing !== undefined) throw noColumn(missing);
   return all
     .filter(([, { position }]) => isLong || !plan.time?.parts.some(({ column }) => column === position))
-    .filter(([, { name }]) => preset?.columns?.includes(name) ?? true)
+    .filter(([, column]) => preset?.columns == null || isAmong(preset.columns, column))
     .map(([sensor, recipe]) => {
       const cells = new ColumnCells(recipe, plan);
       const { title, decimals } = cells.describe();

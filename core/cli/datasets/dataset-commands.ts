@@ -60,7 +60,8 @@ export function datasetCommand(): Command {
     .action(async (files, options) => (await importActions()).inspect(files, options));
   readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
     .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
-    .option('--columns <names...>', 'import only these columns and the time column')
+    .option('--columns <names...>', 'import only these columns and the time column; "(column 5)" picks one of several equal names')
+    .option('--rename <column=name...>', 'give a column or sensor another name; if names are equal, use the number of the column')
     .option('--no-original', 'keep only the table; otherwise buyers of the whole dataset also get the file')
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')

@@ -24,7 +24,9 @@ type Single =
   | 'zone'
   | 'repeatedHour';
 export type AnswerOptions = Readonly<
-  Partial<Record<Single, string> & Record<'reading' | 'missing' | 'time' | 'sensor' | 'kind' | 'unit' | 'outliers', readonly string[]>>
+  Partial<
+    Record<Single, string> & Record<'reading' | 'missing' | 'time' | 'sensor' | 'kind' | 'unit' | 'rename' | 'outliers', readonly string[]>
+  >
 >;
 
 const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, string>> = {
@@ -44,6 +46,7 @@ const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, str
   value: '--value takes a column',
   kinds: '--kind takes COLUMN=number or COLUMN=text',
   units: '--unit takes COLUMN=UNIT',
+  names: '--rename takes COLUMN=NAME',
   outliers: '--outliers takes COLUMN=missing or COLUMN=reading',
   dateOrder: `--dates takes ${dateOrders.join(', ')}`,
   decimalMark: '--decimal-mark takes . or ,',
@@ -72,6 +75,7 @@ export function answersIn(options: AnswerOptions): ReadingAnswers {
     sensor: columns(options.sensor),
     kinds: byColumn(options.kind, (kind) => kind),
     units: byColumn(options.unit, (unit) => ({ unit })),
+    names: byColumn(options.rename, (name) => name),
     outliers: byColumn(options.outliers, (choice) => choice),
     dateOrder: options.dates,
     readings: options.reading,

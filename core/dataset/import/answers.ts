@@ -76,6 +76,8 @@ export const readingAnswers = z.strictObject({
   kinds: z.record(text, z.enum(['number', 'text'])).exactOptional(),
   /** The unit of a number column or sensor. */
   units: z.record(text, unitAnswer).exactOptional(),
+  /** The name that a column or sensor gets in the dataset. */
+  names: z.record(text, text).exactOptional(),
   /** Whether the values of a column or sensor that lie far from all others are real. */
   outliers: z.record(text, z.enum(['missing', 'reading'])).exactOptional(),
   dateOrder: z.enum(dateOrders).exactOptional(),
@@ -114,7 +116,7 @@ export function withExpectedUnits(answers: ReadingAnswers, expected: Iterable<re
 /** Merges two sets of answers. If they conflict, the second set wins. */
 export function withAnswer(
   known: ReadingAnswers,
-  { readings = [], missing = [], kinds, units, outliers, ...others }: ReadingAnswers,
+  { readings = [], missing = [], kinds, units, names, outliers, ...others }: ReadingAnswers,
 ): ReadingAnswers {
   const notOverridden = (words: readonly string[] = []) => words.filter((word) => !readings.includes(word) && !missing.includes(word));
   return {
@@ -122,6 +124,7 @@ export function withAnswer(
     ...others,
     ...(kinds === undefined ? {} : { kinds: { ...known.kinds, ...kinds } }),
     ...(units === undefined ? {} : { units: { ...known.units, ...units } }),
+    ...(names === undefined ? {} : { names: { ...known.names, ...names } }),
     ...(outliers === undefined ? {} : { outliers: { ...known.outliers, ...outliers } }),
     readings: [...notOverridden(known.readings), ...readings],
     missing: [...notOverridden(known.missing), ...missing],

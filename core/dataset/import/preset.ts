@@ -8,7 +8,7 @@ export interface Preset {
   readonly answers: ReadingAnswers;
   /** Overrides the file's units. Each key is the name of a column or of a sensor. */
   readonly units: Readonly<Record<string, string>>;
-  /** The names of the columns or sensors to import, or null to import all of them. */
+  /** The names of the columns or sensors to import, or null to import all of them. One of several equal names is given as an id. */
   readonly columns: readonly string[] | null;
   /** The topics of the questions and losses that the owner saw and accepted (doubts.ts). */
   readonly accepted?: readonly string[];

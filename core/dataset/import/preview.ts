@@ -22,7 +22,7 @@ export interface PreviewRow {
 }
 
 export interface Preview {
-  readonly columns: readonly Pick<ColumnRecipe, 'name' | 'kind'>[];
+  readonly columns: readonly Pick<ColumnRecipe, 'name' | 'kind' | 'position'>[];
   /** The number of columns that are not shown. */
   readonly hidden: number;
   readonly first: readonly PreviewRow[];

@@ -68,6 +68,8 @@ export interface Recipe {
 export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kind'> {
   /** Identifies the column in the answers. This is its name, unless another column has the same name. */
   readonly id: string;
+  /** The name in the dataset. Set only if the owner has renamed the column. */
+  readonly title?: string;
   readonly position: number;
   /** The spellings of the column's unit in the header, in the cells and in a column of units. */
   readonly stated: readonly string[];

@@ -158,6 +158,21 @@ export function noColumn(name: string): AppError {
   );
 }
 
+export function badName(column: string): AppError {
+  const what = say`The new name of the column "${column}" is empty, too long, or has invisible characters.`;
+  return new AppError('ARGUMENT_INVALID', { what, consequence: nothing, remedy: 'Choose another name.' });
+}
+
+export function takenName(name: string): AppError {
+  const what = say`Two columns would have the name "${name}".`;
+  return new AppError('ARGUMENT_INVALID', { what, consequence: nothing, remedy: 'Choose another name.' });
+}
+
+export function sharedName(name: string, first: number, second: number): AppError {
+  const what = say`The columns ${first} and ${second} both have the name "${name}".`;
+  return new AppError('ARGUMENT_INVALID', { what, consequence: nothing, remedy: 'Give the number of the column instead of its name.' });
+}
+
 export function cancelled(): AppError {
   return new AppError('FILE_CANCELLED', {
     what: 'The work on the file was cancelled.',

@@ -44,6 +44,8 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
       const isTime = time !== null && kind === 'time' && time.columns.includes(name);
       return {
         name: clipped(name, titleLengthMax),
+        title: column.title === undefined ? null : clipped(column.title, titleLengthMax),
+        number: series.length > 0 ? null : position + 1,
         unit: clipped(unit ?? '', unitLengthMax),
         fileUnit: clipped(fileUnitOf(column), ANSWER_LENGTH_MAX),
         type: typeOf(kind),
@@ -58,7 +60,11 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
     }),
     time: time === null ? null : { first: figure(time.first), last: figure(time.last) },
     preview: {
-      columns: previewed.map(({ name, kind }) => ({ name: clipped(name, titleLengthMax), type: typeOf(kind) })),
+      columns: previewed.map(({ name, kind, position }) => ({
+        name: clipped(name, titleLengthMax),
+        number: position + 1,
+        type: typeOf(kind),
+      })),
       hidden,
       first: first.map(rowView),
       troubles: troubles.map(rowView),

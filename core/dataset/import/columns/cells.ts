@@ -10,13 +10,12 @@ import { TimeReader } from '../time/reader.ts';
 import type { TimeSummary } from '../time/summary.ts';
 import type { Moment } from '../time/times.ts';
 import { isMissingMark } from './cell-class.ts';
-import { cutTo } from './cut-text.ts';
+import { cutTo, TITLE_BYTES_MAX } from './cut-text.ts';
 import { NumberReader, POWERS, parseNumber } from './numbers.ts';
 import { decimalOf, keptDecimals, storedUnit, timeStorage, valueRangeOf } from './precision.ts';
 import { toNumber } from './summary.ts';
 
 const TEXTS_MAX = 1000;
-const TITLE_BYTES_MAX = 300;
 const OTHER_TIMES = 's{since1970}';
 
 /** Reads the cells of a column. */
@@ -82,9 +81,8 @@ export class ColumnCells {
 
   /** Returns the column's metadata. Call this after all cells have been read. */
   describe(): Column {
-    const { name } = this.recipe;
     const unit = this.#dates === null ? this.recipe.unit : OTHER_TIMES;
-    const title = titleOf(name);
+    const title = titleOf(this.recipe.title ?? this.recipe.name);
     if (this.kind === 'text' || this.#range === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
     // A unit such as `0.1 °C` becomes `°C`, and the column gets one more decimal place.
     return { kind: 'number', title, ...storedUnit(this.recipe, unit ?? '', this.#decimals), rounded: this.#isRounded };

@@ -1,6 +1,8 @@
 /** Shortens titles and units to the limits of the table format. */
 import { utf8 } from '../../../base/bytes.ts';
 
+export const TITLE_BYTES_MAX = 300;
+
 /** Truncates a text until its JSON encoding is at most `bytes` bytes long. */
 export function cutTo(text: string, bytes: number): string {
   let cut = text.toWellFormed().normalize('NFC').trim();

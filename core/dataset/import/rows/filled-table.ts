@@ -5,6 +5,7 @@ import type { Cells } from '../../table/exported.ts';
 import { type Column, EMPTY, type Table } from '../../table/table.ts';
 import { ColumnCells, TimeCells } from '../columns/cells.ts';
 import { sensorOf } from '../columns/series.ts';
+import { nameOf } from '../decisions.ts';
 import type { Reading, Recipe } from '../recipe.ts';
 import { tooManyColumns, tooManyRows } from '../refusals.ts';
 import type { Moment } from '../time/times.ts';
@@ -83,9 +84,10 @@ async function eachRowInOrder({ source, plan, times }: Recipe, scratch: Scratch,
   await sorter?.drain(visit);
 }
 
-function timeOf({ plan, times, zone }: Recipe): TimeCells | null {
+function timeOf({ plan, columns, times, zone }: Recipe): TimeCells | null {
   if (plan.time === null) return null;
-  const title = plan.time.parts.map(({ column }) => plan.layout.names[column] || `(column ${column + 1})`).join(' ');
+  const titleOf = (column: number) => columns.find(({ position }) => position === column)?.title ?? nameOf(plan.layout, column);
+  const title = plan.time.parts.map(({ column }) => titleOf(column)).join(' ');
   return new TimeCells(title, times, zone);
 }
 
