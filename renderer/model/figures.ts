@@ -1,12 +1,21 @@
 /** Formats decimals, times and durations in the user's language. Decimals are never converted to floating point, so they stay exact. */
 import { parseTimestamp } from '../../core/dataset/timestamp.ts';
 
+const formats = new Map<string, Intl.NumberFormat>();
+
+/** Creating a format is slow, and a table formats thousands of cells while it scrolls. */
+function formatOf(language: string): Intl.NumberFormat {
+  const format = formats.get(language) ?? new Intl.NumberFormat(language);
+  formats.set(language, format);
+  return format;
+}
+
 /** Formats a decimal string such as `-1234.50` with the language's separators, without rounding. */
 export function localDecimal(text: string, language: string): string {
   const match = /^(-?)(\d+)(?:\.(\d+))?(e[+-]?\d+)?$/i.exec(text);
   if (match === null) return text;
   const [, minus = '', whole = '', fraction, exponent = ''] = match;
-  const grouped = new Intl.NumberFormat(language).format(BigInt(whole));
+  const grouped = formatOf(language).format(BigInt(whole));
   return `${minus === '' ? '' : '−'}${grouped}${fraction === undefined ? '' : `${decimalMark(language)}${fraction}`}${exponent}`;
 }
 
@@ -17,7 +26,11 @@ export function localInteger(value: number | bigint, language: string): string {
 
 /** Returns the language's decimal separator. */
 export function decimalMark(language: string): string {
-  return new Intl.NumberFormat(language).formatToParts(1.5).find(({ type }) => type === 'decimal')?.value ?? '.';
+  return (
+    formatOf(language)
+      .formatToParts(1.5)
+      .find(({ type }) => type === 'decimal')?.value ?? '.'
+  );
 }
 
 /** Formats an ISO 8601 timestamp in UTC. Returns the input unchanged if it is invalid or has a fraction of a second. */
@@ -27,6 +40,16 @@ export function utcTime(iso: string, language: string): string {
   const milliseconds = Number(read.integer);
   const timeStyle = milliseconds % 60_000 === 0 ? 'short' : 'medium';
   return `${new Intl.DateTimeFormat(language === 'en' ? 'en-GB' : language, { dateStyle: 'medium', timeStyle, timeZone: 'UTC' }).format(milliseconds)} UTC`;
+}
+
+/** Writes the date of an ISO 8601 time as the language does. The clock time, all its digits and the offset stay as they are. */
+export function localIsoTime(iso: string, language: string): string {
+  const [, day = '', clock = '', zone = ''] = /^(\d{4}-\d\d-\d\d)(?:T([\d:.]+))?(Z|[+-]\d\d:\d\d)?$/.exec(iso) ?? [];
+  if (Number.isNaN(Date.parse(day))) return iso;
+  const date = new Intl.DateTimeFormat(language === 'en' ? 'en-GB' : language, { dateStyle: 'medium', timeZone: 'UTC' }).format(
+    Date.parse(day),
+  );
+  return [date, clock.replace('.', decimalMark(language)), zone === 'Z' ? 'UTC' : zone].filter((part) => part !== '').join(' ');
 }
 
 /** Formats the UTC date of an ISO 8601 timestamp. Returns invalid input unchanged. */

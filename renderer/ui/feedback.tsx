@@ -21,6 +21,7 @@ export interface ErrorPanelProps {
 /**
  * Shows an error with its consequence, remedy and error code.
  * The error `AUTHORITIES_WAITING` appears as a plain notice. It only means that other authorities still have to approve, which is normal.
+ * `CANCELLED` is the user's own choice. It appears only if the user can try again from here.
  */
 export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps) {
   const t = useTexts('ui');
@@ -28,6 +29,7 @@ export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps)
   if (error === null || error === undefined) return null;
   const view = error instanceof Error ? errorViewOf(error) : error;
   const { code, what, consequence, remedy, data } = view;
+  if (code === 'CANCELLED') return onRetry === undefined ? null : <Cancelled view={view} onRetry={onRetry} />;
   if (code === 'AUTHORITIES_WAITING')
     return (
       <div role="status">
@@ -54,6 +56,24 @@ export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps)
           {t('error.retry')}
         </Button>
       )}
+    </div>
+  );
+}
+
+/** Says calmly what a cancelled step leaves behind. */
+function Cancelled({ view, onRetry }: { readonly view: ReturnType<typeof errorViewOf>; readonly onRetry?: () => void }) {
+  const t = useTexts('ui');
+  const inWords = useSaid();
+  const retry = onRetry && (
+    <Button size="small" onPress={onRetry}>
+      {t('error.retry')}
+    </Button>
+  );
+  return (
+    <div role="status">
+      <Notice action={retry}>
+        {inWords(view.what)} {inWords(view.consequence)}
+      </Notice>
     </div>
   );
 }
@@ -208,7 +228,10 @@ export function TaskProgress<Name extends ChannelName>({ task, title }: { readon
   const stepText = useStepText();
   const inWords = useSaid();
   const running = useRunning(task);
-  if (!task.running) return <ErrorPanel error={task.error} />;
+  if (!task.running) {
+    const view = task.error && errorViewOf(task.error);
+    return view?.code === 'CANCELLED' ? <Cancelled view={view} /> : <ErrorPanel error={task.error} />;
+  }
   const { progress } = running;
   const step = progress === null ? t('task.starting') : stepText(progress.step);
   return (

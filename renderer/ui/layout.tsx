@@ -1,6 +1,6 @@
 /** Layout components: pages, headers, cards, split views, stacks, rows and text. */
 import { ArrowLeft, X } from 'lucide-react';
-import { type ReactNode, useId } from 'react';
+import { type ReactNode, useId, useLayoutEffect, useRef } from 'react';
 import { Link } from 'wouter';
 import { useTexts } from '../app/texts.ts';
 import { IconButton } from './button.tsx';
@@ -116,12 +116,28 @@ export interface SplitViewProps {
 /** Shows a list with a detail pane beside it. In a narrow window, the detail pane replaces the list. */
 export function SplitView({ list, detail, detailLabel, onClose }: SplitViewProps) {
   const open = detail !== null && detail !== undefined && detail !== false;
+  const listPane = useRef<HTMLDivElement>(null);
+  const detailPane = useRef<HTMLElement>(null);
+  const opener = useRef<Element | null>(null);
+  // A hidden list loses the focus. The focus therefore moves to the detail pane, and returns when that pane closes.
+  useLayoutEffect(() => {
+    const focused = document.activeElement;
+    if (!open && focused === document.body && opener.current instanceof HTMLElement) opener.current.focus();
+    opener.current = null;
+    if (!open || !listPane.current?.contains(focused) || getComputedStyle(listPane.current).visibility !== 'hidden') return;
+    opener.current = focused;
+    detailPane.current?.focus();
+  }, [open]);
   return (
     <div className={styles.splitFrame}>
       <div className={classNames(styles.split, open && styles.splitOpen)}>
-        <div className={styles.splitList}>{list}</div>
+        <div ref={listPane} className={styles.splitList}>
+          {list}
+        </div>
         {open && (
           <section
+            ref={detailPane}
+            tabIndex={-1}
             aria-label={detailLabel}
             className={styles.splitDetail}
             onKeyDown={(event) => {
@@ -155,10 +171,20 @@ export interface DetailPaneProps {
   readonly children: ReactNode;
   /** Makes the content fill the available space. Use this if the content has its own scrollbar, as a table does. */
   readonly fills?: boolean;
+  /** Stays in view between the header and the content. */
+  readonly summary?: ReactNode;
 }
 
+/** The style sheet shows the arrow while the pane replaces the list, and the cross otherwise. */
+const closeIcons = (
+  <>
+    <ArrowLeft className={styles.backIcon} />
+    <X className={styles.closeIcon} />
+  </>
+);
+
 /** The right side of a SplitView. */
-export function DetailPane({ title, badge, lead, actions, onClose, children, fills = false }: DetailPaneProps) {
+export function DetailPane({ title, badge, lead, actions, onClose, children, fills = false, summary }: DetailPaneProps) {
   const t = useTexts('ui');
   return (
     <div className={classNames(styles.pane, fills && styles.filled)}>
@@ -173,8 +199,11 @@ export function DetailPane({ title, badge, lead, actions, onClose, children, fil
           </div>
           <div className={styles.actions}>{actions}</div>
         </div>
-        <IconButton label={t('detail.close')} icon={<X />} onPress={onClose} />
+        <div className={styles.close}>
+          <IconButton label={t('detail.close')} icon={closeIcons} onPress={onClose} />
+        </div>
       </div>
+      {summary !== undefined && <div className={styles.summary}>{summary}</div>}
       <div className={classNames(styles.paneBody, !fills && styles.detailBody)}>{children}</div>
     </div>
   );
@@ -244,14 +273,4 @@ export function KeyValueList({ items, columns = 1 }: { readonly items: readonly 
       ))}
     </dl>
   );
-}
-
-/** A sentence with highlighted values. Wrap each value in a Slot. */
-export function Sentence({ children }: { readonly children: ReactNode }) {
-  return <p className={styles.sentence}>{children}</p>;
-}
-
-/** A highlighted value in a Sentence. */
-export function Slot({ children }: { readonly children: ReactNode }) {
-  return <strong className={styles.slot}>{children}</strong>;
 }

@@ -16,9 +16,10 @@ import {
   type WheelEvent,
 } from 'react';
 import { useLanguage, useTexts } from '../app/texts.ts';
-import { decimalMark } from '../model/figures.ts';
+import { localDecimal } from '../model/figures.ts';
 import { classNames } from './class-names.ts';
 import styles from './data-table.module.css';
+import { useDistinctNames } from './distinct-names.ts';
 import { ErrorPanel } from './feedback.tsx';
 import { formatCount } from './format.ts';
 import { rowOfKey } from './grid-keys.ts';
@@ -26,7 +27,7 @@ import { rowOfKey } from './grid-keys.ts';
 export interface PagedHeader {
   readonly label: string;
   readonly detail?: string;
-  /** `end` marks a column of numbers. Its cells are written with a decimal point, and shown with the language's mark. */
+  /** `end` marks a column of numbers. Its cells are written with a decimal point, and shown in the language's format. */
   readonly align?: 'start' | 'end';
 }
 export interface PagedTableProps {
@@ -48,8 +49,11 @@ const charactersMin = 6;
 const charactersMax = 40;
 
 /** The table fills its parent. */
-export function PagedTable(props: PagedTableProps) {
-  return <Pages key={props.tableKey} {...props} />;
+export function PagedTable({ headers, ...props }: PagedTableProps) {
+  const labels = useDistinctNames()(headers.map(({ label }, place) => ({ name: label, number: place + 1 })));
+  return (
+    <Pages key={props.tableKey} {...props} headers={headers.map((header, place) => ({ ...header, label: labels[place] as string }))} />
+  );
 }
 
 function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: PagedTableProps) {
@@ -162,7 +166,9 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
 /** Computes each column's width from the length of its header and of its longest value. */
 function gridOf(headers: readonly PagedHeader[], longest: readonly number[], ofNumbers: readonly number[]) {
   const characters = headers.map(({ label: name, detail = '', align }, column) => {
-    const needed = Math.max(charactersMin, name.length + detail.length + 1, longest[column] ?? 0);
+    // A number may gain a separator for every three digits.
+    const cell = Math.floor((longest[column] ?? 0) * (align === 'end' ? 4 / 3 : 1));
+    const needed = Math.max(charactersMin, name.length + detail.length + 1, cell);
     return align === 'end' ? needed : Math.min(charactersMax, needed);
   });
   const width = (count: number) => `calc(${count} * var(--character))`;
@@ -190,7 +196,6 @@ function PagedRow({
   readonly style: CSSProperties;
 }) {
   const language = useLanguage();
-  const mark = decimalMark(language);
   return (
     // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the virtualized grid takes the focus.
     <div role="row" aria-rowindex={index + 2} className={styles.row} style={style}>
@@ -203,15 +208,15 @@ function PagedRow({
       {headers.map((header, column) => (
         // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
         <div key={header.label} role="gridcell" className={classNames(styles.cell, styles.figure, header.align === 'end' && styles.end)}>
-          {row === undefined ? <span className={styles.waiting} /> : <Value text={row[column] ?? ''} header={header} mark={mark} />}
+          {row === undefined ? <span className={styles.waiting} /> : <Value text={row[column] ?? ''} header={header} language={language} />}
         </div>
       ))}
     </div>
   );
 }
 
-function Value({ text, header, mark }: { readonly text: string; readonly header: PagedHeader; readonly mark: string }) {
-  if (header.align === 'end') return text.replace('.', mark);
+function Value({ text, header, language }: { readonly text: string; readonly header: PagedHeader; readonly language: string }) {
+  if (header.align === 'end') return localDecimal(text, language);
   return text.length > charactersMax ? <span title={text}>{text}</span> : text;
 }
 

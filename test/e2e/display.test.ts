@@ -113,15 +113,15 @@ test('charts, figures and tables show large, tiny, negative and nearly equal num
     await picture(app, `chart-${column}`);
     expect.soft(drawn).toContain(tick);
     expect.soft(drawn.filter((text, place) => text.startsWith('cut') || drawn.indexOf(text) < place)).toEqual([]);
-    expect.soft(await window.getByRole('listitem').filter({ hasText: 'Least' }).innerText()).toContain(least);
+    expect.soft(await window.getByRole('listitem').filter({ hasText: 'Minimum' }).innerText()).toContain(least);
   }
   expect.soft(await lookAt(running, 'chart')).toEqual([]);
 
   await window.getByRole('tab', { name: 'Rows' }).click();
   await window.getByRole('gridcell', { name: '1.234' }).first().waitFor();
   await window.getByRole('grid').last().press('End');
-  await window.getByRole('gridcell', { name: '-1234567.125' }).waitFor();
+  await window.getByRole('gridcell', { name: '−1,234,567.125' }).waitFor();
   expect.soft(await lookAt(running, 'long-numbers')).toEqual([]);
   await ask(window, 'app.settings', { language: 'de' });
-  await window.getByRole('gridcell', { name: '-1234567,125' }).waitFor();
+  await window.getByRole('gridcell', { name: '−1.234.567,125' }).waitFor();
 });

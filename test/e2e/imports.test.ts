@@ -39,6 +39,10 @@ async function openImport(): Promise<void> {
   await zone.waitFor();
 }
 
+function openTab(name: string): Promise<void> {
+  return running.window.getByRole('tab', { name }).click();
+}
+
 /** Writes a file with one pump reading every ten minutes. If `more` returns a text for a row, that text replaces the row. */
 function pumpFile(name: string, more: (row: number) => string | undefined = () => undefined): string {
   const rows = Array.from({ length: 500 }, (_, row) => {
@@ -62,9 +66,12 @@ test('the preview shows the first rows, the rows with problems, and statistics f
       row === 300 ? '2026-01-03 02:00,see note 4,900,on' : row === 400 ? 'power cut,20.5,1200,off' : undefined,
     ),
   );
+  await openTab('Preview');
   const rows = window.getByRole('region', { name: 'Rows of the file' });
   await rows.getByRole('row', { name: /^303 .*Does not fit see note 4/ }).waitFor();
   await rows.getByRole('row', { name: /^403 Does not fit power cut/ }).waitFor();
+  expect(await lookAt(running, 'import-preview')).toEqual([]);
+  await openTab('Columns');
   await window
     .getByRole('row', { name: /flow Number/ })
     .getByText('749.257')
@@ -127,6 +134,7 @@ test('the import uses the sheet, cell range, time column, sensor column and colu
   await drop(window, dropData, path);
   await choose(/Sheet$/, 'Pumps');
   await window.getByRole('button', { name: 'Import 3 rows' }).waitFor();
+  await openTab('How the file was read');
   await window.getByText('Change how the file is read').click();
   await window.getByRole('textbox', { name: 'Range' }).fill('A1:C3');
   await window.keyboard.press('Enter');
@@ -137,10 +145,11 @@ test('the import uses the sheet, cell range, time column, sensor column and colu
   expect(await start.isDisabled()).toBe(true);
   await choose(/Time of a row$/, 'when');
   await choose(/Sensor of a row$/, 'pump');
-  await window.getByRole('row', { name: /^south Number/ }).waitFor();
   expect(await lookAt(running, 'import-options')).toEqual([]);
-  await choose(/Kind of south/, 'Text');
-  await window.getByRole('row', { name: /^south Text/ }).waitFor();
+  await openTab('Columns');
+  await window.getByRole('row', { name: /^south .*Number/ }).waitFor();
+  await choose(/Type of south/, 'Text');
+  await window.getByRole('row', { name: /^south .*Text/ }).waitFor();
   await picture(running.app, 'import-kinds');
   await start.click();
   await window.getByRole('heading', { name: 'plant', exact: true }).waitFor();
@@ -165,6 +174,7 @@ test("a folder's files are imported in turn, and files with the same columns reu
   await window.getByRole('button', { name: /written with the month first or the day first/ }).click();
   await window.getByRole('option', { name: 'day first' }).click();
   await window.getByRole('textbox', { name: 'Unit of level' }).fill('m');
+  await openTab('Preset');
   await window.getByRole('textbox', { name: 'Name of the preset' }).fill('Tanks');
   await window.getByRole('button', { name: 'Import 2 rows' }).click();
   await window.getByRole('heading', { name: 'Import tank 10.csv' }).waitFor();
@@ -183,6 +193,47 @@ test("a folder's files are imported in turn, and files with the same columns reu
   await window.getByRole('button', { name: 'Remove the preset' }).click();
   await window.getByText('Read this file like “Tanks”?').waitFor({ state: 'detached' });
   expect((await ask(window, 'preset.list', {})).map(({ name }) => name)).not.toContain('Tanks');
+});
+
+test('columns with equal names are told apart and renamed, and the preset repeats that', async () => {
+  const { window } = running;
+  const path = join(folder, 'inverter.csv');
+  const others = Array.from({ length: 12 }, (_, place) => `Voltage of string ${place + 1} (V)`);
+  const lines = [0, 1, 2].map((row) => [`2026-01-01T0${row}:00Z`, 10 + row, 20 + row, 30 + row, ...others.map(() => 1230.25 + row)].join());
+  writeFileSync(path, [['time', 'Power', 'Power', 'Power', ...others].join(), ...lines].join('\n'));
+  const start = window.getByRole('button', { name: 'Import 3 rows' });
+  const imported = async () => {
+    await start.click();
+    await window.getByRole('heading', { name: 'inverter', exact: true }).waitFor();
+    const [{ datasetId = '', columns = [] } = {}] = (await ask(window, 'dataset.list', {})).items;
+    const { rows } = await ask(window, 'table.rows', { place: { kind: 'own', datasetId }, offset: 0, count: 1 });
+    return [columns.map(({ name }) => name), rows[0]?.slice(1)];
+  };
+  await openImport();
+  await drop(window, dropData, path);
+  await window.getByRole('button', { name: 'None', exact: true }).click();
+  await window.getByText('Choose at least one column.').waitFor();
+  for (const number of [2, 4]) await window.getByText(`Power, column ${number}`, { exact: true }).click();
+  await window.getByRole('button', { name: 'Rename Power, column 4' }).click();
+  const field = window.getByRole('textbox', { name: 'New name of Power, column 4' });
+  await field.fill('time');
+  await window.getByText('Another column has this name.').waitFor();
+  expect(await start.isDisabled()).toBe(true);
+  expect(await lookAt(running, 'import-equal-names')).toEqual([]);
+  await field.fill('Power west');
+  await field.press('Enter');
+  await window.getByText('In the file: Power, column 4').waitFor();
+  const expected = [
+    ['time', 'Power', 'Power west'],
+    ['10', '30'],
+  ];
+  expect(await imported()).toEqual(expected);
+
+  await openImport();
+  await drop(window, dropData, path);
+  await window.getByRole('button', { name: 'Read it like that' }).click();
+  await window.getByText('In the file: Power, column 4').waitFor();
+  expect(await imported()).toEqual(expected);
 });
 
 test('files with the same columns become one dataset', async () => {
@@ -305,12 +356,22 @@ test('a long preview and a long import can be cancelled, and leave nothing behin
   await openImport();
   await drop(window, dropData, path);
   await cancel.click();
-  expect(await alertOf(window, 'CANCELLED')).toMatch(/cancelled/);
+  await window
+    .getByRole('main')
+    .getByRole('status')
+    .filter({ hasText: /cancelled/ })
+    .waitFor();
+  expect(await window.getByRole('main').getByRole('alert').count()).toBe(0);
   await window.getByRole('button', { name: 'Try again' }).click();
   await window.getByRole('button', { name: 'Import 3,000,000 rows' }).click();
   await window.getByRole('progressbar', { name: /Importing cancelled/ }).waitFor();
   await cancel.click();
-  expect(await alertOf(window, 'CANCELLED')).toMatch(/cancelled/);
+  await window
+    .getByRole('main')
+    .getByRole('status')
+    .filter({ hasText: /cancelled/ })
+    .waitFor();
+  expect(await window.getByRole('main').getByRole('alert').count()).toBe(0);
   expect((await ask(window, 'dataset.list', {})).items).toHaveLength(before);
   const left = readdirSync(join(running.userData, 'profiles'), { recursive: true }).filter((entry) => String(entry).includes('.import'));
   expect(left).toEqual([]);

@@ -18,8 +18,15 @@ const smallest = { width: 1024, height: 700 };
 /** Checks the main window's current content. Returns the problems, each labelled with `name`. */
 export async function lookAt({ app, window }: Seen, name: string): Promise<string[]> {
   const frame = await inMain(() => app.browserWindow(window));
-  await inMain(() => frame.evaluate((main, { width, height }) => main.setContentSize(width, height), smallest));
-  return look({ app, window }, name, window);
+  const resize = (size: typeof smallest) =>
+    inMain(() => frame.evaluate((main, { width, height }) => main.setContentSize(width, height), size));
+  const { width, height } = await inMain(() => frame.evaluate((main) => main.getContentBounds()));
+  await resize(smallest);
+  const faults = await look({ app, window }, name, window);
+  // In the smallest window, an open item hides its list, which the test may use next.
+  await resize({ width, height });
+  await settled(window);
+  return faults;
 }
 
 /** Checks the secret window (the separate window for passphrases and recovery phrases), without changing its size or language. */

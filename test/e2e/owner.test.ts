@@ -69,7 +69,7 @@ test('an imported file opens with its chart, statistics and gaps', async () => {
   await window.getByRole('img', { name: /^outlet/ }).waitFor();
   await see(/^5 hours without a reading/);
   const figures = await window.getByRole('list', { name: 'Statistics' }).getByRole('listitem').allTextContents();
-  expect(figures).toEqual(['Readings 44', 'Least 2', 'Mean 2.75', 'Greatest 3.5', 'Missing 0']);
+  expect(figures).toEqual(['Readings 44', 'Minimum 2', 'Mean 2.75', 'Maximum 3.5', 'Missing 0']);
   await look('dataset');
 });
 

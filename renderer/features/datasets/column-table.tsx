@@ -1,55 +1,75 @@
-/** The table in the import form where the user selects columns and sets their types and units. */
-import { memo, startTransition, useEffect, useState } from 'react';
+/** The table in the import form where the user selects and renames columns, and sets their types and units. */
+import { memo, startTransition, useCallback, useEffect, useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { isSameUnit, readUnit, sureSpelling } from '../../../core/dataset/units/spelling.ts';
 import { withoutFraction } from '../../../core/dataset/units/titles.ts';
 import { unitLengthMax } from '../../../core/operations/datasets.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { localDecimal } from '../../model/figures.ts';
-import { Button, Checkbox, formatCount, Select, Sparkline, TextField } from '../../ui/index.ts';
+import { localDecimal, localIsoTime } from '../../model/figures.ts';
+import {
+  Button,
+  formatCount,
+  matches,
+  Row,
+  SearchField,
+  Select,
+  Sparkline,
+  Stack,
+  Text,
+  TextField,
+  useDistinctNames,
+} from '../../ui/index.ts';
 import { KindLabel } from './cell-kinds.tsx';
+import { type ColumnChoice, type FoundColumn, isRowTime, nameProblems } from './column-choices.ts';
+import { NameCell, type NameProps } from './column-name-cell.tsx';
 import styles from './column-table.module.css';
 import { WideTable } from './wide-table.tsx';
 
-export interface ColumnChoice {
-  readonly isRecorded: boolean;
-  /** The unit that the user chose for the column. Null means that the import uses the unit found in the file. */
-  readonly unit: string | null;
-}
 export type OnKind = (column: string, kind: 'number' | 'text') => void;
-type FoundColumn = InspectionView['columns'][number];
 
 /** The number of columns that the table lists at first. A file may have thousands of columns. */
 const shownAtFirst = 40;
 /** Columns are rendered in batches of this size to keep the window responsive. */
 const drawnAtOnce = 5;
+/** A file with more columns than this gets a search field, and buttons that tick all columns or none. */
+const fewColumns = 8;
 
-export const ColumnTable = memo(function ColumnTable({
-  columns,
-  choices,
-  onChange,
-  onKind,
-}: {
-  readonly onKind: OnKind;
-  readonly columns: readonly FoundColumn[];
+interface TableProps {
+  readonly inspection: InspectionView;
   readonly choices: readonly ColumnChoice[];
-  readonly onChange: (place: number, choice: ColumnChoice) => void;
-}) {
+  readonly onChange: (change: (before: readonly ColumnChoice[]) => readonly ColumnChoice[]) => void;
+  readonly onKind: OnKind;
+}
+
+export const ColumnTable = memo(function ColumnTable({ inspection: { columns, layout }, choices, onChange, onKind }: TableProps) {
   const t = useTexts('datasets');
+  const [search, setSearch] = useState('');
   const [shown, setShown] = useState(shownAtFirst);
-  const [drawn, setDrawn] = useState(0);
-  const wanted = Math.min(shown, columns.length);
+  const [drawn, setDrawn] = useState(drawnAtOnce);
+  const labels = useDistinctNames()(columns);
+  const problems = nameProblems(columns, choices);
+  // A column with a wrong name stays in view, because it blocks the import.
+  const found = columns.flatMap((column, place) =>
+    problems[place] !== null || matches(search, labels[place], choices[place]?.title) ? [{ column, place }] : [],
+  );
+  const wanted = Math.min(shown, found.length);
   useEffect(() => {
     if (drawn < wanted) startTransition(() => setDrawn(drawn + drawnAtOnce));
   }, [drawn, wanted]);
+  const change = useCallback((place: number, choice: ColumnChoice) => onChange((before) => before.with(place, choice)), [onChange]);
+  const tick = (isRecorded: boolean) => {
+    const places = new Set(found.flatMap(({ column, place }) => (isRowTime(column, layout) ? [] : place)));
+    onChange((before) => before.map((choice, place) => (places.has(place) ? { ...choice, isRecorded } : choice)));
+  };
   return (
-    <>
+    <Stack gap={3}>
+      {(columns.length > fewColumns || search !== '') && <Tools choices={choices} search={search} onSearch={setSearch} onTick={tick} />}
       <WideTable>
         <table className={styles.table}>
           <thead>
             <tr>
-              {['name', 'type', 'unit', 'course', 'least', 'mean', 'greatest', 'missing'].map((heading, place) => (
+              {['name', 'type', 'unit', 'chart', 'range', 'mean', 'missing'].map((heading, place) => (
                 <th key={heading} scope="col" className={place > 3 ? styles.end : undefined}>
                   {t(`columns.${heading}`)}
                 </th>
@@ -57,87 +77,125 @@ export const ColumnTable = memo(function ColumnTable({
             </tr>
           </thead>
           <tbody>
-            {columns.slice(0, Math.min(drawn, shown)).map((column, place) => (
+            {found.slice(0, Math.min(drawn, shown)).map(({ column, place }) => (
               <ColumnRow
-                // biome-ignore lint/suspicious/noArrayIndexKey: names may repeat, and the order never changes
                 key={place}
-                column={column}
+                {...{ column, place, onKind }}
+                label={labels[place] as string}
                 choice={choices[place] as ColumnChoice}
-                place={place}
-                onChange={onChange}
-                onKind={onKind}
+                isFixed={isRowTime(column, layout)}
+                problem={problems[place] ?? null}
+                onChange={change}
               />
             ))}
           </tbody>
         </table>
       </WideTable>
-      {columns.length > shown ? (
+      {found.length === 0 && <Text tone="quiet">{t('columns.not-found')}</Text>}
+      {found.length > shown && (
         <Button kind="secondary" onPress={() => setShown(shown + 100)}>
-          {t('columns.more', { count: columns.length - shown })}
+          {t('columns.more', { count: found.length - shown })}
         </Button>
-      ) : null}
-    </>
+      )}
+    </Stack>
   );
 });
 
-const ColumnRow = memo(function ColumnRow({
-  column: { id, name, unit: found, fileUnit, type, missing, least, mean, greatest, sketch },
-  choice,
-  place,
-  onChange,
-  onKind,
-}: {
-  readonly onKind: OnKind;
-  readonly column: FoundColumn;
-  readonly choice: ColumnChoice;
+interface ToolsProps {
+  readonly choices: readonly ColumnChoice[];
+  readonly search: string;
+  readonly onSearch: (search: string) => void;
+  /** Ticks or unticks the columns that the search finds. */
+  readonly onTick: (isRecorded: boolean) => void;
+}
+
+function Tools({ choices, search, onSearch, onTick }: ToolsProps) {
+  const t = useTexts('parts');
+  const language = useLanguage();
+  const chosen = choices.filter(({ isRecorded }) => isRecorded).length;
+  return (
+    <Row justify="between" wrap>
+      <div className={styles.search}>
+        <SearchField label={t('columns.search')} value={search} onChange={onSearch} />
+      </div>
+      <Row>
+        <Text size="small" tone="quiet">
+          {t('columns.chosen', { chosen: formatCount(chosen, language), all: formatCount(choices.length, language) })}
+        </Text>
+        <Button size="small" onPress={() => onTick(true)}>
+          {t('columns.all')}
+        </Button>
+        <Button size="small" onPress={() => onTick(false)}>
+          {t('columns.none')}
+        </Button>
+      </Row>
+    </Row>
+  );
+}
+
+interface RowProps extends NameProps {
   readonly place: number;
   readonly onChange: (place: number, choice: ColumnChoice) => void;
-}) {
+  readonly onKind: OnKind;
+}
+
+const ColumnRow = memo(function ColumnRow({ place, onChange, onKind, ...named }: RowProps) {
   const t = useTexts('datasets');
   const language = useLanguage();
+  const { column, label, choice } = named;
+  const { id, name, unit: found, fileUnit, type, missing, mean, sketch } = column;
   const { isRecorded, unit } = choice;
   // Braces mark a unit that the user chose not to convert.
   const shown = unit ?? found.replace(/\{(.*)\}$/su, '$1');
   const help = type === 'number' && isRecorded ? unitHelp(t, name, (unit ?? found).trim(), fileUnit) : '';
   return (
     <tr data-recorded={isRecorded}>
-      <th scope="row">
-        {type === 'time' ? (
-          name
-        ) : (
-          <Checkbox isSelected={isRecorded} onChange={(chosen) => onChange(place, { ...choice, isRecorded: chosen })}>
-            {name}
-          </Checkbox>
-        )}
-      </th>
+      <NameCell {...named} onChange={(changed) => onChange(place, changed)} />
       <td className={styles.kind}>
-        <Kind name={name} type={type} onChange={(kind) => onKind(id, kind)} />
+        <Kind name={label} type={type} onChange={(kind) => onKind(id, kind)} />
       </td>
-      <td className={styles.unit}>
-        {type === 'number' ? (
-          <TextField
-            label={t('columns.unit-of', { column: name })}
-            hideLabel
-            value={shown}
-            {...(help === '' ? {} : { help })}
-            maxLength={unitLengthMax}
-            isDisabled={!isRecorded}
-            onChange={(typed) => onChange(place, { ...choice, unit: typed })}
-          />
-        ) : (
-          '—'
-        )}
-      </td>
-      <td>{sketch.length === 0 ? '—' : <Sparkline ranges={sketch} />}</td>
-      {Object.entries({ least, mean, greatest }).map(([name, figure]) => (
-        <td key={name} className={styles.end}>
-          {figure === null ? '—' : type === 'time' ? figure.replace('T', ' ') : localDecimal(figure, language)}
+      {type === 'number' ? (
+        <>
+          <td className={styles.unit}>
+            <TextField
+              label={t('columns.unit-of', { column: label })}
+              hideLabel
+              value={shown}
+              {...(help === '' ? {} : { help })}
+              maxLength={unitLengthMax}
+              isDisabled={!isRecorded}
+              onChange={(typed) => onChange(place, { ...choice, unit: typed })}
+            />
+          </td>
+          <td className={styles.chart}>{sketch.length > 0 && <Sparkline ranges={sketch} />}</td>
+          <td className={styles.end}>
+            <Range column={column} />
+          </td>
+          <td className={styles.end}>{mean !== null && <span>{localDecimal(mean, language)}</span>}</td>
+        </>
+      ) : (
+        <td colSpan={4} className={styles.end}>
+          <Range column={column} />
         </td>
-      ))}
+      )}
       <td className={styles.end}>{formatCount(missing, language)}</td>
     </tr>
   );
 });
+
+/** A range may wrap between its ends, but never inside a number. */
+function Range({ column: { type, least, greatest } }: { readonly column: FoundColumn }) {
+  const t = useTexts('datasets');
+  const language = useLanguage();
+  if (least === null || greatest === null) return null;
+  const format = type === 'time' ? localIsoTime : localDecimal;
+  return (
+    <>
+      <span>{format(least, language)}</span>{' '}
+      {least !== greatest && <span>{t('columns.up-to', { value: format(greatest, language) })}</span>}
+    </>
+  );
+}
 
 /** Says how a unit will be recorded, unless that is obvious. */
 function unitHelp(t: ReturnType<typeof useTexts>, title: string, spelling: string, inFile: string): string {

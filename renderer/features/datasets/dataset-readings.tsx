@@ -19,6 +19,7 @@ import {
   Select,
   Stack,
   Text,
+  useDistinctNames,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { rangesAsked } from '../open-requests/matching.ts';
@@ -32,6 +33,9 @@ const buckets = 600;
 export function DatasetReadings({ dataset: { datasetId, columns } }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   const numbers = columns.filter(({ type }) => type === 'number');
+  const labels = useDistinctNames()(
+    numbers.map(({ source, name, unit }) => ({ name: columnName({ title: name, unit }), number: source + 1 })),
+  );
   const [chosen, setChosen] = useState('');
   const column = numbers.find(({ source }) => String(source) === chosen) ?? numbers[0];
   if (column === undefined) return <Text tone="quiet">{t('data.no-numbers')}</Text>;
@@ -44,7 +48,7 @@ export function DatasetReadings({ dataset: { datasetId, columns } }: { readonly 
             hideLabel
             value={String(column.source)}
             onChange={setChosen}
-            options={numbers.map(({ source, name, unit }) => ({ id: String(source), label: columnName({ title: name, unit }) }))}
+            options={numbers.map(({ source }, place) => ({ id: String(source), label: labels[place] as string }))}
           />
         </div>
       )}

@@ -2,7 +2,7 @@
 import { VisuallyHidden } from 'react-aria-components';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { formatCount, Row, Section, Stack } from '../../ui/index.ts';
+import { formatCount, Row, Stack, Text, useDistinctNames } from '../../ui/index.ts';
 import { type CellKind, KindLabel, kindIcons } from './cell-kinds.tsx';
 import styles from './file-preview.module.css';
 import { WideTable } from './wide-table.tsx';
@@ -13,34 +13,33 @@ type PreviewRow = InspectionView['preview']['first'][number];
 export function FilePreview({ preview }: { readonly preview: InspectionView['preview'] }) {
   const { columns, hidden, first, troubles } = preview;
   const t = useTexts('datasets');
+  const labels = useDistinctNames()(columns);
   return (
-    <Section title={t('preview.title')} lead={t(hidden > 0 ? 'preview.lead-part' : 'preview.lead', { count: hidden })}>
-      <Stack gap={3}>
-        <Row gap={4} wrap>
-          {kinds.map((kind) => (
-            <KindLabel key={kind} kind={kind} />
-          ))}
-        </Row>
-        <WideTable label={t('preview.table')}>
-          <table className={styles.table}>
-            <thead>
-              <tr>
-                <th scope="col">{t('preview.line')}</th>
-                {columns.map(({ name, type }, place) => (
-                  // biome-ignore lint/suspicious/noArrayIndexKey: names may repeat, and the order never changes
-                  <th key={place} scope="col" data-kind={type}>
-                    {name}
-                    <KindLabel kind={type} />
-                  </th>
-                ))}
-              </tr>
-            </thead>
-            <Rows rows={first} columns={columns} />
-            {troubles.length === 0 ? null : <Rows rows={troubles} columns={columns} title={t('preview.troubles')} />}
-          </table>
-        </WideTable>
-      </Stack>
-    </Section>
+    <Stack gap={3}>
+      <Text tone="quiet">{t(hidden > 0 ? 'preview.lead-part' : 'preview.lead', { count: hidden })}</Text>
+      <Row gap={4} wrap>
+        {kinds.map((kind) => (
+          <KindLabel key={kind} kind={kind} />
+        ))}
+      </Row>
+      <WideTable label={t('preview.table')}>
+        <table className={styles.table}>
+          <thead>
+            <tr>
+              <th scope="col">{t('preview.line')}</th>
+              {columns.map(({ number, type }, place) => (
+                <th key={number} scope="col" data-kind={type}>
+                  {labels[place]}
+                  <KindLabel kind={type} />
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <Rows rows={first} columns={columns} />
+          {troubles.length === 0 ? null : <Rows rows={troubles} columns={columns} title={t('preview.troubles')} />}
+        </table>
+      </WideTable>
+    </Stack>
   );
 }
 

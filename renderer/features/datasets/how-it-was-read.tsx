@@ -4,8 +4,8 @@
  */
 
 import type { InspectionView } from '../../../electron/views.ts';
-import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
-import { formatCount, Notice, Section, Select, Stack } from '../../ui/index.ts';
+import { useSaid, useTexts } from '../../app/texts.ts';
+import { Notice, Select, Stack } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './how-it-was-read.module.css';
 import { type Answering, Chosen, ImportOptions } from './import-options.tsx';
@@ -27,73 +27,82 @@ function fixedZone(hours: number): string {
 /** A question about how to parse the file. `chosen` is the index of the selected choice. */
 export type OpenQuestion = InspectionView['questions'][number] & { readonly id: string; readonly chosen: number };
 
-export function HowItWasRead({
-  inspection,
-  questions,
-  onAnswer,
-  ...answering
-}: Answering & {
-  /** Null for a file that could not be read. */
-  readonly inspection: InspectionView | null;
+/** How the file is read, and the ways to change that. */
+export interface ReadingProps extends Answering {
   readonly questions: readonly OpenQuestion[];
   /** Called when the user answers a question. The parent then reads the file again. */
   readonly onAnswer: (question: string, choice: number) => void;
-}) {
+}
+type Inspected = ReadingProps & { readonly inspection: InspectionView };
+
+function optionsAsked(questions: readonly OpenQuestion[]): readonly string[] {
+  return questions.flatMap(({ choices }) => choices.flatMap(({ answer }) => Object.keys(answer)));
+}
+
+export function Questions({ questions, onAnswer }: ReadingProps) {
   const t = useTexts('datasets');
-  const language = useLanguage();
   const inWords = useSaid();
-  const asked = questions.flatMap(({ choices }) => choices.flatMap(({ answer }) => Object.keys(answer)));
-  const options = (
-    <Disclosure title={t('option.title')}>
-      <ImportOptions layout={inspection?.layout ?? null} asked={asked} {...answering} />
-    </Disclosure>
+  if (questions.length === 0) return null;
+  return (
+    <Notice kind="warning" title={t('reading.open')}>
+      <div className={styles.questions}>
+        {questions.map(({ id, about, choices, chosen }) => (
+          <Select
+            key={id}
+            label={inWords(about)}
+            value={String(chosen)}
+            onChange={(choice) => onAnswer(id, Number(choice))}
+            options={choices.map(({ words }, place) => ({ id: String(place), label: inWords(words) }))}
+          />
+        ))}
+      </div>
+    </Notice>
   );
-  if (inspection === null) return options;
-  const { decisions, rows, time, layout } = inspection;
-  const zone = answering.answers.zone ?? layout.zone;
+}
+
+/** The fields for the sheet, the table and the time zone. Each appears only if the file leaves a choice. */
+export function MainChoices({ inspection: { time, layout }, questions, answers, onChange }: Inspected) {
+  const t = useTexts('datasets');
+  const asked = optionsAsked(questions);
+  const zone = answers.zone ?? layout.zone;
   const isLocal = zone !== null || (time?.first != null && !/(?:Z|[+-]\d\d:\d\d)$/.test(time.first));
   const sheets = layout.sheets.map((label, place) => ({ id: String(place), value: label, label }));
   const tables = layout.tables.map((lines, place) => ({ id: String(place), value: place + 1, label: t('option.lines', lines) }));
   return (
-    <Section title={t('reading.title')} lead={t('reading.lead', { count: rows, rows: formatCount(rows, language) })}>
-      <Stack gap={4}>
+    <>
+      {sheets.length > 1 && <Chosen name="sheet" options={sheets} {...{ answers, onChange }} />}
+      {tables.length > 1 && !asked.includes('table') && <Chosen name="table" options={tables} {...{ answers, onChange }} />}
+      {isLocal && !asked.includes('zone') && (
+        <Select
+          label={t('reading.zone')}
+          value={zone ?? 'UTC'}
+          onChange={(chosen) => onChange({ zone: chosen })}
+          options={[...new Set([...zones, zone ?? 'UTC'])].map((id) => ({
+            id,
+            label: /^[+-]/.test(id) ? `UTC${id.replace('-', '−')}` : id,
+          }))}
+        />
+      )}
+    </>
+  );
+}
+
+/** Lists what the import has decided, above the fields that override it. `inspection` is null for a file that could not be read. */
+export function HowItWasRead({ inspection, questions, answers, onChange }: ReadingProps & { readonly inspection: InspectionView | null }) {
+  const t = useTexts('datasets');
+  const inWords = useSaid();
+  return (
+    <Stack gap={4}>
+      {inspection !== null && (
         <ul className={styles.decisions}>
-          {decisions.map(inWords).map((decision) => (
+          {inspection.decisions.map(inWords).map((decision) => (
             <li key={decision}>{decision}</li>
           ))}
         </ul>
-        {questions.length === 0 ? null : (
-          <Notice kind="warning" title={t('reading.open')}>
-            <Stack gap={3}>
-              {questions.map(({ id, about, choices, chosen }) => (
-                <Select
-                  key={id}
-                  label={inWords(about)}
-                  value={String(chosen)}
-                  onChange={(choice) => onAnswer(id, Number(choice))}
-                  options={choices.map(({ words }, place) => ({ id: String(place), label: inWords(words) }))}
-                />
-              ))}
-            </Stack>
-          </Notice>
-        )}
-        <div className={styles.changes}>
-          {sheets.length > 1 && <Chosen name="sheet" options={sheets} {...answering} />}
-          {tables.length > 1 && !asked.includes('table') && <Chosen name="table" options={tables} {...answering} />}
-          {isLocal && !asked.includes('zone') ? (
-            <Select
-              label={t('reading.zone')}
-              value={zone ?? 'UTC'}
-              onChange={(chosen) => answering.onChange({ zone: chosen })}
-              options={[...new Set([...zones, zone ?? 'UTC'])].map((id) => ({
-                id,
-                label: /^[+-]/.test(id) ? `UTC${id.replace('-', '−')}` : id,
-              }))}
-            />
-          ) : null}
-        </div>
-        {options}
-      </Stack>
-    </Section>
+      )}
+      <Disclosure title={t('option.title')}>
+        <ImportOptions layout={inspection?.layout ?? null} asked={optionsAsked(questions)} {...{ answers, onChange }} />
+      </Disclosure>
+    </Stack>
   );
 }

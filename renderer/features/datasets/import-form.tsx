@@ -1,18 +1,24 @@
-/** The import form: a preview of the file, the choice of columns, the dataset's name and the import button. */
+/** The import form. The decisions come first: the name, open questions and the columns. Tabs hold the rest. */
 import { Eye, EyeOff } from 'lucide-react';
-import { useCallback, useState } from 'react';
-import { type ReadingAnswers, withAnswer } from '../../../core/dataset/import/answers.ts';
+import { useState } from 'react';
+import type { ReadingAnswers } from '../../../core/dataset/import/answers.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
-import { Button, formatCount, Notice, Row, Section, Select, Stack, shortHex, TaskProgress, Text, TextField } from '../../ui/index.ts';
-import { type ColumnChoice, ColumnTable, type OnKind } from './column-table.tsx';
+import { Button, formatCount, Notice, Row, Section, Select, Stack, shortHex, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Disclosure } from '../my-requests/disclosure.tsx';
+import { type ColumnChoice, choicesAfter, choicesFor, isRowTime, nameProblems, withChoices } from './column-choices.ts';
+import { ColumnTable, type OnKind } from './column-table.tsx';
 import { FilePreview } from './file-preview.tsx';
+import { HowItWasRead, MainChoices, Questions, type ReadingProps } from './how-it-was-read.tsx';
 import styles from './import-form.module.css';
-import { KeepAsPreset, newPresetName } from './presets.tsx';
+import { KeepAsPreset, type Keeping, newPresetName } from './presets.tsx';
+
+/** The number of losses that show without a click. */
+const LOSSES_SHOWN = 2;
 
 /** Explains which information stays on this computer and which becomes public. */
 function WhoSeesWhat() {
@@ -51,15 +57,9 @@ export interface KnownOfFile {
   readonly presets: readonly Preset[];
 }
 
-export function ImportForm({
-  inspection,
-  known: { answers: known, preset, presets },
-  more,
-  isStale,
-  onKind,
-  onDone,
-}: {
+interface FormProps {
   readonly inspection: InspectionView;
+  readonly reading: ReadingProps;
   readonly known: KnownOfFile;
   /** Further files to import into the same dataset. Each string is a token that stands for a file's path. */
   readonly more: readonly string[];
@@ -67,95 +67,67 @@ export function ImportForm({
   readonly isStale: boolean;
   readonly onKind: OnKind;
   readonly onDone: (dataset: DatasetView) => void;
-}) {
+}
+
+export function ImportForm({ inspection, reading, known: { answers: known, preset, presets }, more, isStale, onKind, onDone }: FormProps) {
   const t = useTexts('datasets');
   const language = useLanguage();
-  const inWords = useSaid();
   const { columns, file, header, rows } = inspection;
-  const [choices, setChoices] = useState<readonly ColumnChoice[]>(() => choicesFor(columns, preset));
-  const change = useCallback((place: number, choice: ColumnChoice) => setChoices((before) => before.with(place, choice)), []);
-  // An answer to a question can change a column's unit. That answer is newer than a unit that the user typed before.
-  const [read, setRead] = useState(columns);
-  if (read !== columns) {
-    setRead(columns);
-    setChoices(choices.map((choice, place) => (columns[place]?.unit === read[place]?.unit ? choice : { ...choice, unit: null })));
-  }
+  const [choices, setChoices] = useChoices(inspection, preset);
   const [name, setName] = useState(() => file.name.replace(/\.[^.]+$/, ''));
-  const [keptAs, setKeptAs] = useState<string | null>(() => preset?.name ?? newPresetName(file.name, header, presets));
+  const [keeping, setKeeping] = useState(() => ({ isKept: true, name: preset?.name ?? newPresetName(file.name, header, presets) }));
   const [pseudonym, setPseudonym] = useState('0');
-  const identity = useCall('identity.get', {});
+  const [tab, setTab] = useState('columns');
   const importing = useTask('dataset.import');
-  const pseudonyms = identity.data?.pseudonyms ?? [];
   const recorded = choices.flatMap(({ isRecorded }, place) => (isRecorded ? [place] : []));
-  const answers = withTypedUnits(known, columns, choices);
   const losses = inspection.losses.filter(
     ({ column }) => columns.every(({ name }) => name !== column) || recorded.some((place) => columns[place]?.name === column),
   );
-  const problem = recorded.length === 0 ? 'none' : recorded.length >= COLUMNS_MAX ? 'many' : null;
-  const isBlocked = problem !== null || name.trim() === '' || keptAs?.trim() === '';
+  const problem = problemOf(inspection, choices, name, keeping);
   const accepted = [...new Set([...(preset?.accepted ?? []), ...inspection.topics])];
   const start = () =>
     importing
       .run({
-        ...{ file: file.token, more: [...more], name: name.trim(), columns: recorded, answers, pseudonymIndex: Number(pseudonym) },
-        ...(keptAs === null ? {} : { savePreset: { name: keptAs.trim(), accepted } }),
+        ...{ file: file.token, more: [...more], name: name.trim(), columns: recorded, pseudonymIndex: Number(pseudonym) },
+        answers: withChoices(known, columns, choices),
+        ...(keeping.isKept ? { savePreset: { name: keeping.name.trim(), accepted } } : {}),
       })
       .then(onDone, () => undefined); // TaskProgress shows the error
-
+  const table = <ColumnTable inspection={inspection} choices={choices} onChange={setChoices} onKind={onKind} />;
+  const howRead = <HowItWasRead inspection={inspection} {...reading} />;
+  const tabs = [
+    { id: 'columns', label: t('columns.title'), count: recorded.length, content: table },
+    { id: 'preview', label: t('preview.title'), content: <FilePreview preview={inspection.preview} /> },
+    { id: 'reading', label: t('reading.title'), count: inspection.decisions.length, content: howRead },
+    { id: 'preset', label: t('preset.title'), content: <KeepAsPreset keeping={keeping} onChange={setKeeping} /> },
+    { id: 'privacy', label: t('privacy.tab'), content: <WhoSeesWhat /> },
+  ];
   return (
-    <Stack gap={8}>
-      {losses.length === 0 ? null : (
-        <Notice kind="warning" title={t('losses.title')}>
-          <ul className={styles.losses}>
-            {losses
-              .map(({ words }) => inWords(words))
-              .map((loss) => (
-                <li key={loss}>{loss}</li>
-              ))}
-          </ul>
-          {t('losses.help')}
-        </Notice>
-      )}
-      <FilePreview preview={inspection.preview} />
-      <Section title={t('columns.title')} lead={t('columns.lead')}>
-        <Stack gap={3}>
-          {problem === null ? null : <Notice kind="danger">{t(`columns.problem.${problem}`, { count: COLUMNS_MAX - 1 })}</Notice>}
-          <ColumnTable columns={columns} choices={choices} onChange={change} onKind={onKind} />
-        </Stack>
-      </Section>
-      <WhoSeesWhat />
-      <Section title={t('naming.title')}>
-        <div className={styles.pair}>
-          <TextField
-            label={t('naming.name')}
-            value={name}
-            onChange={setName}
-            help={t('naming.name-help')}
-            isRequired
-            {...(name.trim() === '' ? { problem: t('naming.name-empty') } : {})}
-          />
-          {pseudonyms.length > 1 ? (
-            <Select
-              label={t('naming.pseudonym')}
-              value={pseudonym}
-              onChange={setPseudonym}
-              help={t('naming.pseudonym-help')}
-              options={pseudonyms.map(({ index, address }) => ({ id: String(index), label: shortHex(address) }))}
-            />
-          ) : null}
-        </div>
-      </Section>
-      <KeepAsPreset name={keptAs} onChange={setKeptAs} />
+    <Stack gap={4}>
+      <div className={styles.fields}>
+        <TextField
+          label={t('naming.name')}
+          value={name}
+          onChange={setName}
+          isRequired
+          problem={name.trim() === '' ? t('naming.name-empty') : null}
+        />
+        <MainChoices inspection={inspection} {...reading} />
+        <Pseudonym value={pseudonym} onChange={setPseudonym} />
+      </div>
+      <Questions {...reading} />
+      <Losses losses={losses} />
+      <Tabs label={t('import.tabs')} selected={tab} onSelect={setTab} tabs={tabs} />
       <div className={styles.end}>
-        {importing.running || importing.error !== null ? (
+        {(importing.running || importing.error !== null) && (
           <TaskProgress task={importing} title={t('import.running', { name: name.trim() })} />
-        ) : null}
+        )}
         <Row align="center" gap={4} wrap>
-          <Button kind="primary" isDisabled={isBlocked || isStale} busy={importing.running} onPress={start}>
+          <Button kind="primary" isDisabled={problem !== null || isStale} busy={importing.running} onPress={start}>
             {t('import.start', { count: rows, rows: formatCount(rows, language) })}
           </Button>
-          <Text tone="quiet" size="small">
-            {t(isBlocked ? 'import.blocked' : losses.length > 0 ? 'losses.reminder' : 'import.offline')}
+          <Text tone={problem === null ? 'quiet' : 'danger'} size="small">
+            {t(problem ?? (losses.length > 0 ? 'losses.reminder' : 'columns.lead'), { count: COLUMNS_MAX - 1 })}
           </Text>
         </Row>
       </div>
@@ -163,18 +135,49 @@ export function ImportForm({
   );
 }
 
-function choicesFor(columns: InspectionView['columns'], preset: Preset | undefined): readonly ColumnChoice[] {
-  return columns.map(({ name }, place) => ({
-    unit: null,
-    isRecorded: preset?.columns?.includes(name) ?? place < COLUMNS_MAX - 1,
-  }));
+/** Holds one choice for each column of the latest inspection. */
+function useChoices(inspection: InspectionView, preset: Preset | undefined) {
+  const [choices, setChoices] = useState(() => choicesFor(inspection, preset));
+  const [read, setRead] = useState(inspection);
+  if (read === inspection) return [choices, setChoices] as const;
+  const next = choicesAfter(choices, read, inspection, preset);
+  setRead(inspection);
+  setChoices(next);
+  return [next, setChoices] as const;
 }
 
-/** Adds the units that the user typed. Like every answer about a unit, they apply to later files only if those say the same. */
-function withTypedUnits(answers: ReadingAnswers, columns: InspectionView['columns'], choices: readonly ColumnChoice[]): ReadingAnswers {
-  const typed = columns.flatMap(({ id, type, unit, fileUnit }, place) => {
-    const chosen = choices[place]?.unit?.trim() ?? unit;
-    return type !== 'number' || chosen === unit ? [] : [[id, { unit: chosen, insteadOf: fileUnit }]];
-  });
-  return typed.length === 0 ? answers : withAnswer(answers, { units: Object.fromEntries(typed) });
+/** Returns the key of the text that says why the import cannot start, or null if it can. */
+function problemOf({ columns, layout }: InspectionView, choices: readonly ColumnChoice[], name: string, keeping: Keeping): string | null {
+  const optional = columns.flatMap((column, place) => (isRowTime(column, layout) ? [] : (choices[place]?.isRecorded ?? false)));
+  if (optional.length > 0 && !optional.includes(true)) return 'columns.problem.none';
+  if (optional.filter(Boolean).length >= COLUMNS_MAX) return 'columns.problem.many';
+  if (nameProblems(columns, choices).some((problem) => problem !== null)) return 'columns.problem.name';
+  if (name.trim() === '') return 'naming.name-empty';
+  return keeping.isKept && keeping.name.trim() === '' ? 'preset.name-empty' : null;
+}
+
+function Pseudonym({ value, onChange }: { readonly value: string; readonly onChange: (index: string) => void }) {
+  const t = useTexts('datasets');
+  const pseudonyms = useCall('identity.get', {}).data?.pseudonyms ?? [];
+  if (pseudonyms.length < 2) return null;
+  const options = pseudonyms.map(({ index, address }) => ({ id: String(index), label: shortHex(address) }));
+  return <Select label={t('naming.pseudonym')} help={t('naming.pseudonym-help')} {...{ value, onChange, options }} />;
+}
+
+function Losses({ losses }: Pick<InspectionView, 'losses'>) {
+  const t = useTexts('datasets');
+  const inWords = useSaid();
+  if (losses.length === 0) return null;
+  const all = [...new Set(losses.map(({ words }) => inWords(words)))].map((loss) => <li key={loss}>{loss}</li>);
+  return (
+    <Notice kind="warning" title={t('losses.title')}>
+      <ul className={styles.losses}>{all.slice(0, LOSSES_SHOWN)}</ul>
+      {all.length > LOSSES_SHOWN && (
+        <Disclosure title={t('losses.more', { count: all.length - LOSSES_SHOWN })}>
+          <ul className={styles.losses}>{all.slice(LOSSES_SHOWN)}</ul>
+        </Disclosure>
+      )}
+      {t('losses.help')}
+    </Notice>
+  );
 }

@@ -4,7 +4,7 @@ import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../.
 import { readStart } from '../../../core/dataset/typed/times.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Select, type SelectOption, Stack, TextField } from '../../ui/index.ts';
+import { Select, type SelectOption, Stack, TextField, useDistinctNames } from '../../ui/index.ts';
 import styles from './how-it-was-read.module.css';
 
 /** A change to the import options. Setting an option to undefined restores automatic detection. */
@@ -40,7 +40,8 @@ export function ImportOptions({
   const t = useTexts('datasets');
   const isText = layout === null || layout.sheets.length === 0;
   const hasLines = layout?.hasLines ?? true;
-  const columns = layout?.names.map((label, place) => ({ id: columnId(place), label })) ?? [];
+  const labels = useDistinctNames()(layout?.names.map((name, place) => ({ name, number: place + 1 })) ?? []);
+  const columns = labels.map((label, place) => ({ id: columnId(place), label }));
   return (
     <div className={styles.changes}>
       {layout === null && <Typed name="sheet" {...answering} />}

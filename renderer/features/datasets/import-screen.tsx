@@ -6,8 +6,9 @@ import { useLocation } from 'wouter';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, DropZone, ErrorPanel, formatCount, Notice, Page, PageHeader, Query, Section, Stack, toast } from '../../ui/index.ts';
-import { RequestWords } from '../open-requests/request-words.tsx';
+import { Button, DropZone, ErrorPanel, formatCount, Notice, Page, PageHeader, Query, Stack, toast } from '../../ui/index.ts';
+import { Disclosure } from '../my-requests/disclosure.tsx';
+import { ConditionRows } from '../open-requests/conditions.tsx';
 import { afterFirst, type Batch, batchOf, InspectedFile } from './inspected-file.tsx';
 
 /**
@@ -50,7 +51,7 @@ export function ImportScreen({
         actions={batch === null ? null : <BatchActions batch={batch} onBatch={onBatch} />}
       />
       <Stack gap={6}>
-        {requestId === null ? null : <AskedFor requestId={requestId} />}
+        {requestId === null ? null : <AskedFor requestId={requestId} isOpen={batch === null} />}
         {batch === null ? (
           <>
             <DropZone
@@ -114,7 +115,7 @@ function BatchActions({ batch, onBatch }: { readonly batch: Batch; readonly onBa
   );
 }
 
-function AskedFor({ requestId }: { readonly requestId: string }) {
+function AskedFor({ requestId, isOpen }: { readonly requestId: string; readonly isOpen: boolean }) {
   const t = useTexts('datasets');
   const requirement = useCall('requirement.get', { requestId });
   return (
@@ -123,9 +124,9 @@ function AskedFor({ requestId }: { readonly requestId: string }) {
         words === null ? (
           <Notice kind="warning">{t('import.no-words')}</Notice>
         ) : (
-          <Section title={t('import.asked')}>
-            <RequestWords words={words} />
-          </Section>
+          <Disclosure title={t('import.asked')} isOpen={isOpen}>
+            <ConditionRows words={words} />
+          </Disclosure>
         )
       }
     </Query>

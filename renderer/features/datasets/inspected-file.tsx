@@ -64,7 +64,7 @@ function optionsAsked({ choices }: OpenQuestion): readonly string[] {
  */
 function withoutStale(said: Said, changed: readonly string[]): Said {
   const moved = placeAnswers.findIndex((name) => changed.includes(name));
-  const ofSensors = ['kinds', 'units', 'outliers'];
+  const ofSensors = ['kinds', 'units', 'names', 'outliers'];
   const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', ...ofSensors];
   const stale = moved >= 0 ? [...placeAnswers.slice(moved + 1), ...ofColumns] : changed.includes('sensor') ? ofSensors : [];
   const stillHolds = (question: OpenQuestion) => placeAnswers.slice(0, moved + 1).some((name) => optionsAsked(question).includes(name));
@@ -106,6 +106,8 @@ function useReading(file: string, more: string[], hasBegun: boolean) {
   const inspect = useTask('file.inspect');
   const [inspection, setInspection] = useState<InspectionView | null>(null);
   const [said, setSaid] = useState(nothingSaid);
+  // The preset with which `inspection` was made. The form starts afresh when it changes, with that preset's names.
+  const [used, setUsed] = useState<Preset>();
   const newest = useRef(said);
   const read = async (next: Said): Promise<void> => {
     setSaid(next);
@@ -119,6 +121,7 @@ function useReading(file: string, more: string[], hasBegun: boolean) {
       // A React transition keeps the window responsive while a form with many columns renders.
       startTransition(() => {
         setInspection(found);
+        setUsed(next.preset);
         setSaid({ ...next, questions: withNewQuestions(next.questions, found) });
       });
     } catch {
@@ -133,7 +136,7 @@ function useReading(file: string, more: string[], hasBegun: boolean) {
     begun.current = true;
     void latest.current(nothingSaid);
   }, []);
-  return { inspect, inspection, said, read };
+  return { inspect, inspection, said, used, read };
 }
 
 export function InspectedFile({ batch, onDone }: { readonly batch: Batch; readonly onDone: (dataset: DatasetView) => void }) {
@@ -141,13 +144,14 @@ export function InspectedFile({ batch, onDone }: { readonly batch: Batch; readon
   const { files, isTogether, hasBegun } = batch;
   const [{ token: file, name }, ...others] = files;
   const more = isTogether ? others.map(({ token }) => token) : [];
-  const { inspect, inspection, said, read } = useReading(file, more, hasBegun);
+  const { inspect, inspection, said, used, read } = useReading(file, more, hasBegun);
   const presets = useCall('preset.list', {});
   const change = (changed: Changed) => void read(withChange(said, changed));
   const answer = (question: string, chosen: number) => void read(withChoice(said, question, chosen));
+  const reading = { questions: said.questions, answers: chosenIn(said), onAnswer: answer, onChange: change };
   const suggested = said.preset ?? presetFor(presets.data ?? [], inspection?.header ?? []);
   return (
-    <Stack gap={6}>
+    <Stack gap={4}>
       {inspect.running ? <TaskProgress task={inspect} title={t('import.inspecting', { file: name })} /> : null}
       {inspect.error === null ? null : <ErrorPanel error={inspect.error} onRetry={() => void read(said)} />}
       {inspection === null || suggested === undefined ? null : (
@@ -157,15 +161,14 @@ export function InspectedFile({ batch, onDone }: { readonly batch: Batch; readon
           onUse={(isUsed) => void read({ questions: [], ...(isUsed ? { preset: suggested } : {}) })}
         />
       )}
-      {inspection === null && inspect.error === null && said.changed === undefined ? null : (
-        <HowItWasRead inspection={inspection} questions={said.questions} answers={chosenIn(said)} onAnswer={answer} onChange={change} />
-      )}
+      {inspection === null && (inspect.error !== null || said.changed !== undefined) && <HowItWasRead inspection={null} {...reading} />}
       {inspection === null ? null : (
         <ImportForm
-          key={`${inspection.columns.map((column) => column.name)} ${said.preset?.name}`}
+          key={used?.name}
           inspection={inspection}
+          reading={reading}
           more={more}
-          known={{ answers: answersOf(said), preset: said.preset, presets: presets.data ?? [] }}
+          known={{ answers: answersOf(said), preset: used, presets: presets.data ?? [] }}
           isStale={inspect.running || inspect.error !== null}
           onKind={(column, kind) => change({ kinds: { ...chosenIn(said).kinds, [column]: kind } })}
           onDone={onDone}

@@ -2,7 +2,6 @@
  * Suggests, saves and lists presets.
  * A preset stores the import settings of a file, for reuse with later files that have the same columns.
  */
-import { useState } from 'react';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -58,31 +57,30 @@ export function PresetNotice({
   );
 }
 
-/** Lets the user save the import settings as a preset. `name` is null if the user chooses not to save a preset. */
-export function KeepAsPreset({ name, onChange }: { readonly name: string | null; readonly onChange: (name: string | null) => void }) {
+export interface Keeping {
+  readonly isKept: boolean;
+  readonly name: string;
+}
+
+/** Lets the user save the import settings as a preset. */
+export function KeepAsPreset({ keeping, onChange }: { readonly keeping: Keeping; readonly onChange: (keeping: Keeping) => void }) {
   const t = useTexts('datasets');
-  const [typed, setTyped] = useState(name ?? '');
   return (
-    <Section title={t('preset.title')}>
-      <Stack gap={3}>
-        <Checkbox isSelected={name !== null} onChange={(isKept) => onChange(isKept ? typed : null)}>
-          {t('preset.keep')}
-        </Checkbox>
-        {name === null ? null : (
-          <TextField
-            label={t('preset.name')}
-            value={name}
-            maxLength={200}
-            onChange={(text) => {
-              setTyped(text);
-              onChange(text);
-            }}
-            isRequired
-            {...(name.trim() === '' ? { problem: t('preset.name-empty') } : {})}
-          />
-        )}
-      </Stack>
-    </Section>
+    <Stack gap={3}>
+      <Checkbox isSelected={keeping.isKept} onChange={(isKept) => onChange({ ...keeping, isKept })}>
+        {t('preset.keep')}
+      </Checkbox>
+      {keeping.isKept && (
+        <TextField
+          label={t('preset.name')}
+          value={keeping.name}
+          maxLength={200}
+          onChange={(name) => onChange({ ...keeping, name })}
+          isRequired
+          {...(keeping.name.trim() === '' ? { problem: t('preset.name-empty') } : {})}
+        />
+      )}
+    </Stack>
   );
 }
 

@@ -18,6 +18,8 @@ import {
   TitleCell,
 } from '../../ui/index.ts';
 import { useTradeSearch } from '../my-offers/trade-search.ts';
+import { OwnStatementButton } from '../settlement/own-statement.tsx';
+import { EarningsTrend } from './monthly-trend.tsx';
 import { PeriodDetail, type PeriodSums, usePeriodName } from './period-detail.tsx';
 
 /** Routes: `/earnings` (the newest month), `/earnings/:period` (a month or year), `/earnings/all` (only the list). */
@@ -44,10 +46,20 @@ export default function Earnings() {
     <SplitView
       detailLabel={t('detail')}
       onClose={close}
-      detail={selected === null ? null : <PeriodDetail key={selected.period} sums={selected} onClose={close} />}
+      detail={selected === null ? null : <PeriodDetail key={selected.period} sums={selected} all={periods} onClose={close} />}
       list={
         <ListPane
-          header={<ListHeader title={t('title')} lead={t('lead')} search={{ label: t('search'), value: search, onChange: setSearch }} />}
+          header={
+            <>
+              <ListHeader
+                title={t('title')}
+                lead={t('lead')}
+                action={<OwnStatementButton />}
+                search={{ label: t('search'), value: search, onChange: setSearch }}
+              />
+              {selected === null && periods.length > 0 && <EarningsTrend sums={periods} />}
+            </>
+          }
         >
           <Query result={earnings}>
             {() => (

@@ -20,6 +20,7 @@ import {
   usePersonName,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
+import { EarningsTrend } from './monthly-trend.tsx';
 
 export type PeriodSums = ResponseOf<'offer.earnings'>[number];
 
@@ -30,7 +31,13 @@ export function usePeriodName(): (period: string) => string {
   return (period) => (period.includes('-') ? months.format(new Date(period)) : t('year', { year: period }));
 }
 
-export function PeriodDetail({ sums: { period, count, wei }, onClose }: { readonly sums: PeriodSums; readonly onClose: () => void }) {
+interface PeriodProps {
+  readonly sums: PeriodSums;
+  readonly all: readonly PeriodSums[];
+  readonly onClose: () => void;
+}
+
+export function PeriodDetail({ sums: { period, count, wei }, all: periods, onClose }: PeriodProps) {
   const t = useTexts('earnings');
   const language = useLanguage();
   const profile = useProfile();
@@ -68,7 +75,13 @@ export function PeriodDetail({ sums: { period, count, wei }, onClose }: { readon
         </TitleCell>
       ),
     },
-    { id: 'price', header: t('price'), width: '7rem', align: 'end', cell: ({ offer }) => <Amount wei={offer.price} /> },
+    {
+      id: 'price',
+      header: t('price'),
+      width: '7rem',
+      align: 'end',
+      cell: ({ offer, atSeconds }) => <Amount wei={offer.price} at={atSeconds} stacked />,
+    },
   ];
   return (
     <DetailPane
@@ -76,6 +89,7 @@ export function PeriodDetail({ sums: { period, count, wei }, onClose }: { readon
       lead={t('summary', { count, amount: formatCoins(wei, language) })}
       actions={<SaveStatement kind="primary" statement={statement} />}
       onClose={onClose}
+      summary={<EarningsTrend sums={periods} period={period} />}
       fills
     >
       <Query result={result}>

@@ -1,4 +1,4 @@
-/** The Home screen: key figures, items waiting for the user or for others, running tasks and recent activity. */
+/** The Home screen: key figures, the monthly trend, items waiting for the user or for others, running tasks and recent activity. */
 
 import {
   Archive,
@@ -24,6 +24,7 @@ import { useEventWords } from '../activity/coins.tsx';
 import { useEventTitle } from '../activity/event-title.ts';
 import { FaultyAuthorities } from '../authorities/trust.tsx';
 import { CeremonyCall } from '../ceremony/contribute.tsx';
+import { TrendCard } from '../earnings/monthly-trend.tsx';
 import { TaskRow } from '../tasks/index.tsx';
 import { Checklist, useFirstTrade } from './checklist.tsx';
 import styles from './home.module.css';
@@ -83,6 +84,9 @@ export default function Home() {
               <Waiting items={forOthers} isMine={false} leads={false} />
             </Card>
           )}
+          {roles.map((side) => (
+            <TrendCard key={side} side={side} />
+          ))}
         </div>
         <div className={styles.side}>
           <Running />

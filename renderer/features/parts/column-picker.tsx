@@ -16,6 +16,7 @@ import {
   Select,
   Text,
   TextField,
+  useDistinctNames,
 } from '../../ui/index.ts';
 import { type ColumnChange, type PartDraft, unchanged } from './part-draft.ts';
 import styles from './parts.module.css';
@@ -40,12 +41,11 @@ export function ColumnPicker({ columns, fixed, draft, onChange }: PickerProps) {
   const [search, setSearch] = useState('');
   const [shown, setShown] = useState(SHOWN_AT_ONCE);
   const chosen = new Set([...fixed, ...draft.columns]);
-  const byName = Map.groupBy(columns, ({ name, unit }) => columnName({ title: name, unit }));
+  const labels = useDistinctNames()(
+    columns.map(({ source, name, unit }) => ({ name: columnName({ title: name, unit }), number: source + 1 })),
+  );
   const found = columns
-    .map((column) => {
-      const name = columnName({ title: column.name, unit: column.unit });
-      return { column, label: byName.get(name)?.length === 1 ? name : t('columns.numbered', { name, number: column.source + 1 }) };
-    })
+    .map((column, place) => ({ column, label: labels[place] as string }))
     .filter(({ column, label }) => matches(search, label, draft.changes[column.source]?.title));
   const tick = (positions: readonly number[], isTicked: boolean) => {
     const others = draft.columns.filter((position) => !positions.includes(position));

@@ -1,0 +1,73 @@
+/** What the user chooses for each column of a file, and the answers that result from it. */
+import { type ReadingAnswers, withAnswer } from '../../../core/dataset/import/answers.ts';
+import { cleanName, isAmong, nameProblem } from '../../../core/dataset/import/columns/renaming.ts';
+import type { Preset } from '../../../core/dataset/import/preset.ts';
+import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
+import type { InspectionView } from '../../../electron/views.ts';
+
+export type FoundColumn = InspectionView['columns'][number];
+type Found = Pick<InspectionView, 'columns' | 'layout'>;
+
+export interface ColumnChoice {
+  readonly isRecorded: boolean;
+  /** The unit that the user chose for the column. Null means that the import uses the unit found in the file. */
+  readonly unit: string | null;
+  /** The new name as typed. If it is empty, the column keeps its name. */
+  readonly title: string;
+}
+
+/** The columns that give the time of a row are always imported. */
+export function isRowTime({ number }: FoundColumn, { time }: InspectionView['layout']): boolean {
+  return number !== null && time.includes(number - 1);
+}
+
+export function choicesFor({ columns, layout }: Found, preset: Preset | undefined): readonly ColumnChoice[] {
+  return columns.map((column, place) => ({
+    unit: null,
+    title: column.title ?? '',
+    isRecorded: isRowTime(column, layout) || (preset?.columns ? isAmong(preset.columns, column) : place < COLUMNS_MAX - 1),
+  }));
+}
+
+/** Returns the choices after the file was read again. They start afresh if the file now has other columns. */
+export function choicesAfter(choices: readonly ColumnChoice[], before: Found, now: Found, preset: Preset | undefined) {
+  const namesOf = ({ columns }: Found) => JSON.stringify(columns.map(({ name }) => name));
+  if (namesOf(before) !== namesOf(now)) return choicesFor(now, preset);
+  return now.columns.map((column, place): ColumnChoice => {
+    const { isRecorded, unit, title } = choices[place] as ColumnChoice;
+    // An answer to a question can change a column's unit. That answer is newer than a unit that the user typed before.
+    return {
+      isRecorded: isRecorded || isRowTime(column, now.layout),
+      unit: column.unit === before.columns[place]?.unit ? unit : null,
+      title,
+    };
+  });
+}
+
+/** Returns the name that a column gets in the dataset. */
+export function finalName({ name }: FoundColumn, choice: ColumnChoice | undefined): string {
+  return (choice?.isRecorded === true && cleanName(choice.title)) || name;
+}
+
+export function nameProblems(columns: readonly FoundColumn[], choices: readonly ColumnChoice[]) {
+  const all = columns.map((column, place) => finalName(column, choices[place]));
+  return all.map((name, place) => (name === columns[place]?.name ? null : nameProblem(name, all)));
+}
+
+/** Adds the units and names that the user typed. Like every answer about a unit, they apply to later files only if those say the same. */
+export function withChoices(known: ReadingAnswers, columns: readonly FoundColumn[], choices: readonly ColumnChoice[]): ReadingAnswers {
+  const units = columns.flatMap(({ id, type, unit, fileUnit }, place) => {
+    const chosen = choices[place]?.unit?.trim() ?? unit;
+    return type !== 'number' || chosen === unit ? [] : [[id, { unit: chosen, insteadOf: fileUnit }]];
+  });
+  const { names: earlier = {}, ...others } = known;
+  const names = [
+    // A preset may name sensors that have no row in this file.
+    ...Object.entries(earlier).filter(([key]) => columns.every(({ id }) => id !== key)),
+    ...columns
+      .map((column, place) => [column.id, finalName(column, choices[place])])
+      .filter(([, name], place) => name !== columns[place]?.name),
+  ];
+  const answers = names.length === 0 ? others : { ...others, names: Object.fromEntries(names) };
+  return units.length === 0 ? answers : withAnswer(answers, { units: Object.fromEntries(units) });
+}

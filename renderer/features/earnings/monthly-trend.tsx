@@ -1,0 +1,65 @@
+/** The chart of what an owner earned, or a buyer spent, in each of twelve months. */
+import { monthOf } from '../../../core/operations/offer-states.ts';
+import type { RoleName } from '../../../core/operations/shapes.ts';
+import type { ResponseOf } from '../../../electron/ipc-contract.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Card, formatCoins, Text, Trend, useNow } from '../../ui/index.ts';
+import styles from './monthly-trend.module.css';
+import { monthsShown } from './months.ts';
+
+interface TrendProps {
+  readonly side: RoleName;
+  readonly sums: Readonly<ResponseOf<'offer.earnings'>>;
+  /** The highlighted month or year. The default is the current month. */
+  readonly period?: string;
+}
+
+/** The chart for Home. It appears with the first paid trade. */
+export function TrendCard({ side }: { readonly side: RoleName }) {
+  const t = useTexts('earnings');
+  const sums = useCall('offer.earnings', { side }).data ?? [];
+  if (sums.length === 0) return null;
+  return (
+    <Card title={t(`trend.${side}`)}>
+      <Months side={side} sums={sums} />
+    </Card>
+  );
+}
+
+/** The chart above a table of earnings. */
+export function EarningsTrend(props: Omit<TrendProps, 'side'>) {
+  const t = useTexts('earnings');
+  return (
+    <div className={styles.aboveTable}>
+      <Text size="small" tone="quiet">
+        {t('trend.owner')}
+      </Text>
+      <Months side="owner" {...props} />
+    </div>
+  );
+}
+
+function Months({ side, sums, period }: TrendProps) {
+  const t = useTexts('earnings');
+  const language = useLanguage();
+  const now = monthOf(useNow(60_000) / 1000);
+  const short = new Intl.DateTimeFormat(language, { month: 'short', timeZone: 'UTC' });
+  const long = new Intl.DateTimeFormat(language, { month: 'long', year: 'numeric', timeZone: 'UTC' });
+  // A label keeps the whole coins, and at least three digits.
+  const rounded = new Intl.NumberFormat(language, {
+    maximumSignificantDigits: 3,
+    maximumFractionDigits: 0,
+    roundingPriority: 'morePrecision',
+  });
+  const bars = monthsShown(sums, now, period).map(({ month, wei, share }) => ({
+    id: month,
+    name: short.format(new Date(month)),
+    share,
+    value: wei === 0n ? '' : rounded.format(Number(wei) / 1e18),
+    description: t('trend.month', { month: long.format(new Date(month)), amount: formatCoins(String(wei), language) }),
+    isCurrent: month.startsWith(period ?? now),
+    to: side === 'owner' && sums.some((sum) => sum.period === month) ? `/earnings/${month}` : null,
+  }));
+  return <Trend label={t(`trend.${side}`)} bars={bars} />;
+}
