@@ -27,10 +27,10 @@ test('a running network follows a new schedule and new quotas, and reports both 
     const secrets = { passphrase: `${passphrase}\n${passphrase}` };
     const fd = ['--backup-passphrase-fd', '3'];
     try {
-      await json(['backup', 'schedule', 'set', '--home', home, '--folder', folder, '--keep', '3', ...fd], secrets);
       const quota = ['proxy', 'quota', '--home', join(home, 'proxy-1'), '--total'];
       expect(await json([...quota, '2GB'])).toMatchObject({ totalBytes: 2e9, perPseudonymBytes: 64 * 2 ** 30 });
       expect((await vouchsafe([...quota, '500'])).code).not.toBe(0);
+      await json(['backup', 'schedule', 'set', '--home', home, '--folder', folder, '--keep', '3', ...fd], secrets);
       const isDone = /^vouchsafe_backup_(last_timestamp_seconds|failed)\{home="net"\} [1-9]/m;
       await poll(async () => isDone.test(await page()) || undefined, { everyMs: 2000, forMs: 240_000 });
       expect(await json(['backup', 'schedule', 'show', '--home', home])).toMatchObject({ keep: 3, kept: 1, overdue: false, failure: null });
