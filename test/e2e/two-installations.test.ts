@@ -123,16 +123,22 @@ test('the operator sees who owes what, marks a debt as paid and saves the settle
   await open('Settlement');
   await window.getByRole('row', { name: /Ada Pumps Ltd Is owed 5 coins/ }).waitFor();
   await looksRight(operator, 'joining-settlement');
-  await choose(/Carl Analytics GmbH Owes 5 coins/);
+  await press('Set rate…');
+  await type({ 'One coin is worth': '2.50', 'First day': '2020-01-01' });
+  await press('Set rate');
+  await choose(/Carl Analytics GmbH Owes €12.50/);
+  await press('Mark as paid…');
   await type({ Note: 'Invoice 17' });
   await looksRight(operator, 'joining-mark');
   await press('Mark as paid');
-  await says(operator, /^You marked 5 coins as paid/);
+  await says(operator, /^You marked €12.50 as paid/);
+  await window.getByRole('row', { name: /Carl Analytics GmbH Paid €12.50/ }).waitFor();
   const path = join(folder, 'statement.csv');
   await willSaveTo(app, path);
   await pick('Save statement', 'CSV');
   await window.getByText(path).waitFor();
-  expect(readFileSync(path, 'utf8')).toContain('Carl Analytics GmbH,carl@example.org,5,0,0,-5,-5,0,Invoice 17');
+  expect(readFileSync(path, 'utf8')).toMatch(/,Purchase,.*,-5,2\.5,-12\.50,EUR/);
+  await expect.poll(() => ask(buyer.window, 'statement.list', {}).catch(String), patience).toMatchObject([{ money: { owed: '-12.50' } }]);
 });
 
 test('in a new installation, a backup restores the network’s TLS certificates and the record of paid debts', async () => {

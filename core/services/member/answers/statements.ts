@@ -3,6 +3,7 @@ import type { OwnMonth } from '../../../operations/statements.ts';
 import type { IndexedPayment } from '../../../sharing/chain-index.ts';
 import type { Rates } from '../../../sharing/rates.ts';
 import { type Entry, entriesOf, monthOf, sumsOf } from '../../../sharing/settlement.ts';
+import { networkIn } from '../../network/renewal.ts';
 import { entryViews } from '../../network/statement-entries.ts';
 import { ownAddresses } from '../delegates/records.ts';
 import type { Participant } from '../home/participant.ts';
@@ -10,17 +11,22 @@ import type { Answers, Member } from '../member.ts';
 
 export function statementAnswers({ participant }: Member): Answers<'statement.'> {
   const { index, network } = participant;
-  // A statement must not come from an old index.
-  const fresh = <Result>(work: () => Promise<Result>) => index.reading(work, { orOld: false });
+  // A statement must not come from an old index or old rates. On an idle chain, the program looks for a new file only every ten minutes.
+  const fresh = async <Result>(work: (rates: Rates | undefined) => Promise<Result>) => {
+    const { rates } = (await participant.renewNetwork()) ? (await networkIn(participant.home)).network : network;
+    return index.reading(() => work(rates), { orOld: false });
+  };
   return {
     'statement.rates': () => network.rates ?? null,
     'statement.list': () =>
-      fresh(async () => [...(await ownEntries(participant))].map(([month, entries]) => monthView(month, entries, network.rates)).reverse()),
+      fresh(async (rates) =>
+        [...(await ownEntries(participant, rates))].map(([month, entries]) => monthView(month, entries, rates)).reverse(),
+      ),
     'statement.get': ({ month }) =>
-      fresh(async () => {
-        const entries = (await ownEntries(participant)).get(month) ?? [];
+      fresh(async (rates) => {
+        const entries = (await ownEntries(participant, rates)).get(month) ?? [];
         return {
-          ...monthView(month, entries, network.rates),
+          ...monthView(month, entries, rates),
           network: network.name,
           isSettled: network.chain.genesisHash !== null,
           entries: await entryViews(index, entries),
@@ -30,11 +36,11 @@ export function statementAnswers({ participant }: Member): Answers<'statement.'>
 }
 
 /** Returns the entries of each month, oldest first. */
-async function ownEntries(participant: Participant): Promise<Map<string, Entry<IndexedPayment>[]>> {
-  const { index, network } = participant;
+async function ownEntries(participant: Participant, rates: Rates | undefined): Promise<Map<string, Entry<IndexedPayment>[]>> {
+  const { index } = participant;
   const own = await ownAddresses(participant);
   const side = async (filter: 'from' | 'to', place: number) =>
-    (await index.payments({ [filter]: own })).items.reverse().flatMap((payment) => entriesOf(payment, network.rates)[place] ?? []);
+    (await index.payments({ [filter]: own })).items.reverse().flatMap((payment) => entriesOf(payment, rates)[place] ?? []);
   const entries = [...(await side('from', 0)), ...(await side('to', 1))];
   entries.sort((one, other) => one.payment.atSeconds - other.payment.atSeconds);
   return Map.groupBy(entries, ({ payment }) => monthOf(payment.atSeconds * 1000));

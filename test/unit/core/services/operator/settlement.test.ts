@@ -4,7 +4,11 @@
  */
 import { expect, it } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
+import { english } from '../../../../../core/base/sentence.ts';
+import { statementCsv, statementPage } from '../../../../../core/operations/statement-file.ts';
+import { settlementSheet } from '../../../../../core/operations/statement-sheets.ts';
 import { Settlement } from '../../../../../core/services/operator/settlement.ts';
+import type { Rates } from '../../../../../core/sharing/rates.ts';
 import type { TradePayment } from '../../../../../core/sharing/settlement.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 
@@ -19,17 +23,27 @@ const price = (from: string, to: string, wei: bigint, at = '2026-03-10'): TradeP
   atSeconds: Date.parse(at) / 1000,
 });
 
-function booksOf(payments: readonly TradePayment[], hasOwnChain = true): Settlement {
+function booksOf(payments: readonly TradePayment[], hasOwnChain = true, rates?: Rates, documents = new MemoryDocuments()) {
   const clock = { nowMs: () => Date.parse('2026-04-02') };
   return new Settlement({
     hasOwnChain,
     clock,
-    documents: new MemoryDocuments(),
+    documents,
+    rates,
+    networkName: 'Alder',
+    entryViews: async (entries) =>
+      entries.map(({ payment, own: _, wei, ...entry }) => ({
+        ...entry,
+        wei: `${wei}`,
+        atSeconds: payment.atSeconds,
+        offerId: '7',
+        subject: '=A1',
+      })),
     members: async () => [carl, ada],
     payments: async () => payments,
   });
 }
-const linesOf = async (books: Settlement) => (await books.statements())[0]?.lines;
+const linesOf = async (books: Settlement<TradePayment>) => (await books.statements())[0]?.lines;
 
 it('sums the trades and lost deposits of all pseudonyms of a member', async () => {
   expect(await linesOf(booksOf([price('c', 'a', 50n), price('c', 'b', 30n), { ...price('a', 'c', 4n), kind: 'deposit' }]))).toMatchObject([
@@ -73,4 +87,41 @@ it('refuses to mark a month as paid if the member had no trades in it', async ()
 
 it('creates no statements if the network uses an external chain', async () => {
   await expect(booksOf([], false).statements()).rejects.toMatchObject({ code: 'SETTLEMENT_NOT_NEEDED' });
+});
+
+const COIN = 10n ** 18n;
+const euros = (history: Record<string, string>): Rates => ({
+  currency: 'EUR',
+  digits: 2,
+  history: Object.entries(history).map(([from, value]) => ({ from, value })),
+});
+const twoRates = euros({ '2026-03-01': '0.335', '2026-03-15': '2' });
+
+it('converts each trade at the rate of its day, and adds up the rounded amounts', async () => {
+  const payments = [price('c', 'a', COIN), price('c', 'b', COIN), price('a', 'c', 2n * COIN, '2026-03-20')];
+  expect(await linesOf(booksOf(payments, true, twoRates))).toMatchObject([
+    { owed: 0n, isSettled: false, money: { bought: '4.00', sold: '0.68', deposits: '0.00', owed: '-3.32', open: '-3.32' } },
+    { owed: 0n, isSettled: false, money: { owed: '3.32' } },
+  ]);
+});
+
+it('gives no total in money if a trade ended before the first rate', async () => {
+  const books = booksOf([price('c', 'a', COIN), price('c', 'a', COIN, '2026-03-20')], true, euros({ '2026-03-15': '2' }));
+  expect((await linesOf(books))?.[1]).toMatchObject({ money: { owed: null, open: null }, entries: [{ money: null }, { money: '-2.00' }] });
+});
+
+it('opens the difference again if a rate is corrected after a payment, but not if the payment was marked in coins', async () => {
+  const documents = new MemoryDocuments();
+  const at = (value: string) => booksOf([price('c', 'a', COIN)], true, euros({ '2026-03-01': value }), documents);
+  await at('2').mark('2026-03', carl.applicationId, { paid: `${-COIN}`, note: '', money: { amount: '-2.00', currency: 'EUR' } });
+  await at('2').mark('2026-03', ada.applicationId, { paid: `${COIN}`, note: '' });
+  expect(await linesOf(at('2'))).toMatchObject([{ isSettled: true }, { isSettled: true }]);
+  expect(await linesOf(at('3'))).toMatchObject([{ isSettled: true }, { isSettled: false, money: { paid: '-2.00', open: '-1.00' } }]);
+});
+
+it("lists a member's trades without the names of other members", async () => {
+  const books = booksOf([price('c', 'a', COIN)], true, twoRates);
+  const sheet = { ...settlementSheet(await books.statement('2026-03', carl.applicationId), true, english), language: 'en' } as const;
+  expect(statementCsv(sheet)).toContain(`2026-03-10,Purchase," =A1",${hex('a')},#7,-1,0.335,-0.34,EUR\r\n`);
+  expect(statementPage(sheet)).not.toContain('Ada');
 });
