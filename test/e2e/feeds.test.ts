@@ -99,7 +99,7 @@ test('a newcomer subscribes to the sample machine, and its deliveries fill a fol
   await willChoose(app, table);
   await hands.press('Save to a folder');
   await hands.button('Show in folder').waitFor(patient);
-  expect(readdirSync(table)).toContain('_delta_log');
+  await expect.poll(() => readdirSync(table), patient).toContain('_delta_log');
   await look('subscription');
   await tab('Periods');
   await look('subscription-periods');
