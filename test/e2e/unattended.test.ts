@@ -24,8 +24,8 @@ test('an operator sets quotas, sees which part is down, and gets a verified back
 
   await hands.open('Storage');
   await window.getByRole('button', { name: 'Change quotas…' }).first().click();
-  await window.getByRole('textbox', { name: 'Total quota' }).fill('2');
   expect.soft(await lookAt(running, 'operator-quotas')).toEqual([]);
+  await window.getByRole('textbox', { name: 'Total quota' }).fill('2');
   await hands.press('Save');
   await window.getByText('2 GB', { exact: true }).waitFor();
   expect((await ask(window, 'ownNetwork.proxies', { networkId })).slice(0, 2)).toMatchObject([
