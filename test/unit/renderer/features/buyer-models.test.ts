@@ -57,7 +57,10 @@ describe('a draft', () => {
     } as const;
     const file = { token: 'token001', name: 'flow.csv', path: '/flow.csv', bytes: 1 };
     expect(
-      startFromFile({ file, rows: 2005, columns: [{ ...column, id: 'Flow', fileUnit: 'm3/h', sketch: [] }] }, ',').draft,
+      startFromFile(
+        { file, rows: 2005, columns: [{ ...column, id: 'Flow', title: null, number: null, fileUnit: 'm3/h', sketch: [] }] },
+        ',',
+      ).draft,
     ).toMatchObject({
       title: 'flow',
       minRows: '1900',
