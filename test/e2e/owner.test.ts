@@ -280,7 +280,7 @@ test('the request form asks what an ambiguous unit means, and repeats the reques
   await look('check');
   await window.getByText('Check on delivery', { exact: true }).click();
   await hands.press('Publish');
-  await window.getByRole('alertdialog').or(window.getByRole('dialog')).getByText('Gas (mm³)').waitFor();
+  await window.getByRole('alertdialog').or(window.getByRole('dialog')).getByText('at most 3 mm³').waitFor();
   await window.getByRole('dialog').getByText('the readings are checked on delivery').waitFor();
   await look('publish');
 });

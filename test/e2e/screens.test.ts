@@ -154,6 +154,12 @@ describe('every screen', () => {
     expect(faults).toEqual([]);
   });
 
+  test('the form for a new authority passes axe, and nothing overflows', async () => {
+    await show(running.window, { name: 'new-profile', route: '/welcome', as: 'owner' });
+    await handsAt(running.window).press('Run an authority for your company');
+    expect(await lookAt(running, 'new-authority')).toEqual([]);
+  });
+
   test('the lock screen and its ways back in pass axe, and nothing overflows', async () => {
     const { app, window } = running;
     const passphrase = 'a passphrase for the pictures';
@@ -170,11 +176,5 @@ describe('every screen', () => {
     await answered(again, () => typePassphrase(again, passphrase));
     await window.getByRole('navigation').first().waitFor();
     expect(faults).toEqual([]);
-  });
-
-  test('the form for a new authority passes axe, and nothing overflows', async () => {
-    await show(running.window, { name: 'new-profile', route: '/welcome', as: 'owner' });
-    await handsAt(running.window).press('Run an authority for your company');
-    expect(await lookAt(running, 'new-authority')).toEqual([]);
   });
 });
