@@ -58,7 +58,10 @@ export function conditionRows(words: RequirementWordsView, translate: Translate,
   const rows = words.slots.map((slot, place): ConditionRow => {
     const own = (sides[place] ?? []).filter((side) => !shared.flat().includes(side));
     const name = slot.kind === 'time' && slot.asks === 'time' ? wording.t('row.time') : slot.asks;
-    return { place, slot, name, conditions: conditionsOf(slot, own, wording) };
+    const conditions = conditionsOf(slot, own, wording);
+    // The unit is a condition too. Without a range, no bound shows it.
+    const unit = slot.kind === 'number' && conditions.every(({ drawn }) => drawn === null) ? unitForPeople(slot.unit) : '';
+    return { place, slot, name: unit === '' ? name : `${name} (${unit})`, conditions };
   });
   const [slot] = numbers;
   if (slot === undefined || shared.length === 0) return rows;

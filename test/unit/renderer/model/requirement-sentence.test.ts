@@ -200,3 +200,8 @@ describe('the formatters', () => {
     expect(utcTime('soon', 'en')).toBe('soon');
   });
 });
+
+test('a column without a range shows its unit beside its name', async () => {
+  const slots: Slot[] = [{ asks: 'Pressure', kind: 'number', unit: 'bar', claims: [rows] }];
+  expect(conditionRows({ ...whole, slots }, await translator('en'), 'en').map(({ name }) => name)).toEqual(['Pressure (bar)']);
+});
