@@ -123,7 +123,14 @@ function OfferTable({
       secondary: true,
       cell: (offer) => (offer.dueAt === null || isOver(offer) ? '–' : <Due seconds={offer.dueAt} />),
     },
-    { id: 'price', header: t('money.price'), width: '7rem', align: 'end', secondary: true, cell: ({ price }) => <Amount wei={price} /> },
+    {
+      id: 'price',
+      header: t('money.price'),
+      width: '7rem',
+      align: 'end',
+      secondary: true,
+      cell: (offer) => <Amount wei={offer.price} at={isOver(offer) ? undefined : 'now'} stacked />,
+    },
   ];
   return (
     <DataTable
