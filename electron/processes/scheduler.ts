@@ -1,6 +1,6 @@
 /**
  * Makes the scheduled backups of one network, also while the app is locked.
- * The process keeps the keys of that network's homes. It erases the sealing key, which would open the profiles too.
+ * The process keeps the keys of that network's homes. It erases the sealing key, but the operator's home key opens a spare copy of it.
  */
 import { z } from 'zod';
 import { path } from '../../core/operations/shapes.ts';
