@@ -17,7 +17,7 @@ const sums = {
   deposits: say`Deposits`,
   owed: say`Owed to the member`,
   paid: say`Paid outside`,
-  open: say`Still open`,
+  open: say`Open`,
 };
 const allSums = Object.keys(sums) as (keyof typeof sums)[];
 const ownSums = ['bought', 'sold', 'deposits', 'owed'] as const;
@@ -58,6 +58,7 @@ function notesOf(statement: Pick<OwnStatement, 'network' | 'isOver' | 'isSettled
   const { network, isOver, isSettled, currency, entries } = statement;
   return [
     say`Network: ${network}`,
+    say`Amounts without a currency are in coins.`,
     say`A trade counts on the day on which it ended, in UTC.`,
     isSettled ? say`The member pays negative amounts.` : say`All trades were paid in the coins of the chain. Its fees are not listed.`,
     currency !== null && say`Each trade is converted at the rate of its day, and rounded once. Totals add up the rounded amounts.`,
@@ -101,20 +102,19 @@ function sumTable<Name extends keyof typeof sums>(
 }
 
 /** One row for each member. */
+/** The columns up to the note are a released CSV format, so the amounts in money follow them. */
 function memberTable(lines: readonly SettlementLineView[], currency: string | null, tell: Tell): Table {
   const inMoney = currency === null ? [] : (['owed', 'paid', 'open'] as const);
-  const figures = (of: readonly SettlementLineView[]) => [
+  const figures = (of: readonly SettlementLineView[], note: string) => [
     ...allSums.map((name) => weiTotal(of.map((line) => line[name]))),
+    note,
     ...inMoney.map((name) => moneyTotal(of.map(({ money }) => money[name]))),
   ];
-  const heads = [
-    ...allSums.map((name) => `${tell(sums[name])} (${tell(say`Coins`)})`),
-    ...inMoney.map((name) => `${tell(sums[name])} (${currency})`),
-  ];
+  const heads = [say`Member`, say`Contact`, ...Object.values(sums), say`Note`].map((head) => tell(head));
   return {
-    columns: [tell(say`Member`), tell(say`Contact`), ...heads, tell(say`Note`)],
-    rows: lines.map((line) => [line.name, line.contact, ...figures([line]), line.note]),
-    total: [tell(say`Total`), '', ...figures(lines), ''],
+    columns: [...heads, ...inMoney.map((name) => `${tell(sums[name])} (${currency})`)],
+    rows: lines.map((line) => [line.name, line.contact, ...figures([line], line.note)]),
+    total: [tell(say`Total`), '', ...figures(lines, '')],
   };
 }
 

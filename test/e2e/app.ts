@@ -109,7 +109,7 @@ export async function picture(app: ElectronApplication, name: string, page?: Pag
   const png = await inMain(async () => {
     const window =
       page === undefined
-        ? await app.evaluateHandle(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0])
+        ? await app.evaluateHandle(({ BrowserWindow }) => BrowserWindow.getAllWindows().find((each) => each.getParentWindow() === null))
         : await app.browserWindow(page);
     return window.evaluate(async (shown) => {
       // Force a repaint, because the window may still show an old frame.

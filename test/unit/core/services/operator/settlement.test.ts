@@ -125,3 +125,10 @@ it("lists a member's trades without the names of other members", async () => {
   expect(statementCsv(sheet)).toContain(`2026-03-10,Purchase," =A1",${hex('a')},#7,-1,0.335,-0.34,EUR\r\n`);
   expect(statementPage(sheet)).not.toContain('Ada');
 });
+
+it('keeps the released columns of the totals, and adds the money after them', async () => {
+  const { summary } = settlementSheet(await booksOf([price('c', 'a', COIN)], true, twoRates).statement('2026-03'), false, english);
+  expect(summary?.columns.join()).toBe(
+    'Member,Contact,Bought,Sold,Deposits,Owed to the member,Paid outside,Open,Note,Owed to the member (EUR),Paid outside (EUR),Open (EUR)',
+  );
+});
