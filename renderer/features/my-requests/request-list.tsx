@@ -29,6 +29,11 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
   const words = useRequestText();
   const { result, pager } = usePage('requirement.mine', { search: query });
   const titleOf = useRequestTitle();
+  const leadOf = ({ words: asked, state, marketClosed, terms }: RequirementView) => {
+    if (marketClosed && state !== 'closed') return t('marketClosed');
+    // An open request shows its conditions itself, and leaves no room for the column of prices.
+    return selected === null ? words(asked) : <Amount wei={terms.price} at="now" />;
+  };
   const create = (
     <LinkButton to="/requirements/new" kind={selected === null ? 'primary' : 'secondary'} icon={<Plus />}>
       {t('new')}
@@ -62,9 +67,7 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
                   id: 'words',
                   header: t('request'),
                   width: '3fr',
-                  cell: ({ words: asked, state, marketClosed }) => (
-                    <TitleCell title={titleOf(asked)}>{marketClosed && state !== 'closed' ? t('marketClosed') : words(asked)}</TitleCell>
-                  ),
+                  cell: (request) => <TitleCell title={titleOf(request.words)}>{leadOf(request)}</TitleCell>,
                 },
                 {
                   id: 'state',
