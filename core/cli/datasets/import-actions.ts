@@ -5,7 +5,7 @@ import { type InputFile, type Inputs, inputFiles } from '../../adapters/import/i
 import { inspectTable } from '../../adapters/import/inspect.ts';
 import { english } from '../../base/sentence.ts';
 import { withAnswer, withExpectedUnits } from '../../dataset/import/answers.ts';
-import { stepOf } from '../../dataset/table/rounding.ts';
+import { decimalText } from '../../dataset/table/facts.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { ImportRequest } from '../../operations/datasets.ts';
 import type { ResponseOf } from '../../operations/table.ts';
@@ -13,6 +13,7 @@ import { isPresetName } from '../../services/member/datasets/import-presets.ts';
 import type { Call } from '../../services/member/member.ts';
 import { argumentInvalid, id32, wholeNumber } from '../arguments.ts';
 import { addResult, print, printFields, tell, warn, warnIgnored } from '../output.ts';
+import { precisionWords } from '../precision-words.ts';
 import { withStored } from '../stored-answers.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -127,7 +128,7 @@ function printColumns({ rows, report: { columns } }: ResponseOf<'dataset.import'
     const details = [
       kind,
       ...(unit === '' || kind === 'time' ? [] : [unitForPeople(unit)]),
-      ...(rounded ? [`ROUNDED to steps of ${stepOf(column)}`] : []),
+      ...(rounded ? [precisionWords(decimalText(1n, column.decimals), true)] : []),
     ];
     print(`column ${position + 1} "${title}": ${details.join(', ')}`);
   }

@@ -1,21 +1,23 @@
 /** Describes the columns of an offer to its buyer. */
 import { english } from '../../base/sentence.ts';
-import { stepOf } from '../../dataset/table/rounding.ts';
+import { nameForPeople } from '../../dataset/table/exported.ts';
+import { decimalText } from '../../dataset/table/facts.ts';
 import type { StatedView } from '../../operations/offers.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import { boundInUnit } from '../../proofs/conditions/in-unit.ts';
 import type { Requirement, RequirementSlot } from '../../proofs/conditions/words.ts';
+import { precisionWords } from '../precision-words.ts';
 import { claimWords } from './trade-words.ts';
 
-/** Returns the offered columns with their steps and the bounds in their own units, then all doubts and all rounding. */
+/** Returns the offered columns with their precision and the bounds in their own units, then all doubts and all rounding. */
 export function offerLines({ slots }: Requirement, { columns: offered, notes }: StatedView): string[] {
   if (offered === null || notes === null) return [];
   const columns = offered.flatMap(({ title, unit, decimals, rounded }, index) => {
     const slot = slots[index] as RequirementSlot;
-    const steps = slot.kind === 'text' ? '' : `, in steps of ${stepOf({ decimals, unit })}`;
+    const precision = slot.kind === 'text' ? '' : `, ${precisionWords(decimalText(1n, decimals), rounded)}`;
     const converted = slot.claims.filter((claim) => boundInUnit(slot, claim, unit) !== null);
     return [
-      `${title}${steps}${rounded ? ', ROUNDED to these steps' : ''}`,
+      `${nameForPeople({ title, unit })}${precision}`,
       ...converted.map((claim) => `  ${slot.asks}: ${claimWords(slot, claim, unit)}`),
     ];
   });

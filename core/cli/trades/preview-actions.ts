@@ -7,6 +7,7 @@ import type { RequestOf, ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/member.ts';
 import { offerIdArgument } from '../arguments.ts';
 import { addResult, print } from '../output.ts';
+import { precisionWords } from '../precision-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
@@ -75,7 +76,10 @@ function readingLines({ width, columns, sample, shown }: PreviewView): string[] 
   const names = columns.map((column) => nameForPeople(column));
   const lines: string[] = [];
   for (const [position, { kind, step, runs }] of columns.entries())
-    lines.push(`${names[position]}: ${kind}${kind === 'number' ? ` in steps of ${step}` : ''}`, ...chartLines(runs ?? []));
+    lines.push(
+      `${names[position]}: ${kind}${kind === 'number' && step !== null ? ` ${precisionWords(step)}` : ''}`,
+      ...chartLines(runs ?? []),
+    );
   if (shown < width) lines.push(`The preview has room for the content of the first ${shown} columns.`);
   if (sample.length === 0) return lines;
   const table = [names.slice(0, shown), ...sample.map((row) => row.map((cell) => cell ?? ''))];

@@ -4,11 +4,6 @@ import { unitForPeople } from '../units/for-people.ts';
 import { decimalText } from './facts.ts';
 import type { Column } from './table.ts';
 
-/** Returns the smallest difference that a column can store, with its unit. */
-export function stepOf({ decimals, unit }: Pick<Column, 'decimals' | 'unit'>): string {
-  return `${decimalText(1n, decimals)} ${unitForPeople(unit.replace('{since1970}', ''))}`.trim();
-}
-
 /** Returns null if the import rounded nothing. */
 export function roundingNote({ kind, title, unit, decimals, rounded }: Omit<Column, 'zone'>): Sentence | null {
   if (!rounded) return null;
