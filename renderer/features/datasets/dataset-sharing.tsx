@@ -5,6 +5,7 @@ import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Amount, DataTable, EmptyState, LinkButton, PersonName, Query, StateBadge, usePage } from '../../ui/index.ts';
+import { rateDayOf } from '../my-offers/rate-day.ts';
 import styles from './dataset-data.module.css';
 
 export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
@@ -40,7 +41,13 @@ export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
                   cell: (offer: OfferView) => <PersonName address={offer.consumer} side="consumer" plain />,
                 },
                 { id: 'state', header: t('state'), width: '2fr', cell: (offer) => <StateBadge state={offer.chainState} /> },
-                { id: 'price', header: t('sharing.price'), width: '5rem', align: 'end', cell: (offer) => <Amount wei={offer.price} /> },
+                {
+                  id: 'price',
+                  header: t('sharing.price'),
+                  width: '7rem',
+                  align: 'end',
+                  cell: (offer) => <Amount wei={offer.price} at={rateDayOf(offer)} stacked />,
+                },
               ]}
               rows={items}
               pager={pager}

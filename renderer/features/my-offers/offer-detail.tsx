@@ -31,6 +31,7 @@ import { ConditionRows } from '../open-requests/conditions.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
 import { OfferBadge } from './offer-badge.tsx';
 import { canContinue, isDangerous, stagesOf, stepKey, turnKey } from './offer-turn.ts';
+import { rateDayOf } from './rate-day.ts';
 
 export function OfferDetail({ offerId }: { readonly offerId: string }) {
   const t = useTexts('my-offers');
@@ -178,17 +179,18 @@ function Steps({ offer }: { readonly offer: OfferView }) {
   );
 }
 
-function Money({ offer: { price, deposit, chainState, sale } }: { readonly offer: OfferView }) {
+function Money({ offer }: { readonly offer: OfferView }) {
+  const { price, deposit, chainState } = offer;
   const t = useTexts('my-offers');
   const over = isOver({ chainState });
-  const rateDay = over ? sale && chainState === 'paid' && { at: sale.atSeconds } : { at: 'now' as const };
+  const at = rateDayOf(offer);
   return (
     <Section title={t('money.title')}>
       <KeyValueList
         items={[
           {
             label: t('money.price'),
-            value: <Amount wei={price} {...rateDay} />,
+            value: <Amount wei={price} at={at} />,
             help: t(
               over
                 ? 'money.price-over'
@@ -199,7 +201,7 @@ function Money({ offer: { price, deposit, chainState, sale } }: { readonly offer
           },
           {
             label: t('money.deposit'),
-            value: <Amount wei={deposit} {...rateDay} />,
+            value: <Amount wei={deposit} at={at} />,
             help: t(over ? 'money.deposit-over' : 'money.deposit-help'),
           },
         ]}

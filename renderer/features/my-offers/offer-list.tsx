@@ -25,6 +25,7 @@ import {
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { OfferBadge } from './offer-badge.tsx';
 import { OfferDetail } from './offer-detail.tsx';
+import { rateDayOf } from './rate-day.ts';
 import { useTradeSearch } from './trade-search.ts';
 
 const filters = ['all', 'my-turn', 'running', 'ended'] as const;
@@ -129,7 +130,7 @@ function OfferTable({
       width: '7rem',
       align: 'end',
       secondary: true,
-      cell: (offer) => <Amount wei={offer.price} at={isOver(offer) ? undefined : 'now'} stacked />,
+      cell: (offer) => <Amount wei={offer.price} at={rateDayOf(offer)} stacked />,
     },
   ];
   return (

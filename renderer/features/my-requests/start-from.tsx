@@ -105,7 +105,13 @@ function PublishedRequests({ onStart }: { readonly onStart: (start: Start) => vo
                   header: t('request'),
                   cell: ({ words }) => <TitleCell title={titleOf(words)}>{sentence(words)}</TitleCell>,
                 },
-                { id: 'price', header: t('price'), width: '7rem', align: 'end', cell: ({ price }) => <Amount wei={price} /> },
+                {
+                  id: 'price',
+                  header: t('price'),
+                  width: '7rem',
+                  align: 'end',
+                  cell: ({ price }) => <Amount wei={price} at="now" stacked />,
+                },
               ]}
             />
           )}

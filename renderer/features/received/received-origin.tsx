@@ -5,6 +5,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Amount, Bytes, Copyable, ErrorPanel, KeyValueList, Notice, PersonName, Section, Stack, Text } from '../../ui/index.ts';
 import { Period } from '../catalogue/listing-facts.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
+import { rateDayOf } from '../my-offers/rate-day.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Doubts, SaidLines } from '../my-requests/offer-notes.tsx';
 import { useRequestTitle } from '../my-requests/request-words.ts';
@@ -38,9 +39,11 @@ export function ReceivedOrigin({ received }: { readonly received: ReceivedView }
   const t = useTexts('received');
   const titleOf = useRequestTitle();
   const { data: origin, error } = useCall('market.origin', { offerId: received.offerId });
+  // The offer only gives the day of the rate. If it cannot be read, the price is shown in coins alone.
+  const { data: offer } = useCall('offer.get', { offerId: received.offerId, side: 'consumer' });
   const ofTrade = origin && [
     { label: t('requestId'), value: titleOf(origin.words) },
-    { label: t('price'), value: <Amount wei={origin.price} /> },
+    { label: t('price'), value: <Amount wei={origin.price} at={offer && rateDayOf(offer)} /> },
     { label: t('period'), value: <Period period={origin.extent.period} />, ...(origin.isAsStated ? { help: t('asStated') } : {}) },
     { label: t('proved'), value: <ConditionRows words={{ ...origin.words, keywords: [] }} />, help: t('notGenuine') },
     origin.rounding.length === 0
