@@ -5,11 +5,10 @@ import type { ChangeSink, Message } from '../../../dataset/readings/machine-read
 import { MessageDecoder } from '../../../dataset/readings/messages/decoder.ts';
 import type { Batch } from '../../journal/batch.ts';
 import type { JournalWriter } from '../../journal/journal-writer.ts';
-import { failedStep } from '../machine-errors.ts';
+import { pauseAfter } from '../reconnect-pause.ts';
 import type { MachineSettings, SourceContext } from '../source-kind.ts';
 import { type Receiver, subscribe } from './connection.ts';
 
-const MINUTE_MS = 60_000;
 const BATCH_BYTES = 2 ** 20;
 
 /** Resolves only when `signal` aborts. */
@@ -29,15 +28,9 @@ export async function keepSubscribed(
     decoder.reset();
     if (signal?.aborted) return;
     report(reason);
-    pauseMs = pauseAfter(reason, performance.now() - sinceMs > MINUTE_MS ? 0 : pauseMs);
+    pauseMs = pauseAfter(reason, pauseMs, performance.now() - sinceMs);
     await delay(pauseMs, undefined, { signal }).catch(() => undefined); // only an abort, which ends the loop
   }
-}
-
-/** A refused login is repeated slowly, because brokers lock accounts. */
-export function pauseAfter(reason: unknown, lastMs: number): number {
-  const [leastMs, mostMs] = failedStep(reason) === 'password' ? [MINUTE_MS, 15 * MINUTE_MS] : [500, MINUTE_MS];
-  return Math.min(Math.max(2 * lastMs, leastMs), mostMs);
 }
 
 async function readUntilLost(machine: MachineSettings, intake: Intake, onConnected: () => void, signal?: AbortSignal) {

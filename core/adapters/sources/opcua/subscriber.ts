@@ -3,15 +3,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
-import { failedStep } from '../machine-errors.ts';
+import { pauseAfter } from '../reconnect-pause.ts';
 import type { MachineSettings, SourceContext } from '../source-kind.ts';
 import { connect } from './connection.ts';
 import { requestFailed } from './failures.ts';
 import { Follower } from './follower.ts';
 import { Marks } from './marks.ts';
-
-const PAUSE_MS = 500;
-const MINUTE_MS = 60_000;
 
 export async function start(context: SourceContext): Promise<void> {
   const { machine } = context.settings();
@@ -24,14 +21,8 @@ async function keepConnected(context: SourceContext, machine: MachineSettings, m
     const sinceMs = performance.now();
     const error = await follow(context, machine, marks).catch((cause: unknown) => (isAppError(cause) ? cause : requestFailed(cause)));
     context.report(error);
-    pauseMs = pauseAfter(error, performance.now() - sinceMs > MINUTE_MS ? 0 : pauseMs);
+    pauseMs = pauseAfter(error, pauseMs, performance.now() - sinceMs);
   }
-}
-
-/** Many servers lock an account after a few refused logins. */
-export function pauseAfter(error: unknown, lastMs: number): number {
-  const [leastMs, mostMs] = failedStep(error) === 'password' ? [MINUTE_MS, 15 * MINUTE_MS] : [PAUSE_MS, MINUTE_MS];
-  return Math.min(Math.max(2 * lastMs, leastMs), mostMs);
 }
 
 async function follow(context: SourceContext, machine: MachineSettings, marks: Marks): Promise<never> {

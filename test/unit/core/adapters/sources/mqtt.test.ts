@@ -11,9 +11,10 @@ import { brokerAddressOf } from '../../../../../core/adapters/sources/mqtt/addre
 import { explore } from '../../../../../core/adapters/sources/mqtt/explorer.ts';
 import { Freshness } from '../../../../../core/adapters/sources/mqtt/freshness.ts';
 import { requireSafeAccess } from '../../../../../core/adapters/sources/mqtt/socket.ts';
-import { keepSubscribed, pauseAfter } from '../../../../../core/adapters/sources/mqtt/subscriber.ts';
+import { keepSubscribed } from '../../../../../core/adapters/sources/mqtt/subscriber.ts';
 import { TOPICS_MAX, TopicTree } from '../../../../../core/adapters/sources/mqtt/topic-tree.ts';
 import { PACKET_BYTES_MAX, PacketCutter } from '../../../../../core/adapters/sources/mqtt/wire.ts';
+import { pauseAfter } from '../../../../../core/adapters/sources/reconnect-pause.ts';
 import type { MachineSettings, MachineTarget } from '../../../../../core/adapters/sources/source-kind.ts';
 import { machineItemView } from '../../../../../core/operations/machines.ts';
 import { type Broker, type BrokerOptions, startBroker } from '../../../../kit/broker.ts';
@@ -157,8 +158,9 @@ test('names the step that fails, and sends no login to a broker whose certificat
 
 test('pauses longer after a refused login', () => {
   const [refused, lost] = (['password', 'port'] as const).map((step) => machineFailed(step, 'What.', 'Remedy.'));
-  expect([0, 60_000, 480_000].map((lastMs) => pauseAfter(refused, lastMs))).toEqual([60_000, 120_000, 900_000]);
-  expect([0, 500, 900_000].map((lastMs) => pauseAfter(lost, lastMs))).toEqual([500, 1000, 60_000]);
+  expect([0, 60_000, 480_000].map((lastMs) => pauseAfter(refused, lastMs, 0))).toEqual([60_000, 120_000, 900_000]);
+  expect([0, 500, 900_000].map((lastMs) => pauseAfter(lost, lastMs, 0))).toEqual([500, 1000, 60_000]);
+  expect(pauseAfter(lost, 60_000, 61_000)).toBe(500);
 });
 
 test('shows topics with live values in a clean session, and says when the connection is lost', async () => {

@@ -11,8 +11,8 @@ import { type Connection, connect } from '../../../../../core/adapters/sources/o
 import { connectionLost } from '../../../../../core/adapters/sources/opcua/failures.ts';
 import { Follower } from '../../../../../core/adapters/sources/opcua/follower.ts';
 import { Marks } from '../../../../../core/adapters/sources/opcua/marks.ts';
-import { pauseAfter } from '../../../../../core/adapters/sources/opcua/subscriber.ts';
 import { describe, idOf, nodeOf, readingOf } from '../../../../../core/adapters/sources/opcua/variables.ts';
+import { pauseAfter } from '../../../../../core/adapters/sources/reconnect-pause.ts';
 import type { MachineTarget, SourceContext } from '../../../../../core/adapters/sources/source-kind.ts';
 import { randomKey } from '../../../../../core/adapters/system/keyed-file.ts';
 import { type OpcuaServer, readingServices, startOpcuaServer } from '../../../../kit/opcua-server.ts';
@@ -88,8 +88,8 @@ test('values keep their digits and their time, and only good ones count', () => 
 
 test('a refused login is tried again after a minute at the earliest', () => {
   const refused = machineFailed('password', 'No.', 'Ask.');
-  expect([0, 60_000, 800_000].map((ms) => pauseAfter(refused, ms))).toEqual([60_000, 120_000, 900_000]);
-  expect([0, 900_000].map((ms) => pauseAfter(connectionLost(), ms))).toEqual([500, 60_000]);
+  expect([0, 60_000, 800_000].map((ms) => pauseAfter(refused, ms, 0))).toEqual([60_000, 120_000, 900_000]);
+  expect([0, 900_000].map((ms) => pauseAfter(connectionLost(), ms, 0))).toEqual([500, 60_000]);
 });
 
 test('variables get their path, kind and unit, and arrays and structures get nothing', async () => {
