@@ -6,6 +6,7 @@ import { previewLevel } from '../dataset/table/preview-shape.ts';
 import { listingView } from './catalogue.ts';
 import { action, query, task } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
+import { offerContentsView } from './parts.ts';
 import { previewView } from './previews.ts';
 import { requirementWordsView } from './requests.ts';
 import { address, datasetRef, done, errorView, id32, line, nothing, offerIdText, said, seconds, wei } from './shapes.ts';
@@ -102,8 +103,14 @@ export const listingOperations = {
   /** The newest version of a listing. An unlisted one needs its link. */
   'listing.get': query(z.strictObject({ listing: listingName }), entryView.extend({ priced: pricedView })),
   'listing.preview': query(z.strictObject({ listing: listingName }), previewView.nullable()),
-  /** Suggests conditions that the dataset meets, in round numbers. `proofs` is the number of proofs that all their readings need. */
-  'listing.suggest': query(datasetRef, z.strictObject({ conditions: requirementWordsView, proofs: z.int() })),
+  /**
+   * Suggests conditions that the dataset meets, in round numbers. `proofs` is the number of proofs that all their readings need.
+   * `original.isIncluded` says that a running listing sells the file.
+   */
+  'listing.suggest': query(
+    datasetRef,
+    z.strictObject({ conditions: requirementWordsView, proofs: z.int(), original: offerContentsView.shape.original }),
+  ),
   /** Gives a dataset a price, or makes a new version of its listing. Records the dataset if needed. */
   'listing.add': task(
     datasetRef.extend({
@@ -116,6 +123,8 @@ export const listingOperations = {
       checkOnDelivery: z.boolean(),
       /** The default is what `listing.suggest` returns. */
       conditions: requirementWordsView.optional(),
+      /** False sells a copy without the original file. By default, a new listing includes the file and a new version changes nothing. */
+      original: z.boolean().optional(),
     }),
     ownListingView,
   ),

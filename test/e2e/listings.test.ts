@@ -109,6 +109,8 @@ test('an owner shares a dataset for free, and a buyer gets it after agreeing to 
   await hands.button('Open the data').click(patient);
   await running.window.getByRole('tab', { name: 'Origin & terms' }).click();
   await sees(TERMS);
+  // The owner did not tick the original file.
+  expect((await ask(running.window, 'received.list', {})).items).toMatchObject([{ fileName: '', rows: 3 }]);
 });
 
 test('a buyer filters the catalogue by quantity, price and period', async () => {

@@ -104,6 +104,22 @@ test('sells a listed dataset, and makes no offer for a wrong price, other condit
   await vi.waitFor(async () => expect((await readListing(eve, priced.link)).listing.ended).toBe(true), patience);
 }, 600_000);
 
+test('sells a copy without the original file, whose listing stays that of the imported dataset', async () => {
+  const datasetId = await imported();
+  const asked = { ...plain, datasetId, admits: 'link' as const };
+  const first = await owner.call('listing.add', { ...asked, original: false }, asCommand);
+  expect(await owner.call('dataset.get', { datasetId: first.datasetId as Hex })).toMatchObject({ hasOriginal: false });
+  expect((await owner.call('dataset.get', { datasetId })).state).not.toBe('ready');
+  expect((await owner.call('listing.suggest', { datasetId })).original).toMatchObject({ isIncluded: false });
+  expect(await codeOf(owner.call('listing.add', { ...asked, original: true }, asCommand))).toBe('LISTING_INVALID');
+
+  const second = await owner.call('listing.add', { ...asked, price: String(2n * COIN) }, asCommand);
+  expect(second).toMatchObject({ datasetId: first.datasetId, priced: { listingId: first.priced.listingId, version: 2 } });
+  expect((await owner.call('listing.mine', { datasetId }, asCommand)).items).toMatchObject([{ datasetId: first.datasetId }]);
+  await owner.call('dataset.delete', { datasetId }, asCommand);
+  expect((await readListing(eve, first.priced.link)).listing.ended).toBe(true);
+}, 600_000);
+
 test('waits for approval and for room below the limit, keeps the terms asked for, and takes an offer back after a refusal', async () => {
   const datasetId = await imported();
   const terms = await owner.call('terms.attach', { datasetId, text: 'The first terms.' });

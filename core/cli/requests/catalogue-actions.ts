@@ -5,7 +5,7 @@ import { textFile } from '../../adapters/system/text-file.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Licence, licences } from '../../base/licences.ts';
-import { verbatim } from '../../base/sentence.ts';
+import { english, verbatim } from '../../base/sentence.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { Extent } from '../../dataset/table/extent.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
@@ -16,7 +16,7 @@ import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
 import { addressArgument, argumentInvalid, formatCoins, hexArgument, id32, parseCoins } from '../arguments.ts';
 import { entryJson, priceLine, printBuyers, printPromises } from '../listings/listing-words.ts';
-import { addEntries, addResult, print, tell } from '../output.ts';
+import { addEntries, addResult, print, tell, warn } from '../output.ts';
 import { tellProgress } from '../progress.ts';
 import { previewLines } from '../trades/preview-actions.ts';
 import { command } from '../turns.ts';
@@ -60,7 +60,8 @@ export async function list(words: readonly string[], options: ListOptions): Prom
 /** Finds what an id or a link names: one of the user's listings, one of its datasets without a price, or another listing. */
 async function named(call: Call, typed: string) {
   const id = listingNameIn(typed)?.listingId ?? id32(typed, 'dataset');
-  const own = (await call('listing.mine', {})).items.find(({ datasetId, priced }) => datasetId === id || priced.listingId === id);
+  const [ofDataset] = (await call('listing.mine', { datasetId: id })).items;
+  const own = ofDataset ?? (await call('listing.mine', {})).items.find(({ priced }) => priced.listingId === id);
   if (own !== undefined) return { own };
   if (typed.includes(':')) return { other: await call('listing.get', { listing: typed }) };
   try {
@@ -119,13 +120,17 @@ interface AddOptions extends HomeOptions {
   readonly askMe?: boolean;
   readonly unlisted?: boolean;
   readonly public?: boolean;
+  readonly original: boolean;
 }
 
 export async function add(dataset: string, options: AddOptions): Promise<void> {
   const { title, keyword: keywords, price, description, preview, conditions, checkOnDelivery, askMe, unlisted } = options;
   const datasetId = id32(dataset, 'dataset');
   if (price !== undefined) return addPriced(datasetId, String(parseCoins(price, '--price')), options);
-  if ([description, preview, conditions, checkOnDelivery, askMe, unlisted, options.public].some((value) => value !== undefined))
+  if (
+    [description, preview, conditions, checkOnDelivery, askMe, unlisted, options.public].some((value) => value !== undefined) ||
+    !options.original
+  )
     throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
   const listing = await withMember(options, (call) => call('catalogue.add', { datasetId, title, keywords }));
   addResult({ ...entryJson(listing), datasetId });
@@ -143,6 +148,7 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
     const preview = options.preview ?? earlier?.priced.preview ?? 'none';
     const asked = {
       ...{ datasetId, price, checkOnDelivery: options.checkOnDelivery ?? false },
+      original: options.original ? undefined : false,
       title: options.title ?? earlier?.title,
       description: options.description ?? earlier?.priced.description,
       keywords: keyword.length > 0 ? keyword : (earlier?.keywords ?? []),
@@ -150,7 +156,9 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
       preview: preview === 'none' ? undefined : preview,
       admits: unlisted ? 'link' : askMe ? 'approved' : options.public ? 'all' : (earlier?.priced.admits ?? 'all'),
     } as const;
-    return call('listing.add', asked, { onProgress: tellProgress });
+    const added = await call('listing.add', asked, { onProgress: tellProgress });
+    await warnOfOriginal(call, datasetId);
+    return added;
   });
   addResult(listedJson(listed));
   print(listed.priced.admits === 'link' ? 'Those who have the link now see:' : 'All members now see:');
@@ -158,6 +166,16 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
   printPromises(listed.priced);
   printBuyers(listed);
   tell(`Buyers get their offers while this runs: ${command('run', home)}`);
+}
+
+async function warnOfOriginal(call: Call, datasetId: Hex): Promise<void> {
+  const { original } = await call('listing.suggest', { datasetId });
+  if (!original?.isIncluded || original.beyond.length === 0) return;
+  warn(
+    `Buyers also get the original file "${original.name}", which holds more than the table:`,
+    ...original.beyond.map((words) => `  ${english(words)}`),
+    'To prevent that, end the listing with catalogue remove, and add it again with --no-original.',
+  );
 }
 
 export async function remove(typed: string, options: HomeOptions): Promise<void> {

@@ -23,6 +23,7 @@ export function catalogueCommands(): Command[] {
     .option('--description <text>', 'what the data is')
     .addOption(new Option('--preview <level>', 'what buyers see of the readings before they pay').choices(['chart', 'rows', 'none']))
     .option('--conditions <file>', 'the conditions that you promise, as the JSON of a request (default: round numbers from the data)')
+    .option('--no-original', 'sell only the table; otherwise buyers also get the imported file')
     .option('--check-on-delivery', 'prove only the statistics before payment, and not every reading')
     .addOption(new Option('--ask-me', 'sell only to buyers whom you approve').conflicts(['unlisted', 'public']))
     .addOption(new Option('--unlisted', 'show and sell it only to those who have the link').conflicts('public'))

@@ -17,6 +17,7 @@ import { PreviewChoice } from '../previews/preview-choice.tsx';
 import { type Bound, boundsOf, readBound, type TypedBounds, typedBound, withBounds } from './bounds.ts';
 import { useClauses } from './facts.tsx';
 import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields, useProblem } from './fields.tsx';
+import { SoldData } from './sold-data.tsx';
 import { typedCoins, weiOf } from './typed.ts';
 
 interface PriceFormProps {
@@ -25,12 +26,14 @@ interface PriceFormProps {
   readonly onClose: () => void;
 }
 
-export function PriceForm({ dataset: { datasetId, name }, listed, onClose }: PriceFormProps) {
+export function PriceForm({ dataset, listed, onClose }: PriceFormProps) {
+  const { datasetId, name } = dataset;
   const t = useTexts('listings');
   const ofCatalogue = useTexts('catalogue');
   const language = useLanguage();
   const adding = useTask('listing.add');
-  const suggested = useCall('listing.suggest', { datasetId }, { enabled: listed === null });
+  const suggested = useCall('listing.suggest', { datasetId });
+  const [original, setOriginal] = useState(false);
   const [title, setTitle] = useState(listed?.title ?? name.slice(0, TITLE_LENGTH_MAX));
   const [typedPrice, setPrice] = useState(listed === null ? '' : typedCoins(listed.priced.price, language));
   const [description, setDescription] = useState(listed?.priced.description ?? '');
@@ -53,6 +56,7 @@ export function PriceForm({ dataset: { datasetId, name }, listed, onClose }: Pri
             ...{ datasetId, title, description, price, admits, checkOnDelivery, keywords: keywordsOf(keywords) },
             conditions: { ...offered, slots },
             ...(preview !== null && { preview }),
+            ...(listed === null && { original }),
           });
   return (
     <DecisionDialog
@@ -68,11 +72,10 @@ export function PriceForm({ dataset: { datasetId, name }, listed, onClose }: Pri
       </Fields>
       <TextField label={ofCatalogue('entryTitle')} value={title} onChange={setTitle} maxLength={TITLE_LENGTH_MAX} />
       <DescriptionField value={description} onChange={setDescription} />
-      {offered === undefined ? (
-        <Query result={suggested}>{() => null}</Query>
-      ) : (
-        <Promises words={offered} leftOut={leftOut} onChange={setLeftOut} typed={typed} onType={setTyped} />
-      )}
+      <Query result={suggested}>
+        {({ original: file }) => <SoldData dataset={dataset} file={file} choice={listed === null ? { original, setOriginal } : null} />}
+      </Query>
+      {offered !== undefined && <Promises words={offered} leftOut={leftOut} onChange={setLeftOut} typed={typed} onType={setTyped} />}
       <PreviewChoice datasetId={datasetId} level={preview} onChange={setPreview} />
       <Disclosure title={t('more')}>
         <Stack gap={3}>

@@ -86,7 +86,11 @@ export async function offerContents(participant: Participant, asked: RequestOf<'
   };
 }
 
-async function originalOf(participant: Participant, { source, plan, footprint }: PlannedPart): Promise<OfferContentsView['original']> {
+/** Describes the source's original file, and what it holds beyond the part. */
+export async function originalOf(
+  participant: Participant,
+  { source, plan, footprint }: PlannedPart,
+): Promise<OfferContentsView['original']> {
   const { original, columns, rows } = await (await participant.tables).document(source.datasetId);
   if (original === null) return null;
   const { beyond } = await lineageOf(participant, source.datasetId);

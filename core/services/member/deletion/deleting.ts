@@ -79,7 +79,7 @@ export async function advanceDeletion(member: Member, datasetId: Hex, { signal }
       await delay(LAG_MS, undefined, { signal });
       deletion = { ...deletion, nodes: await askNodes(participant, deletion, sent, signal) };
     }
-  }
+  } else if (!deletion.isUnlisted && (await hasListing(participant, datasetId))) await unlist(participant, deletion);
   const ageMs = clock.nowMs() - deletion.askedAtMs;
   const left = deletion.nodes.filter(({ state, retired }) => state !== 'deleted' && (state === 'kept' || !retired || ageMs < RETIRED_MS));
   const next: Deletion = { ...deletion, state: left.length === 0 ? 'deleted' : 'deleting' };
@@ -118,6 +118,11 @@ async function deleteHere({ participant, agenda, changed }: Member, deletion: De
   await documents.remove(datasetDocument(datasetId));
   changed('datasets', 'offers', 'requirements');
   return saved;
+}
+
+/** A dataset that was never recorded has a listing if its copy without the original file is for sale. */
+async function hasListing(participant: Participant, datasetId: Hex): Promise<boolean> {
+  return (await (await import('../listings/own.ts')).listingsOf(participant, datasetId)).length > 0;
 }
 
 /** Returns whether the catalogue has no entry any more. */

@@ -10,7 +10,7 @@ import { renewFirst } from '../membership/upkeep.ts';
 import { requireUpgraded } from '../trade/tools.ts';
 import { draftOfDataset, suggestFor } from './datasets.ts';
 import { depositLimit, limitDeposits } from './deposits.ts';
-import { keptListings, type ListingDraft, newestOf } from './own.ts';
+import { keptListings, type ListingDraft, listingsOf, newestOf } from './own.ts';
 import { entryViewOf, type KnownListing, readListing, readListingPreview } from './reading.ts';
 import { catalogueSearch } from './search.ts';
 
@@ -66,9 +66,9 @@ export function listingAnswers(member: Member, seller: Seller): Answers<'listing
       return {};
     },
     'listing.mine': async ({ search, datasetId, ...page }) => {
-      const found = (await keptListings(participant))
+      const found = (await (datasetId === undefined ? keptListings(participant) : listingsOf(participant, datasetId as Hex)))
         .map(newestOf)
-        .filter((listing) => !listing.ended && listing.datasetId !== null && listing.datasetId === (datasetId ?? listing.datasetId))
+        .filter((listing) => !listing.ended && listing.datasetId !== null)
         .filter((listing) => matches(search, ...listingTexts(listing), listing.description))
         .sort((left, right) => left.title.localeCompare(right.title));
       const { items, total } = pageOf(found, page);

@@ -8,19 +8,22 @@ import type { Column } from '../../../dataset/table/table.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
 import { isMet, type KnownColumn, tryColumns } from '../../../proofs/conditions/trial.ts';
+import { TITLE_LENGTH_MAX } from '../../../proofs/conditions/words.ts';
 import { meetsConditions, suggestedConditions } from '../../../sharing/listings/suggestion.ts';
 import { type Listing as Entry, wordsOfListing } from '../../../sharing/trade/catalogue.ts';
 import { LISTING_RULE } from '../../../sharing/trade/rules.ts';
+import { originalOf } from '../answers/contents.ts';
 import { proposedListing } from '../catalogue/catalogue.ts';
 import { catalogueSources } from '../catalogue/sources.ts';
 import { requireTable } from '../catalogue/terms-of-use.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
+import { makePart, planPart } from '../datasets/parts.ts';
 import type { Participant } from '../home/participant.ts';
 import type { Member } from '../member.ts';
-import type { Caller } from '../progress.ts';
+import { type Caller, watchFor } from '../progress.ts';
 import { requirementProblem } from '../trade/buying.ts';
 import { nodesKnowing } from '../trade/updates.ts';
-import { keptListings, type ListingDraft, newestOf, saltOf } from './own.ts';
+import { type KeptListing, type ListingDraft, listingsOf, newestOf, saltOf } from './own.ts';
 
 async function knownColumns(participant: Participant, datasetId: Hex): Promise<KnownColumn[]> {
   await requireTable(participant, datasetId);
@@ -33,20 +36,47 @@ async function knownColumns(participant: Participant, datasetId: Hex): Promise<K
 export async function suggestFor(participant: Participant, datasetId: Hex): Promise<ResponseOf<'listing.suggest'>> {
   const conditions = suggestedConditions(await knownColumns(participant, datasetId));
   const { rows } = await (await participant.tables).extent(datasetId);
-  return { conditions, proofs: Math.ceil(rows / SEGMENT_CELLS) * conditions.slots.filter(({ kind }) => kind !== 'text').length };
+  const proofs = Math.ceil(rows / SEGMENT_CELLS) * conditions.slots.filter(({ kind }) => kind !== 'text').length;
+  const [source, listed] = [await datasetNamed(participant, datasetId), await runningListing(participant, datasetId)];
+  const sellsFile = listed !== undefined && newestOf(listed).datasetId === datasetId;
+  return { conditions, proofs, original: await originalOf(participant, await planPart(participant, source, {}, sellsFile)) };
+}
+
+async function runningListing(participant: Participant, datasetId: Hex): Promise<KeptListing | undefined> {
+  return (await listingsOf(participant, datasetId)).find((kept) => !newestOf(kept).ended);
+}
+
+/**
+ * Returns the dataset that buyers get. A dataset's ciphertext holds its original file, so a sale without the file needs a copy.
+ * @throws AppError `LISTING_INVALID` if a running listing would have to sell another dataset
+ */
+async function soldDataset(participant: Participant, asked: RequestOf<'listing.add'>, caller: Caller): Promise<Hex> {
+  const source = await datasetNamed(participant, asked.datasetId as Hex);
+  const running = await runningListing(participant, source.datasetId);
+  const listedId = running && (newestOf(running).datasetId as Hex);
+  if (asked.original === undefined) return listedId ?? source.datasetId;
+  const planned = await planPart(participant, source, {}, asked.original);
+  if (listedId !== undefined && planned.isWhole !== (listedId === source.datasetId))
+    throw new AppError('LISTING_INVALID', {
+      what: 'The original file cannot be added to a running listing, or removed from it.',
+      consequence: 'Nothing was changed.',
+      remedy: 'End the sale, and set a price again.',
+    });
+  if (listedId !== undefined || planned.isWhole) return listedId ?? source.datasetId;
+  return (await makePart(participant, planned, { name: source.name, forOffer: true }, watchFor(caller, 'cut'))).work.datasetId;
 }
 
 /** Checks the owner's choice, and records the dataset if needed. @throws AppError `LISTING_NOT_MET`, `LISTING_NEEDS_UPDATE` */
 export async function draftOfDataset(
-  { participant, agenda }: Member,
+  { participant, agenda, changed }: Member,
   asked: RequestOf<'listing.add'>,
   caller: Caller,
 ): Promise<ListingDraft> {
-  const datasetId = asked.datasetId as Hex;
-  const columns = await knownColumns(participant, datasetId);
+  const sourceId = asked.datasetId as Hex;
+  const columns = await knownColumns(participant, sourceId);
   const conditions = asked.conditions ?? suggestedConditions(columns);
   const positions = columnsAsked(conditions, columns) as number[];
-  if (!meetsConditions(conditions, columns) || (await (await participant.tables).hasTextOfSameNumber(datasetId, conditions, positions))) {
+  if (!meetsConditions(conditions, columns) || (await (await participant.tables).hasTextOfSameNumber(sourceId, conditions, positions))) {
     const missed = tryColumns(conditions, columns, positions).find((tried) => !isMet([tried], true));
     throw new AppError('LISTING_NOT_MET', {
       what: missed
@@ -59,7 +89,7 @@ export async function draftOfDataset(
   // A buyer could not publish a request with these conditions.
   const problem = await requirementProblem(participant, conditions);
   if (problem !== null) throw problem;
-  const { pseudonymIndex, state } = await datasetNamed(participant, datasetId);
+  const { pseudonymIndex, name } = await datasetNamed(participant, sourceId);
   const { knowing, silent, outdated } = await nodesKnowing(participant, [LISTING_RULE]);
   if (knowing.length + silent.length < catalogueSources(participant, pseudonymIndex).quorum)
     throw new AppError('LISTING_NEEDS_UPDATE', {
@@ -67,15 +97,18 @@ export async function draftOfDataset(
       consequence: 'Nothing was published.',
       remedy: 'Ask the operator of the network to update the storage nodes.',
     });
-  if (state !== 'ready') await agenda.attend({ kind: 'dataset', id: datasetId }, caller);
+  const datasetId = await soldDataset(participant, asked, caller);
+  if (datasetId !== sourceId) changed('datasets');
+  if ((await datasetNamed(participant, datasetId)).state !== 'ready') await agenda.attend({ kind: 'dataset', id: datasetId }, caller);
   // An entry leaves out the columns that do not fit.
   const entry: Entry = JSON.parse(wordsOfListing(await proposedListing(participant, datasetId)));
-  const earlier = (await keptListings(participant)).find((kept) => newestOf(kept).datasetId === datasetId && !newestOf(kept).ended);
+  const earlier = await runningListing(participant, datasetId);
   const { price, admits, preview: level } = asked;
   return {
     ...{ ...entry, pseudonymIndex, datasetId, price, admits, conditions, feed: null, everyReading: !asked.checkOnDelivery },
     salt: earlier === undefined ? toHex(participant.random.bytes(32)) : saltOf(earlier),
-    title: visibleText(asked.title ?? entry.title),
+    sourceId: datasetId === sourceId ? undefined : sourceId,
+    title: visibleText(asked.title ?? name.slice(0, TITLE_LENGTH_MAX).toWellFormed()),
     description: visibleText(asked.description ?? '').trim(),
     keywords: asked.keywords.map(visibleText),
     preview: level === undefined ? null : { datasetId, level },

@@ -39,6 +39,8 @@ export interface ListingDraft extends Omit<Listing, 'listingId' | 'version' | 's
   readonly salt: Hex;
   readonly pseudonymIndex: number;
   readonly moreColumns?: number;
+  /** The dataset that the owner gave the price, if the listing sells its copy without the original file. */
+  readonly sourceId?: Hex | undefined;
   /** Without this field, a new version keeps the preview of the one before. */
   readonly preview?: { readonly datasetId: Hex; readonly level: PreviewLevel } | null | undefined;
 }
@@ -54,6 +56,8 @@ const keptSchema = z.strictObject({
   sent: z.strictObject({ version: z.int(), market: hexOfLength(20) }).nullable(),
   /** The buyers whom the owner has approved (true) or refused (false). */
   buyers: z.record(z.string(), z.boolean()),
+  /** As in {@link ListingDraft}. */
+  sourceId: hexOfLength(32).exactOptional(),
 });
 export type KeptListing = z.infer<typeof keptSchema>;
 
@@ -67,6 +71,11 @@ export const newestOf = ({ versions }: KeptListing): Listing => (versions.at(-1)
 
 export function keptListings(participant: Participant): Promise<KeptListing[]> {
   return participant.records(listingDocument('0x'), keptSchema);
+}
+
+/** Returns the listings of a dataset, and those of its copy without the original file. */
+export async function listingsOf(participant: Participant, datasetId: Hex): Promise<KeptListing[]> {
+  return (await keptListings(participant)).filter((kept) => [newestOf(kept).datasetId, kept.sourceId].includes(datasetId));
 }
 
 export function keptListing({ documents }: Participant, listingId: Hex): Promise<KeptListing | undefined> {
@@ -99,10 +108,12 @@ function change(participant: Participant, listingId: Hex, next: (kept: KeptListi
 }
 
 /** Stores a new listing or version, unless the draft says what the newest version says. @throws AppError `LISTING_INVALID` */
-export function storeDraft(participant: Participant, { salt, pseudonymIndex, preview, ...chosen }: ListingDraft): Promise<KeptListing> {
+export function storeDraft(participant: Participant, draft: ListingDraft): Promise<KeptListing> {
+  const { salt, pseudonymIndex, preview, sourceId, ...chosen } = draft;
   const listingId = listingIdOf(participant.keysOf(pseudonymIndex).account.address, salt);
   return inTurnOf(participant, async () => {
-    const kept = (await keptListing(participant, listingId)) ?? { version: 1, pseudonymIndex, versions: [], sent: null, buyers: {} };
+    const stored = (await keptListing(participant, listingId)) ?? { version: 1, pseudonymIndex, versions: [], sent: null, buyers: {} };
+    const kept = { ...stored, ...(sourceId && { sourceId }) };
     const before = kept.versions.at(-1)?.listing;
     const claim = preview
       ? await claimOf(participant, preview.datasetId, preview.level)
@@ -111,7 +122,7 @@ export function storeDraft(participant: Participant, { salt, pseudonymIndex, pre
         : (before?.preview ?? null);
     const place = { listingId, version: before?.version ?? 1, sinceSeconds: before?.sinceSeconds ?? 0, ended: false };
     const listing = checked({ moreColumns: 0, ...chosen, ...place, preview: claim }, before);
-    if (isDeepStrictEqual(listing, before)) return kept;
+    if (isDeepStrictEqual(listing, before)) return isDeepStrictEqual(kept, stored) ? kept : save(participant, kept);
     if (preview && claim) {
       const text = await ownPreview(participant, preview.datasetId, preview.level);
       await participant.documents.save(previewDocument(listingId, claim.hash), previewSchema, { version: 1, text });
@@ -244,8 +255,7 @@ export async function restoreListings(participant: Participant): Promise<void> {
 
 /** Ends the listing of a dataset, if it has one. @throws the errors of {@link sendListing} */
 export async function endListingOf(participant: Participant, datasetId: Hex): Promise<void> {
-  const found = (await keptListings(participant)).filter((kept) => newestOf(kept).datasetId === datasetId);
-  for (const kept of found) {
+  for (const kept of await listingsOf(participant, datasetId)) {
     const { listingId } = newestOf(kept);
     if (!isSent(participant, await storeEnd(participant, listingId))) await sendListing(participant, listingId);
   }
