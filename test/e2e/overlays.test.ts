@@ -211,8 +211,6 @@ describe('accessibility and layout of overlays', () => {
       await willChoose(app, networkFile);
       await press('Choose a file');
       await press('Join this network');
-      await fillProfile('Third');
-      await press('Restore');
       await lookAndLeave('secret-enter-phrase', await secretPage(app));
     }));
 
