@@ -52,6 +52,11 @@ export function localIsoTime(iso: string, language: string): string {
   return [date, clock.replace('.', decimalMark(language)), zone === 'Z' ? 'UTC' : zone].filter((part) => part !== '').join(' ');
 }
 
+/** Writes the date at the start of an ISO 8601 text as people type it in the language. `readTime` reads the result. */
+export function typedDate(iso: string, language: string): string {
+  return language === 'de' ? iso.replace(/^(\d{4})-(\d\d)-(\d\d)/, '$3.$2.$1') : iso;
+}
+
 /** Formats the UTC date of an ISO 8601 timestamp. Returns invalid input unchanged. */
 export function utcDay(iso: string, language: string): string {
   const at = Date.parse(iso);

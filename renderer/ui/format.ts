@@ -55,9 +55,7 @@ export function formatBytes(value: number, language: Language = 'en'): string {
 export function formatTime(milliseconds: number, language: Language = 'en', full = false): string {
   return new Intl.DateTimeFormat(
     localeOf[language],
-    full
-      ? { dateStyle: 'full', timeStyle: 'long' }
-      : { day: 'numeric', month: 'short', year: 'numeric', hour: '2-digit', minute: '2-digit' },
+    full ? { dateStyle: 'full', timeStyle: 'long' } : { dateStyle: 'medium', timeStyle: 'short' },
   ).format(milliseconds);
 }
 

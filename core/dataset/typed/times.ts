@@ -93,6 +93,8 @@ function daysMeant(text: string): string[] {
   const [a = '', b = '', c = ''] = text.split(/[-/., ]+/);
   const named = (month: string, day: string) => (placeIn(months, month) < 0 ? [] : [iso(c, placeIn(months, month) + 1, day)]);
   if (/^\d{4}([-/.])\d\d?\1\d\d?$/.test(text)) return [iso(a, b, c)];
+  // With dots, the day comes first if such a day exists. The import reads files in the same way.
+  if (/^\d\d?\.\d\d?\.\d{4}$/.test(text) && exists(iso(c, b, a))) return [iso(c, b, a)];
   if (/^\d\d?([-/.])\d\d?\1\d{4}$/.test(text)) return [iso(c, b, a), iso(c, a, b)];
   if (/^\d\d?\.?[- ][a-z]+[.,]?[- ]\d{4}$/i.test(text)) return named(b, a);
   if (/^[a-z]+\.? \d\d?,? \d{4}$/i.test(text)) return named(a, b);

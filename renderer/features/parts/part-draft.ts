@@ -5,6 +5,7 @@ import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
 import { readTime } from '../../../core/dataset/typed/times.ts';
 import type { Refusal } from '../../../core/dataset/typed/typed.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
+import { typedDate } from '../../model/figures.ts';
 
 /** How a column differs from its source. An empty title keeps the name, and null keeps the decimal places. */
 export interface ColumnChange {
@@ -78,12 +79,12 @@ const steps = [
 ] as const;
 
 /** Writes a period that was dragged on a chart. It is rounded to a step of at most a tenth of its length. */
-export function draggedPeriod(fromMs: number, toMs: number, zone: Zone): Pick<PartDraft, 'from' | 'before'> {
+export function draggedPeriod(fromMs: number, toMs: number, zone: Zone, language: string): Pick<PartDraft, 'from' | 'before'> {
   const [step, length] = steps.find(([each]) => each * 10 <= toMs - fromMs) ?? steps[4];
   const textOf = (ms: number) => {
     const offset = zone.offsetAt(Math.floor(ms / 1000));
     const clock = new Date(Math.round((ms + offset * 1000) / step) * step).toISOString();
-    const text = clock.slice(0, length).replace('T', ' ');
+    const text = typedDate(clock.slice(0, length).replace('T', ' '), language);
     // A time in the hour in which the clocks change needs its offset.
     return readTime(text, 'start', zone).ok ? text : `${text}${offsetText(offset)}`;
   };

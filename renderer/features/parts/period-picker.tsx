@@ -76,6 +76,7 @@ export function PeriodPicker(props: PickerProps) {
 
 /** Shows the period with half its length on each side, so the next drag can both narrow and widen it. */
 function Readings({ dataset, drawn, draft, reading, limited, hasRows, onChange }: PickerProps & { readonly drawn: ColumnView }) {
+  const language = useLanguage();
   const t = useTexts('parts');
   const zone = zoneOfDataset(dataset);
   const cut = limited ?? reading.cut;
@@ -95,7 +96,7 @@ function Readings({ dataset, drawn, draft, reading, limited, hasRows, onChange }
           {...values}
           zone={zoneName(zone)}
           period={[fromMs, toMs]}
-          onPeriod={(from, to) => onChange(draggedPeriod(from, to, zone))}
+          onPeriod={(from, to) => onChange(draggedPeriod(from, to, zone, language))}
           action={
             `${draft.from}${draft.before}` !== '' && (
               <Button size="small" onPress={() => onChange({ from: '', before: '' })}>

@@ -6,6 +6,7 @@ import { readTime } from '../../../core/dataset/typed/times.ts';
 import { dayOf, dayText, type Rate, type RateChange, type Rates, rateAt, rateFrom } from '../../../core/sharing/rates.ts';
 import { call, isProposed, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
+import { typedDate } from '../../model/figures.ts';
 import {
   Badge,
   Button,
@@ -120,7 +121,7 @@ function RateForm({ networkId, rates, onSaved }: RatesProps & { readonly onSaved
   const today = dayOf(Date.now() / 1000);
   const [typed, setTyped] = useState('');
   const [chosen, setCurrency] = useState('EUR');
-  const [typedDay, setDay] = useState(rates === null ? `${today.slice(0, 8)}01` : dayOf(Date.now() / 1000 + 86_400));
+  const [typedDay, setDay] = useState(typedDate(rates === null ? `${today.slice(0, 8)}01` : dayOf(Date.now() / 1000 + 86_400), language));
   const [saving, setSaving] = useState<Error | boolean>(false);
   const currency = rates?.currency ?? chosen;
   const number = readNumber(typed, decimalMarkOf(language));
@@ -150,7 +151,7 @@ function RateForm({ networkId, rates, onSaved }: RatesProps & { readonly onSaved
           value={typedDay}
           onChange={setDay}
           help={t('rate.fromHelp')}
-          problem={from === null ? t('rate.fromInvalid', { today }) : null}
+          problem={from === null ? t('rate.fromInvalid', { today: typedDate(today, language) }) : null}
         />
         {value !== null && from !== null && (
           <Text strong>{t('rate.meaning', { day: dayName(from, language), worth: formatMoney(value, currency, language) })}</Text>

@@ -20,7 +20,7 @@ test('reads dates in the zone of the dataset, and drops the changes of columns t
 
 test.each([
   ['2026-10-25 02:30', '', { from: { problem: 'ambiguous' } }],
-  ['1.2.2026', '2026-02-30', { from: { problem: 'ambiguous' }, before: { problem: 'nonexistent' } }],
+  ['1/2/2026', '2026-02-30', { from: { problem: 'ambiguous' }, before: { problem: 'nonexistent' } }],
   ['soon', '', { from: { problem: 'date' } }],
   ['2026-10-25', '2026-10-25', { before: { problem: 'order' } }],
 ])('gives no cut from "%s" to "%s"', (from, before, problems) => {
@@ -32,7 +32,10 @@ test.each([
   [at('24T10:10'), at('25T01:10'), '2026-10-24 12:00', '2026-10-25 02:00+01:00'],
   [at('24T10:10:00.123'), at('24T10:10:01.4'), '2026-10-24 12:10:00.123', '2026-10-24 12:10:01.400'],
 ])('rounds a dragged period to a text that it can read again (%#)', (fromMs, toMs, from, before) => {
-  expect(draggedPeriod(fromMs, toMs, berlin)).toEqual({ from, before });
+  expect(draggedPeriod(fromMs, toMs, berlin, 'en')).toEqual({ from, before });
+  const german = draggedPeriod(fromMs, toMs, berlin, 'de');
+  expect(german.from).toMatch(/^\d\d\.10\.2026/);
+  expect(readPart({ ...emptyPartDraft, ...german }, berlin, [])).toEqual(readPart({ ...emptyPartDraft, from, before }, berlin, []));
   expect(readPart({ ...emptyPartDraft, from, before }, berlin, []).problems).toEqual({});
 });
 
