@@ -159,13 +159,16 @@ function spanTexts(
 
 /** Returns a function that places a range on a scale that all of a column's ranges share. It returns null if a bound is not a number. */
 function scaleOf(sides: readonly Side[]): (low: Side | undefined, high: Side | undefined) => Condition['drawn'] {
-  const numberOf = ({ claim }: Side, text: string | null | undefined) => {
+  const isTime = ({ claim }: Side) => claim.fact === 'earliest' || claim.fact === 'latest';
+  const numberOf = (side: Side, text: string | null | undefined) => {
     if (!text) return Number.NaN;
-    return claim.fact === 'earliest' || claim.fact === 'latest' ? Date.parse(text) : Number(text);
+    return isTime(side) ? Date.parse(text) : Number(text);
   };
   const asked = (side: Side) => numberOf(side, boundOf(side.claim));
   const found = (side: Side) => numberOf(side, side.tried?.found);
   const all = sides.flatMap((side) => [asked(side), found(side)]).filter(Number.isFinite);
+  // One bound and one value would always be at the two ends. A scale that includes zero shows how close they are.
+  if (sides.length === 1 && all.length === 2 && !sides.some(isTime)) all.push(0);
   const [least, width] = [Math.min(...all), Math.max(...all) - Math.min(...all)];
   const at = (value: number) => (width === 0 && value === least ? 0.5 : MARGIN + ((value - least) / width) * (1 - 2 * MARGIN));
   return (low, high) => {

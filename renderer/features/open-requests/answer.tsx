@@ -4,7 +4,7 @@
  */
 
 import { FileUp, Lock, Scissors } from 'lucide-react';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { Redirect } from 'wouter';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
@@ -56,6 +56,7 @@ export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: st
   );
   const ranked = result.data?.items ?? [];
   const [picked, setPicked] = useState<string>();
+  const [confirmed, setConfirmed] = useState<string | null>(null);
   if (picked === undefined && ranked[0] !== undefined) setPicked(ranked[0].datasetId);
   // The picked dataset leaves the page when the user turns the page, or when its rank changes.
   const single = useCall('requirement.matches', { requestId, datasetId: picked ?? '' }, { enabled: picked !== undefined });
@@ -88,10 +89,10 @@ export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: st
           hideLabel
           value={match.datasetId}
           onChange={setPicked}
-          options={shown.map(({ datasetId, datasetName, verdict, onlyAsPart }) => ({
-            id: datasetId,
-            title: datasetName,
-            detail: t(verdict === 'meets' && onlyAsPart ? 'match.as-part' : `match.${verdict}`),
+          options={shown.map((each) => ({
+            id: each.datasetId,
+            title: each.datasetName,
+            detail: t(verdictKey(each, each.datasetId === confirmed)),
           }))}
         />
         {showsAll && <Pager {...pager} />}
@@ -102,10 +103,15 @@ export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: st
           <UntriedConditions words={asked.words} />
         </>
       ) : (
-        <Trial key={match.datasetId} {...asked} match={match} />
+        <Trial key={match.datasetId} {...asked} match={match} onConfirmed={setConfirmed} />
       )}
     </>
   );
+}
+
+function verdictKey({ verdict, onlyAsPart }: MatchView, isConfirmed: boolean): string {
+  if (verdict === 'meets' || (verdict === 'other-names' && isConfirmed)) return onlyAsPart ? 'match.as-part' : 'match.meets';
+  return `match.${verdict}`;
 }
 
 function ImportFor({ requirement }: Asked) {
@@ -117,13 +123,20 @@ function ImportFor({ requirement }: Asked) {
   );
 }
 
-function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
+interface TrialProps extends Asked {
+  readonly match: MatchView;
+  /** Gets the dataset's id while the columns that the owner confirmed meet the conditions, and otherwise null. */
+  readonly onConfirmed: (datasetId: string | null) => void;
+}
+
+function Trial({ match, onConfirmed, ...asked }: TrialProps) {
   const t = useTexts('open-requests');
   const { requestId } = asked.requirement;
   const { datasetId } = match;
   const dataset = useCall('dataset.get', { datasetId });
   const offer = useCall('offer.list', { requestId, datasetId }).data?.items.find((each) => !['none', 'unsold'].includes(each.chainState));
-  if (offer === undefined) return <Query result={dataset}>{(loaded) => <PartTrial {...asked} match={match} dataset={loaded} />}</Query>;
+  if (offer === undefined)
+    return <Query result={dataset}>{(loaded) => <PartTrial {...{ ...asked, match, onConfirmed }} dataset={loaded} />}</Query>;
   return (
     <>
       <Step kind="info" title={t('offered.title')} text={t(`my-offers:turn.${offer.chainState}`)}>
@@ -137,7 +150,7 @@ function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
 }
 
 /** Tries the part of the dataset that the request asks for, with the owner's changes. */
-function PartTrial({ match, dataset, ...asked }: Asked & { readonly match: MatchView; readonly dataset: DatasetView }) {
+function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { readonly dataset: DatasetView }) {
   const t = useTexts('open-requests');
   const inWords = useSaid();
   const { requestId } = asked.requirement;
@@ -153,6 +166,11 @@ function PartTrial({ match, dataset, ...asked }: Asked & { readonly match: Match
   const refusal = trial.error && errorViewOf(trial.error);
   const noPart = refusal?.code.startsWith('PART_') ? refusal : null;
   const whole = useCall('offer.dryRun', tried, { enabled: noPart !== null });
+  const fits = chosen !== null && trial.data?.holds === true && trial.data.slots.every(({ doubt }) => doubt === null);
+  useEffect(() => {
+    onConfirmed(fits ? dataset.datasetId : null);
+    return () => onConfirmed(null);
+  }, [fits, dataset.datasetId, onConfirmed]);
   const change = columns.length === asked.words.slots.length && (
     <Button icon={<Scissors />} onPress={() => setChanging(true)}>
       {t('part.change')}

@@ -167,6 +167,12 @@ describe('the rows of a requirement', () => {
     expect(await yours(trialOf('bar', [found('13000')], [found('7', false)]))).toEqual([['13,000'], ['7']]);
   });
 
+  test('draw a value that is close to its only bound near that bound', async () => {
+    const slots = [number('Pressure', [{ fact: 'greatest', atMost: '4' }])];
+    const [row] = await read({ ...whole, slots }, trialOf('bar', [found('3.5')]));
+    expect(row?.conditions[0]?.drawn).toEqual({ asked: [0, 0.88], yours: [expect.closeTo(0.785), expect.closeTo(0.785)] });
+  });
+
   test('draw a range without a lower bound to the edge, and nothing for a bound that is not a number', async () => {
     const slots = ['3', '…'].map((atMost) => number(atMost, [{ fact: 'greatest', atMost }]));
     expect((await read({ ...whole, slots })).map(({ conditions }) => conditions[0]?.drawn)).toEqual([
