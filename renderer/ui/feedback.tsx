@@ -110,7 +110,7 @@ export interface EmptyStateProps {
 /** The placeholder for an empty list. `action` suggests the next step. */
 export function EmptyState({ icon, title, text, action }: EmptyStateProps) {
   return (
-    <div className={styles.empty}>
+    <div className={styles.empty} data-empty-state>
       <div className={styles.emptyIcon}>{icon}</div>
       <h2 className={styles.emptyTitle}>{title}</h2>
       <p className={styles.emptyText}>{text}</p>

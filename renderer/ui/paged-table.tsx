@@ -16,7 +16,7 @@ import {
   type WheelEvent,
 } from 'react';
 import { useLanguage, useTexts } from '../app/texts.ts';
-import { localDecimal } from '../model/figures.ts';
+import { localDecimal, localIsoTime } from '../model/figures.ts';
 import { classNames } from './class-names.ts';
 import styles from './data-table.module.css';
 import { useDistinctNames } from './distinct-names.ts';
@@ -29,6 +29,8 @@ export interface PagedHeader {
   readonly detail?: string;
   /** `end` marks a column of numbers. Its cells are written with a decimal point, and shown in the language's format. */
   readonly align?: 'start' | 'end';
+  /** Marks a column of times in ISO 8601. Their dates are shown in the language's format. */
+  readonly isTime?: boolean;
 }
 export interface PagedTableProps {
   readonly label: string;
@@ -47,6 +49,8 @@ const areaMax = 8_000_000;
 /** The minimum width of a column and the maximum width of a column of text, in characters. A number is never cut. */
 const charactersMin = 6;
 const charactersMax = 40;
+/** How many characters longer than its ISO 8601 form a shown time can be. */
+const timeGrowth = 5;
 
 /** The table fills its parent. */
 export function PagedTable({ headers, ...props }: PagedTableProps) {
@@ -165,9 +169,9 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
 
 /** Computes each column's width from the length of its header and of its longest value. */
 function gridOf(headers: readonly PagedHeader[], longest: readonly number[], ofNumbers: readonly number[]) {
-  const characters = headers.map(({ label: name, detail = '', align }, column) => {
+  const characters = headers.map(({ label: name, detail = '', align, isTime }, column) => {
     // A number may gain a separator for every three digits.
-    const cell = Math.floor((longest[column] ?? 0) * (align === 'end' ? 4 / 3 : 1));
+    const cell = Math.floor((longest[column] ?? 0) * (align === 'end' ? 4 / 3 : 1)) + (isTime ? timeGrowth : 0);
     const needed = Math.max(charactersMin, name.length + detail.length + 1, cell);
     return align === 'end' ? needed : Math.min(charactersMax, needed);
   });
@@ -217,6 +221,7 @@ function PagedRow({
 
 function Value({ text, header, language }: { readonly text: string; readonly header: PagedHeader; readonly language: string }) {
   if (header.align === 'end') return localDecimal(text, language);
+  if (header.isTime) return localIsoTime(text, language);
   return text.length > charactersMax ? <span title={text}>{text}</span> : text;
 }
 

@@ -103,6 +103,8 @@ export function Count({ value }: { readonly value: number }) {
 }
 
 export interface CopyableProps {
+  /** Shows the icon also without a pointer over it, for content that looks like plain text. */
+  readonly showsIcon?: boolean;
   readonly text: string;
   /** Tells screen readers what the button copies, such as "Address". */
   readonly label?: string;
@@ -113,7 +115,7 @@ export interface CopyableProps {
 }
 
 /** Shows a shortened hash or id. A click copies the full text. */
-export function Copyable({ text, label, short = true, children }: CopyableProps) {
+export function Copyable({ text, label, short = true, showsIcon, children }: CopyableProps) {
   const t = useTexts('ui');
   const [copied, setCopied] = useState(false);
   useEffect(() => {
@@ -130,7 +132,7 @@ export function Copyable({ text, label, short = true, children }: CopyableProps)
       <AriaButton className={styles.copyable ?? ''} onPress={() => void copy()}>
         {children ?? <span className={styles.mono}>{short ? shortHex(text) : text}</span>}
         <VisuallyHidden>{t('copy', { what: label ?? t('copy.text') })}</VisuallyHidden>
-        {copied ? <Check className={styles.copied} /> : <Copy className={styles.copyIcon} />}
+        {copied ? <Check className={styles.copied} /> : <Copy className={styles.copyIcon} data-shown={showsIcon} />}
       </AriaButton>
     </Tooltip>
   );

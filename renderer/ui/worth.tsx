@@ -15,7 +15,7 @@ export type PricedAt = 'now' | number;
 /** Formats an exact decimal amount, and never rounds it. */
 export function formatMoney(amount: string, currency: string, language: Language): string {
   const format = new Intl.NumberFormat(localeOf[language], { style: 'currency', currency, maximumFractionDigits: 20 });
-  return format.format(amount as `${number}`);
+  return format.format(amount as `${number}`).replace('-', '−');
 }
 
 /** Returns a function that formats what `wei` is worth, such as "€12.50". The function returns null if no rate applies. */

@@ -57,7 +57,7 @@ describe('an operator', () => {
     const { window } = running;
     await hands.become('Operator');
     await says(window, 'Network is working');
-    await says(window, 'It keeps working if one more storage node fails.');
+    await says(window, 'It keeps working if one storage node fails.');
     await hands.press('Invite');
     await says(window, 'Other computers cannot join this network');
     expect.soft(await lookAt(running, 'operator-invite-local')).toEqual([]);
@@ -108,7 +108,7 @@ describe('an operator', () => {
     const { window } = running;
     await goTo('/validators');
     await says(window, 'Network is working');
-    await says(window, 'It keeps working if 3 more validators fail.');
+    await says(window, 'It keeps working if 3 validators fail.');
     for (const group of [1, 2, 3, 4]) {
       const members = window.getByRole('grid', { name: `Validators of Group ${group}`, exact: true });
       await members.getByText('Leader', { exact: true }).waitFor({ timeout: 60_000 });

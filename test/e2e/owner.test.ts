@@ -98,7 +98,7 @@ test('the request screen shows why a dataset does not match, and one click accep
   await see('Does your column “outlet (bar)” hold “pressure”?');
   await look('nearly');
   await hands.press('Yes, use this column');
-  await see(/^Proving every reading takes about \d+ seconds?/);
+  await see(/^The proof for all readings takes about \d+ seconds?/);
 });
 
 test('the app keeps the chosen dataset as a filter while the owner goes from the list of requests to an offer', async () => {
@@ -174,7 +174,7 @@ test('the paid offer links to its buyer, and the price can be paid out', async (
   await hands.choose(/outlet.*Paid/);
   await hands.button('See earnings').waitFor();
   await look('offer');
-  await hands.press('Name the buyer');
+  await hands.press('Rename the buyer');
   await hands.button('Rename Waterworks').waitFor();
   await look('people');
   await search('pay out', /Pay out/);

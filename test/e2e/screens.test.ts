@@ -148,7 +148,7 @@ describe('every screen', () => {
     await window.getByRole('row', { name: /Owes €/ }).waitFor();
     await show(window, { name: 'activity', route: '/activity', as: 'consumer' });
     await press('Monthly statement…');
-    await window.getByRole('dialog').getByText(/-€/).waitFor();
+    await window.getByRole('dialog').getByText(/−€/).waitFor();
     faults.push(...(await lookAt(running, 'own-statement')));
     await window.keyboard.press('Escape');
     expect(faults).toEqual([]);

@@ -116,7 +116,7 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
     });
   else if (time.example !== '') decisions.push(say`Dates such as "${time.example}" are read with the ${orders[time.order]}.`);
   if (offset !== null) return;
-  decisions.push(say`The times are local, because the file does not give a time zone.`);
+  decisions.push(say`The file does not give a time zone.`);
   questions.push({ about: say`In which time zone are the times?`, choices: [say`local`, 'UTC'], suggested: say`local`, answers: [] });
 }
 

@@ -67,7 +67,7 @@ function BeginDialog({ onBegin, onClose }: { readonly onBegin: (file: FileView |
             <Text>{t('source.download')}</Text>
             {publicFiles.map(({ name, url }) => (
               <Row key={name} wrap>
-                <Copyable text={url} label={t('source.address')}>
+                <Copyable text={url} label={t('source.address')} showsIcon>
                   {name}
                 </Copyable>
               </Row>

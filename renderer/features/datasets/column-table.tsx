@@ -174,9 +174,12 @@ const ColumnRow = memo(function ColumnRow({ place, onChange, onKind, ...named }:
           <td className={styles.end}>{mean !== null && <span>{localDecimal(mean, language)}</span>}</td>
         </>
       ) : (
-        <td colSpan={4} className={styles.end}>
-          <Range column={column} />
-        </td>
+        <>
+          <td colSpan={3} className={styles.end}>
+            <Range column={column} />
+          </td>
+          <td />
+        </>
       )}
       <td className={styles.end}>{formatCount(missing, language)}</td>
     </tr>

@@ -1,10 +1,10 @@
 /** Shows the rows of a dataset. Rows are loaded as they scroll into view. */
 import { useCallback, useMemo } from 'react';
-import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { TablePlace } from '../../../core/operations/tables.ts';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
+import { unitDetail } from '../../model/column-name.ts';
 import { PagedTable } from '../../ui/index.ts';
 import styles from './dataset-data.module.css';
 
@@ -21,7 +21,8 @@ export function DatasetData({ dataset }: { readonly dataset: DatasetView }) {
         headers={columns.map(({ name, unit, type }) => ({
           label: name,
           align: type === 'number' ? ('end' as const) : ('start' as const),
-          ...(type === 'number' && unit !== '' ? { detail: unitForPeople(unit) } : {}),
+          detail: type === 'number' ? unitDetail(name, unit) : '',
+          isTime: type === 'time',
         }))}
         totalRows={rows}
         loadPage={loadPage}

@@ -8,7 +8,7 @@ import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
-import { Button, formatCount, Notice, Row, Section, Select, Stack, shortHex, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, formatCount, Notice, Row, Section, Select, Stack, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { type ColumnChoice, choicesAfter, choicesFor, isRowTime, nameProblems, withChoices } from './column-choices.ts';
 import { ColumnTable, type OnKind } from './column-table.tsx';
@@ -98,7 +98,7 @@ export function ImportForm({ inspection, reading, known: { answers: known, prese
   const tabs = [
     { id: 'columns', label: t('columns.title'), count: recorded.length, content: table },
     { id: 'preview', label: t('preview.title'), content: <FilePreview preview={inspection.preview} /> },
-    { id: 'reading', label: t('reading.title'), count: inspection.decisions.length, content: howRead },
+    { id: 'reading', label: t('reading.title'), content: howRead },
     { id: 'preset', label: t('preset.title'), content: <KeepAsPreset keeping={keeping} onChange={setKeeping} /> },
     { id: 'privacy', label: t('privacy.tab'), content: <WhoSeesWhat /> },
   ];
@@ -158,9 +158,10 @@ function problemOf({ columns, layout }: InspectionView, choices: readonly Column
 
 function Pseudonym({ value, onChange }: { readonly value: string; readonly onChange: (index: string) => void }) {
   const t = useTexts('datasets');
+  const ofSettings = useTexts('settings');
   const pseudonyms = useCall('identity.get', {}).data?.pseudonyms ?? [];
   if (pseudonyms.length < 2) return null;
-  const options = pseudonyms.map(({ index, address }) => ({ id: String(index), label: shortHex(address) }));
+  const options = pseudonyms.map(({ index }) => ({ id: String(index), label: ofSettings('pseudonym', { number: index + 1 }) }));
   return <Select label={t('naming.pseudonym')} help={t('naming.pseudonym-help')} {...{ value, onChange, options }} />;
 }
 

@@ -120,7 +120,12 @@ export function Orders() {
         <Query result={result}>
           {({ items }) =>
             items.length === 0 ? (
-              <EmptyState icon={<ShoppingBag />} title={ofCatalogue('noMatchTitle')} text={t('orders.none')} action={toCatalogue} />
+              <EmptyState
+                icon={<ShoppingBag />}
+                title={search === '' ? t('orders.noneTitle') : ofCatalogue('noMatchTitle')}
+                text={t('orders.none')}
+                action={toCatalogue}
+              />
             ) : (
               items.map((order) => (
                 <Stack key={order.requestId} gap={2}>

@@ -52,6 +52,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
   const t = useTexts('my-offers');
   const { offerId, datasetName, consumer, chainState, dueAt, obstacle, words } = offer;
   const goOn = useTask('offer.continue');
+  const isNamed = useCall('person.names', {}).data?.some(({ address, name }) => address === consumer && name !== null);
   const myTurn = isMyTurn(offer);
   return (
     <DetailPane
@@ -110,7 +111,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
               <LinkButton to={`/datasets/${offer.datasetId}`} kind="secondary">
                 {t('open-dataset')}
               </LinkButton>
-              <LinkButton to={`/people/${consumer}`}>{t('name-buyer')}</LinkButton>
+              <LinkButton to={`/people/${consumer}`}>{t(isNamed ? 'rename-buyer' : 'name-buyer')}</LinkButton>
             </Row>
           </Stack>
         </Section>
@@ -202,7 +203,7 @@ function Money({ offer }: { readonly offer: OfferView }) {
           {
             label: t('money.deposit'),
             value: <Amount wei={deposit} at={at} />,
-            help: t(over ? 'money.deposit-over' : 'money.deposit-help'),
+            help: t(chainState === 'paid' ? 'money.deposit-back' : over ? 'money.deposit-over' : 'money.deposit-help'),
           },
         ]}
       />

@@ -81,6 +81,9 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
           <StartFrom start={start} onStart={begin} />
           {/* The preview stays in view only if the request has one column. A longer preview would cover the fields. */}
           <div className={draft.columns.length === 1 ? styles.preview : undefined}>
+            <Text size="small" tone="quiet">
+              {t('sketch')}
+            </Text>
             <ConditionRows words={reading.sketch} />
           </div>
           <TextField

@@ -73,7 +73,6 @@ export function RequestList({ selected }: { readonly selected: string | null }) 
                   id: 'state',
                   header: t('columnState'),
                   width: '7rem',
-                  secondary: true,
                   cell: ({ state }) => <StateBadge state={state} />,
                 },
                 {

@@ -85,7 +85,7 @@ function Status({ network }: { readonly network: NetworkStatusView }) {
 function Proxies({ network: { proxies, threshold } }: { readonly network: NetworkStatusView }) {
   const t = useTexts('network');
   return (
-    <Section title={t('proxies')} lead={t('proxiesLead', { threshold, count: proxies.length })}>
+    <Section title={t('proxies')} lead={t('proxiesLead', { threshold, forOffer: 2 * threshold - 1, count: proxies.length })}>
       <KeyValueList
         items={proxies.map(({ index, url, reachable }) => ({
           label: t('proxy', { index }),

@@ -3,7 +3,7 @@ import { Check, Pencil, Users, X } from 'lucide-react';
 import { useState } from 'react';
 import { useRoute } from 'wouter';
 import type { PersonView } from '../../../core/operations/history.ts';
-import { useAction } from '../../api/client.ts';
+import { useAction, useCall } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
 import {
   Badge,
@@ -69,6 +69,9 @@ function roleText(t: ReturnType<typeof useTexts>, role: string): string {
 function Person({ person }: { readonly person: PersonView }) {
   const t = useTexts('people');
   const who = usePersonName()(person.address, onlyRole(person));
+  const ofSettings = useTexts('settings');
+  const own = useCall('identity.get', {}, { enabled: person.mine }).data?.pseudonyms.find(({ address }) => address === person.address);
+  const me = own === undefined ? t('me') : ofSettings('pseudonym', { number: own.index + 1 });
   const [isNaming, setNaming] = useState(false);
   const action = person.name === null ? 'giveName' : 'changeName';
   return (
@@ -79,11 +82,11 @@ function Person({ person }: { readonly person: PersonView }) {
           <Naming person={person} onDone={() => setNaming(false)} />
         ) : (
           <div className={styles.name}>
-            <span className={person.name === null ? styles.unnamed : styles.named}>{person.mine ? (person.name ?? t('me')) : who}</span>
+            <span className={person.name === null ? styles.unnamed : styles.named}>{person.mine ? (person.name ?? me) : who}</span>
             <IconButton label={t(person.mine ? `own.${action}` : action, { who })} icon={<Pencil />} onPress={() => setNaming(true)} />
           </div>
         )}
-        <Copyable text={person.address} label={t('address')}>
+        <Copyable text={person.address} label={t('address')} showsIcon>
           <span aria-hidden="true">{t('copyAddress')}</span>
         </Copyable>
       </div>

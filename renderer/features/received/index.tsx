@@ -100,7 +100,6 @@ function ReceivedList({ selected }: { readonly selected: string | null }) {
                   id: 'state',
                   header: t('payment'),
                   width: '9rem',
-                  secondary: true,
                   cell: ({ state }: ReceivedView) => <PaymentBadge state={state} />,
                 },
               ]}

@@ -1,10 +1,10 @@
 /** The detail pane of a received file: rows, chart, checks and origin. The buyer can save the file and release the payment. */
 import { useCallback, useMemo, useState } from 'react';
-import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import type { TablePlace } from '../../../core/operations/tables.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
+import { unitDetail } from '../../model/column-name.ts';
 import { localInteger } from '../../model/figures.ts';
 import {
   Button,
@@ -131,7 +131,8 @@ function Rows({ received, place }: { readonly received: ReceivedView; readonly p
       rowNumbers
       headers={received.columns.map(({ name, unit, type }) => ({
         label: name,
-        detail: unitForPeople(unit),
+        detail: unitDetail(name, unit),
+        isTime: type === 'time',
         align: type === 'number' ? 'end' : 'start',
       }))}
       loadPage={loadPage}

@@ -158,7 +158,8 @@ function Space({ storage }: { readonly storage: ProxyStorageView }) {
   const t = useTexts('storage');
   const language = useLanguage();
   const shares = storageShares(storage).filter(({ part, bytes }) => part !== 'uploads' || bytes > 0);
-  const figures = shares.map(({ part, bytes }) => t('share', { part: t(`part.${part}`), size: formatBytes(bytes, language) }));
+  const nameOf = (part: string, bytes: number) => t(part === 'free' && bytes === storage.freeBytes ? 'part.free-on-disk' : `part.${part}`);
+  const figures = shares.map(({ part, bytes }) => t('share', { part: nameOf(part, bytes), size: formatBytes(bytes, language) }));
   return (
     <Stack gap={2}>
       <div role="img" aria-label={figures.join(', ')} className={styles.bar}>
