@@ -162,8 +162,11 @@ export const datasetOperations = {
   /** Returns the dataset that stands for this one in new trades. A dataset of version 1 is first imported again, with a new id. */
   'dataset.current': action(datasetRef, storedDataset),
   'dataset.import': task(importRequest, datasetView.extend({ report: importReport })),
-  /** Makes a copy of the dataset. In the copy, a column that had no unit gets the unit that the request asks for. */
-  'dataset.copyWithUnits': task(datasetRef.extend({ requestId: id32 }), datasetView, false),
+  /**
+   * Makes a copy of the dataset. In the copy, a column that had no unit gets the unit that the request asks for.
+   * `columns` has the owner's column for each requested one. Without it, the columns are matched by their titles.
+   */
+  'dataset.copyWithUnits': task(datasetRef.extend({ requestId: id32, columns: z.array(z.int().min(0)).optional() }), datasetView, false),
   'preset.list': query(nothing, z.array(presetView)),
   'preset.remove': action(z.strictObject({ name: z.string() }), done),
   'watch.get': query(nothing, watchedFolderView),

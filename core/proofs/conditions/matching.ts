@@ -35,9 +35,13 @@ export function matchOf(requirement: Requirement, columns: readonly KnownColumn[
 /**
  * Prepares {@link matchOf} for many tables that all have the columns `headings`, such as the daily files of one machine.
  * Titles and units are compared once. Each table then costs only the comparison of its facts with the bounds.
+ * `named` has, for each slot, the column that counts as the requested one.
  */
-export function matcherOf(requirement: Requirement, headings: readonly Column[]): (columns: readonly KnownColumn[]) => Match {
-  const named = columnsAsked(requirement, headings);
+export function matcherOf(
+  requirement: Requirement,
+  headings: readonly Column[],
+  named = columnsAsked(requirement, headings),
+): (columns: readonly KnownColumn[]) => Match {
   const encoded = encodeSlots(requirement);
   const tests = requirement.slots.flatMap((slot, index) =>
     headings.flatMap((heading, position) => {

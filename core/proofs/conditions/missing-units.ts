@@ -2,7 +2,7 @@
 import { recordedUnit } from '../../dataset/table/conversion.ts';
 import { placeOfFact } from '../../dataset/table/facts.ts';
 import { type Column, checkColumns, MalformedTable } from '../../dataset/table/table.ts';
-import { matchOf } from './matching.ts';
+import { matcherOf } from './matching.ts';
 import type { KnownColumn } from './trial.ts';
 import type { Requirement } from './words.ts';
 
@@ -11,9 +11,11 @@ import type { Requirement } from './words.ts';
  * - No unit is missing, or a column's title says another unit.
  * - The columns would not meet the requirement even with the requested units.
  * - A requested unit would break a limit of the table format, for example because the column's values would be too large in SI units.
+ *
+ * `chosen` has the owner's column for each slot. Without it, only a column with the requested title gets a unit.
  */
-export function withAskedUnits(requirement: Requirement, known: readonly KnownColumn[]): Column[] | null {
-  const match = matchOf(requirement, known);
+export function withAskedUnits(requirement: Requirement, known: readonly KnownColumn[], chosen?: readonly number[]): Column[] | null {
+  const match = matcherOf(requirement, known, chosen)(known);
   if (match.verdict !== 'no-unit') return null;
   const columns: Column[] = [];
   for (const [position, { facts, ...column }] of known.entries()) {

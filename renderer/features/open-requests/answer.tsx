@@ -34,11 +34,15 @@ import { fixedColumns, PartDialog } from '../parts/part-dialog.tsx';
 import { emptyPartDraft, readPart, zoneOfDataset } from '../parts/part-draft.ts';
 import { Conditions, UntriedConditions } from './dry-run.tsx';
 import { MakeOffer } from './make-offer.tsx';
+import { lacksOnlyUnits } from './matching.ts';
 
 interface Asked {
   readonly requirement: RequirementView;
   readonly words: RequirementWordsView;
 }
+
+/** The result for the columns that the owner chose or confirmed. Null if it adds nothing to the dataset's verdict. */
+type Confirmed = 'meets' | 'lacks-unit' | null;
 
 /** The number of datasets listed at first. The owner's next step appears below the list, and a longer list would push it off the screen. */
 const SHOWN_AT_FIRST = 3;
@@ -56,7 +60,7 @@ export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: st
   );
   const ranked = result.data?.items ?? [];
   const [picked, setPicked] = useState<string>();
-  const [confirmed, setConfirmed] = useState<string | null>(null);
+  const [confirmed, setConfirmed] = useState<Confirmed>(null);
   if (picked === undefined && ranked[0] !== undefined) setPicked(ranked[0].datasetId);
   // The picked dataset leaves the page when the user turns the page, or when its rank changes.
   const single = useCall('requirement.matches', { requestId, datasetId: picked ?? '' }, { enabled: picked !== undefined });
@@ -92,7 +96,7 @@ export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: st
           options={shown.map((each) => ({
             id: each.datasetId,
             title: each.datasetName,
-            detail: t(verdictKey(each, each.datasetId === confirmed)),
+            detail: t(verdictKey(each, each === match ? confirmed : null)),
           }))}
         />
         {showsAll && <Pager {...pager} />}
@@ -109,9 +113,10 @@ export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: st
   );
 }
 
-function verdictKey({ verdict, onlyAsPart }: MatchView, isConfirmed: boolean): string {
-  if (verdict === 'meets' || (verdict === 'other-names' && isConfirmed)) return onlyAsPart ? 'match.as-part' : 'match.meets';
-  return `match.${verdict}`;
+function verdictKey({ verdict, onlyAsPart }: MatchView, confirmed: Confirmed): string {
+  const isAboutColumns = ['meets', 'other-names', 'no-unit', 'doubt', 'fails', 'no-column'].includes(verdict);
+  const shown = (isAboutColumns && confirmed) || verdict;
+  return shown === 'meets' && onlyAsPart ? 'match.as-part' : `match.${shown}`;
 }
 
 function ImportFor({ requirement }: Asked) {
@@ -125,8 +130,7 @@ function ImportFor({ requirement }: Asked) {
 
 interface TrialProps extends Asked {
   readonly match: MatchView;
-  /** Gets the dataset's id while the columns that the owner confirmed meet the conditions, and otherwise null. */
-  readonly onConfirmed: (datasetId: string | null) => void;
+  readonly onConfirmed: (confirmed: Confirmed) => void;
 }
 
 function Trial({ match, onConfirmed, ...asked }: TrialProps) {
@@ -167,10 +171,11 @@ function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { rea
   const noPart = refusal?.code.startsWith('PART_') ? refusal : null;
   const whole = useCall('offer.dryRun', tried, { enabled: noPart !== null });
   const fits = chosen !== null && trial.data?.holds === true && trial.data.slots.every(({ doubt }) => doubt === null);
+  const lacksUnit = chosen !== null && trial.data !== undefined && lacksOnlyUnits(asked.words, trial.data);
   useEffect(() => {
-    onConfirmed(fits ? dataset.datasetId : null);
+    onConfirmed(fits ? 'meets' : lacksUnit ? 'lacks-unit' : null);
     return () => onConfirmed(null);
-  }, [fits, dataset.datasetId, onConfirmed]);
+  }, [fits, lacksUnit, onConfirmed]);
   const change = columns.length === asked.words.slots.length && (
     <Button icon={<Scissors />} onPress={() => setChanging(true)}>
       {t('part.change')}
@@ -186,7 +191,7 @@ function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { rea
           <>
             {noPart === null && !trial.isPlaceholderData && (
               <NextStep
-                {...{ ...asked, match, dataset, result, cut, change }}
+                {...{ ...asked, match, dataset, result, cut, change, lacksUnit }}
                 isChanged={draft !== emptyPartDraft}
                 onConfirm={chosen === null ? () => setChosen(match.columns) : null}
               />
@@ -231,12 +236,14 @@ interface NextStepProps extends Asked {
   readonly cut: CutChoice;
   /** Whether the owner has changed the part. The verdict of `match` is about the part that was asked. */
   readonly isChanged: boolean;
+  /** Whether the columns that the owner chose lack only their units. */
+  readonly lacksUnit: boolean;
   /** The button that changes the part. */
   readonly change: ReactNode;
   readonly onConfirm: (() => void) | null;
 }
 
-function NextStep({ match, dataset, result, cut, isChanged, change, onConfirm, ...asked }: NextStepProps) {
+function NextStep({ match, dataset, result, cut, isChanged, lacksUnit, change, onConfirm, ...asked }: NextStepProps) {
   const t = useTexts('open-requests');
   const inWords = useSaid();
   const { verdict } = match;
@@ -257,8 +264,8 @@ function NextStep({ match, dataset, result, cut, isChanged, change, onConfirm, .
       </Step>
     );
   }
-  if (verdict === 'no-unit' && result.slots.every(({ column }, slot) => column === match.columns[slot]))
-    return <AddUnits {...asked} match={match} result={result} />;
+  if (lacksUnit || (verdict === 'no-unit' && result.slots.every(({ column }, slot) => column === match.columns[slot])))
+    return <AddUnits {...asked} datasetId={match.datasetId} result={result} />;
   if (!result.holds) return <Fails {...asked} reason={doubts} change={change} />;
   if (doubts !== '' && doubts !== accepted) {
     return (
@@ -291,13 +298,14 @@ function NextStep({ match, dataset, result, cut, isChanged, change, onConfirm, .
 function AddUnits({
   requirement: { requestId },
   words,
-  match: { datasetId, columns },
+  datasetId,
   result,
-}: Asked & { readonly match: MatchView; readonly result: DryRunView }) {
+}: Asked & { readonly datasetId: string; readonly result: DryRunView }) {
   const t = useTexts('open-requests');
   const copying = useTask('dataset.copyWithUnits');
   const copyId = copying.value?.datasetId;
   if (copyId !== undefined) return <Redirect to={`/open-requirements/for/${copyId}/${requestId}`} />;
+  const columns = result.slots.flatMap(({ column }) => column ?? []);
   const questions = words.slots.flatMap((slot, index) => {
     const own = result.columns.find(({ source }) => source === columns[index]);
     return slot.kind === 'number' && slot.unit !== '' && own?.unit === ''
@@ -307,7 +315,7 @@ function AddUnits({
   return (
     <>
       <Step kind="warning" title={questions.join(' ')} text={t('unit.text')}>
-        <Button kind="primary" busy={copying.running} onPress={() => copying.start({ datasetId, requestId })}>
+        <Button kind="primary" busy={copying.running} onPress={() => copying.start({ datasetId, requestId, columns })}>
           {t('unit.yes')}
         </Button>
       </Step>

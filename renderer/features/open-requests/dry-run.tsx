@@ -74,7 +74,6 @@ function OwnColumn({
         label={t('dry-run.answers', { column: slot.asks })}
         hideLabel
         value={column === null ? null : String(column)}
-        placeholder={t('dry-run.no-column')}
         isDisabled={columns.length === 0}
         onChange={(chosen) => onChoose(Number(chosen))}
         options={columns.map(({ source, name, unit }) => ({ id: String(source), label: columnName({ title: name, unit }) }))}

@@ -1,7 +1,8 @@
 /** What the owner's screens derive from an open request. */
 
 import type { ColumnView } from '../../../core/operations/datasets.ts';
-import type { OpenRequestView, RequirementView } from '../../../core/operations/requests.ts';
+import type { DryRunView, OpenRequestView, RequirementView, RequirementWordsView } from '../../../core/operations/requests.ts';
+import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { isPast } from '../../../core/sharing/terms.ts';
 import { type AskedRange, slotRange } from '../received/asked-range.ts';
 
@@ -15,6 +16,17 @@ export function closedBecause(
   if (state !== 'open') return 'closed';
   // Only a request of version 1 has no `marketClosed`. Such a request takes no more offers either.
   return words === null || marketClosed !== false ? 'no-words' : null;
+}
+
+/** Returns whether missing units are the only reason why the tried columns do not measure what the request asks for. */
+export function lacksOnlyUnits(words: RequirementWordsView, { slots, columns }: DryRunView): boolean {
+  const unfit = words.slots.flatMap((slot, place) =>
+    slots[place]?.fits ? [] : { slot, own: columns.find(({ source }) => source === slots[place]?.column) },
+  );
+  return (
+    unfit.length > 0 &&
+    unfit.every(({ slot, own }) => slot.kind === 'number' && slot.unit !== '' && misreadUnit(slot) === null && own?.unit === '')
+  );
 }
 
 /** Returns the value range that each request asks of one column. `open` must be the list for the column's dataset. */

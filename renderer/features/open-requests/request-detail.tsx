@@ -57,7 +57,7 @@ function OpenRequest({ requirement, datasetId }: { readonly requirement: Require
       {closed === null && <MisreadRequest words={words} />}
       {closed !== null && <Notice kind="info">{t(`closed.${closed}`)}</Notice>}
       {closed !== null && words !== null && <UntriedConditions words={words} />}
-      {closed === null && words !== null && <Answer requirement={requirement} words={words} datasetId={datasetId} />}
+      {closed === null && words !== null && <Answer key={datasetId} requirement={requirement} words={words} datasetId={datasetId} />}
       <Terms requirement={requirement} />
     </>
   );

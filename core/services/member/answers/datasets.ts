@@ -61,7 +61,7 @@ export function datasetAnswers(
       const source = await tableOfDataset(participant, datasetId as Hex, { signal });
       return contentsView(await (await participant.tables).cutContents(source.datasetId, cut));
     },
-    'dataset.copyWithUnits': ({ datasetId, requestId }) => datasetCopy(member, datasetId as Hex, requestId as Hex),
+    'dataset.copyWithUnits': ({ datasetId, requestId, columns }) => datasetCopy(member, datasetId as Hex, requestId as Hex, columns),
     'dataset.publish': ({ datasetId, prove = false }, context) => datasetPublish(member, datasetId as Hex, prove, context),
     'dataset.pause': async ({ datasetId }) => {
       await member.agenda.pause(name(datasetId as Hex));
@@ -141,17 +141,19 @@ async function datasetCut(
 }
 
 /** Copies a dataset. In the copy, columns without a unit get the unit that the request asks for. */
-async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex): Promise<DatasetView> {
+async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex, chosen?: readonly number[]): Promise<DatasetView> {
   const { participant, matcher } = member;
   requireUpgraded(participant);
   const { requirement } = await requestNamed(participant, requestId);
   const source = await tableOfDataset(participant, datasetId);
   const known = await matcher.columnsOf(source);
   // If only a part can meet the conditions, the offer of that part checks them.
-  const slots = crossesPeriod(known, askedPeriod(requirement))
-    ? requirement.slots.map((slot) => ({ ...slot, claims: [] }))
-    : requirement.slots;
-  const work = await copyWithUnits(participant, source, known, { ...requirement, slots });
+  // Columns that the owner chose get their units in any case. The copy then shows which conditions they meet.
+  const slots =
+    chosen !== undefined || crossesPeriod(known, askedPeriod(requirement))
+      ? requirement.slots.map((slot) => ({ ...slot, claims: [] }))
+      : requirement.slots;
+  const work = await copyWithUnits(participant, source, known, { ...requirement, slots }, chosen);
   member.changed('datasets');
   return viewOf(member, work, 0);
 }

@@ -24,9 +24,10 @@ export async function copyWithUnits(
   source: DatasetWork,
   known: readonly KnownColumn[],
   requirement: Requirement,
+  chosen?: readonly number[],
 ): Promise<DatasetWork> {
   const { documents, folders } = participant;
-  const columns = withAskedUnits(requirement, known);
+  const columns = withAskedUnits(requirement, known, chosen);
   if (columns === null)
     throw new AppError('OFFER_NOT_MET', {
       what: 'The units of this request cannot be added to the dataset.',

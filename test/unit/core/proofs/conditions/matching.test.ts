@@ -60,3 +60,11 @@ test.each([
 ])('%s', async (_, slots, units) => {
   expect(withAskedUnits({ version: 2, slots, keywords: [] }, await sampleColumns(table))?.map(({ unit }) => unit)).toEqual(units);
 });
+
+test('gives the requested unit to a column of another title only if the owner chose it', async () => {
+  const known = await sampleColumns(table);
+  const units = (chosen?: number[]) =>
+    withAskedUnits({ version: 2, slots: [slot('Druck', 'bar', '3')], keywords: [] }, known, chosen)?.map(({ unit }) => unit);
+  expect(units([2])).toEqual(['Cel', '[degF]', 'bar', '', '']);
+  expect([units(), units([0]), units([3]), units([9])]).toEqual([undefined, undefined, undefined, undefined]);
+});
