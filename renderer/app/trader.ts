@@ -7,6 +7,7 @@ import { useLocation } from 'wouter';
 import type { ProfileView } from '../../electron/views.ts';
 import { useAction, useCall } from '../api/client.ts';
 import { toastError } from '../ui/index.ts';
+import { useNextScreen } from './next-screen.ts';
 import { screenOf } from './routes.tsx';
 import { useApp, useProfile } from './state.tsx';
 
@@ -44,13 +45,12 @@ export function useOperated(): readonly string[] {
 /** Returns the function `to`, which switches to a profile and opens the Home screen. */
 export function useSwitch(): { readonly to: (profileId: string) => void; readonly running: boolean } {
   const { activeProfile } = useApp();
-  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const { run, running } = useAction('profile.switch');
   const to = (profileId: string) => {
     // The new profile's screens appear before the switch has ended. A user who has opened one of them stays there.
-    const from = location.hash;
-    if (profileId === activeProfile) navigate('/');
-    else run({ profileId }).then(() => location.hash === from && navigate('/'), toastError);
+    if (profileId === activeProfile) openNext('/');
+    else run({ profileId }).then(() => openNext('/'), toastError);
   };
   return { to, running };
 }

@@ -5,6 +5,7 @@
 
 import type { ReactNode } from 'react';
 import { useLocation, useRoute } from 'wouter';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Page, PageHeader, Stack, Tabs } from '../../ui/index.ts';
 import { RunNetwork } from '../first-start/run-network.tsx';
@@ -21,6 +22,7 @@ export default function Advanced() {
   const t = useTexts('network');
   const { network, choice } = useOwnNetwork();
   const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const [, place] = useRoute<{ view: string; block?: string }>('/advanced/:view/:block?');
   const networkId = network?.id ?? '';
   const running = (content: ReactNode) => (
@@ -48,7 +50,7 @@ export default function Advanced() {
   const tabs = [
     ...(network === null ? [] : ofNetwork),
     { id: 'validator', label: t('newValidator'), content: <JoinedValidators /> },
-    { id: 'new', label: t('new'), content: <RunNetwork onDone={(to = '/') => navigate(to)} /> },
+    { id: 'new', label: t('new'), content: <RunNetwork onDone={(to = '/') => openNext(to)} /> },
   ];
   const selected = (tabs.find(({ id }) => id === place?.view) ?? tabs[0])?.id ?? '';
   return (

@@ -1,9 +1,9 @@
 /** The catalogue's filters by quantity, period and price, and the dialog that opens a link. */
 import { Link2 } from 'lucide-react';
 import { useState } from 'react';
-import { useLocation } from 'wouter';
 import { readTime } from '../../../core/dataset/typed/times.ts';
 import { call } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { listingRoute } from '../../app/places.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
 import { Button, Select, TextField } from '../../ui/index.ts';
@@ -61,12 +61,12 @@ export function Filters({ typed, quantities, onChange }: FiltersProps) {
 
 export function OpenLink() {
   const t = useTexts('listings');
-  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const [typed, setTyped] = useState<string | null>(null);
   const listing = typed?.trim() ?? '';
   const open = async () => {
     await call('listing.get', { listing });
-    navigate(listingRoute(listing));
+    openNext(listingRoute(listing));
   };
   return (
     <>

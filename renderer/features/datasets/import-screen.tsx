@@ -2,9 +2,9 @@
 
 import type { TFunction } from 'i18next';
 import { Sparkles } from 'lucide-react';
-import { useLocation } from 'wouter';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, DropZone, ErrorPanel, formatCount, Notice, Page, PageHeader, Query, Stack, toast } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
@@ -27,7 +27,7 @@ export function ImportScreen({
 }) {
   const t = useTexts('datasets');
   const language = useLanguage();
-  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const sample = useAction('file.sample');
   const left = batch === null ? null : afterFirst(batch);
   const done = (dataset: DatasetView) => {
@@ -37,7 +37,7 @@ export function ImportScreen({
       text: t('import.done', { name: dataset.name, count: dataset.rows, rows: formatCount(dataset.rows, language) }),
       ...(requestId === null ? {} : { action: { label: t('import.back-to-requirement'), to: `/open-requirements/${requestId}` } }),
     });
-    if (left === null) navigate(`/datasets/${dataset.datasetId}`);
+    if (left === null) openNext(`/datasets/${dataset.datasetId}`);
   };
   return (
     <Page width="full">

@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { Redirect, useLocation, useRoute } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { useCall } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { feedRoute, machineRoute, sourceRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
 import { routePart, textOfPart } from '../../model/route-part.ts';
@@ -39,11 +40,11 @@ export default function Feeds() {
   const [, params] = useRoute('/feeds/:view/:name?');
   const sources = useCall('source.list', {});
   const [view, name] = [params?.view, textOfPart(params?.name)];
-  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const [connected, setConnected] = useState<{ readonly source: string; readonly series: readonly TickedSeries[] }>();
   const toFeed = (source: string, series: readonly TickedSeries[]) => {
     setConnected({ source, series });
-    navigate(`/feeds/new/${routePart(source)}`, { replace: true });
+    openNext(`/feeds/new/${routePart(source)}`, { replace: true });
   };
   if (view === 'connect') return name === null ? <ConnectMachine source={undefined} onStored={toFeed} /> : <ChangeMachine name={name} />;
   if (view === 'sources' || view === 'new-source') return <Sources name={name} startsAdding={view === 'new-source'} />;
@@ -67,13 +68,13 @@ export default function Feeds() {
 }
 
 function ChangeMachine({ name }: { readonly name: string }) {
-  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   return (
     <Query result={useCall('source.list', {})}>
       {(all) => {
         const source = all.find((each) => each.name === name && each.machine !== null);
         if (source === undefined) return <Redirect to="/feeds/sources" replace />;
-        return <ConnectMachine key={name} source={source} onStored={() => navigate(sourceRoute(name))} />;
+        return <ConnectMachine key={name} source={source} onStored={() => openNext(sourceRoute(name))} />;
       }}
     </Query>
   );

@@ -1,9 +1,9 @@
 /** The dialog that makes an ordinary dataset from a stretch of a source's readings. */
 import { useState } from 'react';
-import { useLocation } from 'wouter';
 import { type Take, takes } from '../../../core/dataset/table/cut-choice.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { useCall, useTask } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import { Select, shortHex, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
@@ -26,7 +26,7 @@ interface Stretch {
 export function MakeDataset({ source, onClose }: { readonly source: SourceView; readonly onClose: () => void }) {
   const t = useTexts('feeds');
   const ofDatasets = useTexts('datasets');
-  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const importing = useTask('source.import');
   const pseudonyms = useCall('identity.get', {}).data?.pseudonyms ?? [];
   const [pseudonym, setPseudonym] = useState('0');
@@ -45,7 +45,7 @@ export function MakeDataset({ source, onClose }: { readonly source: SourceView; 
       ...(name.trim() !== '' && { datasetName: name.trim() }),
     });
     if (rounded.length > 0) toast({ text: t('dataset.rounded', { titles: rounded.join(', ') }), stays: true });
-    navigate(`/datasets/${datasetId}`);
+    openNext(`/datasets/${datasetId}`);
   };
   return (
     <DecisionDialog title={t('dataset')} confirmLabel={t('dataset.confirm')} onConfirm={range && (() => make(range))} onClose={onClose}>

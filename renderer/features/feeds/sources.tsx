@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { useCall } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { sourceRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -30,6 +31,7 @@ export function Sources({ name, startsAdding }: { readonly name: string | null; 
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const [search, setSearch] = useState('');
   const [isAdding, setAdding] = useState(startsAdding);
   const [withToken, setWithToken] = useState<AddedSource>();
@@ -38,7 +40,7 @@ export function Sources({ name, startsAdding }: { readonly name: string | null; 
   const close = () => navigate('/feeds/sources');
   const added = async (source: AddedSource) => {
     setWithToken(source);
-    navigate(sourceRoute(source.name));
+    openNext(sourceRoute(source.name));
     await result.refetch();
   };
   const columns: DataColumn<SourceView>[] = [

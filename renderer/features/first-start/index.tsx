@@ -12,6 +12,7 @@ import { useLocation } from 'wouter';
 import { useIsActing } from '../../api/client.ts';
 import { useInvitation } from '../../app/links.tsx';
 import { Mark } from '../../app/mark.tsx';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Notice } from '../../ui/index.ts';
@@ -36,6 +37,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   const t = useTexts('first-start');
   const app = useApp();
   const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const invitation = useInvitation();
   const [way, setWay] = useState<Way | null>(null);
   useEffect(() => {
@@ -47,7 +49,9 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   useEffect(() => onWay?.(isTaken), [onWay, isTaken]);
   const back = () => setWay(null);
   const finishAt = (to = '/') => {
-    navigate(to);
+    // At the very first start, which passes `onWay`, the window has no other screen that the user could have opened.
+    if (onWay === undefined) openNext(to);
+    else navigate(to);
     onWay?.(false);
   };
   const finish = () => finishAt();

@@ -1,12 +1,12 @@
 /** The form for writing and publishing a request. It previews the conditions and shows the cost. */
 import { useState } from 'react';
-import { useLocation } from 'wouter';
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import type { Said } from '../../../electron/language.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { SAMPLES_MAX } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import {
   Button,
@@ -136,14 +136,14 @@ const emptyWords: RequirementWordsView = { version: 2, slots: [{ asks: '', kind:
 
 function usePublication() {
   const t = useTexts('my-requests');
-  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const task = useTask('requirement.publish');
   const publish = async (request: PublishRequest): Promise<void> => {
     const { requestId, publishedInBlock } = await task.run(request);
     // While the network is offline, the app queues the request and sends it later.
     // Report success only if the request is already in a block.
     if (publishedInBlock !== null) toast({ kind: 'success', text: t('published') });
-    navigate(`/requirements/${requestId}`);
+    openNext(`/requirements/${requestId}`);
   };
   return {
     task,

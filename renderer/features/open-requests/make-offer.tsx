@@ -2,13 +2,13 @@
 
 import { ShieldCheck } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import { useLocation } from 'wouter';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OfferContentsView } from '../../../core/operations/parts.ts';
 import type { RequirementView } from '../../../core/operations/requests.ts';
 import { useCall, useTask } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { roughDuration } from '../../model/rough-duration.ts';
 import { Button, Card, Checkbox, formatBytes, Notice, Query, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
@@ -33,7 +33,7 @@ interface OfferProps {
 export function MakeOffer({ requirement: { requestId, terms }, dataset, columns, cut, acceptUnits, change }: OfferProps) {
   const t = useTexts('open-requests');
   const language = useLanguage();
-  const [path, navigate] = useLocation();
+  const openNext = useNextScreen();
   const make = useTask('offer.make');
   const [original, setOriginal] = useState(false);
   const [acceptOverlap, setAcceptOverlap] = useState(false);
@@ -44,10 +44,8 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
   const start = () =>
     make.run({ ...offered, acceptUnits, acceptOverlap, ...(preview && { preview }) }).then(
       (offer) => {
-        // Proving takes a while. If the user has left this screen in the meantime, do not navigate to the offer.
-        if (location.hash !== `#${path}`) return;
+        if (!openNext(`/grants/${offer.offerId}`)) return;
         toast({ kind: 'success', text: t(offer.chainState === 'open' ? 'make.done' : 'make.begun') });
-        navigate(`/grants/${offer.offerId}`);
       },
       () => undefined, // TaskProgress shows the error
     );

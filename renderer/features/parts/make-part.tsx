@@ -1,11 +1,11 @@
 /** The button with which an owner makes a part of a dataset, and keeps it as a dataset of its own. */
 import { Scissors } from 'lucide-react';
 import { useState } from 'react';
-import { useLocation } from 'wouter';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../../core/sharing/dataset-record.ts';
 import { useTask } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, TaskProgress, TextField, toast } from '../../ui/index.ts';
 import { fixedColumns, PartDialog } from './part-dialog.tsx';
@@ -26,7 +26,7 @@ export function MakePart({ dataset }: { readonly dataset: DatasetView }) {
 
 function NewPart({ dataset, onClose }: { readonly dataset: DatasetView; readonly onClose: () => void }) {
   const t = useTexts('parts');
-  const [path, navigate] = useLocation();
+  const openNext = useNextScreen();
   const [name, setName] = useState('');
   const cutting = useTask('dataset.cut');
   const fixed = fixedColumns(dataset);
@@ -35,7 +35,7 @@ function NewPart({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       (part) => {
         toast({ kind: 'success', text: t(part.isNew ? 'make.done' : 'make.exists', { name: part.name }) });
         onClose();
-        if (location.hash === `#${path}`) navigate(`/datasets/${part.datasetId}`);
+        openNext(`/datasets/${part.datasetId}`);
       },
       () => undefined, // TaskProgress shows the error
     );

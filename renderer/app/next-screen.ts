@@ -1,0 +1,19 @@
+/** Opens the screen that follows a task, without pulling back a user who has gone elsewhere meanwhile. */
+import { useCallback } from 'react';
+import { useLocation } from 'wouter';
+
+/**
+ * Returns a function that navigates only if the window still has the route of this render. It returns whether it navigated.
+ * The route decides, because the result of a task may unmount the component that started it.
+ */
+export function useNextScreen(): (to: string, options?: { readonly replace: boolean }) => boolean {
+  const [path, navigate] = useLocation();
+  return useCallback(
+    (to, options) => {
+      const hasStayed = location.hash.replace(/^#?\/?/, '/') === path;
+      if (hasStayed) navigate(to, options);
+      return hasStayed;
+    },
+    [path, navigate],
+  );
+}
