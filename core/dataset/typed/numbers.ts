@@ -56,3 +56,10 @@ export function readWhole(typed: string, least = 0, most = Number.MAX_SAFE_INTEG
   const problem = meanings.length > 1 ? 'ambiguous' : number.ok ? 'decimals' : number.problem;
   return refusal(problem, meanings.filter(isAllowed));
 }
+
+/** Reads a count of at least 1. It may have the thousands separator of the person's language, as the app writes it. */
+export function readCount(typed: string, mark: DecimalMark, most?: number): Typed<number> {
+  const text = tidied(typed);
+  const isGrouped = !text.includes(mark) && /^[1-9]\d{0,2}(?:[.,]\d{3})+$/.test(text);
+  return readWhole(isGrouped ? text.replace(/[.,]/g, '') : text, 1, most);
+}

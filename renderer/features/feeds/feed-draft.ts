@@ -1,6 +1,6 @@
 /** The form of a new feed, and how it becomes a choice for `feed.plan` and `feed.add`. */
 import type { Take } from '../../../core/dataset/table/cut-choice.ts';
-import { readNumber, readWhole } from '../../../core/dataset/typed/numbers.ts';
+import { readCount, readNumber } from '../../../core/dataset/typed/numbers.ts';
 import type { FeedChoice } from '../../../core/operations/feeds.ts';
 import type { Admitted } from '../../../core/operations/listings.ts';
 import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
@@ -58,7 +58,7 @@ export function columnChoiceOf(column: ColumnDraft): FeedChoice['columns'][numbe
 export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoice, 'pseudonymIndex'> | null {
   const { source, columns, periodSeconds, everyMs, take, fromMs, admits, checkOnDelivery, chart } = draft;
   const name = draft.name.trim();
-  const minRows = readWhole(draft.minRows, 1);
+  const minRows = readCount(draft.minRows, decimalMarkOf(language));
   if (name === '' || columns.length === 0 || (!minRows.ok && minRows.problem !== 'empty')) return null;
   const between: FeedChoice['between'] = [];
   for (const column of columns.filter(({ low, high }) => `${low}${high}`.trim() !== '')) {

@@ -1,6 +1,6 @@
 /** The bounds that an owner can type for a column of a listing's conditions, and how they become claims. */
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
-import { readNumber, readWhole } from '../../../core/dataset/typed/numbers.ts';
+import { readCount, readNumber } from '../../../core/dataset/typed/numbers.ts';
 import { boundOf, type Claim, type RequirementSlot } from '../../../core/proofs/conditions/words.ts';
 
 /** Each is named after its fact. Only `greatest` is an upper bound. */
@@ -19,7 +19,7 @@ export function typedBound(slot: RequirementSlot, bound: Bound, mark: DecimalMar
 }
 
 export const readBound = (bound: Bound, typed: string, mark: DecimalMark) =>
-  bound === 'values' ? readWhole(typed, 1) : readNumber(typed, mark);
+  bound === 'values' ? readCount(typed, mark) : readNumber(typed, mark);
 
 /** An empty bound promises nothing, and all other claims stay as they are. Returns null if a bound is unclear. */
 export function withBounds(slot: RequirementSlot, typed: TypedBounds, mark: DecimalMark): RequirementSlot | null {

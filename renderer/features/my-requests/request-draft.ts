@@ -3,7 +3,7 @@
  * This file does not check whether the conditions can be met at all. The call `requirement.check` does that.
  */
 import { compareDecimals, type DecimalMark, parseDecimal } from '../../../core/dataset/decimal.ts';
-import { readCoins, readNumber, readWhole } from '../../../core/dataset/typed/numbers.ts';
+import { readCoins, readCount, readNumber, readWhole } from '../../../core/dataset/typed/numbers.ts';
 import { readTime } from '../../../core/dataset/typed/times.ts';
 import type { Typed } from '../../../core/dataset/typed/typed.ts';
 import { titleLengthMax, unitLengthMax } from '../../../core/operations/datasets.ts';
@@ -181,7 +181,7 @@ export function readDraft(draft: RequestDraft, mark: DecimalMark): DraftReading 
 }
 
 function readWords(draft: RequestDraft, mark: DecimalMark, note: Note): RequirementWordsView {
-  const minRows = noted(readWhole(draft.minRows, 1, ROWS_MAX), 'minRows', 'whole', note);
+  const minRows = noted(readCount(draft.minRows, mark, ROWS_MAX), 'minRows', 'whole', note);
   const rows: Claim[] = minRows === null || minRows === 1 ? [] : [{ fact: 'values', atLeast: String(minRows) }];
   const known = new Set<string>();
   const slots = draft.columns.map((column, index): Slot => {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { english } from '../../../../core/base/sentence.ts';
 import { zoneNote, zoneQuestions } from '../../../../core/dataset/import/time/doubtful-zone.ts';
 import { Zone } from '../../../../core/dataset/import/time/zones.ts';
-import { readCoins, readNumber, readWhole } from '../../../../core/dataset/typed/numbers.ts';
+import { readCoins, readCount, readNumber, readWhole } from '../../../../core/dataset/typed/numbers.ts';
 import { readStart, readTime } from '../../../../core/dataset/typed/times.ts';
 import { readZone } from '../../../../core/dataset/typed/zones.ts';
 
@@ -48,6 +48,13 @@ describe('numbers', () => {
     expect(readCoins('0.0000000000000000001')).toEqual(refused('decimals'));
     expect(readCoins('-1')).toEqual(refused('range'));
     expect(readCoins('1,000')).toEqual(refused('ambiguous', ['1000', '1']));
+  });
+
+  test("reads a count with the language's thousands separator, but not with its decimal separator", () => {
+    expect([readCount('1.500', ','), readCount('1,500', '.')]).toEqual(Array(2).fill({ ok: true, value: 1500 }));
+    expect(readCount('1,500', ',')).toEqual(refused('ambiguous', ['1500']));
+    expect(readCount('1.50', ',').ok).toBe(false);
+    expect(readCount('2.000.000', ',', 1_000_000)).toEqual(refused('range'));
   });
 
   test('reads whole numbers within their range', () => {
