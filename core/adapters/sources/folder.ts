@@ -92,7 +92,7 @@ class FollowedFolder {
     } catch (error) {
       if (isAppError(error) && /^(JOURNAL|DISK)_/.test(error.code)) throw error;
       // A logger's new file has no rows at first.
-      const shown = isAppError(error, 'DATASET_EMPTY') ? null : notRead(name, error);
+      const shown = isAppError(error, 'DATASET_EMPTY') ? null : notRead(name, error, this.#context.settings().preset);
       this.#refused.set(name, { version, error: shown, untilMs: performance.now() + 600_000 });
     }
   }
@@ -114,12 +114,15 @@ async function dataFilesIn(folder: string): Promise<Map<string, string>> {
   return new Map(files.sort((a, b) => a.changedMs - b.changedMs).map(({ name, size, changedMs }) => [name, `${size} ${changedMs}`]));
 }
 
-function notRead(name: string, error: unknown): unknown {
+function notRead(name: string, error: unknown, preset: string | undefined): unknown {
   if (!isAppError(error)) return error;
   const { what, remedy } = error.sentences;
   return new AppError(error.code, {
     what: say`The file ${name} was not read. ${what}`,
     consequence: 'Its new readings are not in the journal yet. The other files are still read.',
-    remedy,
+    remedy:
+      preset !== undefined && error.code === 'DATASET_NO_COLUMN'
+        ? say`The preset "${preset}" is for files with other columns. To read this file, add the folder as a new source without that preset.`
+        : remedy,
   });
 }

@@ -12,6 +12,8 @@ import { isLoopback } from './telegraf.ts';
 
 export type AddedSource = NonNullable<ResponseOf<'source.add'>>;
 const kinds = ['machine', 'influx', 'folder'] as const;
+/** Each file takes the preset for its columns, if there is one. No preset has a blank name. */
+const ANY_PRESET = ' ';
 
 export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: AddedSource) => void; readonly onClose: () => void }) {
   const t = useTexts('feeds');
@@ -21,7 +23,7 @@ export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: Add
   const [name, setName] = useState('');
   const [kind, setKind] = useState<(typeof kinds)[number]>('machine');
   const [typedAddress, setAddress] = useState('127.0.0.1:8086');
-  const [preset, setPreset] = useState<string | null>(null);
+  const [preset, setPreset] = useState(ANY_PRESET);
   const [certificate, setCertificate] = useState<FileView>();
   const [key, setKey] = useState<FileView>();
   const address = typedAddress.trim().replace(/^\w+:\/\//, '');
@@ -29,7 +31,7 @@ export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: Add
   const tls = needsTls && certificate && key && { certificate: certificate.token, key: key.token };
   const add = async () => {
     const where =
-      kind === 'folder' ? { url: null, ...(preset !== null && { preset }) } : { url: `influx://${address}`, ...(tls && { tls }) };
+      kind === 'folder' ? { url: null, ...(preset !== ANY_PRESET && { preset }) } : { url: `influx://${address}`, ...(tls && { tls }) };
     const added = await adding.run({ name, ...where });
     if (added !== null) onAdded(added);
   };
@@ -71,7 +73,13 @@ export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: Add
         (presets.length === 0 ? (
           <Text tone="quiet">{t('preset.help')}</Text>
         ) : (
-          <Select label={t('preset')} value={preset} onChange={setPreset} options={presets.map(({ name: id }) => ({ id, label: id }))} />
+          <Select
+            label={t('preset')}
+            value={preset}
+            onChange={setPreset}
+            options={[{ id: ANY_PRESET, label: t('preset.any') }, ...presets.map(({ name: id }) => ({ id, label: id }))]}
+            help={t('preset.help')}
+          />
         ))}
     </DecisionDialog>
   );

@@ -1,11 +1,11 @@
 /** The page that starts a feed. Before the start, it shows which past periods would have sold, and what becomes public. */
 import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
-import { useLocation } from 'wouter';
 import { takes } from '../../../core/dataset/table/cut-choice.ts';
-import { readWhole } from '../../../core/dataset/typed/numbers.ts';
-import type { FeedPlanView } from '../../../core/operations/feeds.ts';
+import { readCount } from '../../../core/dataset/typed/numbers.ts';
+import { type FeedPlanView, feedDeposits } from '../../../core/operations/feeds.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { feedRoute } from '../../app/places.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
@@ -16,6 +16,7 @@ import {
   Checkbox,
   ErrorPanel,
   KeyValueList,
+  LinkButton,
   Notice,
   Page,
   PageHeader,
@@ -27,6 +28,7 @@ import {
   TaskProgress,
   Text,
   TextField,
+  usePriceText,
   useSettled,
 } from '../../ui/index.ts';
 import { Lines, useFacts } from '../listings/facts.tsx';
@@ -34,6 +36,7 @@ import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields, useProbl
 import { PeriodStrip } from '../listings/period-strip.tsx';
 import { localZone, weiOf } from '../listings/typed.ts';
 import type { TickedSeries } from '../machines/connect-machine.tsx';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 import { emptyFeed, type FeedDraft, keepDaysOf, plannedChoice, withRanges } from './feed-draft.ts';
 import { shownPeriod } from './periods.ts';
 import { draftOf, SERIES_REFRESH_MS, SeriesPicker } from './series-picker.tsx';
@@ -70,7 +73,15 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
   const awaited = useAwaited(draft, ticked.length > 0 && ticked.length <= TICKED_MAX && source === first);
   return (
     <Page width="narrow">
-      <PageHeader title={t('new')} back={{ to: '/feeds', label: t('title') }} />
+      <PageHeader
+        title={t('new')}
+        back={{ to: '/feeds', label: t('title') }}
+        actions={
+          <LinkButton to="/feeds/new-source" kind="secondary">
+            {t('source.add')}
+          </LinkButton>
+        }
+      />
       <Stack gap={8}>
         <Fields>
           <TextField label={t('name')} value={name} onChange={(typed) => change({ name: typed })} maxLength={80} help={t('name.help')} />
@@ -155,7 +166,7 @@ function Rhythm({ draft, change }: Editing) {
           value={minRows}
           onChange={(typed) => change({ minRows: typed })}
           placeholder="1"
-          problem={problemOf(readWhole(minRows, 1), 'whole')}
+          problem={problemOf(readCount(minRows, decimalMarkOf(language)), 'whole')}
         />
         <Select
           label={t('keepDays')}
@@ -192,7 +203,7 @@ function Sale({ draft, change }: Editing) {
 function Start({ draft, change }: Editing) {
   const t = useTexts('feeds');
   const language = useLanguage();
-  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const queries = useQueryClient();
   const adding = useTask('feed.add');
   const choice = plannedChoice(draft, language);
@@ -213,18 +224,21 @@ function Start({ draft, change }: Editing) {
         : terms?.trim() === ''
           ? 'plan.noTerms'
           : null;
+  const deposits = usePriceText()(String(feedDeposits(BigInt(weiOf(draft.price, language) ?? 0))));
   const ranged = withRanges(columns, plan.data?.suggested ?? [], language);
   const { value: added } = adding;
   useEffect(() => {
-    if (added !== undefined) void queries.invalidateQueries({ queryKey: ['feed.list'] }).then(() => navigate(feedRoute(added.name)));
-  }, [added, queries, navigate]);
+    if (added !== undefined) void queries.invalidateQueries({ queryKey: ['feed.list'] }).then(() => openNext(feedRoute(added.name)));
+  }, [added, queries, openNext]);
   return (
     <Card title={t('plan')}>
       <Stack gap={4}>
         {choice !== null && <ErrorPanel error={plan.error} compact />}
-        {choice !== null && plan.error === null && (plan.data ? <Plan plan={plan.data} /> : <Skeleton lines={4} />)}
+        {choice !== null &&
+          plan.error === null &&
+          (plan.data ? <Plan plan={plan.data} wantsChart={draft.chart} /> : <Skeleton lines={4} />)}
         <TaskProgress task={adding} />
-        {plan.error === null && <Text tone="quiet">{t(missing ?? 'plan.consequence')}</Text>}
+        {plan.error === null && <Text tone="quiet">{t(missing ?? 'plan.consequence', { deposits })}</Text>}
         <Row justify="end" wrap>
           {ranged.some((column, place) => column !== columns[place]) && (
             <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
@@ -243,7 +257,8 @@ function Start({ draft, change }: Editing) {
   );
 }
 
-function Plan({ plan: { periods, conditions, proofs, proofSeconds, becomesPublic } }: { readonly plan: FeedPlanView }) {
+function Plan({ plan, wantsChart }: { readonly plan: FeedPlanView; readonly wantsChart: boolean }) {
+  const { periods, conditions, proofs, proofSeconds, becomesPublic } = plan;
   const t = useTexts('feeds');
   const language = useLanguage();
   const inWords = useSaid();
@@ -259,6 +274,7 @@ function Plan({ plan: { periods, conditions, proofs, proofSeconds, becomesPublic
           { label: t('plan.public'), value: <Lines lines={becomesPublic.map(inWords)} /> },
         ]}
       />
+      {wantsChart && periods.every(({ state }) => state !== 'waiting') && <Text tone="warning">{t('plan.noChart')}</Text>}
     </>
   );
 }

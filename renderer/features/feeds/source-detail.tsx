@@ -54,6 +54,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
   const [, navigate] = useLocation();
   const { name, kind, state, series, machine } = source;
   const needsRepair = machine !== null && source.obstacle !== null && state !== 'full';
+  const isWaiting = series === 0 && state === 'waiting' && (kind !== 'folder' || source.obstacle === null);
   const steps = {
     renew: () => call('source.renewToken', { name }).then(onToken),
     remove: () => call('source.remove', { name }).then(onClose),
@@ -86,7 +87,7 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
       <Stack gap={5}>
         <SourceProblems source={source} />
         {kind === 'influx' && (token !== null || series === 0) && <Configuration source={source} token={token} />}
-        {series === 0 && state === 'waiting' && <Notice>{t(`source.waiting.${kind}`)}</Notice>}
+        {isWaiting && <Notice>{t(`source.waiting.${kind}`)}</Notice>}
         <Facts source={source} />
         {series > 0 && <Series name={name} />}
       </Stack>

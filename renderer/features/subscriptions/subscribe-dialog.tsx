@@ -1,10 +1,10 @@
 /** The dialogs that start a subscription and that change its budget or its end. */
 import { useState } from 'react';
-import { useLocation } from 'wouter';
 import type { CadenceView } from '../../../core/operations/listings.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
@@ -45,7 +45,7 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
   const ofListings = useTexts('listings');
   const language = useLanguage();
   const priceText = useAmountText();
-  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
   const [nameOf, priceOf, facts] = [usePersonName(), usePriceText(), useFacts()];
   const adding = useTask('subscription.add');
   const balance = useCall('identity.get', {}).data?.pseudonyms[0]?.balance ?? null;
@@ -66,7 +66,7 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
   const covered = isFree ? periods : Math.min(periods, Number(BigInt(budget ?? 0) / BigInt(price)));
   const subscribe = async (end: number, most: string) => {
     const added = await adding.run({ ...acceptedOf(entry), fromMs, untilMs: end, ...(!isFree && { budget: most }) });
-    if (added !== null) navigate(`/subscriptions/${added.subscriptionId}`);
+    if (added !== null) openNext(`/subscriptions/${added.subscriptionId}`);
   };
   const onConfirm = isAgreed && untilMs !== null && budget !== null && covered > 0 ? () => subscribe(untilMs, budget) : null;
   const paying = { budget: priceText(budget ?? '0'), owner: nameOf(entry.owner, 'owner') };
@@ -103,6 +103,7 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
       </Fields>
       <div>
         <Text strong>{t(isFree ? 'subscribe.free' : 'subscribe.pay', paying)}</Text>
+        {typedBudget === undefined && covered > 1 && covered < periods && <Text>{t('budget.half')}</Text>}
         {!isFree && <Text>{t('subscribe.consequence')}</Text>}
       </div>
       {admits === 'approved' && <Notice>{ofListings('needsApproval')}</Notice>}
