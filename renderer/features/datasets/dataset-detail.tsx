@@ -84,7 +84,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
               {t('action.pause')}
             </Button>
           ) : null}
-          <DatasetMenu dataset={dataset} />
+          <DatasetMenu dataset={dataset} onPrice={() => setTab('terms')} />
         </>
       }
     >
