@@ -4,7 +4,7 @@ import type { PreviewView } from '../../../core/operations/previews.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDecimal } from '../../model/figures.ts';
-import { Chart, Count, KeyValueList, Select, Stack, Text, Time } from '../../ui/index.ts';
+import { Chart, Count, formatCount, KeyValueList, Select, Stack, Text, Time } from '../../ui/index.ts';
 import styles from '../datasets/file-preview.module.css';
 import { WideTable } from '../datasets/wide-table.tsx';
 import { usePrecisionText } from './precision.ts';
@@ -24,6 +24,7 @@ export function hasChart({ runs }: Column): boolean {
 /** Draws the least, mean and greatest value of each run. Runs stand at their first times, or at their first rows if a time is missing. */
 export function PreviewChart({ column, preview: { rows, last } }: { readonly column: Column; readonly preview: PreviewView }) {
   const t = useTexts('previews');
+  const language = useLanguage();
   const series = useMemo(() => {
     const runs = column.runs ?? [];
     const times = runs.flatMap(({ time }) => msOf(time) ?? []);
@@ -37,7 +38,17 @@ export function PreviewChart({ column, preview: { rows, last } }: { readonly col
       ...{ minimum: figures('least'), mean: figures('mean'), maximum: figures('greatest') },
     };
   }, [column, rows, last]);
-  return <Chart label={column.title} description={t('chart.description', { column: column.title })} unit={column.unit} {...series} />;
+  const values = column.runs?.reduce((sum, { count }) => sum + count, 0) ?? 0;
+  return (
+    <>
+      <Chart label={column.title} description={t('chart.description', { column: column.title })} unit={column.unit} {...series} />
+      {series.mean.includes(null) && (
+        <Text size="small" tone="quiet">
+          {t('chart.gaps', { values: formatCount(values, language), rows: formatCount(rows, language) })}
+        </Text>
+      )}
+    </>
+  );
 }
 
 export function PreviewContent({ preview }: { readonly preview: PreviewView }) {

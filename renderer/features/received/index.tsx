@@ -50,8 +50,17 @@ function ReceivedList({ selected }: { readonly selected: string | null }) {
   const [query, setQuery] = useState('');
   const titleOf = useRequestTitle();
   const { result, pager } = usePage('received.list', { search: useTradeSearch(query, 'owner') });
+  const hasSubscribed = (useCall('subscription.list', {}).data?.length ?? 0) > 0;
   return (
-    <ListPane header={<ListHeader title={t('title')} search={{ label: t('search'), value: query, onChange: setQuery }} />}>
+    <ListPane
+      header={
+        <ListHeader
+          title={t('title')}
+          {...(hasSubscribed && { lead: t('subscribed') })}
+          search={{ label: t('search'), value: query, onChange: setQuery }}
+        />
+      }
+    >
       <Query result={result}>
         {({ items, total }) =>
           total === 0 && query === '' ? (
