@@ -1,9 +1,8 @@
 /** Form fields: text, number, dropdown, checkbox, switch, radio cards and search. */
 import { Check, ChevronDown, Minus, Plus, Search, X } from 'lucide-react';
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import {
   Checkbox as AriaCheckbox,
-  NumberField as AriaNumberField,
   SearchField as AriaSearchField,
   Select as AriaSelect,
   Switch as AriaSwitch,
@@ -22,7 +21,10 @@ import {
   Text,
   TextArea,
 } from 'react-aria-components';
-import { useTexts } from '../app/texts.ts';
+import type { Refusal } from '../../core/dataset/typed/typed.ts';
+import { useLanguage, useTexts } from '../app/texts.ts';
+import { type NumberBounds, readBounded } from '../model/bounded-number.ts';
+import { decimalMark } from '../model/figures.ts';
 import { classNames } from './class-names.ts';
 import styles from './fields.module.css';
 
@@ -66,6 +68,8 @@ export interface TextFieldProps extends FieldProps {
   readonly type?: 'text' | 'password';
   readonly maxLength?: number;
   readonly onBlur?: () => void;
+  /** Buttons at the end of a single-line field. */
+  readonly children?: ReactNode;
 }
 
 export function TextField({
@@ -85,6 +89,7 @@ export function TextField({
   type = 'text',
   maxLength,
   onBlur,
+  children,
 }: TextFieldProps) {
   const placed = placeholder === undefined ? {} : { placeholder };
   return (
@@ -111,6 +116,7 @@ export function TextField({
         <Group className={styles.box ?? ''}>
           <Input className={classNames(styles.bare, mono && styles.mono)} {...placed} />
           {suffix !== undefined && <span className={styles.suffix}>{suffix}</span>}
+          {children}
         </Group>
       )}
       <Below help={help} problem={problem} />
@@ -118,58 +124,51 @@ export function TextField({
   );
 }
 
-export interface NumberFieldProps extends FieldProps {
-  readonly value: number;
-  /** Called with NaN when the field is emptied. */
+export interface NumberFieldProps extends Omit<FieldProps, 'problem'>, NumberBounds {
+  /** The number at the start. Afterwards the field keeps the text as it was typed. */
+  readonly initial: number;
+  /** Called with NaN while the text is not an allowed number. The field then says why. */
   readonly onChange: (value: number) => void;
-  readonly min?: number;
-  readonly max?: number;
-  readonly step?: number;
   readonly suffix?: string;
 }
 
-export function NumberField({
-  label,
-  value,
-  onChange,
-  min,
-  max,
-  step,
-  help,
-  problem = null,
-  suffix,
-  isRequired = false,
-  isDisabled = false,
-  hideLabel = false,
-}: NumberFieldProps) {
+/** React Aria's number field is not used, because it drops separators and clamps: it reads "2,5" as 25 in English. */
+export function NumberField({ initial, onChange, min, max, decimals = 0, ...field }: NumberFieldProps) {
   const t = useTexts('ui');
+  const language = useLanguage();
+  const mark = decimalMark(language) === ',' ? ',' : '.';
+  const spelled = (value: number) => (Number.isNaN(value) ? '' : String(Number(value.toFixed(decimals))).replace('.', mark));
+  const [text, setText] = useState(spelled(initial));
+  const read = (typed: string) => readBounded(typed, mark, { min, max, decimals });
+  const change = (typed: string) => {
+    const next = read(typed);
+    setText(typed);
+    onChange(next.ok ? next.value : Number.NaN);
+  };
+  const number = read(text);
+  const problemOf = ({ suggestions }: Refusal) =>
+    suggestions.length > 0
+      ? t('number.meant', { numbers: new Intl.ListFormat(language, { type: 'disjunction' }).format(suggestions) })
+      : t(decimals === 0 ? 'number.whole' : 'number.decimal', { min: spelled(min), max: spelled(max), decimals });
+  const stepper = (by: number, label: string, icon: ReactNode) => {
+    const next = number.ok ? number.value + by : min;
+    return (
+      <Button
+        className={styles.step ?? ''}
+        aria-label={label}
+        excludeFromTabOrder
+        isDisabled={field.isDisabled === true || next < min || next > max}
+        onPress={() => change(spelled(next))}
+      >
+        {icon}
+      </Button>
+    );
+  };
   return (
-    <AriaNumberField
-      className={styles.field ?? ''}
-      value={value}
-      onChange={onChange}
-      isRequired={isRequired}
-      isDisabled={isDisabled}
-      isInvalid={Boolean(problem)}
-      validationBehavior="aria"
-      {...(hideLabel ? { 'aria-label': label } : {})}
-      {...(min === undefined ? {} : { minValue: min })}
-      {...(max === undefined ? {} : { maxValue: max })}
-      {...(step === undefined ? {} : { step })}
-    >
-      {labelOf(label, hideLabel)}
-      <Group className={styles.box ?? ''}>
-        <Input className={styles.bare ?? ''} />
-        {suffix !== undefined && <span className={styles.suffix}>{suffix}</span>}
-        <Button slot="decrement" className={styles.step ?? ''} aria-label={t('number.less')}>
-          <Minus />
-        </Button>
-        <Button slot="increment" className={styles.step ?? ''} aria-label={t('number.more')}>
-          <Plus />
-        </Button>
-      </Group>
-      <Below help={help} problem={problem} />
-    </AriaNumberField>
+    <TextField {...field} value={text} onChange={change} problem={number.ok ? null : problemOf(number)}>
+      {stepper(-1, t('number.less'), <Minus />)}
+      {stepper(1, t('number.more'), <Plus />)}
+    </TextField>
   );
 }
 

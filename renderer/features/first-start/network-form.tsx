@@ -56,6 +56,7 @@ function planOf({
   founding,
 }: NetworkDraft): RequestOf<'ownNetwork.create'> | keyof NetworkDraft {
   if (name.trim() === '') return 'name';
+  if (Number.isNaN(proxies + threshold)) return 'proxies';
   if (!(2 * threshold - 1 <= proxies)) return 'threshold';
   const plan = { name, proxies, threshold };
   if (users === 'local') return plan;
@@ -176,7 +177,7 @@ function MoreOptions({ draft, onChange }: DraftProps) {
             <NumberField
               key={field}
               label={t(`network.${field}`)}
-              value={draft[field]}
+              initial={draft[field]}
               onChange={(value) => onChange({ [field]: value })}
               min={1}
               max={proxiesMax}

@@ -64,7 +64,7 @@ function Identity({ view }: { readonly view: IdentityView }) {
         <Renewal view={view} />
         {canEnrol && (
           <SettingRow title={t('identity.enrol')} help={t('identity.enrol.help')}>
-            <NumberField label={t('identity.count')} hideLabel value={count} onChange={setCount} min={1} max={enrolmentBatchMax} />
+            <NumberField label={t('identity.count')} hideLabel initial={count} onChange={setCount} min={1} max={enrolmentBatchMax} />
             <Button busy={enrol.running} isDisabled={Number.isNaN(count)} onPress={() => enrol.start({ count })}>
               {t('identity.enrol.begin')}
             </Button>

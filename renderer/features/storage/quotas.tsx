@@ -9,6 +9,9 @@ import { Button, Checkbox, Dialog, ErrorPanel, formatBytes, Notice, NumberField,
 const gigabyte = 1e9;
 const quotaNames = ['totalBytesMax', 'ownerBytesMax'] as const;
 
+/** A typed quota is a whole number of megabytes. Other quotas, such as the default, are rounded as on the node's card. */
+const shownGigabytes = (bytes: number) => (bytes % 1e6 === 0 ? bytes / gigabyte : Number((bytes / gigabyte).toPrecision(3)));
+
 /** One notice for all nodes, because they usually hold the same files and fill up together. */
 export function QuotaWarning({ networkId, action }: { readonly networkId: string; readonly action?: ReactNode }) {
   const t = useTexts('storage');
@@ -68,10 +71,12 @@ export function QuotaDialog({ networkId, index, storage, onClose }: QuotaDialogP
             suffix="GB"
             min={quotaBytes.least / gigabyte}
             max={quotaBytes.most / gigabyte}
-            value={Math.round(quotas[name] / 1e6) / 1000}
+            decimals={3}
+            initial={shownGigabytes(storage[name])}
             onChange={(size) => setQuotas({ ...quotas, [name]: Math.round(size * gigabyte) })}
           />
         ))}
+        {quotas.ownerBytesMax > quotas.totalBytesMax && <Notice kind="warning">{t('quota.aboveTotal')}</Notice>}
         <Checkbox isSelected={forAll} onChange={setForAll}>
           {t('quota.forAll')}
         </Checkbox>
