@@ -59,6 +59,23 @@ export function withSample(spans: DaySpans, down: NetworkPart[], nowMs: number, 
   return [...kept, { fromMs: last.toMs, toMs: nowMs, down }];
 }
 
+/** Lists the times between two spans, in which the network or the app did not run. */
+export function gapsIn(spans: DaySpans): { fromMs: number; toMs: number }[] {
+  return spans
+    .map(({ fromMs }, index) => ({ fromMs: spans[index - 1]?.toMs ?? fromMs, toMs: fromMs }))
+    .filter(({ fromMs, toMs }) => fromMs < toMs);
+}
+
+/** Adds up the rates of a day's equal intervals to a count for each hour. An hour without measurements is null. */
+export function countsByHour(perSecond: readonly (number | null)[]): (number | null)[] {
+  const counts = new Array<number | null>(24).fill(null);
+  for (const [index, rate] of perSecond.entries()) {
+    const hour = Math.floor((24 * index) / perSecond.length);
+    if (rate !== null) counts[hour] = (counts[hour] ?? 0) + Math.round((rate * dayMs) / 1000 / perSecond.length);
+  }
+  return counts;
+}
+
 /** Lists the times in which each part was down, newest first. */
 export function outagesIn(spans: DaySpans): (NetworkPart & { fromMs: number; toMs: number })[] {
   const outages: ReturnType<typeof outagesIn> = [];

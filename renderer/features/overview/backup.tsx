@@ -5,7 +5,7 @@ import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, formatBytes, formatTime, Notice, Row, Section, Stack, TaskProgress, toast } from '../../ui/index.ts';
-import { ScheduleButtons, ScheduleFacts, useSchedule } from './schedule.tsx';
+import { ScheduleButtons, ScheduleFacts, useBackingUp, useSchedule } from './schedule.tsx';
 
 /**
  * Saves the whole network to one file, now or on a schedule.
@@ -22,6 +22,8 @@ export function Backup({
   const language = useLanguage();
   const saving = useTask('ownNetwork.saveBackup');
   const schedule = useSchedule(networkId).data;
+  const isBackingUp = useBackingUp(networkId);
+  const overview = useTexts('overview');
   const save = () => {
     saving.run({ networkId }).then(
       ({ saved, bytes }) => {
@@ -41,12 +43,13 @@ export function Backup({
       lead={lastBackupAtMs === null ? undefined : t('backupLast', { time: formatTime(lastBackupAtMs, language) })}
     >
       <Stack gap={4}>
-        {lastBackupAtMs === null && (
+        {lastBackupAtMs === null && isBackingUp && <Notice title={overview('schedule.first')}>{overview('schedule.firstText')}</Notice>}
+        {lastBackupAtMs === null && !isBackingUp && (
           <Notice kind="warning" title={t('backupNever')}>
             {t('backupNeverText')}
           </Notice>
         )}
-        {schedule && <ScheduleFacts schedule={schedule} isRunning={state !== 'stopped'} />}
+        {schedule && <ScheduleFacts schedule={schedule} isRunning={state !== 'stopped'} isBackingUp={isBackingUp} />}
         <Row gap={2} wrap>
           {button}
           <ScheduleButtons networkId={networkId} />

@@ -1,5 +1,5 @@
 /** The last 24 hours of a network: when its parts on this computer ran, and how many transactions it recorded. */
-import { type DaySpans, dayMs, type NetworkPart, outagesIn } from '../../../core/operations/unattended.ts';
+import { countsByHour, type DaySpans, dayMs, gapsIn, type NetworkPart, outagesIn } from '../../../core/operations/unattended.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -54,6 +54,7 @@ export function LastDay({ network }: { readonly network: OwnNetworkView }) {
 function Strip({ kind, spans, nowMs }: { readonly kind: NetworkPart['kind']; readonly spans: DaySpans; readonly nowMs: number }) {
   const t = useTexts('overview');
   const outages = outagesIn(spans).filter((outage) => outage.kind === kind);
+  const gaps = gapsIn(spans);
   const place = ({ fromMs, toMs }: { fromMs: number; toMs: number }) => ({
     insetInlineEnd: `${(100 * (nowMs - toMs)) / dayMs}%`,
     inlineSize: `${(100 * (toMs - fromMs)) / dayMs}%`,
@@ -61,9 +62,16 @@ function Strip({ kind, spans, nowMs }: { readonly kind: NetworkPart['kind']; rea
   return (
     <>
       <span>{t(`day.${kind}`)}</span>
-      <div role="img" aria-label={t('day.outages', { part: t(`day.${kind}`), count: outages.length })} className={styles.strip}>
+      <div
+        role="img"
+        aria-label={t('day.outages', { part: t(`day.${kind}`), count: outages.length + gaps.length })}
+        className={styles.strip}
+      >
         {spans.map((span) => (
           <span key={`${span.fromMs} ${span.toMs}`} className={styles.up} style={place(span)} />
+        ))}
+        {gaps.map((gap) => (
+          <span key={`gap ${gap.fromMs}`} className={styles.unknown} style={place(gap)} />
         ))}
         {outages.map((outage) => (
           <span key={`${outage.number} down ${outage.fromMs}`} className={styles.down} style={place(outage)} />
@@ -77,13 +85,16 @@ function Outages({ spans }: { readonly spans: DaySpans }) {
   const t = useTexts('overview');
   const parts = useTexts('network');
   const language = useLanguage();
-  const outages = outagesIn(spans);
+  const outages = [
+    ...outagesIn(spans).map((outage) => ({ ...outage, part: parts(`part.${outage.kind}`, { number: outage.number }) })),
+    ...gapsIn(spans).map((gap) => ({ ...gap, part: t('day.whole') })),
+  ].sort((one, other) => other.fromMs - one.fromMs);
   return (
     <div>
-      {outages.slice(0, outagesShown).map(({ kind, number, fromMs, toMs }) => (
-        <Text key={`${kind} ${number} ${fromMs}`} size="small">
+      {outages.slice(0, outagesShown).map(({ part, fromMs, toMs }) => (
+        <Text key={`${part} ${fromMs}`} size="small">
           {t('day.outage', {
-            part: parts(`part.${kind}`, { number }),
+            part,
             time: formatTime(fromMs, language),
             count: Math.max(1, Math.round((toMs - fromMs) / 60_000)),
           })}
@@ -98,14 +109,18 @@ function Outages({ spans }: { readonly spans: DaySpans }) {
 function Transactions({ networkId }: { readonly networkId: string }) {
   const t = useTexts('overview');
   const pace = useCall('ownNetwork.pace', { networkId, minutes: 1440 }, { everyMs: 60_000 }).data;
-  if (!pace?.transactions) return null;
+  const language = useLanguage();
+  if (!pace) return null;
+  if (pace.transactions === 0)
+    return <Text size="small">{t('day.noTransactions', { time: formatTime(Math.max(pace.fromMs, pace.sinceMs), language) })}</Text>;
+  const counts = countsByHour(pace.perSecond);
   return (
     <Chart
       label={t('day.transactions')}
       description={t('day.transactionsChart', { count: pace.transactions })}
       axis="time"
-      at={pace.at}
-      maximum={pace.perSecond.map((rate) => (rate === null ? null : Math.round(rate * 3600)))}
+      at={counts.map((_, hour) => pace.fromMs + ((hour + 1) * dayMs) / counts.length)}
+      maximum={counts}
     />
   );
 }

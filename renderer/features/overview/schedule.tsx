@@ -25,6 +25,14 @@ const intervals = [1, 6, 12, 24, 168];
 /** The answer is polled, because no event says that a backup has become overdue. */
 export const useSchedule = (networkId: string) => useCall('ownNetwork.schedule', { networkId }, { everyMs: 15_000 });
 
+/** A running scheduler begins a due backup within seconds, and the backup stays due until it has ended. */
+export function useBackingUp(networkId: string): boolean {
+  const schedule = useSchedule(networkId).data;
+  const services = useCall('app.services', {}).data ?? [];
+  const isDue = (schedule?.nextAtMs ?? Number.POSITIVE_INFINITY) <= Date.now();
+  return isDue && services.some(({ id, state }) => id === `scheduler-${networkId}` && state === 'running');
+}
+
 export function ScheduleWarning({ networkId }: { readonly networkId: string }) {
   const t = useTexts('overview');
   const { data: schedule, error } = useSchedule(networkId);
@@ -40,14 +48,14 @@ export function ScheduleWarning({ networkId }: { readonly networkId: string }) {
   );
 }
 
-export function ScheduleFacts({ schedule, isRunning }: { readonly schedule: ScheduleView; readonly isRunning: boolean }) {
+export function ScheduleFacts(props: { readonly schedule: ScheduleView; readonly isRunning: boolean; readonly isBackingUp: boolean }) {
+  const { schedule, isRunning, isBackingUp } = props;
   const t = useTexts('overview');
   const language = useLanguage();
   const { folder, everyHours, kept, keep, nextAtMs } = schedule;
-  const next = nextAtMs <= Date.now() ? t('schedule.now') : formatTime(nextAtMs, language);
+  const next = nextAtMs <= Date.now() ? t(isBackingUp ? 'schedule.running' : 'schedule.now') : formatTime(nextAtMs, language);
   return (
     <KeyValueList
-      columns={2}
       items={[
         { label: t('schedule.interval'), value: t('schedule.every', { count: everyHours }) },
         { label: t('schedule.next'), value: isRunning ? next : t('schedule.stopped') },
@@ -126,11 +134,10 @@ function ScheduleDialog(props: { readonly networkId: string; readonly schedule: 
         <NumberField
           label={t('schedule.keep')}
           help={t('schedule.keepHelp')}
-          value={keep}
+          initial={keep}
           onChange={setKeep}
           min={1}
           max={backupsKeptMax}
-          step={1}
         />
         {schedule !== null && (
           <Checkbox isSelected={newFolder} onChange={setNewFolder} help={t('schedule.moveHelp')}>

@@ -1,6 +1,14 @@
 /** Tests the warning threshold of quotas, and the record of a network's last day. */
 import { expect, test } from 'vitest';
-import { type DaySpans, dayMs, nearlyUsedQuotas, outagesIn, withSample } from '../../../../core/operations/unattended.ts';
+import {
+  countsByHour,
+  type DaySpans,
+  dayMs,
+  gapsIn,
+  nearlyUsedQuotas,
+  outagesIn,
+  withSample,
+} from '../../../../core/operations/unattended.ts';
 
 test('a quota warns from 80 %, and an unknown quota never does', () => {
   const use = { totalBytesMax: 1000, ownerBytesMax: 100, ciphertextBytes: 799, largestOwnerBytes: 80 };
@@ -17,5 +25,11 @@ test('the last day joins the samples of an outage, leaves gaps, and forgets olde
     { ...pkg, fromMs: 20, toMs: 30 },
     { ...node, fromMs: 10, toMs: 30 },
   ]);
+  expect(gapsIn(spans)).toEqual([{ fromMs: 40, toMs: 500 }]);
   expect(withSample(spans, [], dayMs + 100, 50).map(({ fromMs }) => fromMs)).toEqual([500, dayMs + 100]);
+});
+
+test('the counts of the hours add up to the transactions of the day', () => {
+  const rates = [...new Array<null>(114).fill(null), ...[2, 0, 15, 0, 0, 1].map((count) => count / 720)];
+  expect(countsByHour(rates)).toEqual([...new Array<null>(22).fill(null), 2, 16]);
 });
