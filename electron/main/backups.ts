@@ -4,7 +4,7 @@
  */
 
 import { rm } from 'node:fs/promises';
-import { basename, extname, join } from 'node:path';
+import { basename, dirname, extname, join } from 'node:path';
 import { clearInterruptedRestores } from '../../core/adapters/home/interrupted-restores.ts';
 import { takeTurns } from '../../core/base/in-turn.ts';
 import { readSchedule } from '../../core/services/backup/schedule.ts';
@@ -13,6 +13,7 @@ import type { RequestOf, ResponseOf, SecretPurpose } from '../ipc-contract.ts';
 import type { CallContext } from './call-routing.ts';
 import { delegateHome, delegateKey } from './delegate-key.ts';
 import type { Delegates } from './delegates.ts';
+import { requireBackupFolder } from './disk.ts';
 import type { Installation } from './installation.ts';
 import { networkOf, readNetworkText } from './network-files.ts';
 import type { Networks } from './networks.ts';
@@ -70,6 +71,7 @@ export class Backups {
     const home = networks.homeOf(networkId);
     const before = await readSchedule(home);
     const folder = before === null || newFolder ? await askForFolder() : before.folder;
+    if (folder !== null) await requireBackupFolder(folder);
     const passphrase = folder !== null && before === null ? await this.#passphrase(true) : null;
     if (folder === null || (before === null && passphrase === null)) return { saved: false };
     await askOnce('backup', 'schedule', { ...this.#home(home), ...rhythm, folder, passphrase }, { log });
@@ -79,6 +81,7 @@ export class Backups {
 
   async #save(name: string, homes: () => object, context: CallContext, answers: Handlers = {}): Promise<ResponseOf<'backup.save'>> {
     const file = await this.#ports.askWhereToSave(`${name.replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.vouchsafe-backup`);
+    if (file !== null) await requireBackupFolder(dirname(file));
     const passphrase = file === null ? null : await this.#passphrase(true);
     if (file === null || passphrase === null) return { saved: false, bytes: 0 };
     const request = { ...homes(), file, passphrase };

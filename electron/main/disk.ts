@@ -1,5 +1,6 @@
-/** Turns failed writes to the app's data folder into errors for the user. */
+/** Turns failed writes to the app's data folder, and unfit backup folders, into errors for the user. */
 import { mkdtempSync, rmdirSync } from 'node:fs';
+import { access, constants } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
@@ -20,6 +21,21 @@ export function writingTo<Result>(folder: string, write: () => Result): Result {
       { data: { reason }, cause },
     );
   }
+}
+
+/** Refuses a folder before the user types a passphrase for it. @throws AppError `DISK_NOT_WRITABLE` */
+export async function requireBackupFolder(folder: string): Promise<void> {
+  await access(folder, constants.W_OK).catch((cause: NodeJS.ErrnoException) => {
+    throw new AppError(
+      'DISK_NOT_WRITABLE',
+      {
+        what: say`Vouchsafe cannot save backups in ${folder}.`,
+        consequence: 'Nothing was changed.',
+        remedy: 'Choose another folder, or check that this one is connected and that you may write to it.',
+      },
+      { data: { reason: cause.code ?? 'unknown' }, cause },
+    );
+  });
 }
 
 /** Checks that files can be created in `folder`. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
