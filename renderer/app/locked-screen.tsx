@@ -15,7 +15,7 @@ const AWAY_MS = 60_000;
 
 export function LockedScreen() {
   const t = useTexts('app');
-  const { keychain, profiles } = useApp();
+  const { keychain, profiles, networks } = useApp();
   const unlock = useAction('lock.unlock');
   const [isRecovering, setRecovering] = useState(false);
   const hasPassphrase = keychain.mode !== 'keychain';
@@ -37,6 +37,11 @@ export function LockedScreen() {
       <p className={styles.lockedText}>
         {t('locked.text')} {profiles.some(({ watchesFolder }) => watchesFolder) && t('locked.watched')}
       </p>
+      {networks.some(({ stage, state }) => stage === 'ready' && state === 'stopped') && (
+        <p className={styles.lockedText}>
+          <strong>{t('locked.network')}</strong>
+        </p>
+      )}
       <Button kind="primary" busy={unlock.running && !hasPassphrase} autoFocus onPress={ask}>
         {t('locked.unlock')}
       </Button>

@@ -51,20 +51,21 @@ function Nodes({ network }: { readonly network: OwnNetworkView }) {
       <QuotaWarning networkId={network.id} />
       <div className={styles.nodes}>
         {nodes.data?.map((storage) => (
-          <StorageNode key={`${storage.url} ${storage.retired}`} networkId={network.id} storage={storage} />
+          <StorageNode key={`${storage.url} ${storage.retired}`} network={network} storage={storage} />
         ))}
       </div>
     </Stack>
   );
 }
 
-function StorageNode({ networkId, storage }: { readonly networkId: string; readonly storage: ProxyStorageView }) {
+function StorageNode({ network, storage }: { readonly network: OwnNetworkView; readonly storage: ProxyStorageView }) {
   const t = useTexts('storage');
   const { index, url, reachable, retired } = storage;
+  const isStarting = index !== null && network.state === 'starting';
   return (
     <Card
       title={index === null ? t('external') : t('proxy', { index })}
-      actions={<StateBadge state={reachable ? 'running' : 'unreachable'} />}
+      actions={<StateBadge state={reachable ? 'running' : isStarting ? 'starting' : 'unreachable'} />}
     >
       <Stack gap={3}>
         {retired && <Notice title={t('retired')}>{t('retiredText')}</Notice>}
@@ -75,20 +76,21 @@ function StorageNode({ networkId, storage }: { readonly networkId: string; reado
           </>
         )}
         {index !== null &&
-          (reachable ? <Storage networkId={networkId} index={index} storage={storage} /> : <Silent networkId={networkId} index={index} />)}
+          (reachable ? <Storage networkId={network.id} index={index} storage={storage} /> : <Silent network={network} index={index} />)}
       </Stack>
     </Card>
   );
 }
 
-function Silent({ networkId, index }: { readonly networkId: string; readonly index: number }) {
+function Silent({ network, index }: { readonly network: OwnNetworkView; readonly index: number }) {
   const t = useTexts('storage');
   const restarting = useAction('app.restartService');
+  if (network.state === 'starting') return null;
   return (
     <Stack gap={3}>
       <Text>{t('unreachableText')}</Text>
       <Row>
-        <Button icon={<RotateCw />} busy={restarting.running} onPress={() => restarting.start({ id: `proxy-${networkId}-${index}` })}>
+        <Button icon={<RotateCw />} busy={restarting.running} onPress={() => restarting.start({ id: `proxy-${network.id}-${index}` })}>
           {t('restart')}
         </Button>
       </Row>
