@@ -1,10 +1,29 @@
-/** "Join a network": asks for the network file, then creates a profile. */
+/** "Join a network": asks for the network file or a network on this computer, then creates a profile. */
 import { useState } from 'react';
+import type { RequestOf } from '../../../electron/ipc-contract.ts';
+import { useInvitation } from '../../app/links.tsx';
+import { useApp } from '../../app/state.tsx';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Row, Stack } from '../../ui/index.ts';
 import { NetworkFile } from './network-file.tsx';
 import { ProfileForm } from './profile-form.tsx';
 
 export function JoinNetwork({ onDone }: { readonly onDone: () => void }) {
-  const [token, setToken] = useState<string | null>(null);
-  if (token === null) return <NetworkFile onAccept={setToken} />;
-  return <ProfileForm network={{ file: token }} restore={false} onDone={onDone} />;
+  const t = useTexts('first-start');
+  const { networks } = useApp();
+  const invitation = useInvitation();
+  const [network, setNetwork] = useState<RequestOf<'profile.create'>['network'] | null>(null);
+  if (network !== null) return <ProfileForm network={network} restore={false} onDone={onDone} />;
+  // An invitation names its network, and only the file is checked against it.
+  const own = invitation === null ? networks.filter(({ stage, state }) => stage === 'ready' && state !== 'stopped') : [];
+  return (
+    <Stack gap={4}>
+      <NetworkFile onAccept={(file) => setNetwork({ file })} />
+      {own.map(({ id, name }) => (
+        <Row key={id}>
+          <Button onPress={() => setNetwork({ own: id })}>{t('join.own', { name })}</Button>
+        </Row>
+      ))}
+    </Stack>
+  );
 }
