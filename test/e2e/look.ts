@@ -52,7 +52,7 @@ async function look({ app, window }: Seen, name: string, page: Page): Promise<st
     await ask(window, 'app.settings', { language });
     if (page === window) await page.locator(`html[lang="${language}"]`).waitFor({ state: 'attached' });
     await settled(page);
-    add(language, [...(await overflows(page)), ...(await strays(page)), ...(await cutNumbers(page))]);
+    add(language, [...(await overflows(page)), ...(await strays(page)), ...(await cutNumbers(page)), ...(await placeholders(page))]);
     if (language === 'de') await picture(app, `${name}-de`, page);
     await zoom(app, page, 2);
     await settled(page);
@@ -167,6 +167,12 @@ function strays(window: Page): Promise<string[]> {
       return [];
     }),
   );
+}
+
+/** Returns the lines on the screen that show a placeholder instead of its value. */
+async function placeholders(window: Page): Promise<string[]> {
+  const lines = (await window.locator('body').innerText()).split('\n');
+  return lines.filter((line) => /\{\{\w/.test(line)).map((line) => `"${line}" lacks a value`);
 }
 
 /** Returns the numbers that end in an ellipsis. */

@@ -18,7 +18,7 @@ import { Link } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Card, classNames, Due, ErrorPanel, LinkButton, Page, PageHeader, Skeleton, Text, Timeline } from '../../ui/index.ts';
+import { Card, classNames, Due, ErrorPanel, LinkButton, Page, PageHeader, Skeleton, Text, Timeline, usePriceText } from '../../ui/index.ts';
 import { activityEntries } from '../activity/activity-entries.ts';
 import { useEventWords } from '../activity/coins.tsx';
 import { useEventTitle } from '../activity/event-title.ts';
@@ -100,6 +100,7 @@ export default function Home() {
 /** If `leads` is true, the first item gets the screen's primary button. */
 function Waiting({ items, isMine, leads }: { readonly items: readonly WaitingItem[]; readonly isMine: boolean; readonly leads: boolean }) {
   const t = useTexts('home');
+  const priceText = usePriceText();
   if (items.length === 0) {
     return (
       <div className={styles.none}>
@@ -110,7 +111,7 @@ function Waiting({ items, isMine, leads }: { readonly items: readonly WaitingIte
   }
   return (
     <ul className={styles.list}>
-      {items.map(({ id, kind, subject, text, dueAt, to }, place) => {
+      {items.map(({ id, kind, subject, text, price, dueAt, to }, place) => {
         const Icon = icons[kind];
         return (
           <li key={id} className={styles.item}>
@@ -119,7 +120,7 @@ function Waiting({ items, isMine, leads }: { readonly items: readonly WaitingIte
             </span>
             <span className={styles.words}>
               <span className={styles.what}>{subject || t(`kind.${kind}`)}</span>
-              <span className={styles.sentence}>{t(text.key, { ...text.values, ns: text.area })}</span>
+              <span className={styles.sentence}>{t(text.key, { price: price && priceText(price), ...text.values, ns: text.area })}</span>
             </span>
             {dueAt !== null && (
               <span className={styles.due}>

@@ -15,6 +15,8 @@ export interface WaitingItem {
   readonly kind: 'offer' | 'purchase' | 'dataset' | 'folder' | 'match' | 'requirement' | 'identity' | 'backup' | 'phrase' | 'outbox';
   /** Identifies the UI text to show. */
   readonly text: { readonly area: string; readonly key: string; readonly values?: Readonly<Record<string, string | number>> };
+  /** In wei. The text can name it as `price`. */
+  readonly price?: string;
   /** The name of the dataset, request or network, if there is one. */
   readonly subject: string | null;
   readonly to: string;
@@ -66,6 +68,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
         id: `purchase-${offer.offerId}`,
         kind: 'purchase',
         text: { area: 'my-requests', key: `turn.${turn}` },
+        price: offer.price,
         subject: offer.words?.title ?? null,
         to: `/requirements/${offer.requestId}`,
         dueAt: isOver(offer) ? null : offer.dueAt,
