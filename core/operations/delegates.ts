@@ -13,6 +13,8 @@ export const delegateView = z.strictObject({
   state: z.enum(['starting', 'working', 'ending', 'ended']),
   /** The delegate's coins and its balance on the markets. */
   balance: wei,
+  /** The prices of its purchases that have not ended. */
+  locked: wei,
   /** The member's program tops the delegate up to this amount. The delegate passes on what it has above it. */
   workingBalance: wei,
   toppedUp: wei,

@@ -28,6 +28,8 @@ export const activityView = eventView.extend({
   kind: activityKind,
   /** The event's name. If the event ends an offer, the outcome follows, as in `Ended.paid`. */
   step: line(100),
+  /** Set if the event publishes or closes a request that orders a listing. */
+  order: z.enum(['purchase', 'subscription']).exactOptional(),
   /** The request that the event concerns. */
   words: requirementWordsView.nullable(),
   datasetName: line(200).nullable(),

@@ -13,10 +13,14 @@ export function Coins() {
   const t = useTexts('activity');
   const { data: identity } = useCall('identity.get', {}, balancePolling);
   const buys = { enabled: identity?.roles.includes('consumer') ?? false };
-  const locked = useCall('offer.list', { side: 'consumer', state: 'locked', limit: 0 }, buys).data?.wei;
-  const spent = useCall('offer.list', { side: 'consumer', state: 'paid', limit: 0 }, buys).data?.wei;
+  const ownLocked = useCall('offer.list', { side: 'consumer', state: 'locked', limit: 0 }, buys).data?.wei;
+  const spent = useCall('offer.payments', { side: 'consumer', limit: 0 }, { ...buys, ...balancePolling }).data?.wei;
+  const delegates = useCall('delegate.list', {}, balancePolling).data ?? [];
+  const ofDelegates = (name: 'balance' | 'locked') => delegates.reduce((sum, delegate) => sum + BigInt(delegate[name]), 0n);
+  const locked = ownLocked && String(BigInt(ownLocked) + ofDelegates('locked'));
+  const aside = delegates.some(({ state }) => state !== 'ended') && { aside: String(ofDelegates('balance')) };
   const balance = (identity && balanceOf(identity.pseudonyms)) ?? undefined;
-  const figures = buys.enabled ? { balance, locked, spent } : { balance };
+  const figures = { balance, ...aside, ...(buys.enabled && { locked, spent }) };
   const items = Object.entries(figures).map(([name, wei]) => ({
     label: t(`coins.${name}`),
     value: wei === undefined ? null : <Amount wei={wei} />,

@@ -8,7 +8,7 @@ export function useEventTitle(): (entry: ActivityEntry) => string {
   const t = useTexts('activity');
   const language = useLanguage();
   return ({ newest, events }) => {
-    const key = `event.${newest.step}`;
+    const key = `event.${newest.step}${newest.order ? `.${newest.order}` : ''}`;
     return hasText('activity', key) ? t(key, { count: events.length, segments: localInteger(events.length, language) }) : newest.event;
   };
 }

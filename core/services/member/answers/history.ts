@@ -9,6 +9,7 @@ import { requestTexts } from '../../../operations/requests.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { EventFilter, IndexedEvent } from '../../../sharing/chain-index.ts';
 import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { orderIn } from '../../../sharing/listings/order.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import { ownAddresses } from '../delegates/records.ts';
 import { deletionOf } from '../deletion/records.ts';
@@ -51,11 +52,12 @@ async function activityList(member: Member, asked: RequestOf<'activity.list'>): 
   const views = await mapInTurns(items, 1, (event) => activityView(member, eventView(event), older));
   if (!needsAll) return { items: views, total };
   const names = await namesOf(member);
-  const isAsked = ({ step, transactionHash, blockNumber, fields, words, datasetName, other, moved }: ActivityView) =>
+  const isAsked = ({ step, order, transactionHash, blockNumber, fields, words, datasetName, other, moved }: ActivityView) =>
     (kind !== 'money' || moved !== null || step === 'Withdrawn') &&
     matches(
       search,
-      ...[step, labels[step], transactionHash, String(blockNumber), ...Object.values(fields), datasetName, ...requestTexts('', words)],
+      labels[order ? `${step}.${order}` : step],
+      ...[step, transactionHash, String(blockNumber), ...Object.values(fields), datasetName, ...requestTexts('', words)],
       ...(other === null ? [] : [other.address, names.get(other.address as Hex) ?? labels[other.role]]),
     );
   return pageOf(views.filter(isAsked), asked);
@@ -85,11 +87,12 @@ async function activityView(member: Member, event: EventView, older: readonly Of
       moved: moved ? { ...moved, wei: String(moved.wei) } : null,
     };
   }
-  if (requestId !== null)
-    return {
-      ...view,
-      words: isOlder ? (older.find((each) => each.requestId === requestId)?.words ?? null) : await wordsOf(member, requestId),
-    };
+  if (requestId !== null) {
+    if (isOlder) return { ...view, words: older.find((each) => each.requestId === requestId)?.words ?? null };
+    const known = await knownRequest(member, requestId as Hex);
+    const order = known && orderIn(known.request.words);
+    return { ...view, words: known?.requirement ?? null, ...(order && { order: order.subscription ? 'subscription' : 'purchase' }) };
+  }
   if (datasetId === null) return view;
   const { documents } = member.participant;
   const dataset =

@@ -16,13 +16,13 @@ import { isOwn, type Member, obstacleOf, secondsView, whileOnline } from '../mem
 import { remembered, revisionsOf } from '../remembered.ts';
 import { askFor, isMarketClosed, requests, requirementProblem } from '../trade/buying.ts';
 import { closeRequest } from '../trade/request-closing.ts';
-import { type CheckedRequest, type KnownRequest, orStored, requestNamed } from '../trade/requests-seen.ts';
+import { type CheckedRequest, type NamedRequest, orStored, requestNamed } from '../trade/requests-seen.ts';
 
 const DAY_SECONDS = 86_400;
 const entryOf = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
 
 /** Reads a request. Returns undefined if the request is unknown, or if its words do not match its hash. */
-export async function knownRequest({ participant }: Member, requestId: Hex): Promise<KnownRequest | undefined> {
+export async function knownRequest({ participant }: Member, requestId: Hex): Promise<NamedRequest | undefined> {
   try {
     return await requestNamed(participant, requestId);
   } catch (error) {

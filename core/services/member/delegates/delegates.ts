@@ -142,6 +142,7 @@ class Delegates {
     const { number, name, address, state, workingBalance, payout } = record;
     const [earned, spent] = [await pricesOf(participant, 'to', address), await pricesOf(participant, 'from', address)];
     const [entity, balance] = [await participant.chain.entity(address), await holdings(participant, address)];
+    const bought = await participant.index.offers({ buyers: [address], states: ['sold'] });
     const toppedUp = await topUpsOf(participant, number).paid();
     const left = state === 'working' ? most(0n, BigInt(record.topUpsMax) - toppedUp) : 0n;
     const isStarved = state === 'working' && left === 0n && 2n * balance < BigInt(workingBalance);
@@ -151,6 +152,7 @@ class Delegates {
       ...{ number, name, address, state, workingBalance, payout },
       ...{ balance: String(balance), toppedUp: String(toppedUp), topUpsLeft: String(left) },
       ...{ earned: String(earned.wei), sales: earned.count, spent: String(spent.wei), purchases: spent.count },
+      locked: String(bought.items.reduce((sum, { price }) => sum + price, 0n)),
       expires: entity === null || entity.revoked ? null : secondsView(entity.expiry),
       obstacle: obstacle === undefined ? null : viewOfError(obstacle),
     };

@@ -18,6 +18,7 @@ export interface KnownRequest {
   readonly requirement: Requirement;
 }
 type PublishedRequest = TradeRequest & { readonly words: string };
+export type NamedRequest = KnownRequest & { readonly request: PublishedRequest };
 
 /** Runs `read` on the current index. If the chain is unreachable, runs it on the stored index. @throws AppError `CHAIN_UNREACHABLE` */
 export async function orStored<Value>({ index }: Participant, read: () => Promise<Value>): Promise<Value> {
@@ -33,7 +34,7 @@ export async function orStored<Value>({ index }: Participant, read: () => Promis
  * Reads a request. It also works offline, so an owner can still check data against the request and make proofs.
  * @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`, `CHAIN_UNREACHABLE`
  */
-export async function requestNamed(participant: Participant, requestId: Hex): Promise<KnownRequest> {
+export async function requestNamed(participant: Participant, requestId: Hex): Promise<NamedRequest> {
   const request = await publishedRequest(participant, requestId);
   const requirement = await checkedWords(request);
   if (requirement !== null) return { request, requirement };
