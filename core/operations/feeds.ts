@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { takes } from '../dataset/table/cut-choice.ts';
+import { depositOf } from '../sharing/trade/market.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { datasetView } from './datasets.ts';
 import { admitted, cadenceView, listingBuyerView } from './listings.ts';
@@ -12,6 +13,11 @@ import { address, errorView, id32, line, nothing, said, shortName, wei } from '.
 import { seriesName, sourceRef } from './sources.ts';
 
 export const WAIT_SECONDS_MAX = 30 * 86_400;
+
+/** The app sets aside the deposits for one subscriber's 24 open offers. Each sale frees its deposit again. */
+export function feedDeposits(price: bigint): bigint {
+  return 24n * depositOf({ price });
+}
 
 const feedRef = z.strictObject({ name: shortName });
 

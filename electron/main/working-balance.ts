@@ -2,9 +2,8 @@
  * How many coins a profile's delegate needs. The profile tops the delegate up to this amount, and gets back what is above it.
  * Invariant: the amount rises only by what the user has entered. A delegate that reports false budgets gets no more coins.
  */
-import type { FeedView } from '../../core/operations/feeds.ts';
+import { type FeedView, feedDeposits } from '../../core/operations/feeds.ts';
 import type { SubscriptionView } from '../../core/operations/subscriptions.ts';
-import { depositOf } from '../../core/sharing/trade/market.ts';
 
 /** What a delegate says that it has taken on. */
 export interface Commitments {
@@ -17,18 +16,16 @@ export type Entered = { readonly feed: string; readonly price: bigint } | { read
 
 /** One coin, for the network's fees and for feeds that are free. */
 export const feeReserve = 10n ** 18n;
-/** A feed gets the deposits for one subscriber's open offers. Each sale frees its deposit again. */
-const openOffers = 24n;
 
 export function workingBalanceFor(current: bigint, { feeds, subscriptions }: Commitments, entered: Entered | null): bigint {
   const needs = new Map<string, bigint>();
-  for (const { name, state, price } of feeds) if (state !== 'ended') needs.set(`feed ${name}`, depositsFor(BigInt(price)));
+  for (const { name, state, price } of feeds) if (state !== 'ended') needs.set(`feed ${name}`, feedDeposits(BigInt(price)));
   for (const { subscriptionId, state, budget, spent } of subscriptions)
     if (state !== 'stopped' && state !== 'ended') needs.set(subscriptionId, BigInt(budget) - BigInt(spent));
   let ceiling = current > feeReserve ? current : feeReserve;
   if (entered !== null && 'feed' in entered) {
-    needs.set(`feed ${entered.feed}`, depositsFor(entered.price));
-    ceiling += depositsFor(entered.price);
+    needs.set(`feed ${entered.feed}`, feedDeposits(entered.price));
+    ceiling += feedDeposits(entered.price);
   } else if (entered !== null) {
     const spent = subscriptions.find(({ subscriptionId }) => subscriptionId === entered.subscription)?.spent ?? 0;
     needs.set(entered.subscription ?? 'new', entered.budget - BigInt(spent));
@@ -36,8 +33,4 @@ export function workingBalanceFor(current: bigint, { feeds, subscriptions }: Com
   }
   const needed = [...needs.values()].reduce((sum, wei) => (wei > 0n ? sum + wei : sum), feeReserve);
   return needed < ceiling ? needed : ceiling;
-}
-
-function depositsFor(price: bigint): bigint {
-  return openOffers * depositOf({ price });
 }
