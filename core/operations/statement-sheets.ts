@@ -1,9 +1,9 @@
 /**
  * Lays out monthly statements as tables, for the app and for commands.
- * Invariant: the other side of a trade appears only as a pseudonym, because the operator sends statements to members.
+ * Invariant: a statement for one member shows the other side of a trade only as a pseudonym.
  */
 import { type Sentence, say } from '../base/sentence.ts';
-import { sumOfMoney } from '../sharing/rates.ts';
+import { dayOf, isZeroMoney, negatedMoney, sumOfMoney } from '../sharing/rates.ts';
 import type { Cell, Sheet, Table } from './statement-file.ts';
 import type { EntryView, OwnStatement, SettlementLineView, SettlementView } from './statements.ts';
 
@@ -11,6 +11,7 @@ import type { EntryView, OwnStatement, SettlementLineView, SettlementView } from
 type Tell = (sentence: Sentence) => string;
 
 const kinds = { bought: say`Purchase`, sold: say`Sale`, 'deposit-lost': say`Deposit lost`, 'deposit-received': say`Deposit received` };
+/** These words are the columns of a released CSV format. */
 const sums = {
   bought: say`Bought`,
   sold: say`Sold`,
@@ -19,8 +20,16 @@ const sums = {
   paid: say`Paid outside`,
   open: say`Open`,
 };
-const allSums = Object.keys(sums) as (keyof typeof sums)[];
+type SumName = keyof typeof sums;
+const allSums = Object.keys(sums) as SumName[];
 const ownSums = ['bought', 'sold', 'deposits', 'owed'] as const;
+const printedSums = { ...sums, owed: say`Result`, paid: say`Paid externally` };
+/** The words for a positive sum and for a negative one. They replace the sign. */
+const directedSums: Partial<Record<SumName, readonly [Sentence, Sentence]>> = {
+  owed: [sums.owed, say`Owed by the member`],
+  paid: [say`Paid externally to the member`, say`Paid externally by the member`],
+  open: [say`Still owed to the member`, say`Still owed by the member`],
+};
 
 /** The operator's statement of a month. If `isOfOne`, it has one line and is meant for that member. */
 export function settlementSheet(statement: SettlementView, isOfOne: boolean, tell: Tell): Sheet {
@@ -28,28 +37,41 @@ export function settlementSheet(statement: SettlementView, isOfOne: boolean, tel
   const one = isOfOne ? lines[0] : undefined;
   const entries = lines.flatMap(({ name, entries: own }) => own.map((entry) => ({ name, entry })));
   const all = entries.map(({ entry }) => entry);
-  const trades = tradeTable(all, currency, tell);
   const title = tell(say`Settlement ${month}: ${(one?.name ?? network).slice(0, 100)}`);
   const notes = notesOf({ ...statement, isSettled: true, entries: all }, tell);
+  if (lines.some(({ markedAtMs, isSettled }) => markedAtMs !== null && !isSettled))
+    notes.push(tell(say`After a payment was recorded, more trades ended or a rate changed. The difference is still to be paid.`));
   if (one !== undefined) {
     const about = [one.contact, one.note].filter((text) => text !== '');
-    return { title, notes: [...about, ...notes], summary: sumTable(allSums, one, currency, tell), ...trades };
+    return { title, notes: [...about, ...notes], summary: sumTable(allSums, one, currency, tell), ...tradeTable(all, currency, tell) };
   }
+  // The two entries of a trade differ in the sign of their amount.
+  const sideOf = ({ offerId, atSeconds, wei }: EntryView, sign: bigint) => `${offerId} ${atSeconds} ${sign * BigInt(wei)}`;
+  const names = new Map(entries.map(({ name, entry }) => [sideOf(entry, 1n), name]));
+  const trades = tradeTable(all, currency, tell, (entry) => names.get(sideOf(entry, -1n)) ?? entry.other);
+  // Members pay in money. After a change of a rate, an open amount in coins would contradict the one in money.
+  const isInMoney = currency !== null && lines.every(({ money }) => money.open !== null);
   return {
-    ...{ title, notes, summary: memberTable(lines, currency, tell) },
+    ...{ title, notes, summary: memberTable(statement, tell, printedSums, isInMoney ? ownSums : allSums) },
     columns: [tell(say`Member`), ...trades.columns],
     rows: trades.rows.map((row, place) => [entries[place]?.name ?? '', ...row]),
     total: trades.total && [tell(say`Total`), '', ...trades.total.slice(1)],
   };
 }
 
+/** The totals of all members, for a CSV file. */
+export function totalsSheet(statement: SettlementView, tell: Tell): Sheet {
+  const title = tell(say`Settlement ${statement.month}: ${statement.network}`);
+  return { title, notes: [], ...memberTable(statement, tell, sums, allSums) };
+}
+
 /** A member's own statement. It has the same trades and amounts as the operator's, but no payments outside the network. */
-export function ownSheet(statement: OwnStatement, tell: Tell, name = statement.network): Sheet {
-  const { month, currency, entries } = statement;
+export function ownSheet(statement: OwnStatement, tell: Tell, fallbackName = statement.network): Sheet {
+  const { month, member, currency, entries, isSettled } = statement;
   return {
-    title: tell(say`Statement ${month}: ${name.slice(0, 100)}`),
+    title: tell(say`Statement ${month}: ${(member ?? fallbackName).slice(0, 100)}`),
     notes: notesOf(statement, tell),
-    summary: sumTable(ownSums, statement, currency, tell, statement.isSettled ? sums : { ...sums, owed: say`Result` }),
+    summary: sumTable(ownSums, statement, currency, tell, isSettled ? directedSums : {}),
     ...tradeTable(entries, currency, tell),
   };
 }
@@ -58,6 +80,7 @@ function notesOf(statement: Pick<OwnStatement, 'network' | 'isOver' | 'isSettled
   const { network, isOver, isSettled, currency, entries } = statement;
   return [
     say`Network: ${network}`,
+    say`Date of issue: ${dayOf(Date.now() / 1000)} (UTC)`,
     say`Amounts without a currency are in coins.`,
     say`A trade counts on the day on which it ended, in UTC.`,
     isSettled ? say`The member pays negative amounts.` : say`All trades were paid in the coins of the chain. Its fees are not listed.`,
@@ -69,14 +92,15 @@ function notesOf(statement: Pick<OwnStatement, 'network' | 'isOver' | 'isSettled
   ].flatMap((note) => (note === false ? [] : tell(note)));
 }
 
-function tradeTable(entries: readonly EntryView[], currency: string | null, tell: Tell): Table {
+function tradeTable(entries: readonly EntryView[], currency: string | null, tell: Tell, nameOf?: (entry: EntryView) => string): Table {
   const ifMoney = <Item>(...items: Item[]) => (currency === null ? [] : items);
+  const others = entries.map((entry) => nameOf?.(entry) ?? entry.other);
   const names = [say`Day`, say`Kind`, say`Request`, say`Other party`, say`Offer`, say`Coins`];
   return {
     columns: [...names, ...ifMoney(say`Rate`, say`Amount`, say`Currency`)].map((name) => tell(name)),
-    rows: entries.map(({ atSeconds, kind, subject, other, offerId, wei, rate, money }) => [
+    rows: entries.map(({ atSeconds, kind, subject, offerId, wei, rate, money }, place) => [
       // Without the `#`, a spreadsheet would treat the id as a number and round it.
-      ...[{ utcSeconds: atSeconds }, tell(kinds[kind]), subject, other, `#${offerId.slice(0, 12)}`, { wei }],
+      ...[{ utcSeconds: atSeconds }, tell(kinds[kind]), subject, others[place] ?? '', `#${offerId.slice(0, 12)}`, { wei }],
       ...ifMoney<Cell>({ decimal: rate }, { decimal: money }, money === null ? '' : (currency ?? '')),
     ]),
     total: [
@@ -86,33 +110,40 @@ function tradeTable(entries: readonly EntryView[], currency: string | null, tell
   };
 }
 
-/** One row for each sum of one member. */
-function sumTable<Name extends keyof typeof sums>(
+/** One row for each sum of one member. Money decides who pays, if it is known. */
+function sumTable<Name extends SumName>(
   names: readonly Name[],
   line: Record<Name, string> & { readonly money: Record<Name, string | null> },
   currency: string | null,
   tell: Tell,
-  words = sums,
+  directed = directedSums,
 ): Table {
-  return {
-    columns: [tell(say`Total`), tell(say`Coins`), ...(currency === null ? [] : [currency])],
-    rows: names.map((name) => [tell(words[name]), { wei: line[name] }, ...(currency === null ? [] : [{ decimal: line.money[name] }])]),
-    total: null,
+  const rowOf = (name: Name): Cell[] => {
+    const [words, money] = [directed[name], line.money[name]];
+    const isTurned = words !== undefined && (money ?? line[name]).startsWith('-');
+    const wei = isTurned ? -BigInt(line[name]) : BigInt(line[name]);
+    // Members pay in money. With several rates, an amount in coins can contradict the one in money.
+    const hasCoins = words === undefined || money === null || (name === 'owed' && wei >= 0n);
+    return [
+      tell(words === undefined || isZeroMoney(money ?? line[name]) ? printedSums[name] : words[isTurned ? 1 : 0]),
+      hasCoins ? { wei: String(wei) } : { decimal: null },
+      ...(currency === null ? [] : [{ decimal: isTurned ? negatedMoney(money) : money }]),
+    ];
   };
+  return { columns: [tell(say`Total`), tell(say`Coins`), ...(currency === null ? [] : [currency])], rows: names.map(rowOf), total: null };
 }
 
-/** One row for each member. */
-/** The columns up to the note are a released CSV format, so the amounts in money follow them. */
-function memberTable(lines: readonly SettlementLineView[], currency: string | null, tell: Tell): Table {
+/** One row for each member. The columns up to the note are a released CSV format, so the amounts in money follow them. */
+function memberTable({ lines, currency }: SettlementView, tell: Tell, words: typeof sums, inCoins: readonly SumName[]): Table {
   const inMoney = currency === null ? [] : (['owed', 'paid', 'open'] as const);
   const figures = (of: readonly SettlementLineView[], note: string) => [
-    ...allSums.map((name) => weiTotal(of.map((line) => line[name]))),
+    ...inCoins.map((name) => weiTotal(of.map((line) => line[name]))),
     note,
     ...inMoney.map((name) => moneyTotal(of.map(({ money }) => money[name]))),
   ];
-  const heads = [say`Member`, say`Contact`, ...Object.values(sums), say`Note`].map((head) => tell(head));
+  const heads = [say`Member`, say`Contact`, ...inCoins.map((name) => words[name]), say`Note`].map((head) => tell(head));
   return {
-    columns: [...heads, ...inMoney.map((name) => `${tell(sums[name])} (${currency})`)],
+    columns: [...heads, ...inMoney.map((name) => `${tell(words[name])} (${currency})`)],
     rows: lines.map((line) => [line.name, line.contact, ...figures([line], line.note)]),
     total: [tell(say`Total`), '', ...figures(lines, '')],
   };

@@ -61,7 +61,13 @@ export type SettlementView = z.infer<typeof settlementView>;
 const ownMonth = ofMonth.extend({ ...weiSums, trades: z.int(), money: moneySums });
 export type OwnMonth = z.infer<typeof ownMonth>;
 /** `isSettled` is false on an external chain, where the coins themselves were the payment. */
-const ownStatement = ownMonth.extend({ network: line(80), isSettled: z.boolean(), entries: z.array(entryView) });
+const ownStatement = ownMonth.extend({
+  network: line(80),
+  /** The name with which the member joined, if its home has stored it. */
+  member: line(1000).nullable(),
+  isSettled: z.boolean(),
+  entries: z.array(entryView),
+});
 export type OwnStatement = z.infer<typeof ownStatement>;
 
 export const statementOperations = {

@@ -11,34 +11,37 @@ type Statement = Omit<StatementView, 'language'>;
 export function SaveStatement({
   statement,
   kind = 'secondary',
-  totalsLabel,
+  label,
+  totals,
 }: {
   /** A function loads a long statement only when the user saves it. */
   readonly statement: Statement | (() => Promise<Statement>);
   readonly kind?: ButtonKind;
-  /** The name of a further choice, which saves the statement's summary as CSV. */
-  readonly totalsLabel?: string;
+  /** The button's name, if the file is not a statement for bookkeeping. */
+  readonly label?: string;
+  /** A further choice, which saves another table as CSV. */
+  readonly totals?: { readonly label: string; readonly statement: () => Promise<Statement> };
 }) {
   const t = useTexts('ui');
   const language = useLanguage();
   const saving = useAction('file.saveStatement');
-  const save = (format: 'csv' | 'html', isTotals = false) =>
-    Promise.resolve(typeof statement === 'function' ? statement() : statement)
-      .then((loaded) => saving.run({ format, statement: { ...loaded, ...(isTotals && loaded.summary), language } }))
+  const save = (format: 'csv' | 'html', chosen = statement) =>
+    Promise.resolve(typeof chosen === 'function' ? chosen() : chosen)
+      .then((loaded) => saving.run({ format, statement: { ...loaded, language } }))
       .then(({ path }) => {
         if (path !== null) toast({ kind: 'success', text: t(`statement.saved-${format}`, { path }) });
       }, toastError);
   return (
     <Menu
-      label={t('statement.save')}
+      label={label ?? t('statement.save')}
       trigger={
         <Button kind={kind} icon={<Download />} busy={saving.running}>
-          {t('statement.save')}
+          {label ?? t('statement.save')}
         </Button>
       }
       items={[
         { id: 'csv', label: t('statement.csv'), icon: <Sheet />, onAction: () => void save('csv') },
-        ...(totalsLabel ? [{ id: 'totals', label: totalsLabel, icon: <Sheet />, onAction: () => void save('csv', true) }] : []),
+        ...(totals ? [{ id: 'totals', label: totals.label, icon: <Sheet />, onAction: () => void save('csv', totals.statement) }] : []),
         { id: 'html', label: t('statement.html'), icon: <Printer />, onAction: () => void save('html') },
       ]}
     />

@@ -161,7 +161,7 @@ test('the search finds requests, settings and people, and the earnings statement
   ] as const) {
     const path = join(newFolder(), 'statement');
     await willSaveTo(running.app, path);
-    await hands.press('Save statement');
+    await hands.press('Sales list in coins');
     await window.getByRole('menuitem', { name: format }).click();
     await see(path);
     expect(readFileSync(path, 'utf8')).toMatch(line);

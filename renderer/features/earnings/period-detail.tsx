@@ -1,4 +1,4 @@
-/** Lists the sales of one month or year. The user can save the list as an account statement. */
+/** Lists the sales of one month or year. The user can save the list, with its prices in coins. */
 import { useLocation } from 'wouter';
 import type { PaymentView } from '../../../core/operations/offers.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
@@ -87,7 +87,7 @@ export function PeriodDetail({ sums: { period, count, wei }, all: periods, onClo
     <DetailPane
       title={name}
       lead={t('summary', { count, amount: formatCoins(wei, language) })}
-      actions={<SaveStatement kind="primary" statement={statement} />}
+      actions={<SaveStatement label={t('save')} statement={statement} />}
       onClose={onClose}
       summary={<EarningsTrend sums={periods} period={period} />}
       fills

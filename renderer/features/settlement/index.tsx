@@ -6,7 +6,7 @@
 import { Scale } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
-import { settlementSheet } from '../../../core/operations/statement-sheets.ts';
+import { settlementSheet, totalsSheet } from '../../../core/operations/statement-sheets.ts';
 import type { SettlementLineView } from '../../../core/operations/statements.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { call, useCall } from '../../api/client.ts';
@@ -91,7 +91,9 @@ function Statement({ network, choice, all, shown }: NetworkProps & { readonly al
   const columns = useColumns(shown);
   const close = () => setSelected(null);
   const options = all.map(({ month }) => ({ id: month, label: monthName(month, language) }));
-  const sheet = async () => settlementSheet(await call('ownNetwork.statement', { networkId: network.id, month: shown.month }), false, said);
+  const load = () => call('ownNetwork.statement', { networkId: network.id, month: shown.month });
+  const sheet = async () => settlementSheet(await load(), false, said);
+  const totals = { label: t('totalsCsv'), statement: async () => totalsSheet(await load(), said) };
   const header = (
     <ListHeader
       title={t('title')}
@@ -101,7 +103,7 @@ function Statement({ network, choice, all, shown }: NetworkProps & { readonly al
           <Row wrap>
             {choice}
             <RatesButton networkId={network.id} />
-            <SaveStatement statement={sheet} totalsLabel={t('totalsCsv')} kind="primary" />
+            <SaveStatement statement={sheet} totals={totals} kind="primary" />
           </Row>
         )
       }

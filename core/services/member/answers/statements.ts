@@ -6,6 +6,7 @@ import { type Entry, entriesOf, monthOf, sumsOf } from '../../../sharing/settlem
 import { networkIn } from '../../network/renewal.ts';
 import { entryViews } from '../../network/statement-entries.ts';
 import { ownAddresses } from '../delegates/records.ts';
+import { joinedName } from '../home/member-authorities.ts';
 import type { Participant } from '../home/participant.ts';
 import type { Answers, Member } from '../member.ts';
 
@@ -28,6 +29,7 @@ export function statementAnswers({ participant }: Member): Answers<'statement.'>
         return {
           ...monthView(month, entries, rates),
           network: network.name,
+          member: await joinedName(participant.documents),
           isSettled: network.chain.genesisHash !== null,
           entries: await entryViews(index, entries),
         };

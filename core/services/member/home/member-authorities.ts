@@ -54,6 +54,11 @@ const reportedSchema = z.strictObject({ version: z.literal(1), triedAtMs: z.int(
 const REPORT_MS = 3000;
 const REPORT_INTERVAL_MS = 10 * 60_000;
 
+/** Returns the name with which the member joined, or null if the home has not stored it. */
+export async function joinedName(documents: Documents): Promise<string | null> {
+  return (await documents.load(applicantDocument, applicantSchema))?.name ?? null;
+}
+
 export class MemberAuthorities implements TradePkg {
   readonly #options: MemberOptions;
   readonly #collector: KeyCollector;

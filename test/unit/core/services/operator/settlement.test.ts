@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { statementCsv, statementPage } from '../../../../../core/operations/statement-file.ts';
-import { settlementSheet } from '../../../../../core/operations/statement-sheets.ts';
+import { settlementSheet, totalsSheet } from '../../../../../core/operations/statement-sheets.ts';
 import { Settlement } from '../../../../../core/services/operator/settlement.ts';
 import type { Rates } from '../../../../../core/sharing/rates.ts';
 import type { TradePayment } from '../../../../../core/sharing/settlement.ts';
@@ -126,9 +126,28 @@ it("lists a member's trades without the names of other members", async () => {
   expect(statementPage(sheet)).not.toContain('Ada');
 });
 
+it('prints who pays without signs, and leaves only money open after a rate is corrected', async () => {
+  const documents = new MemoryDocuments();
+  const at = (value: string) => booksOf([price('c', 'a', COIN)], true, euros({ '2026-03-01': value }), documents);
+  await at('2').mark('2026-03', carl.applicationId, { paid: `${-COIN}`, note: '', money: { amount: '-2.00', currency: 'EUR' } });
+  const { summary, notes } = settlementSheet(await at('3').statement('2026-03', carl.applicationId), true, english);
+  expect(summary?.rows.slice(3)).toEqual([
+    ['Owed by the member', { wei: `${COIN}` }, { decimal: '3.00' }],
+    ['Paid externally by the member', { decimal: null }, { decimal: '2.00' }],
+    ['Still owed by the member', { decimal: null }, { decimal: '1.00' }],
+  ]);
+  expect(notes.join()).toMatch(/Date of issue: \d{4}-.*a rate changed/);
+  expect(settlementSheet(await at('3').statement('2026-03'), false, english).summary?.columns).not.toContain('Open');
+});
+
+it("names both sides of a trade in the operator's own copy", async () => {
+  const { rows } = settlementSheet(await booksOf([price('c', 'a', COIN)]).statement('2026-03'), false, english);
+  expect(rows.map((row) => `${row[0]} with ${row[4]}`)).toEqual(['Ada with Carl', 'Carl with Ada']);
+});
+
 it('keeps the released columns of the totals, and adds the money after them', async () => {
-  const { summary } = settlementSheet(await booksOf([price('c', 'a', COIN)], true, twoRates).statement('2026-03'), false, english);
-  expect(summary?.columns.join()).toBe(
+  const { columns } = totalsSheet(await booksOf([price('c', 'a', COIN)], true, twoRates).statement('2026-03'), english);
+  expect(columns.join()).toBe(
     'Member,Contact,Bought,Sold,Deposits,Owed to the member,Paid outside,Open,Note,Owed to the member (EUR),Paid outside (EUR),Open (EUR)',
   );
 });
