@@ -1,6 +1,6 @@
 /** Dialogs, menus and toasts. */
 import { CircleAlert, CircleCheck, Ellipsis, Info, X } from 'lucide-react';
-import { type ReactNode, useEffect, useState, useSyncExternalStore } from 'react';
+import { type ReactNode, useEffect, useRef, useState, useSyncExternalStore } from 'react';
 import {
   Button as AriaButton,
   Dialog as AriaDialog,
@@ -33,8 +33,26 @@ export interface DialogProps {
   readonly isDismissable?: boolean;
 }
 
+/** If the focused element disappears, keys go to the page's body and miss the dialog. Escape must still close the topmost dialog. */
+function useEscapeWithoutFocus(isOpen: boolean, onClose: () => void) {
+  const dialog = useRef<HTMLElement>(null);
+  useEffect(() => {
+    if (!isOpen) return;
+    const close = (event: KeyboardEvent) => {
+      if (event.key !== 'Escape' || event.target !== document.body || event.defaultPrevented) return;
+      if ([...document.querySelectorAll('[role="dialog"]')].at(-1) !== dialog.current) return;
+      event.preventDefault();
+      onClose();
+    };
+    document.addEventListener('keydown', close);
+    return () => document.removeEventListener('keydown', close);
+  }, [isOpen, onClose]);
+  return dialog;
+}
+
 export function Dialog({ isOpen, onClose, title, lead, size = 'medium', footer, children, isDismissable = true }: DialogProps) {
   const t = useTexts('ui');
+  const dialog = useEscapeWithoutFocus(isOpen, onClose);
   return (
     <ModalOverlay
       className={styles.scrim ?? ''}
@@ -45,7 +63,7 @@ export function Dialog({ isOpen, onClose, title, lead, size = 'medium', footer, 
       isDismissable={isDismissable}
     >
       <Modal className={classNames(styles.modal, styles[size])}>
-        <AriaDialog className={styles.dialog ?? ''}>
+        <AriaDialog ref={dialog} className={styles.dialog ?? ''}>
           <header className={styles.header}>
             <div>
               <Heading slot="title" className={styles.title ?? ''}>

@@ -42,9 +42,12 @@ export function LineDetail({ networkId, month, line, onClose }: LineProps) {
   const undoing = useAction('ownNetwork.markPaid');
   // The dialog keeps the line as it was when the dialog opened. A trade that ends meanwhile stays unpaid.
   const [asked, setAsked] = useState<SettlementLineView | null>(null);
+  const [isUndoing, setUndoing] = useState(false);
   const { applicationId, name, markedAtMs, money, isSettled } = line;
   const { currency } = month;
   const which = { networkId, month: month.month, applicationId };
+  const unmarked = { ...which, outside: null };
+  const undo = () => (line.note === '' ? undoing.start(unmarked) : setUndoing(true));
   const paid = debtOf({ wei: line.paid, money: money.paid, currency });
   const help = markedAtMs === null || isSettled ? {} : { help: t('openHelp') };
   const rows = [
@@ -75,7 +78,7 @@ export function LineDetail({ networkId, month, line, onClose }: LineProps) {
             </Button>
           )}
           {markedAtMs !== null && (
-            <Button icon={<Undo2 />} busy={undoing.running} onPress={() => undoing.start({ ...which, outside: null })}>
+            <Button icon={<Undo2 />} busy={undoing.running} onPress={undo}>
               {t('unmark')}
             </Button>
           )}
@@ -83,7 +86,19 @@ export function LineDetail({ networkId, month, line, onClose }: LineProps) {
         </Row>
       </Stack>
       {asked !== null && <MarkDialog networkId={networkId} month={month} line={asked} onClose={() => setAsked(null)} />}
+      {isUndoing && (
+        <UndoDialog note={line.note} onConfirm={() => call('ownNetwork.markPaid', unmarked)} onClose={() => setUndoing(false)} />
+      )}
     </DetailPane>
+  );
+}
+
+function UndoDialog({ note, ...dialog }: { readonly note: string; readonly onConfirm: () => unknown; readonly onClose: () => void }) {
+  const t = useTexts('settlement');
+  return (
+    <ConfirmDialog isOpen danger title={t('unmarkTitle')} confirmLabel={t('unmark')} {...dialog}>
+      <p>{t('unmarkText', { note })}</p>
+    </ConfirmDialog>
   );
 }
 
