@@ -32,13 +32,13 @@ const directedSums: Partial<Record<SumName, readonly [Sentence, Sentence]>> = {
 };
 
 /** The operator's statement of a month. If `isOfOne`, it has one line and is meant for that member. */
-export function settlementSheet(statement: SettlementView, isOfOne: boolean, tell: Tell): Sheet {
+export function settlementSheet(statement: SettlementView, isOfOne: boolean, tell: Tell, nowMs: number): Sheet {
   const { month, currency, lines, network } = statement;
   const one = isOfOne ? lines[0] : undefined;
   const entries = lines.flatMap(({ name, entries: own }) => own.map((entry) => ({ name, entry })));
   const all = entries.map(({ entry }) => entry);
   const title = tell(say`Settlement ${month}: ${(one?.name ?? network).slice(0, 100)}`);
-  const notes = notesOf({ ...statement, isSettled: true, entries: all }, tell);
+  const notes = notesOf({ ...statement, isSettled: true, entries: all }, tell, nowMs);
   if (lines.some(({ markedAtMs, isSettled }) => markedAtMs !== null && !isSettled))
     notes.push(tell(say`After a payment was recorded, more trades ended or a rate changed. The difference is still to be paid.`));
   if (one !== undefined) {
@@ -66,21 +66,25 @@ export function totalsSheet(statement: SettlementView, tell: Tell): Sheet {
 }
 
 /** A member's own statement. It has the same trades and amounts as the operator's, but no payments outside the network. */
-export function ownSheet(statement: OwnStatement, tell: Tell, fallbackName = statement.network): Sheet {
+export function ownSheet(statement: OwnStatement, tell: Tell, nowMs: number, fallbackName = statement.network): Sheet {
   const { month, member, currency, entries, isSettled } = statement;
   return {
     title: tell(say`Statement ${month}: ${(member ?? fallbackName).slice(0, 100)}`),
-    notes: notesOf(statement, tell),
+    notes: notesOf(statement, tell, nowMs),
     summary: sumTable(ownSums, statement, currency, tell, isSettled ? directedSums : {}),
     ...tradeTable(entries, currency, tell),
   };
 }
 
-function notesOf(statement: Pick<OwnStatement, 'network' | 'isOver' | 'isSettled' | 'currency' | 'entries'>, tell: Tell): string[] {
+function notesOf(
+  statement: Pick<OwnStatement, 'network' | 'isOver' | 'isSettled' | 'currency' | 'entries'>,
+  tell: Tell,
+  nowMs: number,
+): string[] {
   const { network, isOver, isSettled, currency, entries } = statement;
   return [
     say`Network: ${network}`,
-    say`Date of issue: ${dayOf(Date.now() / 1000)} (UTC)`,
+    say`Date of issue: ${dayOf(nowMs / 1000)} (UTC)`,
     say`Amounts without a currency are in coins.`,
     say`A trade counts on the day on which it ended, in UTC.`,
     isSettled ? say`The member pays negative amounts.` : say`All trades were paid in the coins of the chain. Its fees are not listed.`,

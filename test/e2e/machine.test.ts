@@ -25,7 +25,7 @@ async function startPress(password: string, port?: number): Promise<void> {
   server = await startOpcuaServer({ users: { anna: password }, ...(port !== undefined && { port }) });
   heat = server.add('Press/Temperature', { type: 'Float', value: 61.3, unit: '°C', history: true });
   server.add('Press/Force', { value: 412.5, unit: 'kN' });
-  server.add('Press/Program', { type: 'String', value: 'Door panel' });
+  server.add('Press/Program', { type: 'String', value: 'Door panel', history: true });
   for (let tool = 1; tool <= 250; tool++) server.add(`Tools/Wear ${tool}`, { value: tool });
 }
 

@@ -22,7 +22,7 @@ export async function statement(month: string | undefined, options: HomeOptions 
   for (const { atSeconds, kind, wei, money, subject } of entries)
     print(`${formatSeconds(BigInt(atSeconds))}  ${kind}  ${amountWords(wei, money, currency)}  ${subject}`.trimEnd());
   print(resultLine(found));
-  if (options.out !== undefined) await saveSheet(options.out, ownSheet(found, english));
+  if (options.out !== undefined) await saveSheet(options.out, ownSheet(found, english, Date.now()));
 }
 
 function printMonths(months: readonly OwnMonth[]): void {

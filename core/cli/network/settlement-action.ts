@@ -48,7 +48,7 @@ export async function settlement(options: SettlementOptions): Promise<void> {
     if (statements.length === 0) print('There is nothing to settle.');
     for (const statement of statements) printStatement(statement);
     if (out !== undefined && month !== undefined)
-      await saveSheet(out, settlementSheet(await books.statement(month, only), only !== undefined, english));
+      await saveSheet(out, settlementSheet(await books.statement(month, only), only !== undefined, english, Date.now()));
   });
 }
 

@@ -92,7 +92,7 @@ function Statement({ network, choice, all, shown }: NetworkProps & { readonly al
   const close = () => setSelected(null);
   const options = all.map(({ month }) => ({ id: month, label: monthName(month, language) }));
   const load = () => call('ownNetwork.statement', { networkId: network.id, month: shown.month });
-  const sheet = async () => settlementSheet(await load(), false, said);
+  const sheet = async () => settlementSheet(await load(), false, said, Date.now());
   const totals = { label: t('totalsCsv'), statement: async () => totalsSheet(await load(), said) };
   const header = (
     <ListHeader

@@ -82,7 +82,7 @@ export function LineDetail({ networkId, month, line, onClose }: LineProps) {
               {t('unmark')}
             </Button>
           )}
-          <SaveStatement statement={async () => settlementSheet(await call('ownNetwork.statement', which), true, said)} />
+          <SaveStatement statement={async () => settlementSheet(await call('ownNetwork.statement', which), true, said, Date.now())} />
         </Row>
       </Stack>
       {asked !== null && <MarkDialog networkId={networkId} month={month} line={asked} onClose={() => setAsked(null)} />}

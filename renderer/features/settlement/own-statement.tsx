@@ -51,7 +51,10 @@ function MonthSums({ shown }: { readonly shown: OwnMonth }) {
       {currency !== null && money.owed === null && <Notice kind="warning">{t('own.noRate', { currency })}</Notice>}
       {!isOver && <Text tone="quiet">{t('running')}</Text>}
       <Row>
-        <SaveStatement kind="primary" statement={async () => ownSheet(await call('statement.get', { month }), said, profile?.name)} />
+        <SaveStatement
+          kind="primary"
+          statement={async () => ownSheet(await call('statement.get', { month }), said, Date.now(), profile?.name)}
+        />
       </Row>
     </>
   );

@@ -89,6 +89,7 @@ it('creates no statements if the network uses an external chain', async () => {
   await expect(booksOf([], false).statements()).rejects.toMatchObject({ code: 'SETTLEMENT_NOT_NEEDED' });
 });
 
+const issuedMs = Date.UTC(2026, 3, 2);
 const COIN = 10n ** 18n;
 const euros = (history: Record<string, string>): Rates => ({
   currency: 'EUR',
@@ -121,7 +122,10 @@ it('opens the difference again if a rate is corrected after a payment, but not i
 
 it("lists a member's trades without the names of other members", async () => {
   const books = booksOf([price('c', 'a', COIN)], true, twoRates);
-  const sheet = { ...settlementSheet(await books.statement('2026-03', carl.applicationId), true, english), language: 'en' } as const;
+  const sheet = {
+    ...settlementSheet(await books.statement('2026-03', carl.applicationId), true, english, issuedMs),
+    language: 'en',
+  } as const;
   expect(statementCsv(sheet)).toContain(`2026-03-10,Purchase," =A1",${hex('a')},#7,-1,0.335,-0.34,EUR\r\n`);
   expect(statementPage(sheet)).not.toContain('Ada');
 });
@@ -130,18 +134,18 @@ it('prints who pays without signs, and leaves only money open after a rate is co
   const documents = new MemoryDocuments();
   const at = (value: string) => booksOf([price('c', 'a', COIN)], true, euros({ '2026-03-01': value }), documents);
   await at('2').mark('2026-03', carl.applicationId, { paid: `${-COIN}`, note: '', money: { amount: '-2.00', currency: 'EUR' } });
-  const { summary, notes } = settlementSheet(await at('3').statement('2026-03', carl.applicationId), true, english);
+  const { summary, notes } = settlementSheet(await at('3').statement('2026-03', carl.applicationId), true, english, issuedMs);
   expect(summary?.rows.slice(3)).toEqual([
     ['Owed by the member', { wei: `${COIN}` }, { decimal: '3.00' }],
     ['Paid externally by the member', { decimal: null }, { decimal: '2.00' }],
     ['Still owed by the member', { decimal: null }, { decimal: '1.00' }],
   ]);
-  expect(notes.join()).toMatch(/Date of issue: \d{4}-.*a rate changed/);
-  expect(settlementSheet(await at('3').statement('2026-03'), false, english).summary?.columns).not.toContain('Open');
+  expect(notes.join()).toMatch(/Date of issue: 2026-04-02.*a rate changed/);
+  expect(settlementSheet(await at('3').statement('2026-03'), false, english, issuedMs).summary?.columns).not.toContain('Open');
 });
 
 it("names both sides of a trade in the operator's own copy", async () => {
-  const { rows } = settlementSheet(await booksOf([price('c', 'a', COIN)]).statement('2026-03'), false, english);
+  const { rows } = settlementSheet(await booksOf([price('c', 'a', COIN)]).statement('2026-03'), false, english, issuedMs);
   expect(rows.map((row) => `${row[0]} with ${row[4]}`)).toEqual(['Ada with Carl', 'Carl with Ada']);
 });
 
