@@ -7,13 +7,14 @@ import { useLocation } from 'wouter';
  * The route decides, because the result of a task may unmount the component that started it.
  */
 export function useNextScreen(): (to: string, options?: { readonly replace: boolean }) => boolean {
-  const [path, navigate] = useLocation();
+  const [, navigate] = useLocation();
+  const from = location.hash;
   return useCallback(
     (to, options) => {
-      const hasStayed = location.hash.replace(/^#?\/?/, '/') === path;
+      const hasStayed = location.hash === from;
       if (hasStayed) navigate(to, options);
       return hasStayed;
     },
-    [path, navigate],
+    [from, navigate],
   );
 }
