@@ -1,5 +1,5 @@
 /** Tests listings with real services: who gets an offer, who gets none, and what a restored home and the commands know. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { isAppError } from '../../core/base/app-error.ts';
@@ -205,7 +205,7 @@ test('restores the listings and their links from the recovery phrase, and adopts
   await (await createParticipant({ ...config, networkFile, phrase: participant.phrase })).participant.close();
   const restored = (await restoreHome(config)).participant;
   const listingsOf = async (home: Participant) => (await keptListings(home)).map((kept) => [knownOf(home, kept), kept.versions]);
-  expect(await listingsOf(restored)).toHaveLength(3);
+  expect(await listingsOf(restored)).toHaveLength(4);
   expect(await listingsOf(restored)).toEqual(await listingsOf(participant));
 
   // The first home now lacks a version, like a home from a backup.
@@ -236,5 +236,15 @@ test('the commands list, show, change and end a listing', async () => {
   expect(await types('approve', datasetId, addressOf(eve), '--refuse', '--json')).toMatchObject({ listingId, approved: false });
   expect(await types('deposits', '--limit', '3', '--json')).toEqual({ limit: String(3n * COIN), locked: '0' });
   expect(await types('remove', datasetId, '--json')).toEqual({ datasetId, listingId, removed: true });
+
+  const path = join(net.folder, 'private.csv');
+  writeFileSync(path, 'time,heat,secret\n2026-01-01T00:00Z,1,7\n2026-01-01T00:01Z,2,8\n');
+  const typed = (...words: string[]) => vouchsafe([...words, '--home', join(net.folder, 'owner'), '--json'], net.lock);
+  const partly: string = JSON.parse((await typed('dataset', 'import', path, '--columns', 'time', 'heat')).output).datasetId;
+  expect((await typed('catalogue', 'add', partly, '--price', '1')).errors).toMatch(/original file "private.csv".*"secret".*--no-original/s);
+  await types('remove', partly);
+  const without = await typed('catalogue', 'add', partly, '--price', '1', '--no-original');
+  expect([without.code, without.errors.includes('original file')]).toEqual([0, false]);
+  expect(await types('remove', partly, '--json')).toMatchObject({ listingId: JSON.parse(without.output).listingId, removed: true });
   owner = await programOf(await net.reopen('owner'));
 }, 600_000);
