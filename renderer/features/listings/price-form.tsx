@@ -26,8 +26,7 @@ interface PriceFormProps {
   readonly onClose: () => void;
 }
 
-export function PriceForm({ dataset, listed, onClose }: PriceFormProps) {
-  const { datasetId, name } = dataset;
+export function PriceForm({ dataset: { datasetId, name }, listed, onClose }: PriceFormProps) {
   const t = useTexts('listings');
   const ofCatalogue = useTexts('catalogue');
   const language = useLanguage();
@@ -73,7 +72,7 @@ export function PriceForm({ dataset, listed, onClose }: PriceFormProps) {
       <TextField label={ofCatalogue('entryTitle')} value={title} onChange={setTitle} maxLength={TITLE_LENGTH_MAX} />
       <DescriptionField value={description} onChange={setDescription} />
       <Query result={suggested}>
-        {({ original: file }) => <SoldData dataset={dataset} file={file} choice={listed === null ? { original, setOriginal } : null} />}
+        {({ original: file }) => <SoldData file={file} choice={listed === null ? { original, setOriginal } : null} />}
       </Query>
       {offered !== undefined && <Promises words={offered} leftOut={leftOut} onChange={setLeftOut} typed={typed} onType={setTyped} />}
       <PreviewChoice datasetId={datasetId} level={preview} onChange={setPreview} />

@@ -1,18 +1,16 @@
 /** Says what the buyers of a priced dataset get. The original file goes along only if the owner ticks it. */
-import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OfferContentsView } from '../../../core/operations/parts.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Checkbox, formatBytes, Notice, Stack, Text } from '../../ui/index.ts';
 import { SaidLines } from '../my-requests/offer-notes.tsx';
 
 interface SoldDataProps {
-  readonly dataset: DatasetView;
   readonly file: OfferContentsView['original'];
   /** Null for a running listing, whose data cannot change. */
   readonly choice: { readonly original: boolean; readonly setOriginal: (isTicked: boolean) => void } | null;
 }
 
-export function SoldData({ dataset: { columns }, file, choice }: SoldDataProps) {
+export function SoldData({ file, choice }: SoldDataProps) {
   const t = useTexts('listings');
   const ofOffers = useTexts('open-requests');
   const language = useLanguage();
@@ -22,7 +20,7 @@ export function SoldData({ dataset: { columns }, file, choice }: SoldDataProps) 
       <div>
         <Text strong>{t('sold.title')}</Text>
         <Text size="small" tone="quiet">
-          {t('sold.table', { count: columns.length })} {isIncluded && choice === null && t('sold.file', { name: file.name })}
+          {t('sold.table')} {isIncluded && choice === null && t('sold.file', { name: file.name })}
         </Text>
       </div>
       {file !== null && choice !== null && (
