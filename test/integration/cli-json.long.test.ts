@@ -96,7 +96,10 @@ test('offers data for a request', async () => {
 test('buys the data, and does not print the purchase’s secret keys', async () => {
   const { offerId } = ids;
   const [{ terms }] = await carl(`requirement offers ${ids.requestId}`);
-  expect(await carl(`purchase accept ${offerId} --terms ${terms}`)).toEqual({ ...ids, state: 'received', outcome: null, reason: null });
+  expect(await carl(`purchase accept ${offerId} --terms ${terms}`)).toEqual({
+    ...{ ...ids, state: 'received', outcome: null, reason: null },
+    ...{ doubts: [], warnings: [], rounding: ['The owner states that no column is rounded.'] },
+  });
   expect(await operator(`judge ${offerId}`)).toEqual({ offerId, asRecorded: true, step: null, reason: null, decided: false });
   expect(await carl(`purchase confirm ${offerId}`)).toMatchObject({ state: 'ended', outcome: 'paid' });
   expect(readFileSync((await carl(`purchase save ${offerId} ${at('bought.csv')}`)).file, 'utf8')).toBe(data);
