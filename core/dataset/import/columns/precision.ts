@@ -102,6 +102,9 @@ export function lossOf(column: ColumnRecipe): Sentence | null {
   const value = rounded(smallest, decimals) === null ? finest : smallest;
   const stored = rounded(value, decimals);
   if (stored === null) return null;
+  // A step with this many zeros is hard to read.
+  if (decimals > 4)
+    return say`The column "${name}" is rounded to ${decimals} decimal places: ${exact(value)} becomes ${exact(stored)}. More places do not fit its range from ${from} to ${to}.`;
   const step = { decimal: decimalText(1n, decimals) };
   return say`The column "${name}" is rounded to steps of ${step}: ${exact(value)} becomes ${exact(stored)}. Finer steps do not fit its range from ${from} to ${to}.`;
 }
