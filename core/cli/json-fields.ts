@@ -34,6 +34,8 @@ const proposal = 'id state words proposer signed needed until';
 const storage = 'storage folder endpoint region bucket prefix';
 
 const service: JsonFields = { note: 'Runs until it is stopped, and prints [its log](operate/monitor.md#logs).' };
+const approvers = 'needed companies(name state)';
+const withApprovers = '`needed` and `companies` appear if the network has several authorities.';
 const decision: JsonFields = { fields: 'applicationId state' };
 const epoch: JsonFields = { fields: 'epoch sinceBlock' };
 const moved: JsonFields = { fields: `${storage} files lost`, note: '`files` and `lost` appear if the command moved the stored files.' };
@@ -134,13 +136,15 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'backup schedule stop': { fields: 'scheduled' },
   'backup restore': { fields: `${backup} home` },
 
-  join: { fields: 'home applicationId state phrase', note: '`phrase` is **secret**. It is null if you entered it.' },
-  'identity apply': decision,
+  join: {
+    fields: `home applicationId state phrase ${approvers}`,
+    note: `\`phrase\` is **secret**. It is null if you entered it. ${withApprovers}`,
+  },
+  'identity apply': { fields: `applicationId state ${approvers}`, note: withApprovers },
   'identity phrase': { fields: 'phrase', note: '`phrase` is **secret**.' },
   'identity show': {
-    fields:
-      'applicationId state roles reason expires pseudonyms(index address coins toWithdraw expires revoked) needed companies(name state)',
-    note: '`expires` is the earliest date of all pseudonyms. `needed` and `companies` appear if the network has several authorities.',
+    fields: `applicationId state roles reason expires pseudonyms(index address coins toWithdraw expires revoked) ${approvers}`,
+    note: `\`expires\` is the earliest date of all pseudonyms. ${withApprovers}`,
   },
   'identity enrol': {
     fields: 'pseudonyms(index address) needCoins',
