@@ -26,9 +26,12 @@ export function followClock(file: string): void {
   shiftDate(() => Number(readFileSync(file, 'utf8')));
 }
 
+let preloads = 0;
+
 /** Makes each new child process call a function of this module first. */
 function runInChildren(call: string): void {
-  const preload = `import * as clock from ${JSON.stringify(import.meta.url)}; clock.${call};`;
+  // Node runs equal modules only once, so the number keeps two equal shifts apart.
+  const preload = `import * as clock from ${JSON.stringify(import.meta.url)}; clock.${call}; // ${++preloads}`;
   process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=data:text/javascript,${encodeURIComponent(preload)}`;
 }
 
