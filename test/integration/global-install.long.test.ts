@@ -51,6 +51,7 @@ test.each([
     'echo "$1" > secret; vouchsafe dataset list --home story/owner --json --passphrase-fd 5 5< secret',
     kept.passphrase,
   );
-  expect(JSON.parse(listed)).toMatchObject([{ state: 'ready' }]);
+  // The demo imports a file and sells a part of it.
+  expect(JSON.parse(listed)).toMatchObject([{ state: 'imported' }, { state: 'ready', partOf: expect.any(String) }]);
   await expect(shell('vouchsafe mistyped')).rejects.toMatchObject({ code: 1 });
 });
