@@ -136,20 +136,17 @@ function overflows(window: Page): Promise<string[]> {
     for (const over of document.querySelectorAll('[role="dialog"], [role="alertdialog"], aside:not(main *)')) {
       const { top, bottom } = over.getBoundingClientRect();
       if (top < -1 || bottom > floor + 1) faults.push(`${told(over)} reaches from ${Math.round(top)} to ${Math.round(bottom)} of ${floor}`);
+      const canScroll = (holder: Element) => ['auto', 'scroll'].includes(getComputedStyle(holder).overflowY);
       for (const element of over.querySelectorAll('button, footer')) {
         const rect = element.getBoundingClientRect();
-        let holder = element.parentElement;
-        while (holder !== null && holder !== over && !['auto', 'scroll'].includes(getComputedStyle(holder).overflowY))
-          holder = holder.parentElement;
-        if (holder === over && (rect.bottom > floor + 1 || rect.top < -1)) faults.push(`${told(element)} cannot be reached`);
+        let holder = element.parentElement as Element;
+        while (holder !== over && !canScroll(holder)) holder = holder.parentElement as Element;
+        // A menu scrolls as a whole.
+        if (!canScroll(holder) && (rect.bottom > floor + 1 || rect.top < -1)) faults.push(`${told(element)} cannot be reached`);
       }
       // A scrolling area in an overlay must be tall enough to show some content.
       for (const holder of over.querySelectorAll('*'))
-        if (
-          ['auto', 'scroll'].includes(getComputedStyle(holder).overflowY) &&
-          holder.scrollHeight > holder.clientHeight + 1 &&
-          holder.clientHeight < 64
-        )
+        if (canScroll(holder) && holder.scrollHeight > holder.clientHeight + 1 && holder.clientHeight < 64)
           faults.push(`${told(holder)} shows only ${holder.clientHeight} px of its ${holder.scrollHeight} px of content`);
     }
     return faults;
