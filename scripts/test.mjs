@@ -21,8 +21,13 @@ export async function runTests(args) {
   const checks = [await runCheck('lint', () => runElectronNode(lint)), await runCheck('types', checkTypes)];
   // Network tests spend much of their time waiting, so up to three test files share two cores.
   // The window tests use the same ports as the project `own-ports`, so they follow it.
-  const onOwnPorts = async () => [await runVitest(['own-ports'], []), await countEndToEnd(['newcomer', 'released-profile'])];
-  const runs = await Promise.all([runVitest(['light', 'heavy', 'network'], []), onOwnPorts()]);
+  // The project `heavy` runs one file at a time, and would leave a core idle if nothing ran beside it.
+  const oneAtATime = async () => [
+    await runVitest(['own-ports'], []),
+    await countEndToEnd(['newcomer', 'released-profile']),
+    await runVitest(['heavy'], []),
+  ];
+  const runs = await Promise.all([runVitest(['light', 'network'], []), oneAtATime()]);
   return printVerdict([...checks, ...runs.flat()]);
 }
 
