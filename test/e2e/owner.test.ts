@@ -394,3 +394,29 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.choose(/Flow/);
   await look('received-part');
 });
+
+test('a column that the owner chooses by hand gets its missing unit', async () => {
+  const path = join(newFolder(), 'Spindle.csv');
+  writeFileSync(path, 'time,AI1,AI2\n2026-01-01T00:00Z,900,30\n2026-01-01T01:00Z,800,31\n');
+  await hands.become('Carl');
+  await publish('Gentle cuts', 'torque', 'N.m', '50');
+  await hands.become('Ada');
+  await hands.open('My data');
+  await hands.press('Import');
+  await willChoose(running.app, path);
+  await hands.press('Choose files');
+  await hands.press('Import 2 rows');
+  await hands.button('Make a part').waitFor();
+  await hands.press('See open requests');
+  await hands.choose(/Gentle cuts/);
+  await window.getByRole('button', { name: /Your column for “torque”/ }).click();
+  await window.getByRole('option', { name: 'AI2' }).click();
+  await see(/Is your column “AI2” measured in N.m\?/);
+  await look('chosen-column');
+  await hands.press('Yes, make a copy');
+  await see(/Yours: up to 31 N.m/);
+  await look('chosen-column-copy');
+  const [copy] = (await ask(window, 'dataset.list', {})).items;
+  const { columns } = await ask(window, 'dataset.get', { datasetId: copy?.datasetId ?? '' });
+  expect(columns.slice(1).map(({ unit }) => unit)).toEqual(['', 'N.m']);
+});

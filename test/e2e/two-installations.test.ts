@@ -159,3 +159,15 @@ test('in a new installation, a backup restores the network’s TLS certificates 
   await operator.window.getByRole('row', { name: /Carl Analytics GmbH.*Settled/ }).waitFor();
   await expect.poll(balance, patience).toBe(coins(35n));
 });
+
+test('the operator adds a profile to its own network, without a network file or an approval', async () => {
+  const { window } = operator;
+  await window.evaluate(() => {
+    location.hash = '/welcome';
+  });
+  await window.getByRole('button', { name: /^Join a network/ }).click();
+  await looksRight(operator, 'joining-own');
+  await handsAt(window).press('Join “Valley Works” on this computer');
+  await setUpProfile(operator, 'Bea', 'Bea Valves Ltd');
+  await expect.poll(async () => (await ask(window, 'identity.get', {})).pseudonyms.length, patience).toBe(4);
+});
