@@ -207,7 +207,13 @@ test('one click copies a dataset and adds the missing unit, and a buyer receives
   expect(copy?.name).toBe(`${source?.name} (°F)`);
   const offerId = (await ask(window, 'offer.list', {})).items.find(({ datasetId }) => datasetId === copy?.datasetId)?.offerId ?? '';
   await hands.become('Carl');
-  const hash = (await ask(window, 'market.stated', { offerId })).terms?.hash ?? '';
+  // The buyer can learn of the offer a moment later than the owner.
+  const stated = await until(
+    'the terms of the offer',
+    () => ask(window, 'market.stated', { offerId }),
+    ({ terms }) => terms !== null,
+  );
+  const hash = stated.terms?.hash ?? '';
   expect(await ask(window, 'terms.text', { hash })).toEqual({ text: 'For your own use.' });
   await ask(window, 'purchase.accept', { offerId, terms: hash });
   await paid(window, offerId);
