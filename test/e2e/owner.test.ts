@@ -413,8 +413,11 @@ test('a column that the owner chooses by hand gets its missing unit', async () =
   await hands.press('Choose files');
   await hands.press('Import 2 rows');
   await hands.button('Make a part').waitFor();
-  await hands.press('See open requests');
+  await hands.open('Requests');
   await hands.choose(/Gentle cuts/);
+  // The datasets of the earlier tests come first in the list.
+  await window.getByRole('button', { name: /^Show all \d/ }).click();
+  await window.getByText('Spindle', { exact: true }).click();
   await window.getByRole('button', { name: /Your column for “torque”/ }).click();
   await window.getByRole('option', { name: 'AI2' }).click();
   await see(/Is your column “AI2” measured in N.m\?/);
