@@ -69,8 +69,8 @@ export function statementCsv({ language, columns, rows }: StatementView): string
 const pageStyle = `body { font: 10pt/1.5 system-ui, sans-serif; max-width: 60em; margin: 2em auto; padding: 0 1em }
 p { margin: 0.2em 0 } table { width: 100%; margin-top: 2em; border-collapse: collapse } tr { break-inside: avoid }
 th, td { padding: 0.4em 0.6em; border-bottom: thin solid silver; text-align: left; vertical-align: top }
-.text { overflow-wrap: anywhere } .day, .amount { white-space: nowrap } .amount { text-align: right } .total { font-weight: bold }
-th.text, th.amount { white-space: normal; overflow-wrap: normal } .narrow { width: auto }`;
+.long { overflow-wrap: anywhere } .day, .amount { white-space: nowrap } .amount { text-align: right } .total { font-weight: bold }
+th.amount { white-space: normal } .narrow { width: auto }`;
 const wideStyle = ' @page { size: landscape } body { max-width: 110em; font-size: 9pt }';
 
 const escaped = (text: string) => visibleLine(text).replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
@@ -79,6 +79,9 @@ function kindOf(value: Cell = ''): string {
   if (typeof value === 'string') return 'text';
   return 'wei' in value || 'decimal' in value ? 'amount' : 'day';
 }
+
+/** Only such a cell may break inside a word. Otherwise a narrow column would also break short words and offer ids. */
+const hasLongWord = (value: Cell) => typeof value === 'string' && /\S{21}/.test(value);
 
 /** Returns a self-contained HTML page without scripts. */
 export function statementPage({ language, title, notes, summary, ...main }: StatementView): string {
@@ -96,7 +99,7 @@ export function statementPage({ language, title, notes, summary, ...main }: Stat
 
 function tableHtml({ columns, rows, total }: Table, language: Language): string {
   const cells = (values: readonly Cell[]) =>
-    values.map((value) => `<td class="${kindOf(value)}">${escaped(cellText(value, language))}</td>`).join('');
+    values.map((value) => `<td class="${hasLongWord(value) ? 'long' : kindOf(value)}">${escaped(cellText(value, language))}</td>`).join('');
   const head = columns.map((name, place) => `<th class="${kindOf(rows[0]?.[place])}">${escaped(name)}</th>`).join('');
   return [
     `<table${columns.length <= 3 ? ' class="narrow"' : ''}><thead><tr>${head}</tr></thead><tbody>`,

@@ -30,3 +30,9 @@ test('a name cannot bring control characters or further lines into a statement',
   const named = { ...statement, rows: [['Ada\u001b[2J\u202e\r\nCarl']] };
   for (const text of [statementCsv(named), statementPage(named)]) expect(text).toContain('Ada\ufffd[2J\ufffd  Carl');
 });
+
+test('the page may break an address, but not a short word or an offer id', () => {
+  const address = `0x${'8f'.repeat(20)}`;
+  const page = statementPage({ ...statement, rows: [['Purchase', '#834759283745', address]] });
+  expect(page.match(/(?<=class="long">)[^<]+/g)).toEqual([address]);
+});
