@@ -283,7 +283,7 @@ test('a profile that is restored from its phrase ends the delegate of the lost c
   const own = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
   const profile = { name: 'Restored', realName: 'Carl', contact: 'another contact', network: { own }, restore: true };
   await Promise.all([ask(window, 'profile.create', { ...profile, roles: ['consumer'] }), enterPhrase(app, phrase)]);
-  await hands.become('Restored');
+  await hands.profile('Restored').waitFor();
   await openSettings('Identity and coins');
   await hands.button('End for good').scrollIntoViewIfNeeded();
   await snap('elsewhere');

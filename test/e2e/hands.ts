@@ -6,8 +6,11 @@ export function handsAt(window: Page) {
   /** Finds a button, or a link that looks like a button. */
   const button = (name: string): Locator =>
     window.getByRole('button', { name, exact: true }).or(window.getByRole('link', { name, exact: true }));
+  /** Finds the title bar's button, if this profile is active. A new profile becomes active by itself. */
+  const profile = (name: string) => window.getByRole('button', { name: `Profile ${name}; switch`, exact: true });
   return {
     button,
+    profile,
     press: (name: string) => button(name).first().click(),
     /** Opens a screen from the navigation rail. */
     open: (screen: string) => window.getByRole('navigation').getByRole('link', { name: screen, exact: true }).click(),
@@ -31,10 +34,10 @@ export function handsAt(window: Page) {
     },
     /** Uses the title bar's menu to switch to a profile or to "Operator". Does nothing if that entry is already active. */
     async become(name: string): Promise<void> {
-      if (await window.getByRole('button', { name: `Profile ${name}; switch`, exact: true }).isVisible()) return;
+      if (await profile(name).isVisible()) return;
       await window.getByRole('button', { name: /^Profile .*; switch$/ }).click();
       await window.getByRole('menuitem', { name: new RegExp(`^${name}`) }).click();
-      await window.getByRole('button', { name: `Profile ${name}; switch`, exact: true }).waitFor();
+      await profile(name).waitFor();
       if (name !== 'Operator') await window.getByRole('heading', { name: `Hello, ${name}` }).waitFor();
     },
   };

@@ -237,7 +237,7 @@ test("a new owner's page of feeds leads to the screen", async () => {
   const own = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
   const profile = { name: 'Nora', realName: 'Nora', contact: 'sample', network: { own }, restore: false };
   await Promise.all([ask(window, 'profile.create', { ...profile, roles: ['owner'] }), confirmNewPhrase(app)]);
-  await hands.become('Nora');
+  await hands.profile('Nora').waitFor();
   await hands.open('Feeds');
   await see('No feed yet');
   await snap('no-feed');
