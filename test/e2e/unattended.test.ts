@@ -1,5 +1,6 @@
 /** Tests what an operator needs to leave a network alone: scheduled backups, quotas, and the name of a part that is down. */
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { rehearseBackup } from '../../core/services/backup/backup.ts';
 import { launch, newFolder } from './app.ts';
@@ -21,6 +22,10 @@ test('an operator sets quotas, sees which part is down, and gets a verified back
   const networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
   const hands = handsAt(window);
   await hands.become('Operator');
+  // The network ran earlier in the day, with a pause of three hours.
+  const nowMs = Date.now();
+  const ran = (from: number, to: number) => ({ fromMs: nowMs - from * 3_600_000, toMs: nowMs - to * 3_600_000, down: [] });
+  writeFileSync(join(running.userData, 'networks', networkId, 'last-day.json'), JSON.stringify([ran(20, 9), ran(6, 0)]));
 
   await hands.open('Storage');
   await window.getByRole('button', { name: 'Change quotas…' }).first().click();
@@ -45,7 +50,8 @@ test('an operator sets quotas, sees which part is down, and gets a verified back
   await window.getByText('Every 24 hours').and(window.locator('dd')).waitFor();
   expect.soft(await lookAt(running, 'operator-part-down')).toEqual([]);
   await window.getByText('1 of 7').waitFor();
-  await window.getByText('Validator group 2: down for').scrollIntoViewIfNeeded();
+  await window.getByText('Validator group 2: down for').waitFor();
+  await window.getByText('Network or app: down for 180 minutes').scrollIntoViewIfNeeded();
   expect.soft(await lookAt(running, 'operator-last-day')).toEqual([]);
 
   const backups = async () => readdirSync(folder).filter((name) => name.endsWith('.vouchsafe-backup'));
