@@ -6,6 +6,8 @@
 import { defineConfig } from 'vitest/config';
 
 const long = ['test/**/*.long.test.ts'];
+/** These long tests open no ports, so they can run beside the other long tests. */
+const longHeavy = ['test/{circuits,simulator}/**/*.long.test.ts', 'test/integration/backup-size.long.test.ts'];
 const endToEnd = ['test/e2e/**/*.test.ts'];
 /** These tests of the set-up scripts call programs that exist only on Linux. */
 const linuxTools = ['test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,read-only-checkout}.test.ts'];
@@ -80,10 +82,22 @@ export default defineConfig({
         test: {
           name: 'long',
           include: long,
+          exclude: longHeavy,
           fileParallelism: false,
           testTimeout: 3_600_000,
           hookTimeout: 900_000,
           sequence: { groupOrder: 4 },
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: 'long-heavy',
+          include: longHeavy,
+          fileParallelism: false,
+          testTimeout: 3_600_000,
+          hookTimeout: 900_000,
+          sequence: { groupOrder: 5 },
         },
       },
       {
@@ -95,7 +109,7 @@ export default defineConfig({
           fileParallelism: false,
           testTimeout: 900_000,
           hookTimeout: 300_000,
-          sequence: { groupOrder: 5 },
+          sequence: { groupOrder: 6 },
         },
       },
     ],

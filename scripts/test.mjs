@@ -33,7 +33,10 @@ export async function runTests(args) {
 
 /** Runs the long tests. `args` go to vitest and can select some of the tests. Resolves to the exit code. */
 export async function runLongTests(args) {
-  return printVerdict([await runVitest(['long'], args)]);
+  const projects = ['long', 'long-heavy'];
+  if (args.length > 0) return printVerdict([await runVitest(projects, args)]);
+  // Each project runs one file at a time, and would leave a core idle if nothing ran beside it.
+  return printVerdict(await Promise.all(projects.map((project) => runVitest([project], []))));
 }
 
 /** Checks the types of the Node code, the renderer and the end-to-end tests. Resolves to the exit code. */
