@@ -18,7 +18,7 @@ import {
   titleNamesUnit,
   uniqueNames,
 } from './exported.ts';
-import { decimalText } from './facts.ts';
+import { precisionOf } from './rounding.ts';
 import type { Column, Table } from './table.ts';
 import type { Fraction } from './units.ts';
 
@@ -129,8 +129,7 @@ function changeNote(name: string, recorded: Column, { unit, decimals }: Column, 
   const added = shift === 0n ? '' : ` ${shift < 0n ? '−' : '+'} ${fractionText([shift < 0n ? -shift : shift, parts])}`;
   const formula = `x · ${fractionText(factor)}${added}`;
   if (isExact) return say`"${name}" is converted from ${from} to ${to} as ${formula}, without rounding.`;
-  const step = { decimal: decimalText(1n, decimals) };
-  return say`"${name}" is converted from ${from} to ${to} as ${formula}, and rounded to steps of ${step}. Different values stay different.`;
+  return say`"${name}" is converted from ${from} to ${to} as ${formula}, and rounded to ${precisionOf(decimals)}. Different values stay different.`;
 }
 
 export function fractionText([numerator, denominator]: Fraction): string {

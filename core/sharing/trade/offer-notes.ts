@@ -1,7 +1,6 @@
 /** Tells a buyer, before the purchase, where an offer's data may differ from what was measured or requested. */
 import { type Sentence, say } from '../../base/sentence.ts';
-import { decimalText } from '../../dataset/table/facts.ts';
-import { roundingNote } from '../../dataset/table/rounding.ts';
+import { precisionOf, roundingNote, timeStepOf } from '../../dataset/table/rounding.ts';
 import type { Answer } from '../../proofs/conditions/answer.ts';
 import { unitDoubt } from '../../proofs/conditions/unit-doubt.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
@@ -37,23 +36,19 @@ function otherRounding(stated: StatedRounding, { columns }: Answer): Sentence[] 
   for (const { position } of columns) listed.delete(position);
   const notes: Sentence[] = [];
   if (stated.time !== null && listed.delete(stated.time.position))
-    notes.push(say`The owner states that the times are rounded to steps of ${stepOf(stated.time.decimals)} s.`);
+    notes.push(say`The owner states that the times are rounded to steps of ${timeStepOf(stated.time.decimals)}.`);
   for (const [decimals, entries] of Map.groupBy(listed, ([, places]) => places)) {
     const numbers = ranges(entries.map(([position]) => position + 1));
-    const step = stepOf(decimals);
+    const precision = precisionOf(decimals);
     notes.push(
       entries.length === 1
-        ? say`The owner states that column ${numbers}, which you did not request, is rounded to steps of ${step}.`
-        : say`The owner states that the columns ${numbers}, which you did not request, are rounded to steps of ${step}.`,
+        ? say`The owner states that column ${numbers}, which you did not request, is rounded to ${precision}.`
+        : say`The owner states that the columns ${numbers}, which you did not request, are rounded to ${precision}.`,
     );
   }
   if (stated.count > known.size)
     notes.push(say`The owner states that more columns are rounded (${stated.count - known.size}). You see their steps after delivery.`);
   return notes;
-}
-
-function stepOf(decimals: number): { readonly decimal: string } {
-  return { decimal: decimalText(1n, decimals) };
 }
 
 /** Writes ascending numbers as `1–3, 7`. */

@@ -5,6 +5,7 @@ import { SPREAD_MAX } from '../../table/constants.ts';
 import { recordedUnit } from '../../table/conversion.ts';
 import { decimalText } from '../../table/facts.ts';
 import { powerOfTen } from '../../table/integers.ts';
+import { STEP_DECIMALS_MAX } from '../../table/rounding.ts';
 import { type Column, INTEGER_END } from '../../table/table.ts';
 import { isConverted, readUnit } from '../../units/spelling.ts';
 import { withoutFraction } from '../../units/titles.ts';
@@ -102,8 +103,7 @@ export function lossOf(column: ColumnRecipe): Sentence | null {
   const value = rounded(smallest, decimals) === null ? finest : smallest;
   const stored = rounded(value, decimals);
   if (stored === null) return null;
-  // A step with this many zeros is hard to read.
-  if (decimals > 4)
+  if (decimals > STEP_DECIMALS_MAX)
     return say`The column "${name}" is rounded to ${decimals} decimal places: ${exact(value)} becomes ${exact(stored)}. More places do not fit its range from ${from} to ${to}.`;
   const step = { decimal: decimalText(1n, decimals) };
   return say`The column "${name}" is rounded to steps of ${step}: ${exact(value)} becomes ${exact(stored)}. Finer steps do not fit its range from ${from} to ${to}.`;

@@ -45,6 +45,20 @@ test('an offer states the rounding of every column, and names only the requested
   expect(concealedIn(rounding, [1], columns)).toEqual([]);
 });
 
+test.each([
+  [5, '10 µs'],
+  [6, '1 µs'],
+  [7, '100 ns'],
+])('rounding to %i decimal places is stated without a row of zeros', (decimals, step) => {
+  const fine = columns.map((column) => ({ ...column, decimals }));
+  expect(offerOf(fine, [1]).lines).toEqual([
+    expect.stringContaining(`were rounded to ${decimals} decimal places.`),
+    'The proof is about the rounded values.',
+    `The owner states that the times are rounded to steps of ${step}.`,
+    `The owner states that column 3, which you did not request, is rounded to ${decimals} decimal places.`,
+  ]);
+});
+
 test('every possible step has its own character', () => {
   const all = Array.from({ length: 39 }, (_, index) => number('x', index - 11, true));
   expect([...listedIn(roundingOf(all)).values()]).toEqual(all.map(({ decimals }) => decimals));
