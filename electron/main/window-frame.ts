@@ -5,7 +5,7 @@
 import { BrowserWindow, nativeTheme, screen } from 'electron';
 import { pageUrl } from './app-protocol.ts';
 import { iconFile, preloadScript } from './places.ts';
-import { chosenTheme, keptPlace, smallestWindow, type WindowPlace } from './window-state-file.ts';
+import { chosenTheme, keptPlace, keptScreen, smallestWindow, type WindowPlace } from './window-state-file.ts';
 
 /**
  * These colours must match `--canvas` in renderer/app/tokens.css. They are repeated here because a window needs its background colour
@@ -44,7 +44,7 @@ export interface WindowFrame {
   readonly painted: Promise<void>;
 }
 
-/** Opens the main window at its last position. The window is shown at once, because Chromium delays painting in a hidden window. */
+/** Opens the main window at its last position and screen. It is shown at once, because Chromium delays painting in a hidden window. */
 export function openFrame(userData: string): WindowFrame {
   nativeTheme.themeSource = chosenTheme(userData);
   const place = keptPlace(userData);
@@ -62,7 +62,7 @@ export function openFrame(userData: string): WindowFrame {
   });
   if (place?.maximized) window.maximize();
   const painted = new Promise<void>((resolve) => window.once('ready-to-show', () => resolve()));
-  void window.loadURL(pageUrl('index'));
+  void window.loadURL(pageUrl('index') + keptScreen(userData));
   return { window, painted };
 }
 

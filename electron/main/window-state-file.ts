@@ -1,5 +1,5 @@
 /**
- * Stores the window's position. The saved position is only a convenience, so read and write errors are ignored.
+ * Stores the window's position and screen. They are only a convenience, so read and write errors are ignored.
  * This file imports only Node's built-in modules, because it runs before the window opens and must load quickly.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -27,9 +27,20 @@ export function keptPlace(userData: string): WindowPlace | undefined {
   return place.width >= smallestWindow.width && place.height >= smallestWindow.height ? place : undefined;
 }
 
-export function keepPlace(userData: string, place: WindowPlace): void {
+/** Returns the screen that the window last showed, as the fragment of its address. The text is empty for Home. */
+export function keptScreen(userData: string): string {
+  const screen = jsonIn<{ screen?: unknown }>(fileIn(userData))?.screen;
+  return typeof screen === 'string' ? screenIn(screen) : '';
+}
+
+/** The rest of an address names the user's items, which do not belong in an unencrypted file. */
+function screenIn(address: string): string {
+  return /#\/[a-z-]{1,40}/.exec(address)?.[0] ?? '';
+}
+
+export function keepWindow(userData: string, place: WindowPlace, address: string): void {
   try {
-    writeFileSync(fileIn(userData), JSON.stringify({ main: place }), { mode: 0o600 });
+    writeFileSync(fileIn(userData), JSON.stringify({ main: place, screen: screenIn(address) }), { mode: 0o600 });
   } catch {
     // The window will open at the last position that was saved.
   }

@@ -1,9 +1,9 @@
-/** Manages the single main window: saves the window's position, sends events to its page, and reloads the page after a crash. */
+/** Manages the single main window: saves its position and screen, sends events to its page, and reloads the page after a crash. */
 import { type BrowserWindow, dialog, nativeTheme } from 'electron';
 import { type Said, say } from '../../core/base/sentence.ts';
 import { type EventName, type EventOf, events } from '../ipc-contract.ts';
 import { backgroundColor, openFrame, type WindowFrame } from './window-frame.ts';
-import { keepPlace, smallestWindow } from './window-state-file.ts';
+import { keepWindow, smallestWindow } from './window-state-file.ts';
 
 /** After this many page crashes within {@link pageEndsWindowMs}, the app shows a warning before it reloads the page. */
 const pageEndsMax = 3;
@@ -89,13 +89,14 @@ export class MainWindow {
     this.#frame = null;
     window.on('close', () => {
       const { x, y, width, height } = window.getNormalBounds();
-      keepPlace(this.#userData, {
+      const place = {
         x,
         y,
         width: Math.max(width, smallestWindow.width),
         height: Math.max(height, smallestWindow.height),
         maximized: window.isMaximized(),
-      });
+      };
+      keepWindow(this.#userData, place, window.webContents.getURL());
     });
     window.on('closed', () => {
       this.#window = undefined;

@@ -12,6 +12,7 @@ import { licences } from '../../core/base/licences.ts';
 import { alertOf } from './alert.ts';
 import { launch, newFolder, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
+import { handsAt } from './hands.ts';
 import { lookAt } from './look.ts';
 import { answered, choosePassphrase, confirmNewPhrase, enterPhrase, secretPage, typePassphrase } from './secret-page.ts';
 import { importFewRows, record, requireFewRows } from './small-trade.ts';
@@ -123,7 +124,7 @@ describe('backup and restore', () => {
     expect((await ask(window, 'app.get', {})).networks).toMatchObject([{ state: 'running' }]);
   });
 
-  test('after a restart the app is locked, and the passphrase unlocks it', async () => {
+  test('after a restart the app is locked, and the passphrase opens the screen that was left', async () => {
     await first.close();
     first = await launch({ keyring: 'none', userData: first.userData });
     const { app, window } = first;
@@ -135,7 +136,8 @@ describe('backup and restore', () => {
     await typePassphrase(page, 'another passphrase');
     await page.getByRole('alert').filter({ hasText: 'This is not the passphrase.' }).waitFor();
     await answered(page, () => typePassphrase(page, passphrase));
-    await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor();
+    await handsAt(window).profile('Operator').waitFor();
+    await handsAt(window).become('Ada');
     expect((await ask(window, 'dataset.list', {})).items).toMatchObject([{ datasetId, name, state: 'ready' }]);
     await until(
       'the network',

@@ -3,13 +3,13 @@
  * errors in the file that stores the window position, because losing that position is harmless.
  */
 
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { emptyInstallation } from '../../../../electron/main/installation.ts';
 import { openInstallationFile } from '../../../../electron/main/installation-file.ts';
-import { chosenTheme, keepPlace, keptPlace } from '../../../../electron/main/window-state-file.ts';
+import { chosenTheme, keepWindow, keptPlace, keptScreen } from '../../../../electron/main/window-state-file.ts';
 import { shownMode } from '../../../kit/file-mode.ts';
 
 let folder: string;
@@ -32,14 +32,14 @@ test('the installation state can be saved and read back, and a disk error is rep
 });
 
 test('the window position is saved, and a malformed or unwritable file is ignored', () => {
-  keepPlace(folder, place);
+  keepWindow(folder, place, '');
   expect(keptPlace(folder)).toEqual(place);
   for (const text of ['{"main": ', 'null', '{"main": null}', '{"main": {"x": "1"}}', JSON.stringify({ main: { ...place, width: 1 } })]) {
     writeFileSync(join(folder, 'window.json'), text);
     expect(keptPlace(folder)).toBeUndefined();
   }
   const occupied = join(folder, 'file');
-  keepPlace(occupied, place);
+  keepWindow(occupied, place, '');
   expect(keptPlace(occupied)).toBeUndefined();
 });
 
@@ -48,4 +48,15 @@ test('the chosen theme can be read before the app is ready', () => {
   const { store } = openInstallationFile(folder);
   store.write({ ...emptyInstallation, settings: { ...emptyInstallation.settings, theme: 'dark' } });
   expect(chosenTheme(folder)).toBe('dark');
+});
+
+test('the window keeps its screen, but not the name of the open item', () => {
+  const file = join(folder, 'window.json');
+  keepWindow(folder, { x: 0, y: 0, width: 1280, height: 820, maximized: false }, 'app://vouchsafe/index.html#/feeds/sources/press');
+  expect(keptScreen(folder)).toBe('#/feeds');
+  expect(readFileSync(file, 'utf8')).not.toContain('press');
+  for (const text of ['{}', 'null', '{"screen":7}', '{"screen":"/../secret.html"}']) {
+    writeFileSync(file, text);
+    expect(keptScreen(folder)).toBe('');
+  }
 });
