@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { cpSync, existsSync, readdirSync, readFileSync, watch } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import type { DeletionView } from '../../core/operations/deletions.ts';
@@ -196,10 +196,17 @@ test('the command finishes a deletion during which both it and a storage node we
   const datasetId = await recorded();
   await owner.close();
   const run = { passphrase: net.lock.passphrase };
-  const home = net.services.proxies[0] as string;
-  await net.stop(home);
-  const node = begin(['proxy', '--home', home], run);
-  await node.says('ready: ');
+  const [home, slowHome] = net.services.proxies as [string, string];
+  const inOwnProcess = async (proxy: string) => {
+    await net.stop(proxy);
+    const started = begin(['proxy', '--home', proxy], run);
+    onTestFinished(() => started.end('SIGKILL'));
+    await started.says('ready: ');
+    return started;
+  };
+  const [node, slow] = [await inOwnProcess(home), await inOwnProcess(slowHome)];
+  // The command saves the nodes' answers together. A paused node keeps it from finishing before the kill arrives.
+  process.kill(slow.pid, 'SIGSTOP');
   const words = ['dataset', 'delete', datasetId, '--home', at('owner')];
   /** Runs the command, and kills `victim` or else the command at the first change in `folder`. */
   const killAt = async (folder: string, victim?: typeof node) => {
@@ -214,6 +221,7 @@ test('the command finishes a deletion during which both it and a storage node we
   const { types } = memberAt(at('owner'), run);
   expect(await types('dataset', 'list')).toContainEqual(expect.objectContaining({ datasetId, state: 'deleting', nodes: [] }));
   await killAt(join(home, 'ciphertexts'), node);
+  process.kill(slow.pid, 'SIGCONT');
   const { code, output, errors } = await vouchsafe(words, run);
   expect([code, errors, output]).toEqual([0, '', expect.stringContaining('storage node 1: not confirmed: it does not answer')]);
   await net.start(home);
