@@ -20,11 +20,14 @@ export async function checkSecrets(args) {
     console.error('usage: npm run check:secrets -- [headless [--rows NUMBER]] [app] [authorities]');
     return 2;
   }
-  let code = 0;
+  const failed = [];
   for (const name of chosen) {
     console.log(`\nPart "${name}":`);
-    if (name === 'headless' || process.platform === 'linux') code = (await parts[name](options)) || code;
-    else console.log('NOT searched: this part needs Linux, where the memory of other processes can be read.');
+    if (name !== 'headless' && process.platform !== 'linux')
+      console.log('NOT searched: this part needs Linux, where the memory of other processes can be read.');
+    else if ((await parts[name](options)) !== 0) failed.push(name);
   }
-  return code;
+  if (failed.length === 0) return 0;
+  console.log(`\nFailed parts: ${failed.join(', ')}`);
+  return 1;
 }
