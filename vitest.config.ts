@@ -9,8 +9,11 @@ const long = ['test/**/*.long.test.ts'];
 /** These long tests open no ports, so they can run beside the other long tests. */
 const longHeavy = ['test/{circuits,simulator}/**/*.long.test.ts', 'test/integration/backup-size.long.test.ts'];
 const endToEnd = ['test/e2e/**/*.test.ts'];
-/** These tests of the set-up scripts call programs that exist only on Linux. */
-const linuxTools = ['test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,read-only-checkout}.test.ts'];
+/** These tests call programs that exist only on Linux. */
+const linuxTools = [
+  'test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,read-only-checkout}.test.ts',
+  'test/unit/core/adapters/system/core-files.test.ts',
+];
 const heavy = ['test/circuits/**/*.test.ts', 'test/contracts/**/*.test.ts', 'test/simulator/**/*.test.ts'];
 const network = ['test/integration/*.test.ts'];
 const ownPorts = ['test/integration/own-ports/*.test.ts'];

@@ -1,7 +1,7 @@
 /** Assembles and runs the command line. */
 
 import { Command, CommanderError } from 'commander';
-import { keepMemoryOutOfCoreFiles } from '../adapters/system/core-files.ts';
+import { preventCoreFiles } from '../adapters/system/core-files.ts';
 import { english } from '../base/sentence.ts';
 import { authoritiesCommand } from './authorities/authorities-commands.ts';
 import { ceremonyCommand } from './authorities/ceremony-commands.ts';
@@ -77,7 +77,7 @@ function addSharedRules(command: Command, names: readonly string[] = []): void {
 
 /** Runs the command for these arguments, and sets `process.exitCode` on failure. */
 export async function runCommandLine(args: readonly string[]): Promise<void> {
-  keepMemoryOutOfCoreFiles();
+  preventCoreFiles();
   watchOutput();
   // Node would print the error's message as it is, and the message may quote another member.
   process.on('uncaughtException', (error) => {

@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { app, dialog, session } from 'electron';
-import { keepMemoryOutOfCoreFiles } from '../../core/adapters/system/core-files.ts';
+import { preventCoreFiles } from '../../core/adapters/system/core-files.ts';
 import { isHeadless, runHeadless } from '../headless.ts';
 import type { RunningApp } from './app.ts';
 import { declareAppScheme, serveApp } from './app-protocol.ts';
@@ -61,7 +61,7 @@ async function failToStart(error: unknown): Promise<void> {
 }
 
 function openWindows(): void {
-  keepMemoryOutOfCoreFiles();
+  preventCoreFiles();
   // On Linux, the root user must start the app with --no-sandbox. With that switch, Chromium refuses to start sandboxed child processes. So
   // the app enables the sandbox only if the switch is absent.
   if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();

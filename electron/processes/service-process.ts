@@ -3,7 +3,7 @@
  * The main process sends the configuration only once, with the `start` call. The configuration includes the service's keys.
  */
 import { runProxyScriptsWith } from '../../core/adapters/http/connection/web-proxy-settings.ts';
-import { keepMemoryOutOfCoreFiles } from '../../core/adapters/system/core-files.ts';
+import { preventCoreFiles } from '../../core/adapters/system/core-files.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { type Handlers, Link, type Port } from '../../core/services/hosting/link.ts';
@@ -42,7 +42,7 @@ interface ParentPort extends Port {
 
 /** Runs the service of this process. `start` receives the configuration from the main process and must validate that configuration. */
 export function runService(start: (config: unknown, surroundings: Surroundings) => Promise<StartedService>): void {
-  keepMemoryOutOfCoreFiles();
+  preventCoreFiles();
   const parent = (process as unknown as { readonly parentPort: ParentPort }).parentPort;
   let service: StartedService | undefined;
   let starting: Promise<void> | undefined;

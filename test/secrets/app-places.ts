@@ -3,7 +3,6 @@
  * The test searches the app's recorded messages (message-recorder.ts), memory dumps of its processes, and the user's data folder.
  * No entry may allow a recovery phrase, passphrase or key in the main window, in that window's messages or on disk.
  * No entry may allow a reading in the user's data folder.
- * No entry may allow a secret in a crash dump, except for a sensor reading that is left in the processor's registers.
  */
 import type { AllowedPlace } from './allowed-places.ts';
 
@@ -206,9 +205,4 @@ export const appPlaces: readonly AllowedPlace[] = [
     mustHold: true,
   },
   { file: /^data\.csv$/, secret: readings, reason: "the owner's own file, before it is imported", mustHold: true },
-  {
-    file: /^crashes\/data$/,
-    secret: /^a reading as text$/,
-    reason: "the processor's registers in a core dump: the last bytes that were copied",
-  },
 ];

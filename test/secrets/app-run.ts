@@ -298,8 +298,7 @@ class AppRun {
       () => ask(window, 'app.services', {}),
       (services) => services.some(({ id, state, restarts }) => id === service && state === 'running' && restarts > before.restarts),
     );
-    const name = service.startsWith('vault') ? 'vault' : service;
-    if (!(await this.#keepCores(name))) this.#coresMissing ??= `the kernel wrote none for ${name}`;
+    await this.#keepCores(service.startsWith('vault') ? 'vault' : service);
   }
 
   /** Crashes the page of the main window. */
@@ -317,12 +316,11 @@ class AppRun {
     await this.#keepCores('main window');
   }
 
-  /** Archives the core dumps, and returns whether there were any. The kernel writes them to the user's data folder. */
-  async #keepCores(name: string): Promise<boolean> {
+  /** Archives any core dumps. The kernel writes them to the user's data folder. */
+  async #keepCores(name: string): Promise<void> {
     const cores = (await readdir(this.#path('user-data'))).filter((file) => /^core(\.\d+)?$/.test(file));
     for (const core of cores) await packSparse(this.#path('user-data'), core, this.#path(join('crashes', name)));
     this.#onNote(`the crash of ${name} left ${cores.length === 0 ? 'no core dump' : 'a core dump'}`);
-    return cores.length > 0;
   }
 
   /**

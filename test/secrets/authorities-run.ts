@@ -1,6 +1,6 @@
 /**
  * Founds a network of three authorities on anvil, replaces one authority, and rehearses both phases of a ceremony.
- * Then searches for leaked secrets in files, decrypted documents, logs, traffic, memory and a core dump. Linux only.
+ * Then searches for leaked secrets in files, decrypted documents, logs, traffic and memory. A crash must leave no dump. Linux only.
  */
 import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -57,11 +57,10 @@ class AuthoritiesRun {
 
   async run(): Promise<SecretsReport> {
     for (const name of ['logs', 'traffic', 'crashes']) mkdirSync(this.#path(name));
-    let coresMissing = allowCoreFiles(this.#path('crashes'));
+    const coresMissing = allowCoreFiles(this.#path('crashes'));
     const played = new AbortController();
     const playing = this.#play().finally(() => played.abort());
     const [secrets] = await Promise.all([playing, this.#watcher.watch(played.signal)]).finally(() => this.#end());
-    if (readdirSync(this.#path('crashes')).length === 0) coresMissing ??= 'the kernel wrote none';
     this.#onNote(`searching for ${new Set(secrets.map(({ name }) => name)).size} secrets`);
     const findings = await findSecrets({ folder: this.#site.folder, secrets, places: authoritiesPlaces, leakInto: 'logs/B' });
     return { ...findings, violations: [...this.#watcher.violations, ...findings.violations], coresMissing };

@@ -1,9 +1,9 @@
 /** Enables core dumps for processes killed by SIGABRT, if the kernel writes the dumps as plain files. */
-import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 
 /**
- * Makes `folder` the working directory, and enables core dumps for this process and its future children.
+ * Makes the empty `folder` the working directory, and enables core dumps for this process and its future children.
  * If the machine does not allow core dumps, returns the reason.
  */
 export function allowCoreFiles(folder: string): string | undefined {
@@ -16,5 +16,9 @@ export function allowCoreFiles(folder: string): string | undefined {
     return `the limit on core dumps cannot be raised: ${error instanceof Error ? error.message.split('\n')[0] : error}`;
   }
   process.chdir(folder);
-  return undefined;
+  // The product must leave no dump. That proves something only if another program leaves one.
+  spawnSync('sh', ['-c', 'kill -ABRT $$']);
+  const dumps = readdirSync(folder);
+  for (const dump of dumps) rmSync(dump);
+  return dumps.length === 0 ? 'the kernel wrote none for a crashed shell' : undefined;
 }

@@ -21,7 +21,7 @@ interface Findings {
 }
 
 export interface SecretsReport extends Findings {
-  /** The reason why core dumps are missing. Undefined if the system wrote the core dumps. */
+  /** The reason why this system writes no core dumps. Undefined if it does. */
   readonly coresMissing: string | undefined;
 }
 
@@ -61,6 +61,7 @@ export async function findSecrets({ folder, secrets, places, leakInto }: SearchP
     const counted = searched.get(kind) ?? { files: 0, bytes: 0 };
     searched.set(kind, { files: counted.files + 1, bytes: counted.bytes + (await stat(path)).size });
     for (const hit of [...(await search.file(path)), ...search.bytes(Buffer.from(file), `the name ${file}`)]) judge(hit, file);
+    if (kind === 'crashes') violations.push(`${file} is a core dump, whose registers can hold any secret`);
     if (kind === 'traffic' && /^content-encoding:/im.test(await readFile(path, 'latin1')))
       violations.push(`${file} is compressed, so it cannot be searched`);
   }
