@@ -14,6 +14,6 @@ test.each(['0:', '100000:'])('limits dumps to one byte and no memory, from the l
   expect(inherited(limits)).toMatch(/^00000000\n.*Max core file size +1 /s);
 });
 
-test('still excludes the memory if the hard limit is 0, as in the systemd units', () => {
+test('still excludes the memory if the hard limit is 0', () => {
   expect(inherited('0:0')).toMatch(/^00000000\n.*Max core file size +0 /s);
 });
