@@ -102,7 +102,7 @@ async function part(): Promise<void> {
 
 async function importing(): Promise<void> {
   const what = `Importing ${count(LARGE_ROWS)} rows of 15 columns, over DuckDB's reading`;
-  const [file, database, { owner }] = [plantFile(LARGE_ROWS, 15), await duckdb(), await members(await releasedCheckout())];
+  const [file, database, { owner }] = [plantFile(LARGE_ROWS, 15), await duckdb(), await members(await releasedCheckout('ffa6960'))];
   heading(what);
   const ours = await step('dataset import', importLarge());
   const released = await step('dataset import, released', importFile(owner, file));
@@ -115,7 +115,7 @@ async function importing(): Promise<void> {
 
 async function cells(): Promise<void> {
   const what = `Recording and receiving ${count(20 * scaled(200_000))} cells, without proofs`;
-  const [file, checkout] = [plantFile(scaled(200_000), 20), await releasedCheckout()];
+  const [file, checkout] = [plantFile(scaled(200_000), 20), await releasedCheckout('ffa6960')];
   const [current, released] = [await members(), await members(checkout)];
   const script = fileURLToPath(new URL('./trade/released-step.ts', import.meta.url));
   const releasedStep = ({ home }: Member, ...words: string[]) => run(process.execPath, [script, checkout, home, passphrase, ...words]);
@@ -146,7 +146,7 @@ async function proof(): Promise<void> {
   const [statement, files] = [readingsExample('readings', await loadPoseidon()), await provingFiles('readings')];
   const witness = await calculateWitness('readings', statement.inputs);
   const engine = createWasmProver() ?? assert.fail('the fast prover does not work on this machine');
-  const { createProver: createReleased } = await import(`${await releasedCheckout()}/core/adapters/proving/prover.ts`);
+  const { createProver: createReleased } = await import(`${await releasedCheckout('ffa6960')}/core/adapters/proving/prover.ts`);
   const products = [createProver, createReleased as typeof createProver].map((create) => create(async () => files));
   const candidates = [
     { name: 'the prover alone', atOnce: 1, prove: () => engine.prove(witness, new AbortController().signal) },
@@ -176,7 +176,7 @@ async function proof(): Promise<void> {
 async function demo(): Promise<void> {
   await stopNetwork();
   const what = 'The demo, with keys at hand';
-  const checkout = await releasedCheckout();
+  const checkout = await releasedCheckout('ffa6960');
   // Makes the keys if they are missing. Both programs take them from the same cache.
   for (const circuit of ['requirement', 'readings']) await provingFiles(circuit);
   const show = async (program: { checkout?: string }) => {

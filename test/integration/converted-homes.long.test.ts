@@ -14,7 +14,7 @@ import { releasedCheckout } from '../kit/released-program.ts';
 const folder = mkdtempSync(join(tmpdir(), 'converted-homes-'));
 const at = (...names: string[]) => join(folder, ...names);
 const current: Run = { passphrase };
-const released: Run = { passphrase, checkout: await releasedCheckout() };
+const released: Run = { passphrase, checkout: await releasedCheckout('ffa6960') };
 const sha256 = (bytes: Uint8Array) => `0x${createHash('sha256').update(bytes).digest('hex')}`;
 let offers: Readonly<Record<'paid' | 'sold', string>>;
 

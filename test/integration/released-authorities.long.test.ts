@@ -12,7 +12,7 @@ import { draft, memberAt, sell, typist } from '../kit/typing-member.ts';
 const DAY_MS = 86_400_000;
 
 test('all authorities work with this program, old purchases are kept, and an updated owner sells to a released buyer', async () => {
-  const checkout = await releasedCheckout();
+  const checkout = await releasedCheckout('ffa6960');
   const folder = mkdtempSync(join(tmpdir(), 'released-authorities-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const at = (name: string) => join(folder, 'demo', name);

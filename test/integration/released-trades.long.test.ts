@@ -14,7 +14,7 @@ import { draft, type Member, memberAt, sell, typist } from '../kit/typing-member
 
 const passphrase = 'a passphrase of a test';
 const current: Run = { passphrase };
-const released: Run = { passphrase, checkout: await releasedCheckout() };
+const released: Run = { passphrase, checkout: await releasedCheckout('ffa6960') };
 const folder = mkdtempSync(join(tmpdir(), 'released-trades-'));
 let services: Service | undefined;
 

@@ -12,7 +12,7 @@ import { storyServices } from '../kit/story-network.ts';
 import { draft, type Member, memberAt, sell, typist } from '../kit/typing-member.ts';
 
 const passphrase = 'a passphrase of a test';
-const released: Run = { passphrase, checkout: await releasedCheckout() };
+const released: Run = { passphrase, checkout: await releasedCheckout('ffa6960') };
 const MONTHS_16_MS = 16 * 31 * 86_400_000;
 
 async function isLive({ types }: Member): Promise<boolean> {

@@ -1,15 +1,21 @@
-/** Checks the released program out of the git history, and sets it up with the packages of its own lock file. */
+/** Checks a released program out of the git history, and sets it up with the packages of its own lock file. */
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { projectRoot } from '../tidy/project.ts';
 
-const commit = 'ffa6960a8ee1a3e893cf198cc777b97ed07c1049';
+const commits = {
+  ffa6960: 'ffa6960a8ee1a3e893cf198cc777b97ed07c1049',
+  c9ea441: 'c9ea441749f5fa5c4b6a7359ba12058747f26c5b',
+};
+export type Release = keyof typeof commits;
+
 const run = promisify(execFile);
 
 /** Returns the folder of the released checkout, which is kept in build/. The first call needs the npm registry. */
-export async function releasedCheckout(): Promise<string> {
+export async function releasedCheckout(release: Release): Promise<string> {
+  const commit = commits[release];
   const folder = join(projectRoot, 'build', 'released', commit);
   if (!existsSync(folder)) {
     const [partial, archive] = [`${folder}.partial`, `${folder}.tar`];
