@@ -528,7 +528,12 @@ export const contract = {
     applicationView,
     false,
   ),
-  'ownNetwork.fund': task('operator', z.strictObject({ networkId: localId, address, amount: wei }), done, false),
+  'ownNetwork.fund': task(
+    'operator',
+    z.strictObject({ networkId: localId, address, amount: wei }),
+    z.strictObject({ isResumed: z.boolean() }),
+    false,
+  ),
   'ownNetwork.file': call('main', networkRef, networkFileView),
   'ownNetwork.settlement': call('operator', networkRef, z.array(settledMonthView)),
   /** Returns a month with every trade, for all members or for one. */

@@ -91,7 +91,7 @@ export interface Replacing {
 export type TransactionFate =
   | { readonly kind: 'final'; readonly transaction: FinalTransaction }
   | { readonly kind: 'reverted'; readonly reason: string; readonly hash: Hex }
-  /** Another transaction used the same nonce, so this transaction can never become final. */
+  /** A final block holds another call with the same sender and nonce, so this transaction can never become final. */
   | { readonly kind: 'replaced' };
 
 /** Signs and sends transactions. */
@@ -108,6 +108,7 @@ export interface TransactionSender {
   /**
    * Sends the transaction and waits for its final outcome. Sending it twice is harmless.
    * @throws AppError `CHAIN_FEE_TOO_HIGH` if the fee is too low and cannot be raised. The transaction may still become final.
+   * @throws AppError `CHAIN_OUTCOME_UNKNOWN` if the node shows no evidence of any outcome. The transaction may be final.
    */
   deliver(transaction: SignedTransaction, signal?: AbortSignal, replacing?: Replacing): Promise<TransactionFate>;
 }

@@ -2,12 +2,14 @@
  * Tests the outbox on anvil, which charges fees like a public chain. The step under test pays an address that has no contract.
  * Nothing on the chain refuses a second payment, so the address's balance shows how often the step took effect.
  */
+
 import { FetchRequest, parseEther, parseUnits, Transaction, toQuantity, Wallet, ZeroHash } from 'ethers';
 import { expect, type TestContext, test, vi } from 'vitest';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
-import { EthersTransactionSender, sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { EthersTransactionSender, sendAndWait, signWith } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { finalStateTag } from '../../core/adapters/chain/finality.ts';
 import { type Hex, toHex } from '../../core/base/bytes.ts';
+import { resumeTransfer, sendTransfer, type TransferPorts } from '../../core/services/operator/transfers.ts';
 import type { ContractCall } from '../../core/sharing/chain.ts';
 import { Outbox } from '../../core/sharing/outbox.ts';
 import { launchAnvil } from '../bench/anvil.ts';
@@ -150,4 +152,72 @@ test.concurrent('with 200 confirmations, a step ends when the chain has finalize
   await pooled();
   await mine(65);
   expect(await finalStateTag(provider, 200)).toBe((await step).blockNumber);
+});
+
+/** Makes the node answer null to `methods`, as a lagging or pruned node does. */
+function withhold(provider: ChainProvider, ...methods: string[]) {
+  const send = provider.send.bind(provider);
+  return vi.spyOn(provider, 'send').mockImplementation(async (method, params) => (methods.includes(method) ? null : send(method, params)));
+}
+const receipts = ['eth_getTransactionReceipt', 'eth_getBlockReceipts'];
+const unknown = { code: 'CHAIN_OUTCOME_UNKNOWN' };
+
+test.concurrent('keeps a step pending while the node has no receipt, and pays once', async (context) => {
+  const { outbox, account, paid, provider, control } = await scene(context);
+  await control.send('evm_setAutomine', [true]);
+  const node = withhold(provider, ...receipts);
+  await expect(outbox().perform('pay', account, payment())).rejects.toMatchObject(unknown);
+  await expect(outbox().performAgain('pay', account, payment())).rejects.toMatchObject(unknown);
+  expect([await paid(), await outbox().pending()]).toEqual([5n, ['pay']]);
+  node.mockRestore();
+  await outbox().perform('pay', account, payment());
+  expect([await paid(), await outbox().pending()]).toEqual([5n, []]);
+});
+
+test.concurrent('takes the receipt from the block if the node has dropped its index of transactions', async (context) => {
+  const { outbox, account, paid, provider, control } = await scene(context);
+  await control.send('evm_setAutomine', [true]);
+  withhold(provider, 'eth_getTransactionReceipt');
+  await outbox().perform('pay', account, payment());
+  expect(await paid()).toBe(5n);
+});
+
+test.concurrent('recognizes a dearer version that a restored home does not know', async (context) => {
+  const { sender, account, setBaseFee, control, mine } = await scene(context);
+  const restored = await sender.prepare(payment(), account.privateKey, 0);
+  await setBaseFee(gwei(100));
+  const dearer = await sender.prepare(payment(), account.privateKey, 0);
+  await control.send('eth_sendRawTransaction', [dearer.raw]);
+  await mine(20);
+  expect(dearer.hash).not.toBe(restored.hash);
+  expect(await sender.deliver(restored)).toMatchObject({ kind: 'final', transaction: { hash: dearer.hash } });
+});
+
+test.concurrent('calls a transaction replaced only if the node shows the other transaction', async (context) => {
+  const { sender, account, control, provider, mine } = await scene(context);
+  const own = await sender.prepare(payment(), account.privateKey, 0);
+  await control.send('eth_sendRawTransaction', [(await sender.prepare(payment(6n), account.privateKey, 0)).raw]);
+  await mine(20);
+  const node = withhold(provider, 'eth_getBlockByNumber');
+  await expect(sender.deliver(own)).rejects.toMatchObject(unknown);
+  node.mockRestore();
+  expect(await sender.deliver(own)).toEqual({ kind: 'replaced' });
+});
+
+test.concurrent("finishes an operator's interrupted payment when it is repeated, also after another payment", async (context) => {
+  const { sender, account, control, provider, documents, paid } = await scene(context);
+  const wallet = new Wallet(toHex(account.privateKey), provider);
+  const ports: TransferPorts = {
+    documents,
+    sign: (to, value) => signWith(wallet, { to, value }),
+    deliver: (transfer) => sender.deliver(transfer),
+  };
+  await control.send('evm_setAutomine', [true]);
+  const node = withhold(provider, ...receipts);
+  await expect(sendTransfer(ports, payee, 5n)).rejects.toMatchObject(unknown);
+  node.mockRestore();
+  await sendTransfer(ports, payee, 100n);
+  expect(await resumeTransfer(ports, payee, 5n)).toBe(true);
+  expect(await resumeTransfer(ports, payee, 5n)).toBe(false);
+  expect(await paid()).toBe(105n);
 });

@@ -40,3 +40,9 @@ export function chainFailure(error: unknown): unknown {
     { cause: error },
   );
 }
+
+/** Returns whether a node has answered, but does not offer the method or does not keep the data. */
+export function isRefusal(error: unknown): boolean {
+  if (isError(error, 'SERVER_ERROR')) return error.response?.statusCode === 400;
+  return isError(error, 'UNKNOWN_ERROR') || isError(error, 'UNSUPPORTED_OPERATION');
+}

@@ -130,6 +130,10 @@ export class ChainProvider extends JsonRpcProvider {
     });
   }
 
+  get hasSeveralNodes(): boolean {
+    return this.#nodes.length > 1;
+  }
+
   /** Switches to the next node, for example when the current one answers but makes no progress. */
   askAnother(): void {
     this.#current = (this.#current + 1) % this.#nodes.length;

@@ -147,7 +147,7 @@ export class EthersTransactionSender implements TransactionSender {
 
 /**
  * Sends a transaction from a wallet that is connected to a provider. Returns the receipt once the transaction is final.
- * This function does not store the transaction, so nothing resends it after a crash. Use the function only for an operator's actions.
+ * This function does not store the transaction, so nothing resends it after a crash. Use it only for steps that are safe to repeat.
  * @throws AppError `CHAIN_INSUFFICIENT_FUNDS`, `CHAIN_TRANSACTION_REJECTED`, `CHAIN_UNREACHABLE`
  */
 export async function sendAndWait(
@@ -161,28 +161,35 @@ export async function sendAndWait(
       confirmations,
       replacing: { privateKey: fromHex(wallet.privateKey as Hex), store: async () => undefined, limit: async () => defaultFeeLimit() },
       // Keep waiting. After an error the operator would repeat the step, and the chain could record both transactions.
-      onStuck: ({ sentences }) => tellSlowService(say`${sentenceOf(sentences.what)} Waiting for fees to fall.`),
+      onStuck: ({ sentences }) => tellSlowService(say`${sentenceOf(sentences.what)} The transaction stays pending. Do not send it again.`),
     });
     if (receipt?.status === 1) return receipt;
-    const reason = receipt === null ? 'another transaction used its nonce' : 'it was reverted';
-    throw new AppError(
-      'CHAIN_TRANSACTION_REJECTED',
-      {
-        what: say`The transaction failed: ${reason}.`,
-        consequence: 'It had no effect, but the chain may have charged a fee.',
-        remedy: 'Correct the cause given above, then repeat the step.',
-      },
-      { data: { reason, method: 'the transaction' } },
-    );
+    throw transactionFailed(receipt === null ? 'replaced' : 'reverted');
   } catch (error) {
     if (isError(error, 'INSUFFICIENT_FUNDS')) throw insufficientFunds(wallet.address, say`this transaction`, error);
     throw chainFailure(error);
   }
 }
 
+export function transactionFailed(fate: 'replaced' | 'reverted'): AppError {
+  const reason = fate === 'replaced' ? 'another transaction used its nonce' : 'it was reverted';
+  return new AppError(
+    'CHAIN_TRANSACTION_REJECTED',
+    {
+      what: say`The transaction failed: ${reason}.`,
+      consequence: 'It had no effect, but the chain may have charged a fee.',
+      remedy: 'Correct the cause given above, then repeat the step.',
+    },
+    { data: { reason, method: 'the transaction' } },
+  );
+}
+
 /** Signs a transaction with the wallet's next nonce, and sends nothing. */
 export async function signWith(wallet: Wallet, request: TransactionRequest): Promise<SignedTransaction> {
-  const raw = (await wallet.signTransaction(await wallet.populateTransaction(request))) as Hex;
+  const complete = await wallet.populateTransaction(request).catch((error: unknown) => {
+    throw isError(error, 'INSUFFICIENT_FUNDS') ? insufficientFunds(wallet.address, say`this transaction`, error) : chainFailure(error);
+  });
+  const raw = (await wallet.signTransaction(complete)) as Hex;
   const { hash, nonce } = Transaction.from(raw);
   return { raw, hash: hash as Hex, from: wallet.address.toLowerCase() as Hex, nonce };
 }

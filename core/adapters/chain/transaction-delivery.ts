@@ -1,16 +1,28 @@
 /**
  * Sends a signed transaction and waits until it is final. If its fee becomes too low, signs a new version with a higher fee.
  * Invariant: all versions have the same nonce, so at most one of them takes effect. Any of them may be that one.
+ * Invariant: a transaction counts as replaced only if a final block holds a different call with its sender and nonce.
  */
-import { isError, SigningKey, Transaction, type TransactionLike, type TransactionReceipt } from 'ethers';
+
+import {
+  isError,
+  SigningKey,
+  Transaction,
+  type TransactionLike,
+  type TransactionReceipt,
+  type TransactionResponse,
+  toQuantity,
+} from 'ethers';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { accountInUse, type Replacing, type SignedTransaction } from '../../sharing/chain.ts';
 import { poll } from '../system/polling.ts';
+import { isRefusal } from './chain-failure.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { bidOf, feeFields, feeTooHigh, firstBid, gasPrices, least, lowestReplacement, most, tipLeft } from './fees.ts';
 import { finalBlock, finalStateTag } from './finality.ts';
+import { transactionWithNonce } from './nonce-search.ts';
 
 /** The first looks are quick, because our own chain needs less than a second. Hosted nodes count every call. */
 export const receiptPace = { everyMs: 50, mostMs: 3_200 };
@@ -20,6 +32,8 @@ const sendsAt = (look: number): boolean => look === 0 || (look >= 6 && look % 3 
 const NEXT_NODE_LOOK = 9;
 /** Until this look, we wait for the end of another program's transaction that has our nonce. */
 const RIVAL_LOOK_MAX = 12;
+/** A node may report the nonce before it has the receipt, so we look this often before we search its blocks. */
+const MISSES_MAX = 5;
 /** The EIP-1474 error code for a request that exceeds a limit of the node. Our validators return it when a quota is used up. */
 const LIMIT_EXCEEDED = -32_005;
 
@@ -28,7 +42,7 @@ interface Delivery {
   readonly signal?: AbortSignal | undefined;
   /** Without this field, the fee is never raised. */
   readonly replacing?: (Replacing & { limit(): Promise<bigint> }) | undefined;
-  /** Called if the fee is too low and cannot be raised. By default, the error is thrown. */
+  /** Called if the fee is too low and cannot be raised, or if the outcome is unknown. By default, the error is thrown. */
   onStuck?(error: AppError): void;
 }
 
@@ -45,6 +59,7 @@ export function signed(fields: TransactionLike<string>, privateKey: Uint8Array |
 /**
  * Returns the receipt of the version that became final, or null if another transaction has used the nonce.
  * This function polls, because the `wait()` method of ethers waits for the next block. An idle chain may never make that block.
+ * @throws AppError `CHAIN_OUTCOME_UNKNOWN` if the nonce is used, but the node shows neither our receipt nor another transaction
  */
 export async function finalReceipt(
   provider: ChainProvider,
@@ -70,11 +85,40 @@ export async function finalReceipt(
       minedIn = receipt.blockNumber;
       return (await isFinal(minedIn)) ? receipt : undefined;
     }
-    // The caller signs again after null. So look several times, because a node may report the nonce before it has the receipt.
-    if (++misses < 5) return undefined;
-    return (await provider.getTransactionCount(from, await finalStateTag(provider, confirmations))) > nonce ? null : undefined;
+    if (++misses < MISSES_MAX) return undefined;
+    if ((await provider.getTransactionCount(from, await finalStateTag(provider, confirmations))) <= nonce) return undefined;
+    const range = { first: provider.firstBlock, last: await provider.getBlockNumber() };
+    const recorded = await transactionWithNonce(provider, { from, nonce, ...range, signal });
+    if (recorded?.blockNumber) {
+      minedIn = recorded.blockNumber;
+      if (!(await isFinal(minedIn))) return undefined;
+      if (!isSameCall(recorded, Transaction.from(transaction.raw))) return null;
+      const receipt = (await provider.getTransactionReceipt(recorded.hash)) ?? (await receiptInBlock(provider, recorded.hash, minedIn));
+      if (receipt !== null) return receipt;
+    }
+    provider.askAnother();
+    if (misses === MISSES_MAX && provider.hasSeveralNodes) return undefined;
+    if (delivery.onStuck === undefined) throw outcomeUnknown(transaction.hash);
+    delivery.onStuck(outcomeUnknown(transaction.hash));
+    misses = 0;
+    return undefined;
   };
   return poll(look, { ...receiptPace, signal });
+}
+
+/** Hashes cannot decide this, because a home that was restored from a backup does not know the versions that were signed later. */
+function isSameCall(recorded: TransactionResponse, own: Transaction): boolean {
+  return recorded.to === own.to && recorded.data === own.data && recorded.value === own.value;
+}
+
+/** A node that has dropped its index of old transactions may still have the receipts of their blocks. */
+async function receiptInBlock(provider: ChainProvider, hash: string, block: number): Promise<TransactionReceipt | null> {
+  const receipts: unknown = await provider.send('eth_getBlockReceipts', [toQuantity(block)]).catch((error: unknown) => {
+    if (isRefusal(error)) return null;
+    throw error;
+  });
+  const found = Array.isArray(receipts) ? receipts.find((receipt) => receipt?.transactionHash === hash) : undefined;
+  return found === undefined ? null : provider._wrapTransactionReceipt(found, await provider.getNetwork());
 }
 
 /** Sends the transaction, or a replacement with a higher fee. Returns the newest version. */
@@ -144,6 +188,18 @@ async function broadcast(provider: ChainProvider, transaction: SignedTransaction
     if (/underpriced|base ?fee|fee ?too ?low|(?:gas price|tip cap).*(?:low|minimum)/i.test(message)) return { kind: 'underpriced', error };
     throw error;
   }
+}
+
+function outcomeUnknown(hash: Hex): AppError {
+  return new AppError(
+    'CHAIN_OUTCOME_UNKNOWN',
+    {
+      what: say`The chain node does not say what became of the transaction ${hash}.`,
+      consequence: 'The transaction may have taken effect. It stays pending, and no second one is sent in its place.',
+      remedy: 'Repeat the step later. If this continues, ask the network operator for a chain node that keeps all blocks and receipts.',
+    },
+    { data: { hash } },
+  );
 }
 
 export function insufficientFunds(account: string, purpose: Sentence, cause: unknown): AppError {

@@ -142,7 +142,9 @@ export async function fund(account: string, coins: string, options: HomeOptions)
   const address = addressArgument(account);
   const wei = parseCoins(coins);
   tell(`Sending ${formatCoins(wei)} coins to ${address}.`);
-  await asOperator({ networkHome: options.home, lock: await lockOf(options) }, (operator) => operator.fund(address, wei));
+  const lock = await lockOf(options);
+  const { isResumed } = await asOperator({ networkHome: options.home, lock }, (operator) => operator.fund(address, wei));
+  if (isResumed) tell('The same payment was interrupted earlier, and is finished now. To pay a second time, repeat the command.');
   addResult({ to: address, coins: formatCoins(wei) });
   print(`sent ${formatCoins(wei)} coins to ${address}`);
 }

@@ -159,7 +159,7 @@ export class Signatures {
         await outbox.perform(`make-${this.idOf(call).slice(2, 34)}`, keys.account, made, stopped);
         return 'made';
       } catch (error) {
-        if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) throw error;
+        if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED') && !isAppError(error, 'CHAIN_OUTCOME_UNKNOWN')) throw error;
         if (await this.isMade(call)) return 'made';
         if (!String(error.data.reason).startsWith('AlreadyMade')) throw error;
         // Another authority has already sent the call. That transaction is in a block, but does not have enough confirmations yet.

@@ -7,10 +7,8 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { chainFailure } from '../../adapters/chain/chain-failure.ts';
-import { asking } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { ChainProvider, providerOf } from '../../adapters/chain/ethers-provider.ts';
-import { EthersTransactionSender, signWith } from '../../adapters/chain/ethers-transaction-sender.ts';
 import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { changeRefused } from '../../adapters/chain/membership-orders.ts';
 import { type RecordedMisbehaviour, recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
@@ -92,8 +90,11 @@ export interface NetworkOperator {
   judge(offerId: bigint, decide: boolean): Promise<NonNullable<JudgementAnswer['judgement']>>;
   /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
   compare(datasets: readonly [Hex, Hex]): Promise<NonNullable<ComparisonAnswer['comparison']>>;
-  /** Sends coins from the treasury and waits until they have arrived. */
-  fund(account: Hex, wei: bigint): Promise<void>;
+  /**
+   * Sends coins from the treasury and waits until they have arrived.
+   * `isResumed` means that the same payment was interrupted earlier. It is finished now, and no second one was sent.
+   */
+  fund(account: Hex, wei: bigint): Promise<{ readonly isResumed: boolean }>;
   /** Returns the current validators. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
   validators(): Promise<LedgerEpoch>;
   /** Applies a change, waits until it is final, and returns the new epoch. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
@@ -140,7 +141,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
   const pkg = pkgOf(network, own);
 
   const authority = new AuthorityOperatorClient(own, signer);
-  const powers = new OperatorPowers({ provider, network, treasuryKey: keys.treasuryKey, authority, pkg });
+  const powers = new OperatorPowers({ provider, network, treasuryKey: keys.treasuryKey, authority, pkg, documents: homeDocuments(store) });
   const members = () => membersAt(pkg, signer);
   const index = new ChainIndex(provider, { network }, store.folder);
 
@@ -155,7 +156,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
   };
 
   return {
-    ...booksOf(store, network, { provider, index, powers, members }),
+    ...booksOf(network, { index, powers, members }),
     authority,
     ceremony: new CeremonyOperator(store, keys.treasuryKey, authority),
     members,
@@ -190,27 +191,14 @@ async function membersAt(pkg: PkgClient, signer: RequestSigner): Promise<Member[
 }
 
 /** Creates the operator's bookkeeping: the starting coins of new members, and the monthly statements. */
-function booksOf(
-  store: HomeStore,
-  network: Network,
-  parts: { provider: ChainProvider; index: ChainIndex; powers: OperatorPowers; members(): Promise<Member[]> },
-) {
-  const { provider, index, powers, members } = parts;
-  const { wallet, inTurn, majority } = powers;
-  const { genesisHash, confirmations } = network.chain;
-  const documents = homeDocuments(store);
-  const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
-  const sign = asking((to: Hex, value: bigint) => signWith(wallet, { to, value }));
+function booksOf(network: Network, parts: { index: ChainIndex; powers: OperatorPowers; members(): Promise<Member[]> }) {
+  const { index, powers, members } = parts;
+  const { transfers, inTurn, majority } = powers;
+  const { genesisHash } = network.chain;
+  const { documents } = transfers;
   const payments = async () => (await index.payments({})).items.reverse();
   return {
-    startingCoins: new StartingCoins({
-      documents,
-      inTurn,
-      majority,
-      members,
-      sign,
-      deliver: (transfer, signal, store) => sender.deliver(transfer, signal, { privateKey: fromHex(wallet.privateKey as Hex), store }),
-    }),
+    startingCoins: new StartingCoins({ ...transfers, inTurn, majority, members }),
     settlement: new Settlement({
       ...{ documents, members, payments, clock: systemClock },
       ...{ hasOwnChain: genesisHash !== null, networkName: network.name, rates: network.rates },

@@ -3,21 +3,24 @@
  * After the hand-over, they are proposals that a majority of the authorities must approve.
  * The methods then throw `AUTHORITIES_WAITING` until enough authorities have approved.
  */
+
 import { type TransactionRequest, Wallet } from 'ethers';
 import { orderEffect, paymentEffect, revocationEffect } from '../../adapters/chain/call-effects.ts';
 import { encodeCall } from '../../adapters/chain/contract-calls.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { EthersTransactionSender, sendAndWait, signWith } from '../../adapters/chain/ethers-transaction-sender.ts';
 import { sendOrder } from '../../adapters/chain/membership-orders.ts';
 import { isRevokedIn } from '../../adapters/chain/revocation-check.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import type { PkgClient } from '../../adapters/http/clients/pkg.ts';
-import { type Hex, toHex } from '../../base/bytes.ts';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import { encodeMembershipOrder, type MembershipOrder } from '../../ledger/system-transactions.ts';
+import type { Documents } from '../../sharing/documents.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { passPowers } from './founding/hand-over.ts';
 import { type Majority, majorityOf } from './majority.ts';
+import { resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';
 
 interface PowersParts {
   readonly provider: ChainProvider;
@@ -25,17 +28,26 @@ interface PowersParts {
   readonly treasuryKey: Hex;
   readonly authority: AuthorityOperatorClient;
   readonly pkg: PkgClient;
+  readonly documents: Documents;
 }
 
 export class OperatorPowers {
-  readonly wallet: Wallet;
+  readonly transfers: TransferPorts;
+  readonly #wallet: Wallet;
   /** Runs the transactions of the operator's account one at a time, because concurrent transactions would get the same nonce. */
   readonly inTurn = takeTurns();
   readonly #parts: PowersParts;
 
   constructor(parts: PowersParts) {
     this.#parts = parts;
-    this.wallet = new Wallet(parts.treasuryKey, parts.provider);
+    const { provider, network, treasuryKey, documents } = parts;
+    const sender = new EthersTransactionSender(provider, network.contracts, network.chain.confirmations);
+    this.#wallet = new Wallet(treasuryKey, provider);
+    this.transfers = {
+      documents,
+      sign: (to, value) => signWith(this.#wallet, { to, value }),
+      deliver: (transfer, signal, store) => sender.deliver(transfer, signal, { privateKey: fromHex(treasuryKey), store }),
+    };
   }
 
   /**
@@ -49,10 +61,12 @@ export class OperatorPowers {
     return majority;
   };
 
-  pay(account: Hex, wei: bigint): Promise<void> {
+  pay(account: Hex, wei: bigint): Promise<{ readonly isResumed: boolean }> {
     return this.inTurn(async () => {
+      if (await resumeTransfer(this.transfers, account, wei)) return { isResumed: true };
       const majority = await this.majority();
-      await (majority === null ? this.#send({ to: account, value: wei }) : majority.make(paymentEffect(account, wei)));
+      await (majority === null ? sendTransfer(this.transfers, account, wei) : majority.make(paymentEffect(account, wei)));
+      return { isResumed: false };
     });
   }
 
@@ -89,6 +103,6 @@ export class OperatorPowers {
   }
 
   #send(request: TransactionRequest): Promise<unknown> {
-    return sendAndWait(this.#parts.provider, this.wallet, request, this.#parts.network.chain.confirmations);
+    return sendAndWait(this.#parts.provider, this.#wallet, request, this.#parts.network.chain.confirmations);
   }
 }

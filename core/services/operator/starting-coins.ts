@@ -9,37 +9,24 @@ import { paymentEffect } from '../../adapters/chain/call-effects.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { InTurn } from '../../base/in-turn.ts';
 import { callSchema } from '../../sharing/authorities/calls.ts';
-import type { Replacing, SignedTransaction, TransactionFate } from '../../sharing/chain.ts';
-import type { Documents } from '../../sharing/documents.ts';
-import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
+import type { SignedTransaction } from '../../sharing/chain.ts';
 import type { ApplicationState } from '../../sharing/pkg-messages.ts';
 import type { Majority } from './majority.ts';
+import { type TransferPorts, transferSchema } from './transfers.ts';
 
 const prefix = 'starting-coins-';
 const promiseSchema = z.strictObject({
   version: z.literal(1),
   wei: z.string().regex(/^\d+$/),
-  transfer: z
-    .strictObject({
-      raw: hexUpTo(1024),
-      hash: hexOfLength(32),
-      from: hexOfLength(20),
-      nonce: z.int().min(0),
-      earlier: z.array(hexOfLength(32)).readonly().exactOptional(),
-    })
-    .nullable(),
+  transfer: transferSchema.nullable(),
   /** The payment as a contract call that the authorities must approve. After the hand-over, this field replaces `transfer`. */
   call: callSchema.optional(),
   isSent: z.boolean(),
 });
 
-interface StartingCoinsPorts {
-  readonly documents: Documents;
+interface StartingCoinsPorts extends TransferPorts {
   /** The queue of all transactions of the treasury. */
   readonly inTurn: InTurn;
-  /** Sends a transfer and waits for its end. If the fee must be raised, passes the new version to `store` first. */
-  deliver(transfer: SignedTransaction, signal: AbortSignal, store: Replacing['store']): Promise<TransactionFate>;
-  sign(to: Hex, wei: bigint): Promise<SignedTransaction>;
   /**
    * Returns the object that sends proposals to the authorities.
    * Returns null before the hand-over, when the treasury's coins are still in the operator's own account.

@@ -30,10 +30,8 @@ export function memberHandlers(operating: Operating) {
       });
       return (await applications()).find((application) => application.applicationId === applicationId);
     },
-    'ownNetwork.fund': async ({ address, amount }: RequestOf<'ownNetwork.fund'>) => {
-      await operator.use((working) => working.fund(address as Hex, BigInt(amount))).finally(changed);
-      return {};
-    },
+    'ownNetwork.fund': ({ address, amount }: RequestOf<'ownNetwork.fund'>) =>
+      operator.use((working) => working.fund(address as Hex, BigInt(amount))).finally(changed),
     'ownNetwork.settlement': () => operator.use(({ settlement }) => settlement.months()),
     'ownNetwork.statement': ({ month, applicationId }: RequestOf<'ownNetwork.statement'>) =>
       operator.use(({ settlement }) => settlement.statement(month, applicationId as Hex | undefined)),

@@ -19,8 +19,8 @@ export function Funding({ networkId }: { readonly networkId: string }) {
   const isAmount = amount !== null && amount > 0n;
   const pay = async () => {
     if (to === null || !isAmount) return;
-    await funding.run({ networkId, address: to, amount: amount.toString() });
-    toast({ kind: 'success', text: t('funded', { amount: formatCoins(amount.toString(), language) }) });
+    const { isResumed } = await funding.run({ networkId, address: to, amount: amount.toString() });
+    toast({ kind: 'success', text: t(isResumed ? 'fundedEarlier' : 'funded', { amount: formatCoins(amount.toString(), language) }) });
     setAddress('');
   };
   return (

@@ -54,7 +54,8 @@ export function ApplicationDetail({ networkId, application, onClose }: DetailPro
   };
   const send = (to: string, amount: string) =>
     funding.run({ networkId, address: to, amount }).then(
-      () => toast({ kind: 'success', text: t('sent', { name, amount: formatCoins(amount, language) }) }),
+      ({ isResumed }) =>
+        toast({ kind: 'success', text: t(isResumed ? 'sentEarlier' : 'sent', { name, amount: formatCoins(amount, language) }) }),
       () => undefined, // TaskProgress shows the error
     );
   const ending = state === 'pending' ? 'refuse' : state === 'approved' ? 'revoke' : null;

@@ -12,7 +12,7 @@ const REPETITIONS_MAX = 3;
 /** These errors mean that a helper process crashed. The process restarts automatically, so a retry can succeed. */
 const processErrors = ['SERVICE_ENDED', 'PROOF_PROVER_CRASHED'];
 /** These obstacles can end without the user, such as high fees. The job shows the error, and keeps trying. */
-const changingErrors = ['CHAIN_FEE_TOO_HIGH', 'CHAIN_ACCOUNT_IN_USE'];
+const changingErrors = ['CHAIN_FEE_TOO_HIGH', 'CHAIN_ACCOUNT_IN_USE', 'CHAIN_OUTCOME_UNKNOWN'];
 
 /** A failed job runs again when the user retries it or the program restarts. If money is locked, the agenda retries it too. */
 export type JobState = 'running' | 'waiting-for-network' | 'waiting-for-other' | 'failed' | 'paused';

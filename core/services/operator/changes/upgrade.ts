@@ -8,6 +8,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
 import { deployNextMarket } from '../../../adapters/chain/contract-deployment.ts';
+import { asking } from '../../../adapters/chain/contract-events.ts';
 import { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
@@ -77,7 +78,8 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
     const { chain, contracts, pkg } = network;
     const provider = new ChainProvider(chain.rpcUrls, chain.chainId);
     try {
-      await sendAndWait(provider, new Wallet(treasuryKey, provider), { to: pkg.enrolmentAddress, value: JUDGE_WEI }, 0);
+      if ((await asking(() => provider.getBalance(pkg.enrolmentAddress))()) < JUDGE_WEI)
+        await sendAndWait(provider, new Wallet(treasuryKey, provider), { to: pkg.enrolmentAddress, value: JUDGE_WEI }, 0);
       const deployed = await deployNextMarket(
         {
           provider,

@@ -1,0 +1,48 @@
+/**
+ * Sends coins from the operator's own account.
+ * Invariant: a transfer is stored before it is sent, and stays stored until the operator has its outcome. So a repeat never pays twice.
+ * The outbox does not fit here: it would finish the transfer along with another step, and then take the repeat for a new payment.
+ */
+import { z } from 'zod';
+import { transactionFailed } from '../../adapters/chain/ethers-transaction-sender.ts';
+import type { Hex } from '../../base/bytes.ts';
+import type { Replacing, SignedTransaction, TransactionFate } from '../../sharing/chain.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
+
+export const transferSchema = z.strictObject({
+  raw: hexUpTo(1024),
+  hash: hexOfLength(32),
+  from: hexOfLength(20),
+  nonce: z.int().min(0),
+  earlier: z.array(hexOfLength(32)).readonly().exactOptional(),
+});
+
+export interface TransferPorts {
+  readonly documents: Documents;
+  sign(to: Hex, wei: bigint): Promise<SignedTransaction>;
+  /** Sends a transfer and waits for its end. If the fee must be raised, passes the new version to `store` first. */
+  deliver(transfer: SignedTransaction, signal: AbortSignal | undefined, store: Replacing['store']): Promise<TransactionFate>;
+}
+
+const documentOf = (to: Hex, wei: bigint): string => `transfer-${to.slice(2).toLowerCase()}-${wei.toString(36)}`;
+
+/** Finishes an interrupted transfer of this amount to this account. Returns false if there is none, or if it had no effect. */
+export async function resumeTransfer(ports: TransferPorts, to: Hex, wei: bigint): Promise<boolean> {
+  const stored = await ports.documents.load(documentOf(to, wei), transferSchema);
+  return stored !== undefined && (await settle(ports, documentOf(to, wei), stored)).kind === 'final';
+}
+
+/** Sends a new transfer. Call {@link resumeTransfer} first. @throws AppError `CHAIN_*` */
+export async function sendTransfer(ports: TransferPorts, to: Hex, wei: bigint): Promise<void> {
+  const { kind } = await settle(ports, documentOf(to, wei), await ports.sign(to, wei));
+  if (kind !== 'final') throw transactionFailed(kind);
+}
+
+async function settle({ documents, deliver }: TransferPorts, name: string, transfer: SignedTransaction): Promise<TransactionFate> {
+  const store = (version: SignedTransaction) => documents.save(name, transferSchema, version);
+  await store(transfer);
+  const fate = await deliver(transfer, undefined, store);
+  await documents.remove(name);
+  return fate;
+}
