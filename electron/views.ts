@@ -251,6 +251,7 @@ export const joinedValidatorView = z.strictObject({
       /** The group in which the validator votes. Null while the validator only follows the chain and does not vote. */
       group: z.int().nullable(),
       isMute: z.boolean(),
+      isCaughtUp: z.boolean(),
       /** `connected` is the number of validators that this validator is connected to. `others` is the number of all other validators. */
       connected: z.int(),
       others: z.int(),

@@ -105,3 +105,6 @@ export const paceBlocksMax = 2_048;
 export const accountBytesMax = 256;
 /** A transaction needs at least this much gas for each byte that it adds to the state. */
 export const stateByteGasMin = 100n;
+
+/** A validator that is at most this many blocks behind counts as caught up. A small lag is normal while the chain grows. */
+export const lagMax = 5;

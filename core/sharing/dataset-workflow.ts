@@ -151,7 +151,8 @@ async function uploadDataset(ports: DatasetPorts, work: DatasetIn<'encrypted'>):
   };
   // The upload needs to succeed on only `threshold` proxies.
   const failures: AppError[] = [];
-  for await (const answer of answersOf(clients, upload)) if ('failure' in answer) failures.push(answer.failure);
+  for await (const answer of answersOf(clients, upload, (stored) => stored >= network.threshold))
+    if ('failure' in answer) failures.push(answer.failure);
   const failure = failureToTell(failures);
   if (failure && clients.length - failures.length < network.threshold) throw failure;
   return { ...work, state: 'uploaded' };

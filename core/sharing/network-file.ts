@@ -215,6 +215,13 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   readonly rates?: Rates | undefined;
   /** The markets of version 2, oldest first. New trades use the last market. */
   readonly markets: readonly TradeMarket[];
+  /** The chain node of the operator's own company. It is a setting of the company's folder, and no part of the file. */
+  readonly ownNode?: string | undefined;
+}
+
+/** Returns the URLs of the chain nodes, the most trusted first. */
+export function chainNodesOf({ chain, ownNode }: Pick<Network, 'chain' | 'ownNode'>): string[] {
+  return [...new Set([...(ownNode === undefined ? [] : [ownNode]), ...chain.rpcUrls])];
 }
 
 function networkOf(content: NetworkContent): Network {
@@ -286,8 +293,23 @@ export function networkFileHash(text: string): Hex {
   return toHex(sha256(utf8(text)));
 }
 
-/** Parses a network file. @throws AppError if it is malformed, has an invalid signature, or has a newer version */
+/** The files that were read last, by their text. A running program meets the same file again and again, and verifying it is slow. */
+const verifiedFiles = new Map<string, SignedNetwork>();
+const VERIFIED_FILES_MAX = 4;
+
+/**
+ * Parses a network file. Callers share the result, and must not change it.
+ * @throws AppError if it is malformed, has an invalid signature, or has a newer version
+ */
 export function readNetworkFile(text: string): SignedNetwork {
+  const file = verifiedFiles.get(text) ?? verifyNetworkFile(text);
+  verifiedFiles.delete(text);
+  verifiedFiles.set(text, file);
+  for (const oldest of [...verifiedFiles.keys()].slice(0, -VERIFIED_FILES_MAX)) verifiedFiles.delete(oldest);
+  return file;
+}
+
+function verifyNetworkFile(text: string): SignedNetwork {
   const refuse = (code: string, what: Sentence, remedy: Sentence): never => {
     throw new AppError(code, { what, consequence: 'Nothing was joined and nothing was changed.', remedy });
   };

@@ -33,10 +33,20 @@ export function failureToTell(failures: readonly AppError[]): AppError | undefin
 /** The result or the failure of one service. `position` is the index of the service in the list of services, starting at 0. */
 export type Answer<Value> = { readonly position: number } & ({ readonly value: Value } | { readonly failure: AppError });
 
-/** Calls the services in parallel and yields results as they arrive. If the caller stops iterating, the remaining calls are cancelled. */
-export async function* answersOf<Service, Value>(
-  services: readonly Service[],
+/** A client that can stop waiting for its service. */
+interface Dispensable {
+  /** Fails the running requests if the service does not answer at all. `signal` cancels the check. */
+  giveUpIfSilent?(signal: AbortSignal): void;
+}
+
+/**
+ * Calls the services in parallel and yields results as they arrive. If the caller stops iterating, the remaining calls are cancelled.
+ * Once `hasQuorum` returns true, silent services fail early. Its argument is the number of successful calls.
+ */
+export async function* answersOf<Service extends object, Value>(
+  services: readonly (Service & Dispensable)[],
   ask: (service: Service, position: number, signal: AbortSignal) => Promise<Value>,
+  hasQuorum: (successes: number) => boolean = () => false,
 ): AsyncGenerator<Answer<Value>, void> {
   const enough = new AbortController();
   const answerOf = async (service: Service, position: number): Promise<Answer<Value>> => {
@@ -48,11 +58,17 @@ export async function* answersOf<Service, Value>(
     }
   };
   const waiting = new Map(services.map((service, position) => [position, answerOf(service, position)]));
+  let successes = 0;
+  let hadQuorum = false;
   try {
     while (waiting.size > 0) {
       const answer = await Promise.race(waiting.values());
       waiting.delete(answer.position);
       yield answer;
+      if ('value' in answer) successes++;
+      if (hadQuorum || !hasQuorum(successes)) continue;
+      hadQuorum = true;
+      for (const position of waiting.keys()) services[position]?.giveUpIfSilent?.(enough.signal);
     }
   } finally {
     enough.abort();

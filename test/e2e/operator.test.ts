@@ -2,6 +2,7 @@
  * Tests the operator's screens: sending coins, stopping groups of validators, verifying blocks, changing validators, seeing misbehaviour
  * and saving logs.
  */
+
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -9,8 +10,9 @@ import type { Page } from '@playwright/test';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
+import { startService } from '../../core/services/hosting/service-home.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
-import { createValidator, genesisAt } from '../../core/services/validator/creation.ts';
+import { chainAt, createValidator } from '../../core/services/validator/creation.ts';
 import { openValidatorKeys } from '../../core/services/validator/state.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
@@ -223,7 +225,8 @@ describe('an operator', () => {
     const { window, app } = running;
     const network = join(running.userData, 'networks', networkId);
     const place = { home: join(newFolder(), 'liar'), lock: { key: new Uint8Array(32).fill(9) } };
-    await createValidator({ ...place, genesis: await genesisAt(network), host: '127.0.0.1', port: 0, rpcPort: 0 });
+    await createValidator({ ...place, ...(await chainAt(network)), host: '127.0.0.1', port: 0, rpcPort: 0 });
+    const liar = await startService(place.home, place.lock, () => undefined);
     await goTo('/validators');
     await hands.pick('Actions for group 4', 'Add a validator to group 4');
     await window.getByText('A validator that somebody else runs', { exact: true }).click();
@@ -236,6 +239,7 @@ describe('an operator', () => {
     expect.soft(await lookAt(running, 'operator-add-member')).toEqual([]);
     await hands.agree('Add a validator to group 4');
     await window.getByText(/^The validators are changed/).waitFor({ timeout: 60_000 });
+    await liar.stop();
 
     const store = await HomeStore.open(place.home, place.lock);
     const keys = await openValidatorKeys(homeDocuments(store), place.home);

@@ -25,13 +25,8 @@ import type { ListedValidator } from '../../core/ledger/validators.ts';
 import { createAuthorityHome, hasJoined } from '../../core/services/authority/home.ts';
 import { openAuthorityKeys } from '../../core/services/authority/keys.ts';
 import { setOwnNode } from '../../core/services/authority/own-node.ts';
-import {
-  type Running,
-  readServiceDescription,
-  type ServicePlace,
-  startService,
-  writeServiceDescription,
-} from '../../core/services/hosting/service-home.ts';
+import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../../core/services/hosting/service-description.ts';
+import { type Running, startService } from '../../core/services/hosting/service-home.ts';
 import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { networkFolders, smallestGroups } from '../../core/services/network/folders.ts';
 import { networkIn, renewedNetwork, renewNetworkFile } from '../../core/services/network/renewal.ts';
@@ -42,7 +37,7 @@ import { createNetwork } from '../../core/services/operator/founding/creation.ts
 import { handOver } from '../../core/services/operator/founding/hand-over.ts';
 import { openOperatorKeys } from '../../core/services/operator/keys.ts';
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../core/services/operator/operator.ts';
-import { createValidator, genesisAt } from '../../core/services/validator/creation.ts';
+import { chainAt, createValidator } from '../../core/services/validator/creation.ts';
 import { deadlineAfter, signatureAnswerSchema } from '../../core/sharing/authorities/approvals.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { type AuthorityCard, type Network, networkFileHash, readNetworkFile, signNetworkFile } from '../../core/sharing/network-file.ts';
@@ -293,14 +288,18 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await expect(propose({ rpcUrls: [...rpcUrls, network.pkg.url] })).rejects.toThrow('is not available at');
   });
 
-  test('replace a validator after the second approval', async () => {
+  test('replace a validator after the second approval, and only while the new one runs', async () => {
     const epoch = () => as(cedar, (operator) => operator.validators());
     const gone = (await epoch()).validators[3]?.[2] as ListedValidator;
-    const by = { ...gone, key: freshKeySigner().keyId, transportKey: freshKeySigner().keyId };
+    const home = join(folder, 'cedar-0');
+    const by = await createValidator({ home, lock, ...(await chainAt(cedar)), host: '127.0.0.1', port: 0, rpcPort: 0 });
+    await start(home);
     const replace = () => as(cedar, (operator) => operator.changeValidators({ kind: 'replace', key: gone.key as Hex, by }));
     expect(await codeOf(replace())).toBe('AUTHORITIES_WAITING');
+    await stop(home);
+    await expect(decide(birch, `(key ${gone.key}) from group 4.`)).rejects.toThrow('The new validator does not answer.');
     expect((await epoch()).number).toBe(1);
-    expect((await decide(birch, by.key)).words).toContain(`(key ${gone.key}) from group 4.`);
+    await start(home);
     await expect.poll(async () => (await epoch()).validators[3]?.[2], patient).toEqual(by);
     expect(await replace()).toMatchObject({ number: 2, authorities: contract });
   });
@@ -346,7 +345,7 @@ async function restartAt(home: string, listen: ServicePlace): Promise<void> {
 async function startPublicValidator(): Promise<string> {
   const home = join(folder, 'cedar-1');
   const [port, rpcPort] = (await freePorts(2)) as [number, number];
-  const by = await createValidator({ home, lock, genesis: await genesisAt(alder), host: '127.0.0.1', port, rpcPort });
+  const by = await createValidator({ home, lock, ...(await chainAt(alder)), host: '127.0.0.1', port, rpcPort });
   trustCertificate();
   await restartAt(home, { host: '127.0.0.1', port: rpcPort, publicHosts: [`127.0.0.1:${rpcPort}`], tls: writeCertificate(folder) });
   const key = (await as(cedar, (operator) => operator.validators())).validators[3]?.[2]?.key as Hex;

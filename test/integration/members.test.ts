@@ -2,6 +2,7 @@
  * Tests changes to the list of validators, over real sockets. A transaction that changes this list is called a membership order.
  * The network starts with twelve validators, and new validators join during the tests.
  */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,20 +10,25 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Wallet } from 'ethers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
+import { sendOrder } from '../../core/adapters/chain/membership-orders.ts';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { readGenesisFile } from '../../core/adapters/ledger/genesis-file.ts';
+import { PeerTransport } from '../../core/adapters/validator/peer-transport.ts';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import type { CertifiedBytes } from '../../core/ledger/certified-block.ts';
 import { encodeMembershipOrder, membershipAddress } from '../../core/ledger/system-transactions.ts';
 import type { ListedValidator, ValidatorList } from '../../core/ledger/validators.ts';
+import { setOwnNode } from '../../core/services/authority/own-node.ts';
+import { Metrics } from '../../core/services/hosting/metrics.ts';
 import { type Running, startService } from '../../core/services/hosting/service-home.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
+import { companyNetwork } from '../../core/services/network/renewal.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import { committeesOf, verifyBlock } from '../../core/services/operator/inspection/block-verification.ts';
 import { openOperatorKeys } from '../../core/services/operator/keys.ts';
 import { type NetworkOperator, openNetworkOperator } from '../../core/services/operator/operator.ts';
-import { createValidator, genesisAt } from '../../core/services/validator/creation.ts';
+import { chainAt, createValidator } from '../../core/services/validator/creation.ts';
 import { openValidatorKeys } from '../../core/services/validator/state.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
@@ -95,12 +101,13 @@ async function transfer(home: string): Promise<number> {
   }
 }
 
-async function makeValidator(name: string): Promise<{ home: string; listed: ListedValidator }> {
+async function makeValidator(name: string, changes: { seeds?: undefined } = {}): Promise<{ home: string; listed: ListedValidator }> {
   const home = join(folder, name);
   const listed = await createValidator({
     home,
     lock,
-    genesis: await genesisAt(join(folder, 'network.json')),
+    ...(await chainAt(join(folder, 'network.json'))),
+    ...changes,
     host: '127.0.0.1',
     port: nextPort++,
     rpcPort: 0,
@@ -111,7 +118,7 @@ async function makeValidator(name: string): Promise<{ home: string; listed: List
 
 beforeAll(async () => {
   // Avoid ephemeral ports, which the system could reuse while a validator is stopped.
-  nextPort = (await freePortsInARow(networkPorts + 3)) + networkPorts;
+  nextPort = (await freePortsInARow(networkPorts + 18)) + networkPorts;
   network = await createNetwork({
     home: folder,
     lock,
@@ -311,5 +318,100 @@ describe('a validator that votes twice', () => {
     expect(record).toMatchObject({ accused: validators[3]?.[0]?.key, kind: 'two-prepares', epoch: BigInt(epoch) });
     await transfer(homeOf(0, 0));
     expect(more.filter(({ height }) => height === record?.height)).toEqual([]);
+  });
+});
+
+describe('after all validators of the genesis document are gone', () => {
+  const patient = { timeout: 120_000 };
+  const states = async () => (await operator.survey()).groups.flat().map(({ state }) => state);
+  const keyAt = async (group: number, member: number) => (await operator.validators()).validators[group]?.[member]?.key as Hex;
+  /** The home of the company's own node. */
+  let own: string;
+
+  test("the operator works through the company's own node", async () => {
+    await start(homeOf(3, 0));
+    const earlier = [...running.keys()];
+    const successors = await Promise.all(homes.flat().map((_, position) => makeValidator(`successor-${position}`)));
+    await start(...successors.map(({ home }) => home));
+    own = successors[0]?.home as string;
+    await reached(own, await heightOf(homeOf(0, 0)));
+    await setOwnNode(folder, running.get(own)?.url as string);
+    await operator.close();
+    operator = await openNetworkOperator(folder, (await companyNetwork(folder)).network, lock);
+    for (const [position, { listed }] of successors.entries()) {
+      await expect.poll(states, patient).toEqual(Array(12).fill('running'));
+      await operator.changeValidators({ kind: 'replace', key: await keyAt(Math.floor(position / 3), position % 3), by: listed });
+    }
+    await transfer(own);
+    await stop(...earlier);
+    await expect.poll(states, patient).toEqual(Array(12).fill('running'));
+  });
+
+  test('two new validators find the present ones, and their votes keep the chain going', async () => {
+    for (const member of [0, 1]) {
+      const { home, listed } = await makeValidator(`late-${member}`);
+      await start(home);
+      await expect.poll(() => running.get(home)?.status?.().isCaughtUp, patient).toBe(true);
+      await expect.poll(states, patient).toEqual(Array(12).fill('running'));
+      await operator.changeValidators({ kind: 'replace', key: await keyAt(1, member), by: listed });
+    }
+    const stopped = [5, 6, 7].map((position) => join(folder, `successor-${position}`));
+    await stop(...stopped);
+    const height = await heightOf(own);
+    expect(await transfer(own)).toBeGreaterThan(height);
+    await start(...stopped);
+  });
+
+  describe('a validator that knows only the genesis document', () => {
+    let stuck: Awaited<ReturnType<typeof makeValidator>>;
+
+    test('is not voted in', async () => {
+      stuck = await makeValidator('stuck', { seeds: undefined });
+      await start(stuck.home);
+      await expect(operator.changeValidators({ kind: 'replace', key: await keyAt(3, 0), by: stuck.listed })).rejects.toMatchObject({
+        code: 'MEMBERSHIP_CHANGE_REFUSED',
+        message: expect.stringContaining('has not caught up'),
+      });
+      expect(running.get(stuck.home)?.status?.()).toMatchObject({ height: 0, isCaughtUp: false });
+      await stop(stuck.home);
+    });
+
+    test('does not count as running if an older release has voted it in', async () => {
+      const metrics = new Metrics();
+      await metrics.add(own, running.get(own) as Running);
+      const page = await metrics.listen('127.0.0.1', 0);
+      const spare = async () => Number(/^vouchsafe_spare_validators\S* (\S+)/m.exec(await (await fetch(page)).text())?.[1]);
+      await expect.poll(spare, patient).toBe(3);
+
+      // Like a released validator at block 0, this one accepts connections and sends nothing.
+      const store = await HomeStore.open(stuck.home, lock);
+      const { transport: privateKey } = await openValidatorKeys(homeDocuments(store), stuck.home).finally(() => store.close());
+      const genesisHash = network.chain.genesisHash as Hex;
+      const name = stuck.listed.key as Hex;
+      const mute = await PeerTransport.start({
+        ...stuck.listed,
+        name,
+        privateKey,
+        genesisHash,
+        onEnvelope: () => undefined,
+        random: () => 0,
+      });
+      const { number: epoch, validators } = await operator.validators();
+      const changed = validators.map((group, position) => (position === 3 ? group.with(0, stuck.listed) : group));
+      const provider = new ChainProvider([running.get(own)?.url as string], chainId);
+      await sendOrder(provider, treasury.privateKey as Hex, encodeMembershipOrder({ genesisHash, epoch, validators: changed }));
+      provider.destroy();
+
+      await expect.poll(states, patient).toEqual(Array(12).fill('running').with(9, 'behind'));
+      expect(await spare()).toBe(2);
+      metrics.close();
+      await mute.close();
+    });
+
+    test('then gets its blocks from the validators that call it', async () => {
+      await start(stuck.home);
+      await reached(stuck.home, await heightOf(own));
+      await expect.poll(states, patient).toEqual(Array(12).fill('running'));
+    });
   });
 });

@@ -2,7 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import type { ServiceName } from '../../core/services/hosting/service-home.ts';
+import type { ServiceName } from '../../core/services/hosting/service-description.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import type { Network } from '../../core/sharing/network-file.ts';

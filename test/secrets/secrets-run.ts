@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { createPhrase } from '../../core/crypto/key-derivation.ts';
 import { ready, spawnService } from '../../core/demo/service-processes.ts';
-import { readServiceDescription } from '../../core/services/hosting/service-home.ts';
+import { readServiceDescription } from '../../core/services/hosting/service-description.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { createStoryNetwork, freePortsInARow, type ServiceHomes, storyShape, writeSampleRows } from '../kit/story-network.ts';

@@ -3,6 +3,7 @@
 import { makeError } from 'ethers';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
+import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { listedValidatorSchema } from '../../ledger/validators.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
@@ -10,10 +11,10 @@ import type { Network } from '../../sharing/network-file.ts';
 import { chainFailure } from './chain-failure.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
-const epochSchema: z.ZodType<LedgerEpoch> = z.object({
+export const ledgerEpochSchema: z.ZodType<LedgerEpoch> = z.object({
   number: z.int().min(0),
   startHeight: z.int().min(0),
-  validators: z.array(z.array(listedValidatorSchema)),
+  validators: z.array(z.array(listedValidatorSchema).max(groupMembersMax)).max(groupsMax),
   authorities: hexOfLength(20).exactOptional(),
 });
 
@@ -32,7 +33,7 @@ export async function askValidators(provider: ChainProvider, network: Network): 
   requireValidators(network);
   try {
     const answer: unknown = await provider.send('vouchsafe_validators', []);
-    const parsed = epochSchema.safeParse(answer);
+    const parsed = ledgerEpochSchema.safeParse(answer);
     if (!parsed.success) throw makeError('vouchsafe_validators did not return a validator list', 'BAD_DATA', { value: answer });
     return parsed.data;
   } catch (error) {

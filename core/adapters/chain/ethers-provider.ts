@@ -1,14 +1,10 @@
 /** An Ethereum JSON-RPC connection to a chain, with failover between its nodes. */
 
-import type { Agent } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   Network as EthersNetwork,
-  type FetchGetUrlFunc,
-  FetchRequest,
   getBigInt,
   isError,
-  type JsonRpcPayload,
   JsonRpcProvider,
   type JsonRpcResult,
   makeError,
@@ -17,10 +13,13 @@ import {
 import { assert } from '../../base/assert.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
-import type { Network } from '../../sharing/network-file.ts';
-import { newAgent } from '../http/connection/outgoing.ts';
+import { chainNodesOf, type Network } from '../../sharing/network-file.ts';
+import { askFirst } from '../http/connection/several-hosts.ts';
 import { tellSlowService } from '../http/connection/slow-services.ts';
-import { askedPauseMs, isBusyAnswer, NodeBusyError } from './busy-answers.ts';
+import { systemClock } from '../system/system-clock.ts';
+import { NodeBusyError } from './busy-answers.ts';
+import { ChainNode, closed, type Payload } from './chain-node.ts';
+import { failoverFrom, rememberFailover } from './failovers.ts';
 
 /** The timeout if there is only one node. The default of ethers is five minutes. */
 const answerMsMax = 60_000;
@@ -35,13 +34,11 @@ const catchUpPollsMax = 50;
 const catchUpPollMs = 200;
 /** A validator accepts 128 connections from one IP address, which all members in an office may share. */
 const inFlightMax = 4;
-/** The pauses after "busy" double from `firstMs` to `mostMs`. We give up on a node before their sum exceeds `totalMs`. */
-const busyPauses = { firstMs: 250, mostMs: 4_000, queuedMs: 1_000, totalMs: 60_000 };
-/** A refusal that takes this long comes from the node's queue. Longer pauses would only cost us turns in that queue. */
-const queuedMsMin = 2_000;
-const redirectsMax = 3;
-/** A node may close an idle connection just as we use it again. Every call is safe to repeat, so we try a new connection. */
-const resetsMax = 2;
+/**
+ * If a request takes this long, we ask its node for its height, to tell a slow call from a silent node.
+ * If that takes this long too, we ask all other nodes.
+ */
+const silenceMs = 400;
 
 /** Methods that return an object, a list or null. */
 const answeredWithObjects = new Set<PerformActionRequest['method']>(['getBlock', 'getLogs', 'getTransaction', 'getTransactionReceipt']);
@@ -52,46 +49,30 @@ function networkFailure(error: unknown): unknown {
   return Object.assign(makeError(error.message, 'NETWORK_ERROR', { event: String(error.code) }), { cause: error });
 }
 
-const closed = (): Error => makeError('the connection to the chain is closed', 'CANCELLED');
-
-/** Sends requests through `agent`. Follows a redirect only within the node's origin, because ethers would follow it to any host. */
-function stayingAtOrigin(agent: Agent): FetchGetUrlFunc {
-  const get = FetchRequest.createGetUrlFunc({ agent });
-  return async (request, signal) => {
-    for (let redirects = 0; ; redirects++) {
-      const response = await get(request, signal);
-      const { location, ...headers } = response.headers;
-      const target = location !== undefined && response.statusCode >= 300 ? URL.parse(location, request.url) : null;
-      if (target?.origin !== new URL(request.url).origin || redirects === redirectsMax) return { ...response, headers };
-      request.url = target.href;
-    }
-  };
-}
-
 /**
  * This provider sends all requests to the same node, so that a query always sees the effects of our earlier transactions.
  * If that node is busy, the provider waits and asks again. If the node fails or stays busy, the provider uses the next one.
+ * If the node is silent, the provider asks all others at once, because they may stand on the same silent host.
  * The response cache of ethers is off, because it would return outdated nonces on a fast chain.
  * The caller supplies the chain id, so ethers does not ask a node for it.
  */
 export class ChainProvider extends JsonRpcProvider {
-  #nodes: readonly FetchRequest[] = [];
-  /**
-   * One connection pool per node. We close the pools ourselves, because ethers leaves a connection open after a timeout.
-   * An open connection would keep the process from exiting.
-   */
-  readonly #agents = new Map<string, Agent>();
+  #nodes: readonly ChainNode[] = [];
+  /** Includes the nodes that have left the list, because requests to them may still be running. */
+  readonly #opened = new Map<string, ChainNode>();
   readonly #authority: Network['authority'];
   /** The block at which a search for the network's events can start. Earlier blocks contain none of these events. */
   readonly firstBlock: number;
   /** The highest block number seen in a response, and the URL of the node that is known to have that block. */
   #seen = { height: 0, node: '' };
   #current = 0;
-  /** Timeout of the next request. */
-  #answerMs = answerMsMax;
+  /** The running search for a node that answers. Concurrent requests share it. */
+  #search: { readonly from: ChainNode; readonly found: Promise<ChainNode | null> } | undefined;
   readonly #inTurn = takeTurns(inFlightMax);
   /** Set if the last request ended because the nodes were silent or busy. */
   #gaveUp: { readonly error: unknown } | undefined;
+  /** Ends the repeats of each running attempt. */
+  readonly #running = new Set<AbortController>();
   readonly #destroyed = new AbortController();
 
   /** If `batches` is set, concurrent requests are sent as one batch. Set it only when reading data that does not change. */
@@ -107,6 +88,11 @@ export class ChainProvider extends JsonRpcProvider {
     this.firstBlock = firstBlock;
     this.#authority = authority;
     this.setNodes(rpcUrls);
+    const remembered = failoverFrom(this.#url)?.to;
+    this.#current = Math.max(
+      0,
+      this.#nodes.findIndex(({ url }) => url === remembered),
+    );
     this.#seen.node = this.#url;
   }
 
@@ -120,12 +106,8 @@ export class ChainProvider extends JsonRpcProvider {
     const urls = [...new Set(rpcUrls)];
     this.#current = Math.max(0, urls.indexOf(this.#url));
     this.#nodes = urls.map((url) => {
-      const agent = this.#agents.get(url) ?? newAgent({ url, authority: this.#authority });
-      this.#agents.set(url, agent);
-      const node = new FetchRequest(url);
-      node.getUrlFunc = stayingAtOrigin(agent);
-      // We repeat requests ourselves, because ethers reads `Retry-After` as milliseconds.
-      node.retryFunc = async () => false;
+      const node = this.#opened.get(url) ?? new ChainNode({ url, authority: this.#authority });
+      this.#opened.set(url, node);
       return node;
     });
   }
@@ -141,14 +123,8 @@ export class ChainProvider extends JsonRpcProvider {
 
   override destroy(): void {
     super.destroy();
-    this.#destroyed.abort();
-    for (const agent of this.#agents.values()) agent.destroy();
-  }
-
-  override _getConnection(): FetchRequest {
-    const node = (this.#nodes[this.#current] as FetchRequest).clone();
-    node.timeout = this.#answerMs;
-    return node;
+    for (const running of [this.#destroyed, ...this.#running]) running.abort();
+    for (const node of this.#opened.values()) node.disconnect();
   }
 
   /** Returns the number of the newest block that the chain has finalized, or 0 if the node does not know the tag `finalized`. */
@@ -168,7 +144,7 @@ export class ChainProvider extends JsonRpcProvider {
     return getBigInt(await this.send(method, []), method);
   }
 
-  override _send(payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {
+  override _send(payload: Payload): Promise<JsonRpcResult[]> {
     const gaveUpBefore = this.#gaveUp;
     return this.#inTurn(async () => {
       if (this.destroyed) throw closed();
@@ -185,60 +161,77 @@ export class ChainProvider extends JsonRpcProvider {
     });
   }
 
-  async #askAnyNode(payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {
+  async #askAnyNode(payload: Payload): Promise<JsonRpcResult[]> {
     const count = this.#nodes.length;
     let triesMax = count;
     let busy: NodeBusyError | undefined;
     for (let tried = 1; ; tried++) {
-      const asked = this.#url;
+      const node = this.#nodes[this.#current] as ChainNode;
       const answerMs = count === 1 ? answerMsMax : tried <= count ? answerMsMaxOfSeveral : answerMsMaxOfLast;
+      const attempt = this.#attempt(node, payload, answerMs);
       try {
-        if (this.#seen.node !== asked) await this.#waitUntilCaughtUp(asked, answerMs);
-        return await this.#askPatiently(payload, answerMs);
+        return await attempt.answers;
       } catch (error) {
         if (error instanceof NodeBusyError) busy = error;
-        if (isError(error, 'TIMEOUT')) {
-          this.#agents.get(asked)?.destroy();
-          if (count > 1) {
-            triesMax = count + 1;
-            tellSlowService(say`The validator at ${asked} did not answer in time. Trying another validator.`);
-          }
-        }
+        const isTimeout = isError(error, 'TIMEOUT');
+        if (isTimeout) node.disconnect();
+        if (isTimeout && count > 1) triesMax = count + 1;
         if (tried >= triesMax || this.destroyed) throw busy ?? networkFailure(error);
-        // If several concurrent requests fail at the same node, only the first failure switches to the next node.
-        if (this.#url === asked) this.askAnother();
+        // If several concurrent requests fail at the same node, only the first failure switches to another node.
+        if (this.#url !== node.url) continue;
+        if (isTimeout) tellSlowService(say`The validator at ${node.url} did not answer in time. Trying another validator.`);
+        // If all nodes are silent, only the last attempt is left.
+        if (isTimeout && attempt.answering === null) tried = count;
+        else if (attempt.answering === null || attempt.answering === node) this.askAnother();
+        else this.#failOver(attempt.answering);
       }
     }
   }
 
-  /** Asks the current node, and repeats the calls that the node refuses as busy. @throws NodeBusyError */
-  async #askPatiently(payload: JsonRpcPayload | JsonRpcPayload[], answerMs: number): Promise<JsonRpcResult[]> {
-    const answered: JsonRpcResult[] = [];
-    let open = payload;
-    let resets = 0;
-    for (let pausedMs = 0, backoffMs = busyPauses.firstMs; ; backoffMs = Math.min(2 * backoffMs, busyPauses.mostMs)) {
-      const begunMs = performance.now();
-      let askedMs: number | undefined = 0;
-      try {
-        this.#answerMs = answerMs;
-        const answers = await super._send(open);
-        if (!answers.some(isBusyAnswer)) return [...answered, ...answers];
-        answered.push(...answers.filter((answer) => !isBusyAnswer(answer)));
-        if (Array.isArray(open)) open = open.filter((call) => !answered.some((answer) => answer?.id === call.id));
-      } catch (error) {
-        const isReset = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
-        askedMs = isReset && resets++ < resetsMax ? 0 : askedPauseMs(error);
-        if (askedMs === undefined) throw error;
-      }
-      if (performance.now() - begunMs > queuedMsMin) backoffMs = busyPauses.queuedMs;
-      // The random part keeps clients that were refused together from returning together.
-      const pauseMs = Math.max(askedMs, backoffMs * (0.5 + Math.random() / 2));
-      pausedMs += pauseMs;
-      if (pausedMs > busyPauses.totalMs) throw new NodeBusyError('the node stays busy');
-      await delay(pauseMs, undefined, { signal: this.#destroyed.signal }).catch(() => {
-        throw closed();
-      });
-    }
+  /** Asks `node`. The attempt times out early if `node` is silent and another node answers. `answering` is the first node that did. */
+  #attempt(node: ChainNode, payload: Payload, answerMs: number) {
+    const ended = new AbortController();
+    const { signal } = ended;
+    this.#running.add(ended);
+    const { promise, resolve, reject } = Promise.withResolvers<JsonRpcResult[]>();
+    const onSlow = async (): Promise<void> => {
+      attempt.answering = await this.#answeringNode(node, answerMs);
+      if (attempt.answering !== null && attempt.answering !== node) reject(makeError('the node is silent', 'TIMEOUT'));
+    };
+    const slow = this.hasSeveralNodes ? setTimeout(onSlow, silenceMs) : undefined;
+    const answers = promise.finally(() => {
+      clearTimeout(slow);
+      this.#running.delete(ended);
+      ended.abort(null);
+    });
+    const attempt = { answers, answering: null as ChainNode | null };
+    this.#waitUntilCaughtUp(node, answerMs, signal)
+      .then(() => node.ask(payload, answerMs, signal))
+      .then(resolve, reject);
+    return attempt;
+  }
+
+  #answeringNode(from: ChainNode, answerMs: number): Promise<ChainNode | null> {
+    if (this.#search?.from === from) return this.#search.found;
+    const found = this.#firstToAnswer(from, answerMs).finally(() => {
+      if (this.#search?.found === found) this.#search = undefined;
+    });
+    this.#search = { from, found };
+    return found;
+  }
+
+  /** Returns `current` if it answers soon. Otherwise returns the first node that answers and has blocks, or null. */
+  async #firstToAnswer(current: ChainNode, answerMs: number): Promise<ChainNode | null> {
+    const ask = async (node: ChainNode, signal: AbortSignal) =>
+      (await node.height(answerMs, signal)) > 0 || node === current ? node : null;
+    const others = this.#nodes.filter((node) => node !== current);
+    const { found } = await askFirst([current, ...others], ask, { headStartMs: silenceMs, signal: this.#destroyed.signal });
+    return found;
+  }
+
+  #failOver(node: ChainNode): void {
+    this.#current = Math.max(0, this.#nodes.indexOf(node));
+    rememberFailover({ from: (this.#nodes[0] as ChainNode).url, to: node.url, atMs: systemClock.nowMs() });
   }
 
   /**
@@ -259,21 +252,19 @@ export class ChainProvider extends JsonRpcProvider {
    * After a failover, waits until the new node has all blocks that we have seen so far.
    * Otherwise the new node could report a final transaction as missing.
    */
-  async #waitUntilCaughtUp(node: string, answerMs: number): Promise<void> {
+  async #waitUntilCaughtUp(node: ChainNode, answerMs: number, signal: AbortSignal): Promise<void> {
+    if (this.#seen.node === node.url) return;
     let height = 0;
     for (let poll = 0; poll < catchUpPollsMax && height < this.#seen.height; poll++) {
       if (poll > 0) await delay(catchUpPollMs);
-      const [answer] = await this.#askPatiently({ jsonrpc: '2.0', id: 0, method: 'eth_blockNumber', params: [] }, answerMs);
-      height = Number(answer?.result) || 0;
+      height = await node.height(answerMs, signal);
     }
-    this.#seen = { height, node };
+    this.#seen = { height, node: node.url };
   }
 }
 
-/** Connects to the nodes in the network file, or to `rpcUrl`. */
-export function providerOf(
-  { chain, authority, firstBlock }: Pick<Network, 'chain' | 'authority' | 'firstBlock'>,
-  rpcUrl?: string,
-): ChainProvider {
-  return new ChainProvider(rpcUrl === undefined ? chain.rpcUrls : [rpcUrl], chain.chainId, { authority, firstBlock });
+/** Connects to the network's nodes, or only to `rpcUrl`. */
+export function providerOf(network: Pick<Network, 'chain' | 'authority' | 'firstBlock' | 'ownNode'>, rpcUrl?: string): ChainProvider {
+  const { chain, authority, firstBlock } = network;
+  return new ChainProvider(rpcUrl === undefined ? chainNodesOf(network) : [rpcUrl], chain.chainId, { authority, firstBlock });
 }

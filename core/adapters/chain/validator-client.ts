@@ -1,4 +1,5 @@
 /** A client for one validator's status, block timings and certificates. The validator's answers are untrusted. */
+
 import { z } from 'zod';
 import type { ErrorData, ErrorText } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
@@ -8,11 +9,13 @@ import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
 import { type GenesisDocument, parseGenesisDocument } from '../../ledger/genesis.ts';
 import { paceBlocksMax } from '../../ledger/limits.ts';
 import type { Pace } from '../../ledger/pace.ts';
+import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
 import type { NetworkAuthority } from '../../sharing/network-file.ts';
 import { ServiceConnection } from '../http/connection/service-connection.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
+import { ledgerEpochSchema } from './epoch-reader.ts';
 
 /** The maximum size of an encoded block or certificate. */
 const encodedBytesMax = 8_388_608;
@@ -35,6 +38,8 @@ const statusSchema = z.object({
   view: count,
   isViewEntered: z.boolean(),
   isMute: z.boolean(),
+  /** Absent in older releases, also for the peers. */
+  isCaughtUp: z.boolean().optional(),
   term: count,
   leader: key.nullable(),
   supervisor: key.nullable(),
@@ -44,6 +49,7 @@ const statusSchema = z.object({
         name: key,
         address: z.string().max(300),
         state: z.enum(['waiting', 'calling', 'greeting', 'connected', 'cut-off']),
+        isCaughtUp: z.boolean().optional(),
         sent: count,
         received: count,
         dropped: count,
@@ -120,8 +126,10 @@ export function toldFault({ code, sentences, data }: z.infer<typeof fault>): Tol
 /** Every method may throw `SERVICE_UNREACHABLE` or `SERVICE_ANSWER_MALFORMED`. */
 export class ValidatorClient {
   readonly #connection: ServiceConnection;
+  readonly #signal: AbortSignal | undefined;
 
-  constructor(url: string, timeoutMs: number, authority?: NetworkAuthority) {
+  constructor(url: string, timeoutMs: number, authority?: NetworkAuthority, signal?: AbortSignal) {
+    this.#signal = signal;
     this.#connection = new ServiceConnection({
       url,
       authority,
@@ -138,6 +146,11 @@ export class ValidatorClient {
    */
   async genesis(): Promise<GenesisDocument> {
     return parseGenesisDocument(await this.#ask('vouchsafe_genesis', [], z.unknown()));
+  }
+
+  /** Returns the present epoch with its validators. */
+  epoch(): Promise<LedgerEpoch> {
+    return this.#ask('vouchsafe_validators', [], ledgerEpochSchema);
   }
 
   status(): Promise<ValidatorStatus> {
@@ -177,7 +190,7 @@ export class ValidatorClient {
 
   async #ask<Result>(method: string, params: readonly unknown[], schema: z.ZodType<Result>): Promise<Result> {
     const answer = await this.#connection.requestJson(
-      { method: 'POST', path: '/', value: { jsonrpc: '2.0', id: 1, method, params }, answerBytesMax },
+      { method: 'POST', path: '/', value: { jsonrpc: '2.0', id: 1, method, params }, answerBytesMax, signal: this.#signal },
       z.object({ result: z.unknown(), error: z.object({ message: z.string().max(4_000) }).optional() }),
     );
     if (answer.error !== undefined) throw this.#connection.malformed(verbatim(answer.error.message));

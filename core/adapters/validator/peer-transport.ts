@@ -215,6 +215,17 @@ export class PeerTransport {
     if (this.#lies.take(from) > 0) peer.connection?.close('PEER_LIES');
   }
 
+  /** The names of the connected peers and observers. */
+  get connected(): Hex[] {
+    return [...this.#peers.keys(), ...this.#observers.keys()].filter((name) => this.connectionTo(name) !== undefined);
+  }
+
+  /** Returns an object that stands for the open connection to a peer or observer. */
+  connectionTo(name: Hex): object | undefined {
+    const connection = (this.#peers.get(name) ?? this.#observers.get(name))?.connection;
+    return connection?.isGreeted ? connection : undefined;
+  }
+
   get peers(): PeerStatus[] {
     return [...this.#peers.values()].map(statusOf);
   }

@@ -2,11 +2,12 @@
  * Runs the consensus protocol RBFT in a validator. It connects the class `Runtime` to the ledger, the vote log, the peers and the clock.
  * This file makes no consensus decisions. All such decisions belong in core/consensus.
  */
+
 import { type KeyObject, randomInt } from 'node:crypto';
 import type { Hex } from '../../base/bytes.ts';
 import { unsafeGroupsOf } from '../../consensus/committee.ts';
 import { accusedBy, type Evidence } from '../../consensus/evidence.ts';
-import { tickMs } from '../../consensus/limits.ts';
+import { pollMs, tickMs } from '../../consensus/limits.ts';
 import type { Message, SnapshotMessage } from '../../consensus/rbft/message.ts';
 import { Runtime } from '../../consensus/runtime.ts';
 import type { Verify } from '../../consensus/signing.ts';
@@ -18,13 +19,15 @@ import { membersOf, type ValidatorList } from '../../ledger/validators.ts';
 import { signerOf } from '../system/node-ed25519.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { heightBeforeLog, OrderedConsensusLedger, recordsOfLedger } from './consensus-ledger.ts';
+import { LedgerPeers, type Seeds, type SyncState } from './ledger-peers.ts';
 import { filesIn } from './log-files.ts';
 import { MisbehaviourReporter } from './misbehaviour-reporter.ts';
 import type { StrangerStatus } from './peer-listener.ts';
-import { type PeerAddress, type PeerStatus, PeerTransport } from './peer-transport.ts';
+import { PeerTransport } from './peer-transport.ts';
 import type { ProposedBlocks } from './proposed-blocks.ts';
 import { type CopyPlace, SnapshotClient } from './snapshot-client.ts';
 import { SnapshotServer } from './snapshot-server.ts';
+import { onEveryTick } from './ticks.ts';
 import { publicKeyName } from './transport-certificate.ts';
 import { FileVoteLog } from './vote-log.ts';
 
@@ -53,6 +56,7 @@ interface RbftOptions {
   readonly keys: ValidatorKeys;
   /** The validators in the genesis document. */
   readonly validators: ValidatorList;
+  readonly seeds?: Seeds | undefined;
   /** The address on which this validator accepts connections from the other validators. */
   readonly listen: { readonly host: string; readonly port: number };
   readonly keccak256: Keccak256;
@@ -68,6 +72,7 @@ interface RbftOptions {
 
 export type OrderingEvent =
   | { readonly kind: 'consensus'; readonly line: string }
+  | { readonly kind: SyncState; readonly height: number; readonly line: string }
   | { readonly kind: 'invalid-block'; readonly height: number; readonly hash: Hex; readonly reason: string }
   | { readonly kind: 'refused-message'; readonly from: Hex; readonly message: string }
   /**
@@ -89,6 +94,7 @@ export interface OrderingStatus {
   readonly height: number;
   /** How many blocks this ledger is behind, compared with the greatest height that any peer claims. */
   readonly lag: number;
+  readonly isCaughtUp: boolean;
   readonly view: number;
   readonly isViewEntered: boolean;
   /** Whether signing is disabled. It is disabled while the vote log may be incomplete, and while lost blocks are being fetched again. */
@@ -98,7 +104,7 @@ export interface OrderingStatus {
   readonly leader: Hex | null;
   /** The supervisor of this validator's group. It is a follower, and other groups send their votes both to it and to the leader. */
   readonly supervisor: Hex | null;
-  readonly peers: readonly PeerStatus[];
+  readonly peers: LedgerPeers['statuses'];
   readonly strangers: StrangerStatus;
   /** The validator's clock, in Unix milliseconds. */
   readonly nowMs: number;
@@ -146,15 +152,14 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     onEnvelope: (from, envelope) => {
       if (isOver) return;
       snapshots.receive(from, envelope.messages, peers.has(from));
-      peers.hear(from, envelope.messages);
-      runtime.receive(from, envelope);
+      runtime.receive(from, peers.admit(from, envelope));
     },
     random: () => randomInt(2 ** 32) / 2 ** 32,
   }).catch(async (error: unknown) => {
     await log.close();
     throw error;
   });
-  const peers = new LedgerPeers(ledger, key, transport);
+  const peers = new LedgerPeers(ledger, key, transport, options.seeds);
   const runtime = new Runtime({
     genesisHash: ledger.genesisHash,
     members: membersOf(validators),
@@ -178,14 +183,14 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   peers.update();
   transport.announce();
   spreadTransactions(ledger, runtime);
-  const ticking = startTicking(runtime, port, () => isOver);
+  const stopTicking = startTicking(runtime, port, peerRound(runtime, peers, onEvent), () => isOver);
   return {
     isRefilling: refillTo !== null,
-    status: () => ({ ...statusOf(key, runtime, transport), lag: peers.lag, isMute: runtime.isMute || refillTo !== null }),
+    status: () => ({ ...statusOf(key, runtime, transport, peers), isMute: runtime.isMute || refillTo !== null }),
     stop: async () => {
       isOver = true;
       reporter.stop();
-      clearInterval(ticking);
+      stopTicking();
       await snapshots.close();
       await transport.close();
       await port.stop();
@@ -280,84 +285,52 @@ function accusedIn(ledger: OrderedLedger, epoch: number, evidence: Evidence): He
   return ledger.epochAt(epoch)?.validators.flat()[accusedBy(evidence)]?.key as Hex;
 }
 
-/** Keeps the transport's peers in sync with the ledger's validator list. */
-class LedgerPeers {
-  readonly #ledger: OrderedLedger;
-  readonly #ownKey: Hex;
-  readonly #transport: PeerTransport;
-  /** The last height that each peer claimed. It is used only for the status. */
-  readonly #heights = new Map<Hex, number>();
-  #version: string | null = null;
-  #names: ReadonlySet<Hex> = new Set();
-
-  constructor(ledger: OrderedLedger, ownKey: Hex, transport: PeerTransport) {
-    this.#ledger = ledger;
-    this.#ownKey = ownKey;
-    this.#transport = transport;
-  }
-
-  has(name: Hex): boolean {
-    return this.#names.has(name);
-  }
-
-  get lag(): number {
-    const { height } = this.#ledger.head().header;
-    return Math.max(height, ...[...this.#names].map((name) => this.#heights.get(name) ?? 0)) - height;
-  }
-
-  hear(from: Hex, messages: readonly Message[]): void {
-    if (!this.has(from)) return;
-    for (const message of messages) {
-      if (message.kind === 'poll') this.#heights.set(from, message.finalHeight);
-      else if (message.kind === 'certificate') this.#heights.set(from, message.certificate.height - 1);
-    }
-  }
-
-  /** Updates the transport if the validator list has changed. */
-  update(): void {
-    const { version, peers } = peersOf(this.#ledger);
-    if (version === this.#version) return;
-    this.#version = version;
-    this.#names = new Set(peers.keys());
-    this.#transport.setPeers([...peers.values()], peers.has(this.#ownKey));
-  }
-}
-
-/** Returns the current peers. The returned `version` changes whenever the set of peers may have changed. */
-function peersOf(ledger: OrderedLedger): { readonly version: string; readonly peers: ReadonlyMap<Hex, PeerAddress> } {
-  const { number, validators: present } = ledger.epoch;
-  // Removed validators stay connected until the new epoch has a final block.
-  // If a node missed the change of validators, it may know only the removed ones. It needs them in order to catch up.
-  const leaving = ledger.head().header.epoch < number ? ledger.epochAt(number - 1) : undefined;
-  const connections = new Set(present.flat().map(({ transportKey }) => transportKey));
-  const left = (leaving?.validators ?? []).flat().filter(({ transportKey }) => !connections.has(transportKey));
-  const peers = [...left, ...present.flat()].map((peer): [Hex, PeerAddress] => {
-    const name = peer.key as Hex;
-    return [name, { ...peer, name, transportKey: peer.transportKey as Hex }];
-  });
-  return { version: `${number} ${leaving === undefined}`, peers: new Map(peers) };
-}
-
 /** Returns the largest number of Byzantine validators that the consensus tolerates. That many validators could lie about their ledgers. */
 function liarsMaxOf({ validators: groups }: LedgerEpoch): number {
   return unsafeGroupsOf(groups.length) * Math.max(...groups.map(({ length }) => length));
 }
 
-function startTicking(runtime: Runtime, port: OrderedConsensusLedger, isOver: () => boolean): NodeJS.Timeout {
+function startTicking(runtime: Runtime, port: OrderedConsensusLedger, onPoll: () => void, isOver: () => boolean): () => void {
   let view = 0;
-  const tick = (): void => {
+  let ticks = 0;
+  return onEveryTick(() => {
     if (isOver()) return;
     runtime.tick();
     const present = runtime.machine?.status.view ?? 0;
     // After a view change, drop pending transactions that cannot be executed. They would otherwise cause endless view changes.
     if (present > view) port.sift();
     view = present;
-  };
-  // If the event loop was blocked, messages may be waiting. setImmediate lets Node handle these messages before `tick` checks for timeouts.
-  return setInterval(() => setImmediate(tick), tickMs);
+    if (++ticks % (pollMs / tickMs) === 0) onPoll();
+  });
 }
 
-function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport): Omit<OrderingStatus, 'lag' | 'isMute'> {
+const syncLines: Readonly<Record<SyncState, string>> = {
+  alone:
+    'No validator that this one knows answers. Check the firewalls. If this one is new, create it again from the current network file.',
+  'catching-up': 'This validator is fetching blocks. It cannot vote or be added to the network yet.',
+  'caught-up': 'This validator has all blocks.',
+};
+/** How long a state must last before it is logged. Every validator is alone or behind for a moment when it starts. */
+const syncDelaysMs: Readonly<Record<SyncState, number>> = { alone: 10_000, 'catching-up': 2_000, 'caught-up': 500 };
+
+/** Returns the work of each poll interval: poll the peers, and log a change of the state. */
+function peerRound(runtime: Runtime, peers: LedgerPeers, onEvent: RbftOptions['onEvent']): () => void {
+  // A member is expected to have all blocks, so a normal start logs nothing.
+  let logged: SyncState | null = runtime.machine === null ? null : 'caught-up';
+  let last: SyncState | null = logged;
+  let lastedMs = 0;
+  return () => {
+    peers.poll(runtime);
+    const state = peers.syncState;
+    lastedMs = state === last ? lastedMs + pollMs : 0;
+    last = state;
+    if (state === logged || lastedMs < syncDelaysMs[state]) return;
+    logged = state;
+    onEvent({ kind: state, height: runtime.final.height, line: syncLines[state] });
+  };
+}
+
+function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport, peers: LedgerPeers): Omit<OrderingStatus, 'isMute'> {
   const { committee, machine, final } = runtime;
   const nameOf = (member: number | null | undefined): Hex | null =>
     member === null || member === undefined ? null : committee.nameOf(member);
@@ -371,7 +344,9 @@ function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport): Omit<Or
     term: machine?.status.term ?? 0,
     leader: nameOf(machine?.status.leader),
     supervisor: nameOf(machine?.supervisor),
-    peers: transport.peers,
+    lag: peers.lag,
+    isCaughtUp: peers.syncState === 'caught-up',
+    peers: peers.statuses,
     strangers: transport.strangers,
     nowMs: systemClock.nowMs(),
   };

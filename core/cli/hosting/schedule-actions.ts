@@ -10,7 +10,8 @@ import { backupHoursMax, backupsKeptMax, defaultRhythm } from '../../operations/
 import { openForBackup } from '../../services/backup/backup.ts';
 import { endSchedule, readSchedule, scheduleView } from '../../services/backup/schedule.ts';
 import { keepBackingUp, setSchedule } from '../../services/backup/scheduled-backups.ts';
-import { type Running, readServiceDescription } from '../../services/hosting/service-home.ts';
+import { readServiceDescription } from '../../services/hosting/service-description.ts';
+import type { Running } from '../../services/hosting/service-home.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { addResult, print, printFields, tell, warn } from '../output.ts';
 import { command } from '../turns.ts';

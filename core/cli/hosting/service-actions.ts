@@ -3,11 +3,12 @@
 import { join } from 'node:path';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
-import { type Running, readServiceDescription, startService } from '../../services/hosting/service-home.ts';
+import { readServiceDescription } from '../../services/hosting/service-description.ts';
+import { type Running, startService } from '../../services/hosting/service-home.ts';
 import { asOperator } from '../../services/operator/as-operator.ts';
-import { createValidator, genesisAt } from '../../services/validator/creation.ts';
+import { chainAt, createValidator } from '../../services/validator/creation.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, wholeNumber } from '../arguments.ts';
-import { addEntries, addResult, print, printEvent, printFields, printLog } from '../output.ts';
+import { addEntries, addResult, print, printEvent, printFields, printLog, tell } from '../output.ts';
 import { namesOfRoles, rolesText } from '../role-words.ts';
 import { stopSignals } from '../stop-signals.ts';
 import { command } from '../turns.ts';
@@ -96,10 +97,12 @@ interface ValidatorOptions extends HomeOptions {
 
 /** Creates the home of a new validator. */
 export async function initValidator(options: ValidatorOptions): Promise<void> {
+  const lock = await newLockOf(options, 'New passphrase for the home of the validator: ');
+  const chain = await chainAt(options.network);
   const made = await createValidator({
+    ...chain,
     home: options.home,
-    lock: await newLockOf(options, 'New passphrase for the home of the validator: '),
-    genesis: await genesisAt(options.network),
+    lock,
     host: options.host,
     port: wholeNumber(options.port, '--port'),
     rpcPort: wholeNumber(options.rpcPort, '--rpc-port'),
@@ -115,6 +118,8 @@ export async function initValidator(options: ValidatorOptions): Promise<void> {
   printFields({ key: made.key, 'transport key': made.transportKey, listens: `${made.host} port ${made.port}` });
   print('', `For the operator of the network: ${join(options.home, 'validator.json')}`);
   print(`Run it with: ${command('validator', options.home)}`);
+  if (chain.seeds === undefined)
+    tell('It knows only the validators of the genesis document. If none of them runs any more, create it from the network file instead.');
 }
 
 export async function runProxy(options: HomeOptions): Promise<void> {

@@ -4,7 +4,7 @@ import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { isAppError } from '../../base/app-error.ts';
-import { readServiceDescription } from '../../services/hosting/service-home.ts';
+import { readServiceDescription } from '../../services/hosting/service-description.ts';
 import { type BucketChoice, bucketOf, moveStorage } from '../../services/proxy/storage.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { argumentInvalid } from '../arguments.ts';

@@ -10,6 +10,7 @@ import { english, say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { addressOf, hasJoined } from '../../services/authority/home.ts';
 import { networkFolders } from '../../services/network/folders.ts';
+import { companyNetwork } from '../../services/network/renewal.ts';
 import { asOperator } from '../../services/operator/as-operator.ts';
 import { isUpgraded, upgradeNetwork } from '../../services/operator/changes/upgrade.ts';
 import { createNetwork, networkShape } from '../../services/operator/founding/creation.ts';
@@ -153,8 +154,10 @@ export async function fund(account: string, coins: string, options: HomeOptions)
 export async function showMisbehaviour(options: { readonly home?: string; readonly network?: string }): Promise<void> {
   if ((options.home === undefined) === (options.network === undefined))
     throw argumentInvalid('specify the network with either --home or --network');
-  const file = options.network ?? join(options.home as string, 'network.json');
-  const { network } = readNetworkFile(await textFile(file, say`the network file`));
+  const { network } =
+    options.network === undefined
+      ? await companyNetwork(options.home as string)
+      : readNetworkFile(await textFile(options.network, say`the network file`));
   const provider = providerOf(network);
   try {
     const records = await recordedMisbehaviour(provider);

@@ -1,17 +1,9 @@
 /** Reads network settings from a home, from an external chain or from a command's options. */
 
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { chainFailure } from '../../adapters/chain/chain-failure.ts';
 import { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import { textFile } from '../../adapters/system/text-file.ts';
-import { say } from '../../base/sentence.ts';
-import { readNetworkFile, type SignedNetwork } from '../../sharing/network-file.ts';
 import { argumentInvalid } from '../arguments.ts';
-
-/** Reads the network file in `home`. @throws AppError `FILE_NOT_READABLE` */
-export async function networkOf(home: string): Promise<SignedNetwork> {
-  return readNetworkFile(await textFile(join(home, 'network.json'), say`the network file in this home`));
-}
 
 /** A dummy chain id. The JSON-RPC provider requires a chain id, even for the request that fetches the real one. */
 const UNKNOWN_CHAIN = 1;

@@ -4,17 +4,16 @@ import { clockComplaint } from '../../ledger/block-time.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
 import { asOperator } from '../../services/operator/as-operator.ts';
-import { type MemberState, surveyNetwork } from '../../services/operator/inspection/validators.ts';
+import type { MemberState } from '../../services/operator/inspection/validators.ts';
 import type { ValidatorChange } from '../../services/operator/operator.ts';
 import { argumentInvalid, hexArgument, jsonFile, wholeNumber } from '../arguments.ts';
 import { addEntries, addResult, print, tell } from '../output.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
-import { networkOf } from './network-source.ts';
 
 /** Shows the validators by group. */
 export async function list(options: HomeOptions): Promise<void> {
   await asOperator({ networkHome: options.home, lock: await lockOf(options) }, async (operator) => {
-    const { groups } = await surveyNetwork((await networkOf(options.home)).network);
+    const { groups } = await operator.survey();
     printEpoch(await operator.validators(), new Map(groups.flat().map(({ key, state }) => [key, state])));
     const [newest] = await operator.blocks(null, 1);
     const complaint = newest === undefined ? null : clockComplaint({ timestampSeconds: newest.atSeconds }, systemClock);
@@ -68,7 +67,7 @@ function printEpoch({ number, startHeight, validators }: LedgerEpoch, states: Re
   print(`epoch ${number}, since block ${startHeight}`);
   for (const [group, listed] of validators.entries())
     for (const { key, host, port } of listed) {
-      const state = states.get(key) ?? 'running';
+      const state = states.get(key) ?? 'unreachable';
       addEntries([{ key, group: group + 1, host, port, state, epoch: number, sinceBlock: startHeight }]);
       const absence = absences[state];
       print(`group ${group + 1}  ${key}  ${host} port ${port}${absence === undefined ? '' : `  ${absence}`}`);

@@ -17,7 +17,7 @@ import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { cardAddress } from '../../sharing/authorities/address.ts';
 import { type AuthorityCard, authorityCard } from '../../sharing/network-file.ts';
-import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../hosting/service-home.ts';
+import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../hosting/service-description.ts';
 import { type PlacePlan, placeOf } from '../hosting/service-place.ts';
 import { certifyServices } from '../network/certificates.ts';
 import { openOperatorKeys } from '../operator/keys.ts';

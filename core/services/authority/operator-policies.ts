@@ -5,6 +5,7 @@ import { asking } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { sendOrder } from '../../adapters/chain/membership-orders.ts';
 import { isRevokedIn } from '../../adapters/chain/revocation-check.ts';
+import { requireCaughtUp } from '../../adapters/validator/learner-check.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { formatCoins } from '../../base/coins.ts';
 import { say } from '../../base/sentence.ts';
@@ -88,6 +89,11 @@ export function validatorPolicy({ followed, provider, random }: AuthorityContext
       return reason === null
         ? { kind: 'ask', words: validatorChangeWords(epoch.validators, order.validators) }
         : { kind: 'refuse', reason };
+    },
+    // An approval can come days after the proposal. It stays valid, and the authority signs once the new validator is ready.
+    async beforeSigning(call) {
+      const order = orderIn(call);
+      if (order !== null) await requireCaughtUp(provider, (await askValidators(provider, followed.network)).validators, order);
     },
     async afterMade(call) {
       const order = orderIn(call);

@@ -8,7 +8,7 @@ import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { serviceUrl } from '../../sharing/network-file.ts';
-import { readServiceDescription, writeServiceDescription } from '../hosting/service-home.ts';
+import { readServiceDescription, writeServiceDescription } from '../hosting/service-description.ts';
 import { networkIn } from '../network/renewal.ts';
 import { hasJoined } from './home.ts';
 

@@ -7,6 +7,7 @@
 
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
+import type { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { poll } from '../../adapters/system/polling.ts';
@@ -126,14 +127,21 @@ export class Signatures {
     const valid = () => orderedSignatures(id, [...signed.values()], state.accounts);
     const unsigned = () => this.#members(state).filter(({ account }) => !signed.has(account));
     const majority = Promise.withResolvers<void>();
+    const ended = new AbortController();
+    const waiting = new Set<ServiceConnection>();
     const asked = unsigned().map(async (member) => {
-      const signature = await this.#ask(member, { call, support, signatures: [own] });
+      const connection = authorityConnection(member, this.#context.followed.network);
+      waiting.add(connection);
+      const signature = await this.#ask(member, connection, { call, support, signatures: [own] });
+      waiting.delete(connection);
+      // The operator waits for this result. A silent minority is asked again in the next round.
+      if (waiting.size === state.accounts.length - state.threshold) for (const other of waiting) other.giveUpIfSilent(ended.signal);
       if (signature === null) return;
       if (signerOf(id, signature) === member.account) signed.set(member.account, signature);
       else this.#context.log({ event: 'signature-invalid', data: { authority: member.account, call: id } });
       if (signed.size >= state.threshold && valid().length >= state.threshold) majority.resolve();
     });
-    await Promise.race([majority.promise, Promise.all(asked)]);
+    await Promise.race([majority.promise, Promise.all(asked)]).finally(() => ended.abort());
     const signatures = valid();
     const approval = await this.#approvals.find(id);
     if (approval !== undefined) await this.#approvals.ask({ ...approval, signed: this.#namesOf([...signed.keys()], state) });
@@ -225,11 +233,11 @@ export class Signatures {
   }
 
   /** Asks another authority for its signature. Returns null if that authority has not decided yet, refuses, or does not answer. */
-  async #ask(member: AuthorityCard, body: object): Promise<Hex | null> {
-    const { followed, keys, log, stopped: signal } = this.#context;
+  async #ask(member: AuthorityCard, connection: ServiceConnection, body: object): Promise<Hex | null> {
+    const { keys, log, stopped: signal } = this.#context;
     const request = { method: 'POST', path: '/v3/signatures', value: { version: 3, ...body }, signer: keySigner(keys.requestKey), signal };
     try {
-      return (await authorityConnection(member, followed.network).requestJson(request, signatureAnswerSchema)).signature;
+      return (await connection.requestJson(request, signatureAnswerSchema)).signature;
     } catch (error) {
       if (!isAppError(error)) throw error;
       log({ event: 'signature-missing', data: { authority: member.account, reason: error.text.what } });

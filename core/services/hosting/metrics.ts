@@ -14,7 +14,8 @@ import type { ScheduleView } from '../../operations/unattended.ts';
 import { scheduleView } from '../backup/schedule.ts';
 import { viewOfError } from './link.ts';
 import { MetricsPage } from './metrics-page.ts';
-import { type Running, readServiceDescription } from './service-home.ts';
+import { readServiceDescription } from './service-description.ts';
+import type { Running } from './service-home.ts';
 
 const answersChannel = 'http.server.response.finish';
 
@@ -142,7 +143,8 @@ function connectedIn({ peers, groups }: OrderingStatus) {
 }
 
 function spareIn(status: OrderingStatus): number {
-  const able = [...connectedIn(status), ...(status.isMute ? [] : [status.key])];
+  const able = status.peers.filter(({ isCaughtUp }) => isCaughtUp).map(({ name }) => name);
+  if (status.isCaughtUp && !status.isMute) able.push(status.key);
   const strengths = status.groups.map((group) => ({ members: group.length, able: group.filter((key) => able.includes(key)).length }));
   const { makesBlocks, membersToSpare } = resilienceOf(strengths);
   return makesBlocks ? membersToSpare : -1;

@@ -2,7 +2,7 @@
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { defaultQuotas, type QuotaSettings } from '../../operations/unattended.ts';
-import { readServiceDescription, writeServiceDescription } from './service-home.ts';
+import { readServiceDescription, writeServiceDescription } from './service-description.ts';
 
 /** Returns the quotas that now hold. An empty `change` only reads them. @throws AppError `HOME_NOT_A_SERVICE` */
 export async function changeQuotas(home: string, change: QuotaSettings): Promise<Required<QuotaSettings>> {

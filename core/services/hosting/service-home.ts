@@ -5,7 +5,6 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { createEthersChainReader } from '../../adapters/chain/ethers-chain-reader.ts';
 import { providerOf } from '../../adapters/chain/ethers-provider.ts';
@@ -16,24 +15,17 @@ import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { addressFor, type ListenAddress, type RunningService, type ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
-import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
-import { textFile } from '../../adapters/system/text-file.ts';
 import type { ProposedBlocks } from '../../adapters/validator/proposed-blocks.ts';
 import type { OrderingEvent, OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
-import { AppError } from '../../base/app-error.ts';
-import { fromHex, utf8 } from '../../base/bytes.ts';
+import { fromHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
-import { say } from '../../base/sentence.ts';
 import type { Verify } from '../../consensus/signing.ts';
 import { createMclEngine } from '../../crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
-import { quotaSettings } from '../../operations/unattended.ts';
 import { withJudges } from '../../sharing/authorities/judges.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
-import { authorityCard, serviceUrl } from '../../sharing/network-file.ts';
 import { startKeeper } from '../authority/keeper/keeper-client.ts';
 import type { Keeper } from '../authority/keeper/share-keeper.ts';
 import { copyCeremonyFiles } from '../ceremony/key-copies.ts';
@@ -42,55 +34,10 @@ import { artifactsOf } from '../network/folders.ts';
 import { FollowedNetwork } from '../network/following.ts';
 import { networkIn } from '../network/renewal.ts';
 import type { ProxyStorage } from '../proxy/proxy.ts';
+import { loadSeeds } from '../validator/seeds.ts';
 import type { ValidatorConfig } from '../validator/validator.ts';
 import { startRestartable } from './restartable.ts';
-
-const listen = z.strictObject({
-  host: z.string().max(255),
-  port: z.int().min(0).max(65535),
-  /** Names under which clients reach the service, for example behind a reverse proxy that speaks TLS. */
-  publicHosts: z.array(z.string().max(261)).max(16).readonly().optional(),
-  /**
-   * The TLS certificate for serving other machines.
-   * The value is either the paths of the certificate and its private key, or `sealed` for the certificate that is stored in the home.
-   */
-  tls: z
-    .strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) })
-    .or(z.literal('sealed'))
-    .optional(),
-});
-/** The listen address in `service.json`. */
-export type ServicePlace = z.infer<typeof listen>;
-const serviceSchema = z.discriminatedUnion('service', [
-  z.strictObject({
-    version: z.literal(1),
-    service: z.literal('validator'),
-    listen,
-    /** The local address on which this validator listens for other validators. They find its public address in `genesis.json`. */
-    listenForPeers: z.strictObject({ host: z.string().max(255), port: z.int().min(0).max(65535) }),
-  }),
-  z.strictObject({
-    version: z.literal(1),
-    service: z.literal('pkg'),
-    listen,
-    operatorKey: hexOfLength(32),
-    /** The authority's name, URL and public keys. Set only if the authority was created on its own, before it joined a network. */
-    card: authorityCard.optional(),
-    /** If set, the authority reads the chain only through this node. Otherwise it uses the nodes that the network file lists. */
-    rpcUrl: serviceUrl.optional(),
-  }),
-  z.strictObject({
-    version: z.literal(1),
-    service: z.literal('proxy'),
-    listen,
-    artifactsFolder: z.string().max(4096),
-    quotas: quotaSettings.optional(),
-  }),
-]);
-/** The content of `service.json`. */
-type ServiceDescription = z.infer<typeof serviceSchema>;
-/** Kinds of service that have a home. */
-export type ServiceName = ServiceDescription['service'];
+import { readServiceDescription, type ServiceDescription, type ServiceName, type ServicePlace } from './service-description.ts';
 
 /** A running service. */
 export interface Running {
@@ -103,27 +50,6 @@ export interface Running {
   /** Validators only. Writes a snapshot of the ledger to a new folder. */
   readonly copyLedger?: (folder: string) => Promise<void>;
   stop(): Promise<void>;
-}
-
-export async function writeServiceDescription(home: string, description: ServiceDescription): Promise<void> {
-  await writeFileAtomically(join(home, 'service.json'), utf8(`${JSON.stringify(serviceSchema.parse(description), null, 2)}\n`));
-}
-
-/** Reads `service.json`. @throws AppError `HOME_NOT_A_SERVICE` */
-export async function readServiceDescription(home: string): Promise<ServiceDescription> {
-  const path = join(home, 'service.json');
-  const parsed = existsSync(path) ? serviceSchema.safeParse(jsonOf(await textFile(path, say`the description of a service`))) : undefined;
-  if (parsed?.success) return parsed.data;
-  throw new AppError(
-    'HOME_NOT_A_SERVICE',
-    {
-      what: say`${home} is not the home of a service: its service.json is missing or malformed.`,
-      consequence: 'Nothing was started and nothing was changed.',
-      remedy:
-        'Specify a folder created by `vouchsafe network create` or `vouchsafe validator init`. If that was interrupted, repeat it first.',
-    },
-    { data: { home } },
-  );
 }
 
 /** Starts the service in `home`. If an error later ends the running service, `onFailure` is called with that error. */
@@ -182,6 +108,7 @@ async function startOrderingValidator(
   const { openValidatorKeys } = await import('../validator/state.ts');
   const document = await readGenesisFile(join(home, 'genesis.json'));
   const keys = await openValidatorKeys(homeDocuments(store), home);
+  const seeds = await loadSeeds(homeDocuments(store));
   const { ProposedBlocks } = await import('../../adapters/validator/proposed-blocks.ts');
   verify ??= rememberingVerifier();
   const shared = verify;
@@ -203,6 +130,7 @@ async function startOrderingValidator(
         folder: home,
         keys,
         validators: document.validators,
+        seeds,
         listen: listenForPeers,
         keccak256,
         blocks,
@@ -365,13 +293,4 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
   followed.start('proxy', log, onRenewed);
   const stopCopying = copyCeremonyFiles(artifactsFolder, followed, log);
   return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => stopCopying().then(() => shutDown(proxy)) };
-}
-
-/** Returns undefined for invalid JSON. */
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined; // the caller's schema reports the error
-  }
 }

@@ -2,7 +2,7 @@
 import { type CertificateFiles, readCertificate } from '../../adapters/http/certificates/service-certificate.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import type { ServicePlace } from './service-home.ts';
+import type { ServicePlace } from './service-description.ts';
 
 export interface PlacePlan {
   readonly port: number;

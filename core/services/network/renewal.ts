@@ -6,6 +6,7 @@
  */
 
 import { addAbortListener } from 'node:events';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isKnownCode } from '../../adapters/chain/code-check.ts';
@@ -26,6 +27,7 @@ import { type Network, networkFileHash, readNetworkFile, type SignedNetwork } fr
 import { keepsContracts, mayReplace } from '../../sharing/network-succession.ts';
 import { networkAnswerSchema } from '../../sharing/trade/messages.ts';
 import { storedNetworkFile } from '../authority/network-files.ts';
+import { readServiceDescription } from '../hosting/service-description.ts';
 import { networkFileName } from '../member/home/person-home.ts';
 
 /** If the chain nodes in the known file do not answer within this time, this module looks for a newer file that lists other nodes. */
@@ -39,6 +41,25 @@ export interface HeldNetwork extends SignedNetwork {
 export async function networkIn(home: string): Promise<HeldNetwork> {
   const text = await textFile(join(home, networkFileName), say`the network file in this home`);
   return { ...readNetworkFile(text), text };
+}
+
+/**
+ * Returns the network as the company in `home` knows it, with the company's own chain node. Asks no service.
+ * The company's authority follows the network file all the time, so its copy replaces an older one in `home`.
+ */
+export async function companyNetwork(home: string): Promise<HeldNetwork> {
+  const known = await networkIn(home);
+  const pkg = join(home, 'pkg');
+  if (![networkFileName, 'service.json'].every((name) => existsSync(join(pkg, name)))) return known;
+  const followed = await networkIn(pkg);
+  const isNewer = followed.network.serial > known.network.serial && (followed.network.authorities?.members.length ?? 1) > 1;
+  if (isNewer) await writeFileAtomically(join(home, networkFileName), utf8(followed.text));
+  const description = await readServiceDescription(pkg);
+  return withOwnNode(isNewer ? followed : known, description.service === 'pkg' ? description.rpcUrl : undefined);
+}
+
+function withOwnNode(held: HeldNetwork, ownNode: string | undefined): HeldNetwork {
+  return ownNode === undefined ? held : { ...held, network: { ...held.network, ownNode } };
 }
 
 interface Asking {
@@ -59,9 +80,9 @@ interface Asking {
 }
 
 /** Replaces the network file in `home` if a newer file is available. Returns the file that is in the home afterwards. */
-export async function renewedNetwork(home: string, rpcUrl?: string): Promise<HeldNetwork> {
-  const known = await networkIn(home);
-  return (await renewNetworkFile(home, known, { asksChain: true, rpcUrl })) ?? known;
+export async function renewedNetwork(home: string): Promise<HeldNetwork> {
+  const known = await companyNetwork(home);
+  return (await renewNetworkFile(home, known, { asksChain: true })) ?? known;
 }
 
 /**
@@ -69,8 +90,9 @@ export async function renewedNetwork(home: string, rpcUrl?: string): Promise<Hel
  * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `NETWORK_FILE_NOT_APPROVED`
  */
 export async function renewNetworkFile(home: string, known: HeldNetwork, asking: Asking = {}): Promise<HeldNetwork | undefined> {
-  const next = await newerFile(home, known, asking);
-  if (next === undefined) return undefined;
+  const newer = await newerFile(home, known, asking);
+  if (newer === undefined) return undefined;
+  const next = withOwnNode(newer, known.network.ownNode);
   await requireKnownContracts(next.network, known.network, asking.rpcUrl);
   await asking.onAccepted?.(next);
   await writeFileAtomically(join(home, networkFileName), utf8(next.text));

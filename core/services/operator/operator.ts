@@ -21,6 +21,7 @@ import { keySigner, type RequestSigner } from '../../adapters/http/request-signa
 import { poll } from '../../adapters/system/polling.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
+import { requireCaughtUp } from '../../adapters/validator/learner-check.ts';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -30,13 +31,13 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { type ListedValidator, type ValidatorList, validatorChangeFault } from '../../ledger/validators.ts';
 import type { IndexedPayment } from '../../sharing/chain-index.ts';
-import type { Network } from '../../sharing/network-file.ts';
+import { chainNodesOf, type Network } from '../../sharing/network-file.ts';
 import type { ApplicationList } from '../../sharing/pkg-messages.ts';
 import type { ComparisonAnswer, JudgementAnswer } from '../../sharing/trade/messages.ts';
 import { ownDestination } from '../authority/cards.ts';
 import { CeremonyOperator } from '../ceremony/operator.ts';
 import { entryViews } from '../network/statement-entries.ts';
-import { surveyNetwork } from './inspection/validators.ts';
+import { type NetworkSurvey, surveyNetwork } from './inspection/validators.ts';
 import { type OperatorKeys, openOperatorKeys } from './keys.ts';
 import { ownAuthority } from './own-authority.ts';
 import { OperatorPowers } from './powers.ts';
@@ -97,6 +98,8 @@ export interface NetworkOperator {
   fund(account: Hex, wei: bigint): Promise<{ readonly isResumed: boolean }>;
   /** Returns the current validators. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
   validators(): Promise<LedgerEpoch>;
+  /** Asks the validators how they are doing. */
+  survey(): Promise<NetworkSurvey>;
   /** Applies a change, waits until it is final, and returns the new epoch. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
   changeValidators(change: ValidatorChange): Promise<LedgerEpoch>;
   /** Lists the recorded misbehaviour of validators, oldest first. @throws AppError `CHAIN_*` */
@@ -133,10 +136,10 @@ function pkgOf({ chain, contracts, pkg }: Network, own: Destination): PkgClient 
 }
 
 function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: Destination): NetworkOperator {
-  const { chainId, rpcUrls } = network.chain;
+  const { chainId } = network.chain;
   const provider = providerOf(network);
   // Blocks never change, so queries for blocks can be sent in batches.
-  const blockProvider = new ChainProvider(rpcUrls, chainId, { batches: true, authority: network.authority });
+  const blockProvider = new ChainProvider(chainNodesOf(network), chainId, { batches: true, authority: network.authority });
   const signer = keySigner(requestKeyFrom(fromHex(keys.decisionKey)));
   const pkg = pkgOf(network, own);
 
@@ -172,6 +175,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
     compare: (datasets) => answered(() => pkg.comparison(signer, datasets)),
     fund: (account, wei) => powers.pay(account, wei),
     validators: () => askValidators(provider, network),
+    survey: () => surveyNetwork(network),
     changeValidators: (change) => changeValidators(provider, network, powers, change),
     misbehaviour: () => recordedMisbehaviour(provider),
     blocks: (before, count) => blocksBelow(blockProvider, before, count),
@@ -224,7 +228,9 @@ async function changeValidators(
   const fault = validatorChangeFault(present, validators);
   if (fault !== null) throw changeRefused(fault);
   await requireBlocksAfter(network, present, validators, change);
-  await powers.order({ genesisHash: network.chain.genesisHash as Hex, epoch, validators, ...(authorities && { authorities }) });
+  const order = { genesisHash: network.chain.genesisHash as Hex, epoch, validators, ...(authorities && { authorities }) };
+  await requireCaughtUp(provider, present, order);
+  await powers.order(order);
   return askValidators(provider, network);
 }
 

@@ -15,7 +15,7 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import { marketProxy, readNetworkFile } from '../../sharing/network-file.ts';
 import { keySources } from '../ceremony/hosts.ts';
-import { writeServiceDescription } from '../hosting/service-home.ts';
+import { writeServiceDescription } from '../hosting/service-description.ts';
 import { type PlacePlan, placeOf } from '../hosting/service-place.ts';
 import { requireUpgraded } from '../member/trade/tools.ts';
 import { certifyServices } from '../network/certificates.ts';

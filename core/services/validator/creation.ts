@@ -2,19 +2,22 @@
  * Creates the home of a new validator: keys, an empty log of votes, the genesis document, and `validator.json` for the operator.
  * The validator follows the chain as soon as it starts. It votes only after the operator has added it to the network.
  */
+
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { requireValidators } from '../../adapters/chain/epoch-reader.ts';
 import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { lockFileName } from '../../adapters/home/home-lock.ts';
 import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
+import { askAll, askFirst } from '../../adapters/http/connection/several-hosts.ts';
 import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { partialSuffix, writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { freePorts } from '../../adapters/system/free-ports.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
+import type { Seeds } from '../../adapters/validator/ledger-peers.ts';
 import { voteLogName } from '../../adapters/validator/vote-log.ts';
 import { AppError } from '../../base/app-error.ts';
 import { utf8 } from '../../base/bytes.ts';
@@ -22,17 +25,25 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { type GenesisDocument, genesisHash } from '../../ledger/genesis.ts';
 import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
-import { type Network, readNetworkFile } from '../../sharing/network-file.ts';
-import { writeServiceDescription } from '../hosting/service-home.ts';
+import { chainNodesOf, type Network, readNetworkFile } from '../../sharing/network-file.ts';
+import { writeServiceDescription } from '../hosting/service-description.ts';
+import { companyNetwork } from '../network/renewal.ts';
+import { saveSeeds, seedsDocument } from './seeds.ts';
 import { makeValidatorKeys } from './state.ts';
 
 /** Timeout for fetching the genesis document from a validator. */
 const answerMs = 10_000;
 
-interface ValidatorPlan {
+/** What a new validator must know of its chain. */
+interface Chain {
+  readonly genesis: GenesisDocument;
+  /** Absent if no chain node could be asked. The validator then dials only the validators of the genesis document. */
+  readonly seeds?: Seeds | undefined;
+}
+
+interface ValidatorPlan extends Chain {
   readonly home: string;
   readonly lock: DocumentLock;
-  readonly genesis: GenesisDocument;
   /** The host and port at which peers reach this validator. If the port is 0, `createValidator` chooses a free port and saves it. */
   readonly host: string;
   readonly port: number;
@@ -53,6 +64,7 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
   const store = await HomeStore.openOrCreate(home, lock);
   try {
     const names = await makeValidatorKeys(homeDocuments(store), home, systemRandom);
+    if (plan.seeds !== undefined) await saveSeeds(homeDocuments(store), plan.seeds);
     const listed = { ...names, host, port };
     await writeFileAtomically(join(home, 'genesis.json'), jsonText(genesis));
     await writeFileAtomically(join(home, 'validator.json'), jsonText(listed));
@@ -72,19 +84,45 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
 
 /** Whether the home contains only files that {@link createValidator} writes before it writes `service.json`. */
 function isUnfinishedValidator(home: string): boolean {
-  const written = ['home-key.sealed', 'validator-keys.sealed', voteLogName, 'genesis.json', 'validator.json'];
+  const written = ['home-key.sealed', 'validator-keys.sealed', `${seedsDocument}.sealed`, voteLogName, 'genesis.json', 'validator.json'];
   return readdirSync(home).every((name) => written.includes(name) || name.startsWith(lockFileName) || name.endsWith(partialSuffix));
 }
 
 /**
- * Loads the genesis document. `path` may point to the document itself, a network's folder or a network file.
- * If `path` points to a network file, the genesis document is fetched from the validators.
+ * Finds the chain that `path` names: a genesis document, a network file, or a folder with one of them.
+ * If `path` lies in an operator's folder, that company's newest network file and its own node are used.
  * @throws AppError `GENESIS_*`, `FILE_NOT_READABLE`, and the errors of {@link genesisOf}
  */
-export async function genesisAt(path: string): Promise<GenesisDocument> {
-  if (existsSync(path) && statSync(path).isDirectory()) return readGenesisFile(join(path, 'genesis.json'));
+export async function chainAt(path: string): Promise<Chain> {
+  if (existsSync(path) && statSync(path).isDirectory()) {
+    const name = ['genesis.json', 'network.json'].find((file) => existsSync(join(path, file)));
+    return chainAt(join(path, name ?? 'genesis.json'));
+  }
   const text = await textFile(path, say`the genesis document`);
-  return isNetworkFile(text) ? genesisOf(readNetworkFile(text).network) : readGenesisFile(path);
+  const folder = dirname(path);
+  const isCompany = ['operator', 'network.json'].every((name) => existsSync(join(folder, name)));
+  const company = isCompany ? (await companyNetwork(folder)).network : undefined;
+  if (isNetworkFile(text)) {
+    const { network } = readNetworkFile(text);
+    return chainOf(company?.chain.genesisHash === network.chain.genesisHash ? company : network);
+  }
+  const genesis = await readGenesisFile(path);
+  return { genesis, seeds: company?.chain.genesisHash === genesisHash(genesis) ? await seedsOf(company) : undefined };
+}
+
+/** Asks the network's chain nodes. @throws the errors of {@link genesisOf} */
+export async function chainOf(network: Network): Promise<Chain> {
+  requireValidators(network);
+  const [genesis, seeds] = await Promise.all([genesisOf(network), seedsOf(network)]);
+  return { genesis, seeds };
+}
+
+/** Returns the newest epoch that a chain node reports, because a listed node may have stopped following the chain. */
+async function seedsOf(network: Network): Promise<Seeds | undefined> {
+  const asked = await askAll(chainNodesOf(network), (url, signal) => new ValidatorClient(url, answerMs, network.authority, signal).epoch());
+  return asked
+    .flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []))
+    .sort((left, right) => right.number - left.number)[0];
 }
 
 /**
@@ -93,18 +131,13 @@ export async function genesisAt(path: string): Promise<GenesisDocument> {
  */
 export async function genesisOf(network: Network): Promise<GenesisDocument> {
   requireValidators(network);
-  const { rpcUrls, genesisHash: expected } = network.chain;
-  const failures: unknown[] = [];
-  for (const url of rpcUrls) {
-    try {
-      const document = await new ValidatorClient(url, answerMs, network.authority).genesis();
-      if (genesisHash(document) === expected) return document;
-      failures.push(planInvalid(say`${url} belongs to another chain`, 'Ask the operator for the current network file.'));
-    } catch (error) {
-      failures.push(error);
-    }
-  }
-  throw failures[0];
+  const { found, failures } = await askFirst(chainNodesOf(network), async (url, signal) => {
+    const document = await new ValidatorClient(url, answerMs, network.authority, signal).genesis();
+    if (genesisHash(document) === network.chain.genesisHash) return document;
+    throw planInvalid(say`${url} belongs to another chain`, 'Ask the operator for the current network file.');
+  });
+  if (found === null) throw failures[0];
+  return found;
 }
 
 function isNetworkFile(text: string): boolean {

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
 import { freePorts } from '../../adapters/system/free-ports.ts';
 import { type NetworkAuthority, readNetworkFile } from '../../sharing/network-file.ts';
-import { createValidator, genesisOf } from './creation.ts';
+import { chainOf, createValidator } from './creation.ts';
 
 /** The timeout for a status request. It can be short, because the validator runs in this process. */
 const answerMs = 5_000;
@@ -21,7 +21,7 @@ export async function makeJoiningValidator(home: string, key: Uint8Array, joinin
   await createValidator({
     home,
     lock: { key },
-    genesis: await genesisOf(readNetworkFile(networkFile).network),
+    ...(await chainOf(readNetworkFile(networkFile).network)),
     host,
     port: 0,
     // Choose a fixed RPC port, because the company's authority may read the chain from this validator. The authority would lose that
@@ -32,9 +32,9 @@ export async function makeJoiningValidator(home: string, key: Uint8Array, joinin
 
 /** Returns the status of the validator at `url`. @throws AppError `SERVICE_*` */
 export async function standingOf(url: string, authority?: NetworkAuthority) {
-  const { key, height, groups, isMute, peers } = await new ValidatorClient(url, answerMs, authority).status();
+  const { key, height, groups, isMute, isCaughtUp = true, peers } = await new ValidatorClient(url, answerMs, authority).status();
   const group = groups.findIndex((members) => members.includes(key));
   const others = new Set(groups.flat().filter((member) => member !== key));
   const connected = peers.filter(({ name, state }) => state === 'connected' && others.has(name));
-  return { height, group: group < 0 ? null : group, isMute, connected: connected.length, others: others.size };
+  return { height, group: group < 0 ? null : group, isMute, isCaughtUp, connected: connected.length, others: others.size };
 }

@@ -195,7 +195,8 @@ async function collectReceipts(tools: TradeTools, ports: SalePorts, work: Grante
   };
   const receipts: { readonly account: Hex; readonly receipt: Hex }[] = [];
   const failures: AppError[] = [];
-  for await (const answer of answersOf(proxies(keysOf(work.pseudonymIndex)), sign)) {
+  const needed = 2 * market.threshold - 1;
+  for await (const answer of answersOf(proxies(keysOf(work.pseudonymIndex)), sign, () => receipts.length >= needed)) {
     if ('failure' in answer) {
       failures.push(answer.failure);
       continue;
@@ -204,7 +205,6 @@ async function collectReceipts(tools: TradeTools, ports: SalePorts, work: Grante
     if (isReceiptOf(account, answer.value, { chainId, market: market.address }, offerId, work.grantHash))
       receipts.push({ account, receipt: answer.value });
   }
-  const needed = 2 * market.threshold - 1;
   if (receipts.length >= needed)
     return receipts.sort((left, right) => (left.account < right.account ? -1 : 1)).map(({ receipt }) => receipt);
   throw (

@@ -4,7 +4,6 @@
  */
 
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { readGenesisFile } from '../../../core/adapters/ledger/genesis-file.ts';
@@ -19,13 +18,14 @@ import { path } from '../../../core/operations/shapes.ts';
 import type { CallContext } from '../../../core/services/hosting/link.ts';
 import { changeQuotas } from '../../../core/services/hosting/quotas.ts';
 import { smallestGroups } from '../../../core/services/network/folders.ts';
+import { companyNetwork } from '../../../core/services/network/renewal.ts';
 import { upgradeNetwork } from '../../../core/services/operator/changes/upgrade.ts';
 import { createNetwork, ownChainId } from '../../../core/services/operator/founding/creation.ts';
 import { inspectNetwork, type NetworkInspection } from '../../../core/services/operator/inspection/inspection.ts';
 import { storageViews } from '../../../core/services/operator/inspection/storage.ts';
 import { openNetworkOperator, type ValidatorChange } from '../../../core/services/operator/operator.ts';
 import { genesisOf } from '../../../core/services/validator/creation.ts';
-import { type Network, readNetworkFile } from '../../../core/sharing/network-file.ts';
+import type { Network } from '../../../core/sharing/network-file.ts';
 import { contract, type RequestOf, type ResponseOf } from '../../ipc-contract.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { authoritiesHandlers, ceremonyHandlers, ownAuthorityHandlers } from './authorities.ts';
@@ -50,7 +50,10 @@ const createSchema = contract['ownNetwork.create'].request.extend({
 export async function startOperator(config: unknown, { main, peer, log }: Surroundings): Promise<StartedService> {
   const { home, key } = configSchema.parse(config);
   const lock = { key };
-  const networkHere = async () => readNetworkFile(await networkFileText(home)).network;
+  const networkHere = async () => {
+    requireNetworkFile(home);
+    return (await companyNetwork(home)).network;
+  };
   const operator = new SharedResource(async () => openNetworkOperator(home, await networkHere(), lock));
   let genesis: GenesisDocument | undefined;
   const inspecting = async () => {
@@ -199,10 +202,8 @@ async function checkBlock(inspection: NetworkInspection, number: number): Promis
   };
 }
 
-async function networkFileText(home: string): Promise<string> {
-  try {
-    return await readFile(join(home, 'network.json'), 'utf8');
-  } catch (cause) {
+function requireNetworkFile(home: string): void {
+  if (!existsSync(join(home, 'network.json'))) {
     throw new AppError(
       'NETWORK_NOT_MADE',
       {
@@ -210,7 +211,7 @@ async function networkFileText(home: string): Promise<string> {
         consequence: 'Nothing was changed.',
         remedy: 'Create the network again. Finished steps are not repeated.',
       },
-      { data: { home }, cause },
+      { data: { home } },
     );
   }
 }

@@ -143,12 +143,13 @@ function JoinedValidator({ validator }: { readonly validator: JoinedValidatorVie
 function Standing({ standing }: Pick<JoinedValidatorView, 'standing'>) {
   const t = useTexts('network');
   if (standing === null) return null;
-  const { height, group, isMute, connected, others } = standing;
+  const { height, group, isMute, isCaughtUp, connected, others } = standing;
+  const work = group === null ? t('follows', { block: height }) : t('votesIn', { group: group + 1, block: height });
   return (
     <>
-      <Text>{group === null ? t('follows', { block: height }) : t('votesIn', { group: group + 1, block: height })}</Text>
+      <Text>{isCaughtUp ? work : t('notCaughtUp', { block: height })}</Text>
       <Text size="small" tone="quiet">
-        {t('connectedWith', { connected, count: others })} {group === null && t('handOver')}
+        {t('connectedWith', { connected, count: others })} {group === null && isCaughtUp && t('handOver')}
       </Text>
       {isMute && <Text tone="danger">{t('memberState.mute')}</Text>}
     </>

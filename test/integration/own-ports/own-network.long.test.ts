@@ -16,9 +16,10 @@ import { progressView } from '../../../core/operations/shapes.ts';
 import { knownBackups } from '../../../core/services/authority/pkg/backups.ts';
 import { openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { Link, type Port } from '../../../core/services/hosting/link.ts';
+import { startService } from '../../../core/services/hosting/service-home.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
-import { createValidator, genesisAt } from '../../../core/services/validator/creation.ts';
+import { chainAt, createValidator } from '../../../core/services/validator/creation.ts';
 import { openValidatorKeys } from '../../../core/services/validator/state.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { readNetworkFile } from '../../../core/sharing/network-file.ts';
@@ -256,12 +257,13 @@ describe('a network hosted in the app', () => {
     await vi.waitFor(async () => expect(await standing()).toMatchObject({ height, group: null, others: 12 }), { timeout: 60_000 });
     const by = JSON.parse(readFileSync(join(joinedHome, 'validator.json'), 'utf8')) as ListedValidator;
 
-    // The next validator is created but never started. The test only uses its keys to sign conflicting votes.
+    // The next validator runs only until it is added. The test then uses its keys to sign conflicting votes.
     const place = { home: join(folder, 'double-voter'), lock: { key } };
-    const liar = await createValidator({ ...place, genesis: await genesisAt(home), host: '127.0.0.1', port: 0, rpcPort: 0 });
+    const liar = await createValidator({ ...place, ...(await chainAt(home)), host: '127.0.0.1', port: 0, rpcPort: 0 });
     const change = (what: RequestOf<'ownNetwork.changeValidators'>['change']) =>
       operator.ask('ownNetwork.changeValidators', { networkId, change: what });
-    const { blockNumber: changedIn } = await change({ kind: 'add', group: 3, validator: liar });
+    const learner = await startService(place.home, place.lock, () => undefined);
+    const { blockNumber: changedIn } = await change({ kind: 'add', group: 3, validator: liar }).finally(learner.stop);
     const changing = await operator.ask('ownNetwork.block', { networkId, number: changedIn });
     expect(changing.transactions.at(-1)).toMatchObject({ contract: 'membership', method: 'change', succeeded: true });
     expect(await operator.ask('ownNetwork.misbehaviour', { networkId })).toEqual([]);

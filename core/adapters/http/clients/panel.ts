@@ -31,6 +31,7 @@ export class PanelClient {
   /**
    * Sends a request to every authority. Returns when all have answered, or at the latest `graceMs` after `isEnough` first returns true.
    * By default, `isEnough` returns true once a majority has answered successfully.
+   * If a majority is not enough, the method waits for the other authorities, unless they are silent.
    */
   async ask<Value>(
     request: (client: PkgClient, member: PanelMember, signal: AbortSignal) => Promise<Value>,
@@ -40,9 +41,13 @@ export class PanelClient {
     const [values, failures] = [new Map<PanelMember, Value>(), new Map<PanelMember, AppError>()];
     const ended = new AbortController();
     let grace: NodeJS.Timeout | undefined;
+    const waiting = new Set<PkgClient>();
     const askOne = async (member: PanelMember) => {
       try {
-        values.set(member, await request(this.clientOf(member), member, ended.signal));
+        const client = this.clientOf(member);
+        waiting.add(client);
+        values.set(member, await request(client, member, ended.signal).finally(() => waiting.delete(client)));
+        if (values.size === this.panel.threshold) for (const other of waiting) other.giveUpIfSilent(ended.signal);
         if (isEnough([...values.values()])) grace ??= setTimeout(() => ended.abort(), graceMs);
       } catch (error) {
         if (isAppError(error)) failures.set(member, error);

@@ -87,6 +87,10 @@ export class PkgClient {
     return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, pkgInfoSchema);
   }
 
+  giveUpIfSilent(signal: AbortSignal): void {
+    this.#connection.giveUpIfSilent(signal);
+  }
+
   /** Returns the rules that the authority's judge knows. */
   rules(signal?: AbortSignal): Promise<readonly string[]> {
     return rulesOf(this.#connection, signal);

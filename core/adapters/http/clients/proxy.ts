@@ -84,6 +84,10 @@ export class ProxyClient {
     return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, proxyInfoSchema);
   }
 
+  giveUpIfSilent(signal: AbortSignal): void {
+    this.#connection.giveUpIfSilent(signal);
+  }
+
   /**
    * Returns the account that signs the proxy's receipts.
    * @throws AppError `PROXY_SIGNATURE_INVALID` if the answer comes from a different proxy than expected

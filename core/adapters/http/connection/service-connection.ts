@@ -15,6 +15,7 @@ import { isAllowedUrl } from '../../../sharing/network-file.ts';
 import { type RequestSigner, signRequest } from '../request-signature.ts';
 import { connectionFault } from './connection-reason.ts';
 import { type Destination, send } from './outgoing.ts';
+import { TooLateError } from './several-hosts.ts';
 import { tellSlowService } from './slow-services.ts';
 
 interface ServiceConnectionOptions extends Destination {
@@ -58,11 +59,17 @@ const slowMs = 5_000;
 /** A request body above this size takes longer to send. The timeout `answerMsMax` therefore does not apply to such a request. */
 const quickBodyBytesMax = 1 << 16;
 const answerBytesMaxDefault = 1 << 20;
+/** A service that does not answer a trivial request within this time is silent. For a while, it then gets less time. */
+const silenceMs = { first: 1_250, again: 250, step: 125, remembered: 60_000 };
+/** When each silent service was found to be silent, by its URL. */
+const silentSince = new Map<string, number>();
 const empty = new Uint8Array();
 
 export class ServiceConnection {
   readonly #options: ServiceConnectionOptions;
   readonly #base: string;
+  /** Times out each request whose response has not begun. */
+  readonly #running = new Set<() => void>();
 
   /** @throws AppError `SERVICE_URL_REFUSED` */
   constructor(options: ServiceConnectionOptions) {
@@ -103,8 +110,35 @@ export class ServiceConnection {
     }
   }
 
+  /**
+   * Fails the running requests if the service is silent. Call this once other services have answered, and this one is not needed.
+   * A service that is only slow keeps its time, because it answers a second, trivial request. `signal` cancels the check.
+   */
+  giveUpIfSilent(signal: AbortSignal): void {
+    if (signal.aborted) return;
+    const ended = new AbortController();
+    const end = () => {
+      clearInterval(timer);
+      signal.removeEventListener('abort', end);
+      ended.abort();
+    };
+    // Counting steps keeps a stall of our own process from looking like the service's silence.
+    let waitedMs = 0;
+    const isKnown = performance.now() < (silentSince.get(this.#base) ?? Number.NEGATIVE_INFINITY) + silenceMs.remembered;
+    const timer = setInterval(() => {
+      if (waitedMs === 0) this.exchange({ method: 'GET', path: '/v1/info', signal: ended.signal }).then(end, end);
+      waitedMs += silenceMs.step;
+      if (waitedMs < (isKnown ? silenceMs.again : silenceMs.first)) return;
+      if (!isKnown) silentSince.set(this.#base, performance.now());
+      for (const timeOut of this.#running) timeOut();
+      end();
+    }, silenceMs.step);
+    signal.addEventListener('abort', end);
+  }
+
   #failureOf(error: unknown, request: ServiceRequest): unknown {
     if (error instanceof AppError) return error;
+    if (request.signal?.reason instanceof TooLateError) return this.#unreachable(request.signal.reason);
     return request.signal?.aborted ? request.signal.reason : this.#unreachable(error);
   }
 
@@ -120,6 +154,7 @@ export class ServiceConnection {
     const cancel = () => stop.abort(request.signal?.reason);
     const timeOut = () => stop.abort(new DOMException('the request timed out', 'TimeoutError'));
     request.signal?.addEventListener('abort', cancel);
+    this.#running.add(timeOut);
     const slow = setTimeout(() => tellSlowService(say`The ${this.serviceName} has not answered for ${slowMs / 1000} seconds.`), slowMs);
     const answerMs = request.isSlow || body.length > quickBodyBytesMax ? timeoutMs : answerMsMax;
     const [giveUp, limit] = [setTimeout(timeOut, answerMs), setTimeout(timeOut, timeoutMs)];
@@ -128,7 +163,9 @@ export class ServiceConnection {
       const response = await send(destination, { method: request.method, headers, body, signal }).finally(() => {
         clearTimeout(slow);
         clearTimeout(giveUp);
+        this.#running.delete(timeOut);
       });
+      silentSince.delete(this.#base);
       const answer = await this.#readBounded(response, request.answerBytesMax ?? answerBytesMaxDefault);
       const status = response.statusCode ?? 0;
       if (status >= 300 && status < 400) throw new Error(`status ${status} is a redirect`);

@@ -61,15 +61,16 @@ export async function readEntries(
   const held = new Map<CatalogueProxy, readonly Entry[]>();
   let cause: AppError | undefined;
   const asked = [...proxies, ...retired];
-  for await (const answer of answersOf(asked, (proxy) => entriesAt(proxy, only, isSigned, timeout))) {
+  const answered = () => proxies.filter((proxy) => held.has(proxy)).length;
+  // A change of the catalogue may have reached only `quorum` proxies.
+  // So if `quorum` or more proxies fail to answer, this function could miss a change.
+  const hasQuorum = () => answered() > proxies.length - quorum;
+  for await (const answer of answersOf(asked, (proxy) => entriesAt(proxy, only, isSigned, timeout), hasQuorum)) {
     if ('failure' in answer) cause = answer.failure;
     else if (answer.value !== null) held.set(asked[answer.position] as CatalogueProxy, answer.value);
   }
   verifiedIn.set(documents, verified);
-  const answered = proxies.filter((proxy) => held.has(proxy)).length;
-  // A change of the catalogue may have reached only `quorum` proxies.
-  // So if `quorum` or more proxies fail to answer, this function could miss a change.
-  if (answered <= proxies.length - quorum) throw tooFewCopies(answered, proxies.length, cause);
+  if (!hasQuorum()) throw tooFewCopies(answered(), proxies.length, cause);
   const remembered = (await documents.load(takenBackDocument, takenBackSchema))?.entries ?? [];
   const newest = newestEntries([...remembered, ...[...held.values()].flat()]);
   const takenBack = [...newest.values()].filter(({ words }) => words === '').slice(-ENTRIES_MAX);

@@ -22,6 +22,7 @@ export async function leaveAtProxies(
   send: (proxy: CatalogueProxy) => Promise<void>,
 ): Promise<AppError | undefined> {
   const failures: AppError[] = [];
-  for await (const answer of answersOf(proxies, send)) if ('failure' in answer) failures.push(answer.failure);
+  for await (const answer of answersOf(proxies, send, (accepted) => accepted >= quorum))
+    if ('failure' in answer) failures.push(answer.failure);
   return proxies.length - failures.length >= quorum ? undefined : failureToTell(failures);
 }

@@ -168,8 +168,10 @@ export class MemberAuthorities implements TradePkg {
     if (isComplete || Math.abs(nowMs - triedAtMs) < REPORT_INTERVAL_MS) return;
     const statusAt = this.#statusRequest(applicationId);
     const signal = AbortSignal.timeout(REPORT_MS);
+    const ended = new AbortController();
     const reportTo = async (member: PanelMember) => {
       const client = authorities.clientOf(member);
+      client.giveUpIfSilent(ended.signal);
       for (let first = counts[member.account] ?? 0; first < count; first += enrolmentBatchMax) {
         const { applicationId: id, state, roles } = await statusAt(client, signal);
         if (state !== 'approved') return;
@@ -178,7 +180,7 @@ export class MemberAuthorities implements TradePkg {
         counts[member.account] = first + batch.length;
       }
     };
-    for (const result of await Promise.allSettled(authorities.panel.members.map(reportTo)))
+    for (const result of await Promise.allSettled(authorities.panel.members.map(reportTo)).finally(() => ended.abort()))
       if (result.status === 'rejected' && !isAppError(result.reason) && result.reason !== signal.reason) throw result.reason;
     await ifWritable(() => documents.save(document, reportedSchema, { version: 1, triedAtMs: nowMs, counts }));
   }

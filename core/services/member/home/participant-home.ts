@@ -3,6 +3,7 @@
  * When this module opens a home, it checks the signer of the network file and the hash of the PKG's public parameters.
  * Both checks happen before the user can encrypt or pay anything.
  */
+
 import { join } from 'node:path';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { HomeStore, homeExists } from '../../../adapters/home/home-store.ts';
@@ -15,6 +16,7 @@ import { createMclEngine } from '../../../crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../../../crypto/scheme-encodings.ts';
 import { publicParametersHash } from '../../../crypto/scheme-hashes.ts';
 import { readNetworkFile } from '../../../sharing/network-file.ts';
+import { recallFailover } from '../../network/stored-failover.ts';
 import { Participant, type ParticipantConfig } from './participant.ts';
 import { type Identity, identityDocument, identitySchema, networkFileName, readHome } from './person-home.ts';
 
@@ -114,6 +116,7 @@ async function assemble(config: ParticipantConfig, store: HomeStore): Promise<Pa
       consequence: 'Nothing was encrypted with them.',
       remedy: 'Ask the operator for a correct file.',
     });
+  await recallFailover(documents);
   return new Participant({
     config,
     store,

@@ -21,6 +21,7 @@ import { TableDatasets, type TableWorkshop } from '../../../adapters/datasets/ta
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { OnFaultyAuthority } from '../../../adapters/http/clients/key-collector.ts';
 import type { ProxyClient } from '../../../adapters/http/clients/proxy.ts';
+import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
 import { keySigner } from '../../../adapters/http/request-signature.ts';
 import type { ProvingFiles } from '../../../adapters/proving/artifact-files.ts';
 import { ArtifactStore, defaultArtifactFolder } from '../../../adapters/proving/artifact-store.ts';
@@ -59,6 +60,7 @@ import { keySources } from '../../ceremony/hosts.ts';
 import { Workspace } from '../../ceremony/workspace.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
 import { renewNetworkFile } from '../../network/renewal.ts';
+import { storeFailover } from '../../network/stored-failover.ts';
 import { Membership } from '../membership/membership.ts';
 import { awaitedSteps } from './awaited-steps.ts';
 import { type Delegation, delegateCannot } from './delegation.ts';
@@ -295,12 +297,9 @@ export class Participant {
 
   /** Reports which services are reachable. `pkg` is true if a majority of the authorities answer. */
   async servicesThatAnswer(): Promise<{ readonly pkg: boolean; readonly proxies: readonly boolean[] }> {
-    const answers = (service: { info(): Promise<unknown> }) =>
-      service.info().then(
-        () => true,
-        () => false, // A step that needs the service will report the error.
-      );
-    return { pkg: await this.pkg.isReachable(), proxies: await Promise.all(this.#proxyClients.map(answers)) };
+    // A step that needs a failed service will report the error.
+    const [pkg, proxies] = await Promise.all([this.pkg.isReachable(), askAll(this.#proxyClients, (proxy, signal) => proxy.info(signal))]);
+    return { pkg, proxies: proxies.map(({ status }) => status === 'fulfilled') };
   }
 
   /** The id and roles of the user's membership application, as stored in the home. */
@@ -420,7 +419,7 @@ export class Participant {
     await this.prover.close();
     this.index.close();
     this.#sender.provider.destroy();
-    await this.#store.close();
+    await storeFailover(this.documents, this.network).finally(() => this.#store.close());
   }
 
   async #openTables(): Promise<TableWorkshop> {

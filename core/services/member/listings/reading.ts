@@ -113,13 +113,14 @@ async function fromNodes(
   const found: SignedListing[] = [];
   let answered = 0;
   let cause: AppError | undefined;
-  for await (const answer of answersOf([...proxies, ...retired], inTime)) {
+  // A version may have reached only `quorum` nodes.
+  const hasQuorum = () => answered > proxies.length - quorum;
+  for await (const answer of answersOf([...proxies, ...retired], inTime, hasQuorum)) {
     if ('failure' in answer) cause = answer.failure;
     else found.push(...(answer.value ?? []));
     if ('value' in answer && answer.value !== null && answer.position < proxies.length) answered++;
   }
-  // A version may have reached only `quorum` nodes.
-  if (answered <= proxies.length - quorum) throw tooFewCopies(answered, proxies.length, cause);
+  if (!hasQuorum()) throw tooFewCopies(answered, proxies.length, cause);
   return found;
 }
 

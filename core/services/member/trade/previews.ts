@@ -116,7 +116,11 @@ export async function leavePreview(participant: Participant, work: SaleWork, req
   await notePreviewSent(participant, work.datasetId, words);
   const nodes = tradeTools(participant, {}, request.market).proxies(participant.keysOf(work.pseudonymIndex));
   const failures: AppError[] = [];
-  for await (const answer of answersOf(nodes, (node) => node.putPreview(offerId, claim.hash, box)))
+  for await (const answer of answersOf(
+    nodes,
+    (node) => node.putPreview(offerId, claim.hash, box),
+    (stored) => 2 * stored > nodes.length,
+  ))
     if ('failure' in answer) failures.push(answer.failure);
   if (failures.length < nodes.length) return;
   throw failureToTell(failures.filter(({ code }) => code !== 'NOT_FOUND')) ?? nodesOutdated(nodes.map((_, position) => position + 1));

@@ -5,7 +5,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Network } from '../../../sharing/network-file.ts';
-import { ownNodeOf } from '../../authority/own-node.ts';
 import { requireUpgraded } from '../../member/trade/tools.ts';
 import { networkIn, renewedNetwork } from '../../network/renewal.ts';
 import { type NodeChange, nextNodes, requireServingNodes } from './chain-nodes.ts';
@@ -14,7 +13,7 @@ import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 export async function listNodes(home: string): Promise<string[]> {
   // Fetch a newer network file only for an operator. A member's home stores the hash of its network file in a sealed document.
   // Replacing a member's file would therefore need the home to be unlocked, and this function does not unlock it.
-  const { network } = existsSync(join(home, 'operator')) ? await renewedNetwork(home, await ownNode(home)) : await networkIn(home);
+  const { network } = existsSync(join(home, 'operator')) ? await renewedNetwork(home) : await networkIn(home);
   return network.chain.rpcUrls;
 }
 
@@ -25,8 +24,7 @@ export async function listNodes(home: string): Promise<string[]> {
 export async function changeNodes(home: string, lock: DocumentLock, change: NodeChange): Promise<{ network: Network; isNew: boolean }> {
   const operator = await HomeStore.open(join(home, 'operator'), lock);
   try {
-    const rpcUrl = await ownNode(home);
-    const known = await renewedNetwork(home, rpcUrl);
+    const known = await renewedNetwork(home);
     requireUpgraded(known);
     const rpcUrls = nextNodes(known.network, change);
     if (isDeepStrictEqual(rpcUrls, known.network.chain.rpcUrls))
@@ -36,7 +34,6 @@ export async function changeNodes(home: string, lock: DocumentLock, change: Node
       home,
       operator,
       known,
-      rpcUrl,
       isFree: true,
       intent: JSON.stringify({ rpcUrls }),
       build: async (content) => ({ ...content, chain: { ...content.chain, rpcUrls } }),
@@ -45,12 +42,4 @@ export async function changeNodes(home: string, lock: DocumentLock, change: Node
   } finally {
     await operator.close();
   }
-}
-
-/**
- * Returns the URL of the company's own chain node, if there is one.
- * Through that node, the operator can reach the chain even if all nodes in the network file are offline.
- */
-async function ownNode(home: string): Promise<string | undefined> {
-  return existsSync(join(home, 'pkg')) ? ((await ownNodeOf(home)) ?? undefined) : undefined;
 }

@@ -37,7 +37,7 @@ export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add,
 export async function requireServingNodes(network: Network, next: string[]): Promise<void> {
   const added = next.filter((url) => !network.chain.rpcUrls.includes(url));
   for (const rpcUrls of added.length > 0 ? added.map((url) => [url]) : [next]) {
-    const provider = providerOf({ ...network, chain: { ...network.chain, rpcUrls } });
+    const provider = providerOf({ ...network, ownNode: undefined, chain: { ...network.chain, rpcUrls } });
     try {
       await checkNetworkOnChain(provider, network);
     } catch (error) {

@@ -46,8 +46,6 @@ interface Publication {
   build(content: Content): Promise<Content>;
   /** True if `build` deploys nothing. The operator's account then needs no coins. */
   readonly isFree?: boolean;
-  /** The chain node to use for this publication, instead of the nodes that the network file lists. */
-  readonly rpcUrl?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -59,7 +57,7 @@ export async function publishNetworkFile(publication: Publication): Promise<Netw
   const { home, operator, known, intent, signal } = publication;
   const keys = await openOperatorKeys(operator);
   const documents = homeDocuments(operator);
-  const provider = providerOf(known.network, publication.rpcUrl);
+  const provider = providerOf(known.network);
   try {
     const majority = await majorityOf(provider, known.network, await ownAuthority(home, keys.decisionKey));
     const previous = networkFileHash(known.text);

@@ -28,7 +28,7 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { marketCircuits } from '../../../proofs/conditions/statements.ts';
 import type { VerifyingKey } from '../../../proofs/verifying-key.ts';
 import { type Network, type NetworkContent, readNetworkFile, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
-import { readServiceDescription, writeServiceDescription } from '../../hosting/service-home.ts';
+import { readServiceDescription, writeServiceDescription } from '../../hosting/service-description.ts';
 import { openProxyKeys } from '../../proxy/state.ts';
 import { networkCircuits } from '../founding/creation.ts';
 import { JUDGE_WEI } from '../founding/deployment.ts';

@@ -33,13 +33,8 @@ import { marketCircuits } from '../../../proofs/conditions/statements.ts';
 import { type Network, type NetworkCircuit, readNetworkFile } from '../../../sharing/network-file.ts';
 import { firstProxies } from '../../../sharing/network-proxies.ts';
 import { addressOf } from '../../authority/home.ts';
-import {
-  type Running,
-  readServiceDescription,
-  type ServicePlace,
-  startOpened,
-  writeServiceDescription,
-} from '../../hosting/service-home.ts';
+import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../../hosting/service-description.ts';
+import { type Running, startOpened } from '../../hosting/service-home.ts';
 import { certifyServices } from '../../network/certificates.ts';
 import { type NetworkShape, networkFolders } from '../../network/folders.ts';
 import { openProxyKeys } from '../../proxy/state.ts';

@@ -10,7 +10,7 @@ import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { createGenesisDocument, type GenesisDocument } from '../../../ledger/genesis.ts';
 import { misbehaviourAddress } from '../../../ledger/misbehaviour.ts';
 import type { ListedValidator } from '../../../ledger/validators.ts';
-import { type ServicePlace, writeServiceDescription } from '../../hosting/service-home.ts';
+import { type ServicePlace, writeServiceDescription } from '../../hosting/service-description.ts';
 import { makeValidatorKeys } from '../../validator/state.ts';
 
 /** The address on which a validator listens for clients, and the port on which it listens for peers. */

@@ -1,6 +1,8 @@
 /** Asks a network's authorities whether they can issue keys. This survey needs no passphrase. */
+
 import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
+import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { majorityOf } from '../../../crypto/key-parts.ts';
@@ -42,8 +44,12 @@ export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey
   const { name, pkg, authorities } = network;
   const listed: readonly Listed[] = authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress }];
   const own = await ownDestination(home);
-  const asked = [{ ...own, name }, ...listed].map((service) => statusOf(service, network));
-  const [handOverPending, ownStatus, ...statuses] = await Promise.all([askHandOver(network), ...asked]);
+  const asked = askAll([{ ...own, name }, ...listed], (service, signal) => statusOf(service, network, signal));
+  const [handOverPending, outcomes] = await Promise.all([askHandOver(network), asked]);
+  const [ownStatus, ...statuses] = outcomes.map((outcome) => {
+    if (outcome.status === 'rejected') throw outcome.reason;
+    return outcome.value;
+  });
   const members = listed.map(({ name, url, account }, position) => {
     const status = statuses[position];
     const answers = status?.account === account;
@@ -72,8 +78,12 @@ async function askHandOver(network: Network): Promise<boolean | null> {
   }
 }
 
-async function statusOf(service: Omit<Listed, 'account'>, network: Network): Promise<{ account: Hex; hasShare: boolean } | null> {
-  const signal = AbortSignal.timeout(ANSWER_MS);
+async function statusOf(
+  service: Omit<Listed, 'account'>,
+  network: Network,
+  late: AbortSignal,
+): Promise<{ account: Hex; hasShare: boolean } | null> {
+  const signal = AbortSignal.any([late, AbortSignal.timeout(ANSWER_MS)]);
   try {
     return await authorityConnection(service, network).requestJson({ method: 'GET', path: '/v3/share', signal }, shareStatusSchema);
   } catch (error) {

@@ -2,10 +2,12 @@
  * Inspects a network without needing any private key.
  * The inspection queries all validators and verifies their blocks against the genesis document.
  */
+
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { Transaction } from 'ethers';
 import { type GenesisContractName, loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
 import { type TransactionResult, ValidatorClient } from '../../../adapters/chain/validator-client.ts';
+import { askAll, askFirst } from '../../../adapters/http/connection/several-hosts.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -15,7 +17,7 @@ import { misbehaviourAddress } from '../../../ledger/misbehaviour.ts';
 import { joinedPace, type Pace } from '../../../ledger/pace.ts';
 import { membershipAddress } from '../../../ledger/system-transactions.ts';
 import type { ContractName } from '../../../sharing/chain.ts';
-import type { Network } from '../../../sharing/network-file.ts';
+import { chainNodesOf, type Network } from '../../../sharing/network-file.ts';
 import { committeesOf, lastBlocksBefore, type VerifiedBlock, verifyBlock } from './block-verification.ts';
 import { answerMs, type NetworkSurvey, surveyNetwork } from './validators.ts';
 
@@ -57,19 +59,14 @@ export interface NetworkInspection {
 
 export function inspectNetwork(network: Network, document: GenesisDocument): NetworkInspection {
   const members = document.validators.map((group) => group.map(({ key }) => key as Hex));
-  const { rpcUrls } = network.chain;
+  const rpcUrls = chainNodesOf(network);
 
   /** Returns the first non-null answer from any validator. */
   const first = async <Result>(height: number, ask: (validator: ValidatorClient) => Promise<Result | null>): Promise<Result> => {
-    const failures: unknown[] = [];
-    for (const url of rpcUrls) {
-      try {
-        const found = await ask(new ValidatorClient(url, blockAnswerMs, network.authority));
-        if (found !== null) return found;
-      } catch (error) {
-        failures.push(error);
-      }
-    }
+    const { found, failures } = await askFirst(rpcUrls, (url, signal) =>
+      ask(new ValidatorClient(url, blockAnswerMs, network.authority, signal)),
+    );
+    if (found !== null) return found;
     // If any validator answered, report that the block is missing. Report a connection error only if no validator answered.
     throw failures.length === rpcUrls.length ? failures[0] : blockUnknown(height);
   };
@@ -78,7 +75,9 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
   return {
     survey: () => surveyNetwork(network, members),
     async pace(fromMs) {
-      const answers = await Promise.allSettled(rpcUrls.map((url) => new ValidatorClient(url, answerMs, network.authority).pace(fromMs)));
+      const answers = await askAll(network.chain.rpcUrls, (url, signal) =>
+        new ValidatorClient(url, answerMs, network.authority, signal).pace(fromMs),
+      );
       return joinedPace(answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])));
     },
     async block(height) {

@@ -4,16 +4,15 @@
  */
 
 import { type ToldFault, toldFault, ValidatorClient, type ValidatorStatus } from '../../../adapters/chain/validator-client.ts';
+import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { groupMembersMax, groupMembersMin } from '../../../consensus/limits.ts';
 import { type Resilience, resilienceOf } from '../../../consensus/resilience.ts';
-import { clockDriftSecondsMax } from '../../../ledger/limits.ts';
-import type { Network } from '../../../sharing/network-file.ts';
+import { clockDriftSecondsMax, lagMax } from '../../../ledger/limits.ts';
+import { chainNodesOf, type Network } from '../../../sharing/network-file.ts';
 
-/** The number of blocks that a validator may lag behind. A small lag is normal, because the chain grows during the survey. */
-export const lagMax = 5;
 /** After this timeout a validator counts as unreachable. */
 export const answerMs = 5_000;
 
@@ -29,7 +28,7 @@ export interface AskedValidator {
  * - `alone`: the validator answers, but is disconnected from most other reachable validators.
  * - `mute`: the validator has stopped signing, because votes that it has already sent may be missing from its log.
  * The survey cannot query a validator that the network file does not list.
- * Such a validator counts as `running` if most of the reachable validators are connected to it.
+ * Such a validator counts as `running` if most of the reachable validators are connected to it, and have seen that it has caught up.
  */
 export type MemberState = 'running' | 'behind' | 'alone' | 'mute' | 'unreachable';
 
@@ -86,24 +85,22 @@ export interface NetworkSurvey {
 }
 
 /**
- * Queries all validators that the network file lists.
+ * Queries all validators that the network file lists, and the company's own node.
  * The optional `members` holds the validator keys from the genesis document, with one list for each group.
  */
-export async function surveyNetwork(
-  { chain: { rpcUrls }, authority }: Network,
-  members: readonly (readonly Hex[])[] = [],
-): Promise<NetworkSurvey> {
-  const asked = await Promise.all(
-    rpcUrls.map(async (url): Promise<AskedValidator> => {
-      try {
-        return { key: null, url, answer: { status: await new ValidatorClient(url, answerMs, authority).status() } };
-      } catch (error) {
-        if (!isAppError(error)) throw error;
-        return { key: null, url, answer: { fault: { code: error.code, ...error.sentences, data: error.data } } };
-      }
-    }),
-  );
-  return surveyOf(members, withGenesisKeys(asked, members.flat()), systemClock.nowMs());
+export async function surveyNetwork(network: Network, members: readonly (readonly Hex[])[] = []): Promise<NetworkSurvey> {
+  const urls = chainNodesOf(network);
+  const outcomes = await askAll(urls, (url, signal) => new ValidatorClient(url, answerMs, network.authority, signal).status());
+  const askedAt = (url: string): AskedValidator => {
+    const outcome = outcomes[urls.indexOf(url)] as (typeof outcomes)[number];
+    if (outcome.status === 'fulfilled') return { key: null, url, answer: { status: outcome.value } };
+    const error: unknown = outcome.reason;
+    if (!isAppError(error)) throw error;
+    return { key: null, url, answer: { fault: { code: error.code, ...error.sentences, data: error.data } } };
+  };
+  const listed = withGenesisKeys(network.chain.rpcUrls.map(askedAt), members.flat());
+  const own = urls.filter((url) => !network.chain.rpcUrls.includes(url)).map(askedAt);
+  return surveyOf(members, [...listed, ...own], systemClock.nowMs());
 }
 
 /**
@@ -141,11 +138,13 @@ export function surveyOf(members: readonly (readonly Hex[])[], asked: readonly A
   // Use the view number that most validators report, because a single validator may be ahead or stuck.
   const view = commonest(statuses.filter((status) => status.epoch === epoch).map((status) => status.view));
   const answering = new Set(statuses.map(({ key }) => key));
+  // A node that is far behind does not know the present validators.
+  const witnesses = statuses.filter((status) => status.epoch === epoch);
   const groups = (newest?.groups ?? members).map((group) => {
     const leads = statuses
       .filter(({ key, leader }) => leader !== null && group.includes(key))
       .toSorted((left, right) => right.term - left.term)[0];
-    return group.map((key) => standingOf(key, asked, { leads, height, answering, isSeen: isSeenBy(statuses, key), nowMs }));
+    return group.map((key) => standingOf(key, asked, { leads, height, answering, seen: stateSeenBy(witnesses, key), nowMs }));
   });
   const strengths = groups.map((group) => ({
     members: group.length,
@@ -160,24 +159,25 @@ interface Surroundings {
   readonly leads: ValidatorStatus | undefined;
   readonly height: number;
   readonly answering: ReadonlySet<Hex>;
-  /** Whether most reachable validators are connected to this validator. */
-  readonly isSeen: boolean;
+  /** The validator's state according to most of the reachable validators. */
+  readonly seen: MemberState;
   readonly nowMs: number;
 }
 
-function isSeenBy(statuses: readonly ValidatorStatus[], key: Hex): boolean {
-  const connected = statuses.filter(({ peers }) => peers.some(({ name, state }) => name === key && state === 'connected'));
-  return 2 * connected.length > statuses.length;
+function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberState {
+  const connections = witnesses.flatMap(({ peers }) => peers.find(({ name, state }) => name === key && state === 'connected') ?? []);
+  if (2 * connections.length <= witnesses.length) return 'unreachable';
+  return 2 * connections.filter(({ isCaughtUp }) => isCaughtUp !== false).length > connections.length ? 'running' : 'behind';
 }
 
 function standingOf(key: Hex, asked: readonly AskedValidator[], surroundings: Surroundings): MemberStanding {
-  const { leads, height, answering, isSeen, nowMs } = surroundings;
+  const { leads, height, answering, seen, nowMs } = surroundings;
   const role = leads === undefined ? null : leads.leader === key ? 'leader' : leads.supervisor === key ? 'supervisor' : 'follower';
   const found =
     asked.find(({ answer }) => 'status' in answer && answer.status.key === key) ??
     asked.find((validator) => validator.key === key && 'fault' in validator.answer);
   // This validator's URL is unknown, so rely on the reports of its peers.
-  if (found === undefined) return { ...silent, key, url: null, fault: null, ...(isSeen ? { state: 'running', role } : {}) };
+  if (found === undefined) return { ...silent, key, url: null, fault: null, state: seen, role: seen === 'running' ? role : null };
   if (!('status' in found.answer)) return { ...silent, key, url: found.url, fault: found.answer.fault };
   const { status } = found.answer;
   const lag = height - status.height;

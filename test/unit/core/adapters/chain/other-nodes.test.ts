@@ -252,3 +252,45 @@ test.each([
   });
   expect(await createAuthoritiesReader(provider, ZeroAddress as Hex, 0).state()).toMatchObject({ changes: 1, blockSeconds });
 });
+
+const never = () => new Promise<Answer>(() => undefined);
+
+/** Returns the URLs of twelve nodes that accept a request and never answer, and counts their calls by method. */
+async function silentHost() {
+  const calls: string[] = [];
+  const node = await nodeThat(({ method }) => {
+    calls.push(method);
+    return never();
+  });
+  return { calls, urls: Array.from({ length: 12 }, (_, position) => `${node._getConnection().url}/${position}`) };
+}
+
+function providerAt(urls: readonly string[]): ChainProvider {
+  const provider = new ChainProvider(urls, 5);
+  onTestFinished(() => provider.destroy());
+  return provider;
+}
+
+test("does not try a silent host's nodes in turn, and the next connection begins at the node that answered", async () => {
+  const silent = await silentHost();
+  const urls = [...silent.urls, (await nodeThat(() => ({ result: 7 })))._getConnection().url];
+  expect(await providerAt(urls).getBalance(ZeroAddress)).toBe(7n);
+  expect(await providerAt(urls).getBalance(ZeroAddress)).toBe(7n);
+  expect(silent.calls.filter((method) => method === 'eth_getBalance')).toHaveLength(1);
+});
+
+test('stays with a node whose call is slow, if the node answers other calls', async () => {
+  const probed = Promise.withResolvers<Answer>();
+  const slow = await nodeThat(({ method }) => {
+    if (method !== 'eth_blockNumber') return probed.promise;
+    setTimeout(() => probed.resolve({ result: 1 }), 600);
+    return { result: 9 };
+  });
+  const urls = [slow, await nodeThat(() => ({ result: 2 }))].map((node) => node._getConnection().url);
+  expect(await providerAt(urls).getBalance(ZeroAddress)).toBe(1n);
+});
+
+test('does not fail over to a node that has no blocks', async () => {
+  const nodes = [await nodeThat(never), await nodeThat(() => ({ result: 0 })), await nodeThat(() => ({ result: 7 }))];
+  expect(await providerAt(nodes.map((node) => node._getConnection().url)).getBalance(ZeroAddress)).toBe(7n);
+});

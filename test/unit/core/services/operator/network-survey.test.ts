@@ -1,8 +1,10 @@
 /** Tests the survey, which combines the status reports of the validators into the operator's overview. */
+
 import { describe, expect, test } from 'vitest';
 import type { ToldFault, ValidatorStatus } from '../../../../../core/adapters/chain/validator-client.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
-import { type AskedValidator, lagMax, surveyOf, withGenesisKeys } from '../../../../../core/services/operator/inspection/validators.ts';
+import { lagMax } from '../../../../../core/ledger/limits.ts';
+import { type AskedValidator, surveyOf, withGenesisKeys } from '../../../../../core/services/operator/inspection/validators.ts';
 
 const keyOf = (group: number, member: number): Hex => `0x${`${group}${member}`.repeat(32)}`;
 const groups = [0, 1, 2, 3].map((group) => [0, 1, 2].map((member) => keyOf(group, member)));

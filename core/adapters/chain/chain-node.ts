@@ -1,0 +1,99 @@
+/** The connection to one JSON-RPC node. */
+import type { Agent } from 'node:http';
+import { setTimeout as delay } from 'node:timers/promises';
+import { type FetchGetUrlFunc, FetchRequest, type JsonRpcPayload, type JsonRpcResult, makeError } from 'ethers';
+import { type Destination, newAgent } from '../http/connection/outgoing.ts';
+import { askedPauseMs, isBusyAnswer, NodeBusyError } from './busy-answers.ts';
+
+export type Payload = JsonRpcPayload | JsonRpcPayload[];
+
+/** The pauses after "busy" double from `firstMs` to `mostMs`. We give up on a node before their sum exceeds `totalMs`. */
+const busyPauses = { firstMs: 250, mostMs: 4_000, queuedMs: 1_000, totalMs: 60_000 };
+/** A refusal that takes this long comes from the node's queue. Longer pauses would only cost us turns in that queue. */
+const queuedMsMin = 2_000;
+const redirectsMax = 3;
+/** A node may close an idle connection just as we use it again. Every call is safe to repeat, so we try a new connection. */
+const resetsMax = 2;
+
+export const closed = (): Error => makeError('the connection to the chain is closed', 'CANCELLED');
+
+/** Sends requests through `agent`. Follows a redirect only within the node's origin, because ethers would follow it to any host. */
+function stayingAtOrigin(agent: Agent): FetchGetUrlFunc {
+  const get = FetchRequest.createGetUrlFunc({ agent });
+  return async (request, signal) => {
+    for (let redirects = 0; ; redirects++) {
+      const response = await get(request, signal);
+      const { location, ...headers } = response.headers;
+      const target = location !== undefined && response.statusCode >= 300 ? URL.parse(location, request.url) : null;
+      if (target?.origin !== new URL(request.url).origin || redirects === redirectsMax) return { ...response, headers };
+      request.url = target.href;
+    }
+  };
+}
+
+export class ChainNode {
+  readonly url: string;
+  readonly #destination: Destination;
+  /** We close the pool ourselves, because ethers leaves a connection open after a timeout. That would keep the process from exiting. */
+  #agent: Agent | undefined;
+
+  constructor(destination: Destination) {
+    this.url = destination.url;
+    this.#destination = destination;
+  }
+
+  /** Asks the node, and repeats the calls that the node refuses as busy. @throws NodeBusyError */
+  async ask(payload: Payload, answerMs: number, signal: AbortSignal): Promise<JsonRpcResult[]> {
+    const answered: JsonRpcResult[] = [];
+    let open = payload;
+    let resets = 0;
+    for (let pausedMs = 0, backoffMs = busyPauses.firstMs; ; backoffMs = Math.min(2 * backoffMs, busyPauses.mostMs)) {
+      if (signal.aborted) throw closed();
+      const begunMs = performance.now();
+      let askedMs: number | undefined = 0;
+      try {
+        const answers = await this.#post(open, answerMs);
+        if (!answers.some(isBusyAnswer)) return [...answered, ...answers];
+        answered.push(...answers.filter((answer) => !isBusyAnswer(answer)));
+        if (Array.isArray(open)) open = open.filter((call) => !answered.some((answer) => answer?.id === call.id));
+      } catch (error) {
+        const isReset = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
+        askedMs = isReset && resets++ < resetsMax ? 0 : askedPauseMs(error);
+        if (askedMs === undefined) throw error;
+      }
+      if (performance.now() - begunMs > queuedMsMin) backoffMs = busyPauses.queuedMs;
+      // The random part keeps clients that were refused together from returning together.
+      const pauseMs = Math.max(askedMs, backoffMs * (0.5 + Math.random() / 2));
+      pausedMs += pauseMs;
+      if (pausedMs > busyPauses.totalMs) throw new NodeBusyError('the node stays busy');
+      await delay(pauseMs, undefined, { signal }).catch(() => {
+        throw closed();
+      });
+    }
+  }
+
+  /** Returns the number of the node's newest block, or 0 if the node's answer is no number. */
+  async height(answerMs: number, signal: AbortSignal): Promise<number> {
+    const [answer] = await this.ask({ jsonrpc: '2.0', id: 0, method: 'eth_blockNumber', params: [] }, answerMs, signal);
+    return Number(answer?.result) || 0;
+  }
+
+  /** Closes the open connections. A later request opens a new one. */
+  disconnect(): void {
+    this.#agent?.destroy();
+  }
+
+  async #post(payload: Payload, answerMs: number): Promise<JsonRpcResult[]> {
+    this.#agent ??= newAgent(this.#destination);
+    const request = new FetchRequest(this.url);
+    request.getUrlFunc = stayingAtOrigin(this.#agent);
+    // We repeat requests ourselves, because ethers reads `Retry-After` as milliseconds.
+    request.retryFunc = async () => false;
+    request.timeout = answerMs;
+    request.body = JSON.stringify(payload);
+    request.setHeader('content-type', 'application/json');
+    const response = await request.send();
+    response.assertOk();
+    return [response.bodyJson].flat();
+  }
+}

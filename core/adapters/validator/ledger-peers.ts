@@ -1,0 +1,122 @@
+/**
+ * Decides which nodes a validator connects to, and finds blocks when the validators in its ledger are gone.
+ * A new validator also dials its *seeds*, the validators at the time of its creation. An old one is dialled by the present validators.
+ * Invariant: only the ledger makes a node a member. From any other node we take only blocks, whose certificates we check.
+ */
+import { randomInt } from 'node:crypto';
+import type { Hex } from '../../base/bytes.ts';
+import type { Envelope, Runtime } from '../../consensus/runtime.ts';
+import { lagMax } from '../../ledger/limits.ts';
+import type { OrderedLedger } from '../../ledger/ordering.ts';
+import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
+import type { ListedValidator } from '../../ledger/validators.ts';
+import { PeerProgress, pollFor } from './peer-progress.ts';
+import type { PeerAddress, PeerStatus, PeerTransport } from './peer-transport.ts';
+
+/** An epoch as a chain node reported it. It is not verified. */
+export type Seeds = Pick<LedgerEpoch, 'number' | 'validators'>;
+
+/** `alone` means that no validator has shown its height. */
+export type SyncState = 'alone' | 'catching-up' | 'caught-up';
+
+export class LedgerPeers {
+  readonly #ledger: OrderedLedger;
+  readonly #ownKey: Hex;
+  readonly #transport: PeerTransport;
+  readonly #seeds: Seeds | undefined;
+  readonly #progress: PeerProgress;
+  #version: string | null = null;
+  #listed: ReadonlyMap<Hex, PeerAddress> = new Map();
+  #dialled: ReadonlyMap<Hex, PeerAddress> = new Map();
+
+  constructor(ledger: OrderedLedger, ownKey: Hex, transport: PeerTransport, seeds?: Seeds) {
+    this.#ledger = ledger;
+    this.#ownKey = ownKey;
+    this.#transport = transport;
+    this.#seeds = seeds;
+    this.#progress = new PeerProgress({
+      ownHeight: () => this.#height,
+      connectionTo: (name) => transport.connectionTo(name),
+      nowMs: () => performance.now(),
+    });
+  }
+
+  /** Whether the ledger or the seeds name this node. */
+  has(name: Hex): boolean {
+    return this.#dialled.has(name);
+  }
+
+  get lag(): number {
+    return Math.max(this.#height, ...this.#heights()) - this.#height;
+  }
+
+  /** A single peer that claims a false height does not change the state. */
+  get syncState(): SyncState {
+    const heights = this.#heights();
+    if (heights.length === 0) return 'alone';
+    const ahead = heights.filter((height) => height > this.#height + lagMax);
+    return 2 * ahead.length >= heights.length || this.#seedsInUse().length > 0 ? 'catching-up' : 'caught-up';
+  }
+
+  get statuses(): (PeerStatus & { readonly isCaughtUp: boolean })[] {
+    return this.#transport.peers.map((peer) => ({ ...peer, isCaughtUp: this.#progress.isCaughtUp(peer.name) }));
+  }
+
+  /** Notes the sender's progress. Returns the part of the envelope that the consensus may see. */
+  admit(from: Hex, envelope: Envelope): Envelope {
+    this.#progress.hear(from, envelope);
+    // A false seed could carry a member's name with another transport key.
+    if (this.#dialled.get(from)?.transportKey === this.#listed.get(from)?.transportKey) return envelope;
+    return { ...envelope, messages: envelope.messages.filter(({ kind }) => kind === 'blocks') };
+  }
+
+  /** Sends the probes that are due, and asks one node for blocks that the runtime would not ask, because it is no member of our epoch. */
+  poll({ committee, final, machine }: Runtime): void {
+    const connected = this.#transport.connected;
+    for (const name of connected)
+      if (this.#progress.takeProbe(name)) this.#transport.send(name, pollFor(final.height, committee.epoch, machine?.status.view));
+    const isAhead = (name: Hex) => this.#progress.epochOf(name) > committee.epoch || (this.has(name) && !this.#listed.has(name));
+    const sources = connected.filter((name) => isAhead(name) && committee.memberWith(name) === undefined);
+    if (sources.length > 0) this.#transport.send(sources[randomInt(sources.length)] as Hex, pollFor(final.height + 1, committee.epoch));
+  }
+
+  /** Updates the transport if the validator list has changed. */
+  update(): void {
+    const { version, peers } = peersOf(this.#ledger);
+    if (version === this.#version) return;
+    this.#version = version;
+    this.#listed = peers;
+    this.#dialled = new Map([...peers, ...this.#seedsInUse().map(entryOf)]);
+    this.#transport.setPeers([...this.#dialled.values()], peers.has(this.#ownKey));
+  }
+
+  get #height(): number {
+    return this.#ledger.head().header.height;
+  }
+
+  #heights(): number[] {
+    return [...this.#dialled.keys()].flatMap((name) => this.#progress.heightOf(name) ?? []);
+  }
+
+  /** The seeds count until the ledger has reached their epoch, and never for a member. */
+  #seedsInUse(): readonly ListedValidator[] {
+    const seeds = this.#seeds;
+    if (seeds === undefined || seeds.number <= this.#ledger.epoch.number || this.#listed.has(this.#ownKey)) return [];
+    return seeds.validators.flat();
+  }
+}
+
+/** Returns the current peers. The returned `version` changes whenever the set of peers may have changed. */
+function peersOf(ledger: OrderedLedger): { readonly version: string; readonly peers: ReadonlyMap<Hex, PeerAddress> } {
+  const { number, validators: present } = ledger.epoch;
+  // Removed validators stay connected until the new epoch has a final block.
+  // If a node missed the change of validators, it may know only the removed ones. It needs them in order to catch up.
+  const leaving = ledger.head().header.epoch < number ? ledger.epochAt(number - 1) : undefined;
+  const connections = new Set(present.flat().map(({ transportKey }) => transportKey));
+  const left = (leaving?.validators ?? []).flat().filter(({ transportKey }) => !connections.has(transportKey));
+  return { version: `${number} ${leaving === undefined}`, peers: new Map([...left, ...present.flat()].map(entryOf)) };
+}
+
+function entryOf({ key, transportKey, host, port }: ListedValidator): [Hex, PeerAddress] {
+  return [key as Hex, { name: key as Hex, transportKey: transportKey as Hex, host, port }];
+}

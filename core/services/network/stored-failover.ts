@@ -1,0 +1,27 @@
+/** Keeps in a home which chain node answered in place of a silent one. The next command then does not wait for the silent one. */
+import { failoverFrom, failoverSchema, rememberFailover } from '../../adapters/chain/failovers.ts';
+import { ifWritable } from '../../adapters/system/atomic-file.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import { isDamage } from '../../sharing/finished-steps.ts';
+import type { Network } from '../../sharing/network-file.ts';
+
+const document = 'chain-failover';
+
+export async function recallFailover(documents: Documents): Promise<void> {
+  const stored = await storedIn(documents);
+  if (stored !== undefined && failoverFrom(stored.from) === undefined) rememberFailover(stored);
+}
+
+export async function storeFailover(documents: Documents, { chain }: Network): Promise<void> {
+  const failover = failoverFrom(chain.rpcUrls[0] as string);
+  if (failover === undefined || failover.atMs === (await storedIn(documents))?.atMs) return;
+  await ifWritable(() => documents.save(document, failoverSchema, failover));
+}
+
+/** The document only saves time, so a damaged one counts as missing. */
+function storedIn(documents: Documents) {
+  return documents.load(document, failoverSchema).catch((error: unknown) => {
+    if (isDamage(error)) return undefined;
+    throw error;
+  });
+}
