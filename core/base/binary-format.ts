@@ -111,7 +111,11 @@ export function fields<T extends object>(formats: { readonly [Name in keyof T]-?
     write: (encoder, value) => {
       for (const [name, format] of entries) format.write(encoder, value[name]);
     },
-    read: (decoder) => Object.fromEntries(entries.map(([name, format]) => [name, format.read(decoder)])) as T,
+    read: (decoder) => {
+      const value = {} as T;
+      for (const [name, format] of entries) value[name] = format.read(decoder);
+      return value;
+    },
   };
 }
 

@@ -26,9 +26,18 @@ export const voteGraceMs = 500;
 export const replicationTimeoutMs = 500;
 /** The interval at which a member asks a peer in another group for newer data, as long as the member makes no progress. */
 export const pollMs = 250;
+/** After this many polls without pending work or a sign of a new block, a member is at rest, and polls less often. */
+export const pollsBeforeRest = 20;
+export const restingPollMs = 2_000;
 /** Minimum time between two replies to polls from the same member. */
 export const pollAnswerMs = 50;
 export const heartbeatMs = 100;
+/**
+ * After this many heartbeats without a new entry, a group is at rest. The leader then sends them less often,
+ * and the followers acknowledge every second one. The election timeout stays the same.
+ */
+export const heartbeatsBeforeRest = 50;
+export const restingHeartbeatMs = 200;
 /** Minimum election timeout. Each follower picks a random timeout between this value and twice this value. */
 export const electionMs = 500;
 /**

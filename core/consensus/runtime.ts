@@ -276,8 +276,10 @@ export class Runtime {
    */
   tick(): void {
     this.#now++;
-    this.#sendSubmitted();
-    this.#sendTransactions(this.#transactions.due(this.#now), this.#allMembers());
+    if (!this.#transactions.isEmpty) {
+      this.#sendSubmitted();
+      this.#sendTransactions(this.#transactions.due(this.#now), this.#allMembers());
+    }
     if (this.#machine === null) {
       if (this.#now - this.#polledAt >= pollMs / tickMs) this.#poll(this.#options.random(this.committee.size));
       return;

@@ -27,6 +27,10 @@ export class TransactionSpread {
     this.#isPending = isPending;
   }
 
+  get isEmpty(): boolean {
+    return this.#submitted.length === 0 && this.#watched.size === 0;
+  }
+
   /** Whether the queued transactions fill one message. */
   get isBatchFull(): boolean {
     return this.#submitted.length >= messageTransactionsMax || this.#submittedBytes >= messageTransactionBytesMax;

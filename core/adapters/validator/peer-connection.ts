@@ -17,6 +17,10 @@ export const peerProtocolVersion = 1;
 const greetingBytes = 4 + greetingTag.length + 2 + 32;
 /** An empty frame is a keepalive. */
 const ping = frameOf(new Uint8Array(0));
+/** Released validators close a connection after six silent ticks. */
+const keepaliveTicks = 3;
+/** Enough for a heartbeat of the largest group. */
+const repeatedBytesMax = 4_096;
 
 /**
  * The size limit of one peer's send queue. A full queue drops its oldest frames.
@@ -79,8 +83,9 @@ export class PeerConnection {
   readonly #queue: FrameQueue;
   #isGreeted = false;
   #isOpen = true;
-  #hasSentSinceTick = false;
+  #ticksSinceSending = 0;
   #silentTicks = 0;
+  #last: { readonly frame: Uint8Array; readonly envelope: Envelope } | null = null;
 
   constructor(options: PeerConnectionOptions) {
     this.#options = options;
@@ -109,12 +114,15 @@ export class PeerConnection {
     this.#flush();
   }
 
-  /** Closes the connection if the peer has been silent too long. Otherwise sends a keepalive if nothing was sent since the last tick. */
+  /** Closes the connection if the peer has been silent too long. Otherwise sends a keepalive if nothing was sent for some ticks. */
   tick(silentTicksMax: number): void {
     this.#silentTicks++;
+    this.#ticksSinceSending++;
     if (this.#silentTicks > silentTicksMax) this.#end('PEER_SILENT');
-    else if (!this.#hasSentSinceTick && !this.#options.socket.writableNeedDrain) this.#options.socket.write(ping);
-    this.#hasSentSinceTick = false;
+    else if (this.#ticksSinceSending >= keepaliveTicks && !this.#options.socket.writableNeedDrain) {
+      this.#options.socket.write(ping);
+      this.#ticksSinceSending = 0;
+    }
   }
 
   close(code: PeerFaultCode | null = null): void {
@@ -131,7 +139,7 @@ export class PeerConnection {
       if (!socket.write(frame)) break;
     }
     socket.uncork();
-    this.#hasSentSinceTick = true;
+    this.#ticksSinceSending = 0;
   }
 
   #onData(chunk: Buffer): void {
@@ -171,7 +179,7 @@ export class PeerConnection {
       return;
     }
     if (frame.length === 0) return;
-    const envelope = decodeEnvelope(frame);
+    const envelope = this.#decode(frame);
     counters.received++;
     if (allowance.bytes.take((partsIn(envelope) - 1) * allowance.partCost, nowMs()) > 0) {
       counters.refused++;
@@ -179,6 +187,14 @@ export class PeerConnection {
       return;
     }
     onEnvelope(envelope);
+  }
+
+  /** At rest, a peer sends the same heartbeat again and again. The same bytes give the same object, so its checks can be cached too. */
+  #decode(frame: Uint8Array): Envelope {
+    if (this.#last !== null && Buffer.compare(frame, this.#last.frame) === 0) return this.#last.envelope;
+    const envelope = decodeEnvelope(frame);
+    this.#last = frame.length <= repeatedBytesMax ? { frame, envelope } : null;
+    return envelope;
   }
 
   #end(code: PeerFaultCode | null, cause?: unknown): void {

@@ -40,9 +40,9 @@ export interface PeerAddress {
 export interface TransportLimits extends ListenerLimits {
   /** Size of one peer's send queue. */
   readonly queueBytesMax: number;
-  /** The keepalive interval. */
+  /** The interval at which connections are checked. */
   readonly tickMs: number;
-  /** A connection closes if the peer sends nothing for more than this many keepalive intervals. */
+  /** A connection closes if the peer sends nothing for more than this many ticks. */
   readonly silentTicksMax: number;
   /** The delay before the first attempt to reconnect. The delay doubles with each attempt, up to `retryMaxMs`. */
   readonly retryMs: number;
@@ -66,7 +66,7 @@ export interface TransportLimits extends ListenerLimits {
 export const transportLimits: TransportLimits = {
   queueBytesMax,
   tickMs: 1_000,
-  silentTicksMax: 6,
+  silentTicksMax: 7,
   retryMs: 100,
   retryMaxMs: 5_000,
   cutOffMs: 30_000,

@@ -8,7 +8,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { unsafeGroupsOf } from '../../consensus/committee.ts';
 import { accusedBy, type Evidence } from '../../consensus/evidence.ts';
 import { pollMs, tickMs } from '../../consensus/limits.ts';
-import type { Message, SnapshotMessage } from '../../consensus/rbft/message.ts';
+import { isAuthentic, type Message, type SnapshotMessage, type Trust } from '../../consensus/rbft/message.ts';
 import { Runtime } from '../../consensus/runtime.ts';
 import type { Verify } from '../../consensus/signing.ts';
 import type { LedgerStore } from '../../ledger/ledger-store.ts';
@@ -165,6 +165,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     members: membersOf(validators),
     ...voter,
     verify,
+    isAuthentic: isAuthenticOnce,
     isWellFormed: (block) => blocks.read(block) !== null,
     random: (bound) => randomInt(bound),
     onRecovered: () => void log.confirmCut().catch(fail),
@@ -230,6 +231,16 @@ export async function openVoteLog(
   };
   return { log, refillTo: null, voter };
 }
+
+/** The epoch in which each Raft message was verified. A message object belongs to one connection, so sender and receiver are fixed. */
+const verified = new WeakMap<Message, Trust>();
+
+const isAuthenticOnce: typeof isAuthentic = (trust, from, to, message) => {
+  if (verified.get(message) === trust) return true;
+  const holds = isAuthentic(trust, from, to, message);
+  if (holds && message.kind === 'raft') verified.set(message, trust);
+  return holds;
+};
 
 const observer = {
   key: '0x' as Hex,

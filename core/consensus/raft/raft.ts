@@ -15,9 +15,11 @@ import {
   counterMax,
   electionMs,
   heartbeatMs,
+  heartbeatsBeforeRest,
   logBytesMax,
   logEntriesMax,
   resendMs,
+  restingHeartbeatMs,
   termLeapMax,
   tickMs,
 } from '../limits.ts';
@@ -213,6 +215,8 @@ export class Raft<Entry> {
   #campaignedAt = 0;
   #heartbeatAt = 0;
   #isLeaderSuspected = false;
+  /** The heartbeats that this member has sent or received since the last entry. */
+  #idleHeartbeats = 0;
   #isAckPending = false;
   /**
    * True while the member is recovering lost votes.
@@ -289,7 +293,8 @@ export class Raft<Entry> {
         return;
       }
       if (this.#now >= this.#heartbeatAt) {
-        this.#heartbeatAt = this.#now + ticks(heartbeatMs);
+        this.#idleHeartbeats++;
+        this.#heartbeatAt = this.#now + ticks(this.#idleHeartbeats > heartbeatsBeforeRest ? restingHeartbeatMs : heartbeatMs);
         for (const peer of this.#peers) this.#sendEntries(peer, true);
       }
       return;
@@ -414,6 +419,7 @@ export class Raft<Entry> {
     // `match` is -1 until the follower replies in this term.
     for (const peer of this.#peers)
       this.#followers.set(peer, { next: 1, match: -1, heardAt: this.#now, progressAt: this.#now, repeatedAt: -1 });
+    this.#idleHeartbeats = 0;
     this.#heartbeatAt = this.#now + ticks(heartbeatMs);
     for (const peer of this.#peers) this.#sendEntries(peer, true);
   }
@@ -446,7 +452,8 @@ export class Raft<Entry> {
     const arrived = entries.slice(Math.max(0, this.#lastIndex - previous));
     this.#keep(arrived);
     this.#commitIndex = Math.max(this.#commitIndex, Math.min(message.commitIndex, this.#lastIndex));
-    this.#isAckPending = true;
+    this.#idleHeartbeats = entries.length > 0 ? 0 : this.#idleHeartbeats + 1;
+    this.#isAckPending ||= this.#idleHeartbeats <= heartbeatsBeforeRest || this.#idleHeartbeats % 2 === 0;
     for (const entry of arrived) this.#options.onEntry(entry);
   }
 
@@ -482,7 +489,8 @@ export class Raft<Entry> {
     const previous = fresh ? this.#base : follower.next - 1;
     const rest = this.#log.slice(previous - this.#base, previous - this.#base + appendEntriesMax);
     const entries = firstFitting(rest, { count: appendEntriesMax, bytes: appendBytesMax }, this.#options.bytesOf);
-    if (entries.length === 0 && !always) return;
+    if (entries.length > 0) this.#idleHeartbeats = 0;
+    else if (!always) return;
     if (follower.next === follower.match + 1) follower.progressAt = this.#now;
     this.#options.send(to, {
       kind: 'append',
@@ -509,6 +517,7 @@ export class Raft<Entry> {
     this.#leader = leader;
     this.#votes = [];
     this.#followers.clear();
+    this.#idleHeartbeats = 0;
     this.#isAckPending = false;
     this.#term = term;
     this.#logTransition(leader === null ? 'became follower' : `became follower of member ${leader}`);

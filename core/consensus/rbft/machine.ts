@@ -6,7 +6,16 @@
  */
 
 import type { Committee, GroupId, MemberId } from '../committee.ts';
-import { heightsAheadMax, pollAnswerMs, pollMs, replicationTimeoutMs, resendMs, tickMs } from '../limits.ts';
+import {
+  heightsAheadMax,
+  pollAnswerMs,
+  pollMs,
+  pollsBeforeRest,
+  replicationTimeoutMs,
+  resendMs,
+  restingPollMs,
+  tickMs,
+} from '../limits.ts';
 import { Replica } from '../pbft/replica.ts';
 import { Tally } from '../pbft/tally.ts';
 import type { ProposedBlock } from '../proposal.ts';
@@ -52,6 +61,7 @@ export class RbftMachine {
   /** The number of view changes since the last final block or the last change of leader. */
   #failedViews = 0;
   #progressAt = 0;
+  #idlePolls = 0;
   #resentAt = 0;
 
   constructor({ committee, self, epochStart, sign, random, restored, needsRecovery = false }: MachineOptions) {
@@ -209,7 +219,9 @@ export class RbftMachine {
     this.#raft.flushAck();
     this.#syncNewLeader();
     if (this.#now - this.#resentAt >= ticks(resendMs)) this.#resend();
-    if (this.#now - this.#progressAt >= ticks(pollMs)) {
+    if (this.#replica.hasPendingWork) this.#idlePolls = 0;
+    if (this.#now - this.#progressAt >= ticks(this.#idlePolls < pollsBeforeRest ? pollMs : restingPollMs)) {
+      this.#idlePolls++;
       this.#progressAt = this.#now;
       this.#catchUp.poll();
     }
@@ -267,6 +279,7 @@ export class RbftMachine {
         this.#directory.onLeader(from, message.term, this.#now);
         return;
       case 'poll':
+        if (message.finalHeight > this.#replica.final.height) this.#idlePolls = 0;
         this.#catchUp.answer(from, message, this.#now);
         return;
       case 'body-wanted':
@@ -442,6 +455,7 @@ export class RbftMachine {
   }
 
   #onFinalized(block: ProposedBlock, certificate: Certificate): void {
+    this.#idlePolls = 0;
     this.#progressAt = this.#now;
     this.#resentAt = this.#now;
     this.#failedViews = 0;
@@ -550,6 +564,7 @@ export class RbftMachine {
 
   /** Schedules an early poll, because a peer is ahead. */
   #pollSoon(): void {
+    this.#idlePolls = 0;
     this.#progressAt = Math.min(this.#progressAt, this.#now - ticks(pollMs) + ticks(pollAnswerMs));
   }
 
