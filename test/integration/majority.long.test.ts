@@ -140,6 +140,17 @@ describe('one authority', { timeout: 300_000 }, () => {
     await fund(alder, repeated('a0', 20));
     await expect.poll(() => provider.getBalance(repeated('a0', 20)), patient).toBe(2n * COIN);
   });
+
+  test('pays once if its operator repeats a payment whose answer was lost', async () => {
+    const account = repeated('b0', 20);
+    await as(alder, async (operator) => {
+      const propose = operator.authority.propose.bind(operator.authority);
+      operator.authority.propose = (call) => propose(call).then(() => Promise.reject(new Error('lost')));
+      await expect(operator.fund(account, COIN)).rejects.toThrow('lost');
+    });
+    expect(await fund(alder, account)).toEqual({ isResumed: true });
+    await expect.poll(() => provider.getBalance(account), patient).toBe(COIN);
+  });
 });
 
 describe('three authorities', { timeout: 300_000 }, () => {

@@ -101,7 +101,10 @@ async function transfer(home: string): Promise<number> {
   }
 }
 
-async function makeValidator(name: string, changes: { seeds?: undefined } = {}): Promise<{ home: string; listed: ListedValidator }> {
+async function makeValidator(
+  name: string,
+  changes: Partial<Parameters<typeof createValidator>[0]> = {},
+): Promise<{ home: string; listed: ListedValidator }> {
   const home = join(folder, name);
   const listed = await createValidator({
     home,
@@ -118,7 +121,7 @@ async function makeValidator(name: string, changes: { seeds?: undefined } = {}):
 
 beforeAll(async () => {
   // Avoid ephemeral ports, which the system could reuse while a validator is stopped.
-  nextPort = (await freePortsInARow(networkPorts + 18)) + networkPorts;
+  nextPort = (await freePortsInARow(networkPorts + 19)) + networkPorts;
   network = await createNetwork({
     home: folder,
     lock,
@@ -303,6 +306,14 @@ describe('a validator that is replaced', () => {
     await reached(joined, height);
     await start(...(homes[2] as string[]), homeOf(1, 2));
   });
+});
+
+test('a new validator catches up although a chain node gave it false seeds', async () => {
+  const validators = (await operator.validators()).validators.map((group) => group.map((listed) => ({ ...listed, port: 9 })));
+  const { home } = await makeValidator('misled', { seeds: { number: 999, validators } });
+  await start(home);
+  await expect.poll(() => running.get(home)?.status?.().isCaughtUp, { timeout: 120_000 }).toBe(true);
+  await stop(home);
 });
 
 describe('a validator that votes twice', () => {

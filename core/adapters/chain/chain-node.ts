@@ -1,7 +1,7 @@
 /** The connection to one JSON-RPC node. */
 import type { Agent } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type FetchGetUrlFunc, FetchRequest, type JsonRpcPayload, type JsonRpcResult, makeError } from 'ethers';
+import { type FetchGetUrlFunc, FetchRequest, isError, type JsonRpcPayload, type JsonRpcResult, makeError } from 'ethers';
 import { type Destination, newAgent } from '../http/connection/outgoing.ts';
 import { askedPauseMs, isBusyAnswer, NodeBusyError } from './busy-answers.ts';
 
@@ -92,7 +92,10 @@ export class ChainNode {
     request.timeout = answerMs;
     request.body = JSON.stringify(payload);
     request.setHeader('content-type', 'application/json');
-    const response = await request.send();
+    const response = await request.send().catch((error: unknown) => {
+      if (isError(error, 'TIMEOUT')) this.disconnect();
+      throw error;
+    });
     response.assertOk();
     return [response.bodyJson].flat();
   }

@@ -14,12 +14,11 @@ import { assert } from '../../base/assert.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
 import { chainNodesOf, type Network } from '../../sharing/network-file.ts';
-import { askFirst } from '../http/connection/several-hosts.ts';
 import { tellSlowService } from '../http/connection/slow-services.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { NodeBusyError } from './busy-answers.ts';
 import { ChainNode, closed, type Payload } from './chain-node.ts';
-import { failoverFrom, rememberFailover } from './failovers.ts';
+import { answeringNode, failoverFrom, forgetFailover, rememberFailover, silenceMs } from './failovers.ts';
 
 /** The timeout if there is only one node. The default of ethers is five minutes. */
 const answerMsMax = 60_000;
@@ -34,12 +33,6 @@ const catchUpPollsMax = 50;
 const catchUpPollMs = 200;
 /** A validator accepts 128 connections from one IP address, which all members in an office may share. */
 const inFlightMax = 4;
-/**
- * If a request takes this long, we ask its node for its height, to tell a slow call from a silent node.
- * If that takes this long too, we ask all other nodes.
- */
-const silenceMs = 400;
-
 /** Methods that return an object, a list or null. */
 const answeredWithObjects = new Set<PerformActionRequest['method']>(['getBlock', 'getLogs', 'getTransaction', 'getTransactionReceipt']);
 
@@ -66,6 +59,7 @@ export class ChainProvider extends JsonRpcProvider {
   /** The highest block number seen in a response, and the URL of the node that is known to have that block. */
   #seen = { height: 0, node: '' };
   #current = 0;
+  #mustCheckFailover: boolean;
   /** The running search for a node that answers. Concurrent requests share it. */
   #search: { readonly from: ChainNode; readonly found: Promise<ChainNode | null> } | undefined;
   readonly #inTurn = takeTurns(inFlightMax);
@@ -93,6 +87,7 @@ export class ChainProvider extends JsonRpcProvider {
       0,
       this.#nodes.findIndex(({ url }) => url === remembered),
     );
+    this.#mustCheckFailover = this.#current > 0;
     this.#seen.node = this.#url;
   }
 
@@ -112,8 +107,8 @@ export class ChainProvider extends JsonRpcProvider {
     });
   }
 
-  get hasSeveralNodes(): boolean {
-    return this.#nodes.length > 1;
+  get nodeCount(): number {
+    return this.#nodes.length;
   }
 
   /** Switches to the next node, for example when the current one answers but makes no progress. */
@@ -145,6 +140,8 @@ export class ChainProvider extends JsonRpcProvider {
   }
 
   override _send(payload: Payload): Promise<JsonRpcResult[]> {
+    if (this.#mustCheckFailover) void this.#checkFailover();
+    this.#mustCheckFailover = false;
     const gaveUpBefore = this.#gaveUp;
     return this.#inTurn(async () => {
       if (this.destroyed) throw closed();
@@ -164,41 +161,44 @@ export class ChainProvider extends JsonRpcProvider {
   async #askAnyNode(payload: Payload): Promise<JsonRpcResult[]> {
     const count = this.#nodes.length;
     let triesMax = count;
+    // A heavy call makes each node look silent in turn. So we leave a node early only once, and never jump back to one that failed.
+    const left = new Set<ChainNode>();
     let busy: NodeBusyError | undefined;
     for (let tried = 1; ; tried++) {
       const node = this.#nodes[this.#current] as ChainNode;
       const answerMs = count === 1 ? answerMsMax : tried <= count ? answerMsMaxOfSeveral : answerMsMaxOfLast;
-      const attempt = this.#attempt(node, payload, answerMs);
+      const attempt = this.#attempt(node, payload, answerMs, left.size === 0);
       try {
         return await attempt.answers;
       } catch (error) {
         if (error instanceof NodeBusyError) busy = error;
         const isTimeout = isError(error, 'TIMEOUT');
         if (isTimeout) node.disconnect();
+        if (isTimeout || left.size > 0) left.add(node);
         if (isTimeout && count > 1) triesMax = count + 1;
         if (tried >= triesMax || this.destroyed) throw busy ?? networkFailure(error);
         // If several concurrent requests fail at the same node, only the first failure switches to another node.
         if (this.#url !== node.url) continue;
         if (isTimeout) tellSlowService(say`The validator at ${node.url} did not answer in time. Trying another validator.`);
-        // If all nodes are silent, only the last attempt is left.
-        if (isTimeout && attempt.answering === null) tried = count;
-        else if (attempt.answering === null || attempt.answering === node) this.askAnother();
+        // If all nodes are silent, we do not wait for each of them.
+        if (isTimeout && attempt.answering === null) tried = Math.max(tried, count - 1);
+        if (attempt.answering === null || attempt.answering === node || left.has(attempt.answering)) this.askAnother();
         else this.#failOver(attempt.answering);
       }
     }
   }
 
-  /** Asks `node`. The attempt times out early if `node` is silent and another node answers. `answering` is the first node that did. */
-  #attempt(node: ChainNode, payload: Payload, answerMs: number) {
+  /** Asks `node`. If `mayLeave`, the attempt times out once `node` is silent and another answers. `answering` is the node that did. */
+  #attempt(node: ChainNode, payload: Payload, answerMs: number, mayLeave: boolean) {
     const ended = new AbortController();
     const { signal } = ended;
     this.#running.add(ended);
     const { promise, resolve, reject } = Promise.withResolvers<JsonRpcResult[]>();
     const onSlow = async (): Promise<void> => {
       attempt.answering = await this.#answeringNode(node, answerMs);
-      if (attempt.answering !== null && attempt.answering !== node) reject(makeError('the node is silent', 'TIMEOUT'));
+      if (mayLeave && attempt.answering !== null && attempt.answering !== node) reject(makeError('the node is silent', 'TIMEOUT'));
     };
-    const slow = this.hasSeveralNodes ? setTimeout(onSlow, silenceMs) : undefined;
+    const slow = this.nodeCount > 1 ? setTimeout(onSlow, silenceMs) : undefined;
     const answers = promise.finally(() => {
       clearTimeout(slow);
       this.#running.delete(ended);
@@ -213,20 +213,18 @@ export class ChainProvider extends JsonRpcProvider {
 
   #answeringNode(from: ChainNode, answerMs: number): Promise<ChainNode | null> {
     if (this.#search?.from === from) return this.#search.found;
-    const found = this.#firstToAnswer(from, answerMs).finally(() => {
+    const found = answeringNode(from, this.#nodes, { answerMs, signal: this.#destroyed.signal }).finally(() => {
       if (this.#search?.found === found) this.#search = undefined;
     });
     this.#search = { from, found };
     return found;
   }
 
-  /** Returns `current` if it answers soon. Otherwise returns the first node that answers and has blocks, or null. */
-  async #firstToAnswer(current: ChainNode, answerMs: number): Promise<ChainNode | null> {
-    const ask = async (node: ChainNode, signal: AbortSignal) =>
-      (await node.height(answerMs, signal)) > 0 || node === current ? node : null;
-    const others = this.#nodes.filter((node) => node !== current);
-    const { found } = await askFirst([current, ...others], ask, { headStartMs: silenceMs, signal: this.#destroyed.signal });
-    return found;
+  /** Ends a remembered failover if the first node answers again. New connections then begin there. */
+  async #checkFailover(): Promise<void> {
+    const first = this.#nodes[0] as ChainNode;
+    const [outcome] = await Promise.allSettled([first.height(answerMsMaxOfSeveral, this.#destroyed.signal)]);
+    if (outcome.status === 'fulfilled') forgetFailover(first.url);
   }
 
   #failOver(node: ChainNode): void {

@@ -1,8 +1,18 @@
-/** Remembers which node answered in place of a silent one, so that new connections of this process begin there. */
-import { z } from 'zod';
-import { systemClock } from '../system/system-clock.ts';
+/** Finds a node that answers in place of a silent one, and remembers it. New connections of this process then begin there. */
 
-/** After this time we try the first node again, because the order of the list is the operators' choice. */
+import { z } from 'zod';
+import { lagMax } from '../../ledger/limits.ts';
+import { askFirst } from '../http/connection/several-hosts.ts';
+import { systemClock } from '../system/system-clock.ts';
+import type { ChainNode } from './chain-node.ts';
+
+/**
+ * If a request takes this long, we ask its node for its height, to tell a slow call from a silent node.
+ * If that takes this long too, we ask all other nodes.
+ */
+export const silenceMs = 400;
+/** The quickest node may be far behind, so the others get this much longer. */
+const COMPARING_MS = 200;
 const REMEMBERED_MS = 3_600_000;
 
 /** `from` is the first node of a list, and `to` is the node that answered. */
@@ -15,7 +25,31 @@ export function rememberFailover(failover: Failover): void {
   failovers.set(failover.from, failover);
 }
 
+export function forgetFailover(from: string): void {
+  failovers.delete(from);
+}
+
 export function failoverFrom(url: string): Failover | undefined {
   const failover = failovers.get(url);
   return failover !== undefined && Math.abs(systemClock.nowMs() - failover.atMs) < REMEMBERED_MS ? failover : undefined;
+}
+
+/** Returns `current` if it answers soon. Otherwise returns the first of `nodes` that has the newest blocks, or null if none answers. */
+export async function answeringNode(
+  current: ChainNode,
+  nodes: readonly ChainNode[],
+  { answerMs, signal }: { readonly answerMs: number; readonly signal: AbortSignal },
+): Promise<ChainNode | null> {
+  const heights = new Map<ChainNode, number>();
+  const ask = async (node: ChainNode, ended: AbortSignal): Promise<ChainNode | null> => {
+    const height = await node.height(answerMs, ended);
+    if (node === current) return node;
+    if (height === 0) return null;
+    heights.set(node, height);
+    await new Promise((resolve) => setTimeout(resolve, COMPARING_MS));
+    const least = Math.max(1, Math.max(...heights.values()) - lagMax);
+    return nodes.find((other) => (heights.get(other) ?? 0) >= least) ?? null;
+  };
+  const others = nodes.filter((node) => node !== current);
+  return (await askFirst([current, ...others], ask, { headStartMs: silenceMs, signal })).found;
 }

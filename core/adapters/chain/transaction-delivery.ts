@@ -87,23 +87,38 @@ export async function finalReceipt(
     }
     if (++misses < MISSES_MAX) return undefined;
     if ((await provider.getTransactionCount(from, await finalStateTag(provider, confirmations))) <= nonce) return undefined;
-    const range = { first: provider.firstBlock, last: await provider.getBlockNumber() };
-    const recorded = await transactionWithNonce(provider, { from, nonce, ...range, signal });
-    if (recorded?.blockNumber) {
-      minedIn = recorded.blockNumber;
-      if (!(await isFinal(minedIn))) return undefined;
-      if (!isSameCall(recorded, Transaction.from(transaction.raw))) return null;
-      const receipt = (await provider.getTransactionReceipt(recorded.hash)) ?? (await receiptInBlock(provider, recorded.hash, minedIn));
-      if (receipt !== null) return receipt;
+    for (let asked = 0; asked < provider.nodeCount; asked++) {
+      const outcome = await outcomeInBlocks(provider, transaction, signal);
+      if (outcome !== null) {
+        minedIn = outcome.block;
+        return (await isFinal(minedIn)) ? outcome.receipt : undefined;
+      }
+      provider.askAnother();
     }
-    provider.askAnother();
-    if (misses === MISSES_MAX && provider.hasSeveralNodes) return undefined;
     if (delivery.onStuck === undefined) throw outcomeUnknown(transaction.hash);
     delivery.onStuck(outcomeUnknown(transaction.hash));
     misses = 0;
     return undefined;
   };
   return poll(look, { ...receiptPace, signal });
+}
+
+/** Returns the block that has used the nonce, with our receipt, or with null for another call. Returns null if the node shows neither. */
+async function outcomeInBlocks(provider: ChainProvider, { from, nonce, raw }: SignedTransaction, signal: AbortSignal | undefined) {
+  // A node that lags would be searched down to its first block.
+  if ((await provider.getTransactionCount(from, 'latest')) <= nonce) return null;
+  const recorded = await transactionWithNonce(provider, {
+    from,
+    nonce,
+    first: provider.firstBlock,
+    last: await provider.getBlockNumber(),
+    signal,
+  });
+  if (recorded === null || recorded.blockNumber === null) return null;
+  const { hash, blockNumber: block } = recorded;
+  if (!isSameCall(recorded, Transaction.from(raw))) return { block, receipt: null };
+  const receipt = (await provider.getTransactionReceipt(hash)) ?? (await receiptInBlock(provider, hash, block));
+  return receipt && { block, receipt };
 }
 
 /** Hashes cannot decide this, because a home that was restored from a backup does not know the versions that were signed later. */

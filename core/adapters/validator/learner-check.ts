@@ -21,13 +21,19 @@ const WAIT_MS = 8_000;
 
 /**
  * Checks that the validator which `order` adds to `present` has the newest block. Does nothing if the order adds no new key.
+ * @param knownHeight a height that other nodes report, in case the node of `provider` lags
  * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_UNREACHABLE`
  */
-export async function requireCaughtUp(provider: ChainProvider, present: ValidatorList, order: MembershipOrder): Promise<void> {
+export async function requireCaughtUp(
+  provider: ChainProvider,
+  present: ValidatorList,
+  order: MembershipOrder,
+  knownHeight = 0,
+): Promise<void> {
   const keys = new Set(present.flat().map(({ key }) => key));
   const learner = order.validators.flat().find(({ key }) => !keys.has(key));
   if (learner === undefined) return;
-  const newest = await asking(() => provider.getBlockNumber())();
+  const newest = Math.max(knownHeight, await asking(() => provider.getBlockNumber())());
   const { height, fault } = await askHeight(learner, order.genesisHash, newest);
   if (height !== null && height >= newest) return;
   if (height === null)

@@ -19,6 +19,11 @@ export type Seeds = Pick<LedgerEpoch, 'number' | 'validators'>;
 /** `alone` means that no validator has shown its height. */
 export type SyncState = 'alone' | 'catching-up' | 'caught-up';
 
+/** A node that has fetched many blocks at once is behind for at least this long. Released peers show their height in no other way. */
+const FETCHING_MS = 2_000;
+/** Seeds and ledger can give a validator two addresses, and either may be wrong. After this many polls without a peer, we try the other. */
+const LONELY_POLLS_MAX = 24;
+
 export class LedgerPeers {
   readonly #ledger: OrderedLedger;
   readonly #ownKey: Hex;
@@ -26,6 +31,9 @@ export class LedgerPeers {
   readonly #seeds: Seeds | undefined;
   readonly #progress: PeerProgress;
   #version: string | null = null;
+  #prefersSeeds = false;
+  #lonelyPolls = 0;
+  #fetchesUntilMs = 0;
   #listed: ReadonlyMap<Hex, PeerAddress> = new Map();
   #dialled: ReadonlyMap<Hex, PeerAddress> = new Map();
 
@@ -55,29 +63,39 @@ export class LedgerPeers {
     const heights = this.#heights();
     if (heights.length === 0) return 'alone';
     const ahead = heights.filter((height) => height > this.#height + lagMax);
-    return 2 * ahead.length >= heights.length || this.#seedsInUse().length > 0 ? 'catching-up' : 'caught-up';
+    return 2 * ahead.length >= heights.length || performance.now() < this.#fetchesUntilMs ? 'catching-up' : 'caught-up';
   }
 
   get statuses(): (PeerStatus & { readonly isCaughtUp: boolean })[] {
     return this.#transport.peers.map((peer) => ({ ...peer, isCaughtUp: this.#progress.isCaughtUp(peer.name) }));
   }
 
-  /** Notes the sender's progress. Returns the part of the envelope that the consensus may see. */
-  admit(from: Hex, envelope: Envelope): Envelope {
+  /** Passes to the runtime the part of an envelope that the consensus may see. Notes the sender's progress, and ours. */
+  deliver(from: Hex, envelope: Envelope, runtime: Runtime): void {
     this.#progress.hear(from, envelope);
     // A false seed could carry a member's name with another transport key.
-    if (this.#dialled.get(from)?.transportKey === this.#listed.get(from)?.transportKey) return envelope;
-    return { ...envelope, messages: envelope.messages.filter(({ kind }) => kind === 'blocks') };
+    const isSeed = this.#dialled.get(from)?.transportKey !== this.#listed.get(from)?.transportKey;
+    const { height } = runtime.final;
+    runtime.receive(from, isSeed ? { ...envelope, messages: envelope.messages.filter(({ kind }) => kind === 'blocks') } : envelope);
+    const blocks = runtime.final.height - height;
+    if (blocks > lagMax || (blocks > 0 && this.#seedsInUse().length > 0)) this.#fetchesUntilMs = performance.now() + FETCHING_MS;
   }
 
-  /** Sends the probes that are due, and asks one node for blocks that the runtime would not ask, because it is no member of our epoch. */
+  /** Sends the probes that are due. Asks a seed and a caller from a later epoch for blocks, because the runtime asks only members. */
   poll({ committee, final, machine }: Runtime): void {
     const connected = this.#transport.connected;
     for (const name of connected)
       if (this.#progress.takeProbe(name)) this.#transport.send(name, pollFor(final.height, committee.epoch, machine?.status.view));
-    const isAhead = (name: Hex) => this.#progress.epochOf(name) > committee.epoch || (this.has(name) && !this.#listed.has(name));
-    const sources = connected.filter((name) => isAhead(name) && committee.memberWith(name) === undefined);
-    if (sources.length > 0) this.#transport.send(sources[randomInt(sources.length)] as Hex, pollFor(final.height + 1, committee.epoch));
+    const outsiders = connected.filter((name) => committee.memberWith(name) === undefined);
+    const seeds = outsiders.filter((name) => this.has(name) && !this.#listed.has(name));
+    const callers = outsiders.filter((name) => this.#progress.epochOf(name) > committee.epoch);
+    for (const sources of [seeds, callers])
+      if (sources.length > 0) this.#transport.send(sources[randomInt(sources.length)] as Hex, pollFor(final.height + 1, committee.epoch));
+    this.#lonelyPolls = connected.some((name) => this.has(name)) ? 0 : this.#lonelyPolls + 1;
+    if (this.#lonelyPolls < LONELY_POLLS_MAX) return;
+    this.#lonelyPolls = 0;
+    this.#prefersSeeds = !this.#prefersSeeds;
+    this.#dial();
   }
 
   /** Updates the transport if the validator list has changed. */
@@ -86,8 +104,13 @@ export class LedgerPeers {
     if (version === this.#version) return;
     this.#version = version;
     this.#listed = peers;
-    this.#dialled = new Map([...peers, ...this.#seedsInUse().map(entryOf)]);
-    this.#transport.setPeers([...this.#dialled.values()], peers.has(this.#ownKey));
+    this.#dial();
+  }
+
+  #dial(): void {
+    const seeds = this.#seedsInUse().map(entryOf);
+    this.#dialled = new Map(this.#prefersSeeds ? [...this.#listed, ...seeds] : [...seeds, ...this.#listed]);
+    this.#transport.setPeers([...this.#dialled.values()], this.#listed.has(this.#ownKey));
   }
 
   get #height(): number {

@@ -152,7 +152,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     onEnvelope: (from, envelope) => {
       if (isOver) return;
       snapshots.receive(from, envelope.messages, peers.has(from));
-      runtime.receive(from, peers.admit(from, envelope));
+      peers.deliver(from, envelope, runtime);
     },
     random: () => randomInt(2 ** 32) / 2 ** 32,
   }).catch(async (error: unknown) => {

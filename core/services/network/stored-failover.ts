@@ -14,8 +14,8 @@ export async function recallFailover(documents: Documents): Promise<void> {
 
 export async function storeFailover(documents: Documents, { chain }: Network): Promise<void> {
   const failover = failoverFrom(chain.rpcUrls[0] as string);
-  if (failover === undefined || failover.atMs === (await storedIn(documents))?.atMs) return;
-  await ifWritable(() => documents.save(document, failoverSchema, failover));
+  if (failover?.atMs === (await storedIn(documents))?.atMs) return;
+  await ifWritable(() => (failover === undefined ? documents.remove(document) : documents.save(document, failoverSchema, failover)));
 }
 
 /** The document only saves time, so a damaged one counts as missing. */

@@ -1,14 +1,17 @@
 /** Asks the authorities to approve a contract call. The operator sends the proposal through the operator's own authority. */
+
 import { type CallEffect, isSameEffect } from '../../adapters/chain/call-effects.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
+import { isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { approvalsMissing, deadlineAfter } from '../../sharing/authorities/approvals.ts';
-import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import { type AuthoritiesCall, callSchema } from '../../sharing/authorities/calls.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
+import type { Documents } from '../../sharing/documents.ts';
 import type { Network } from '../../sharing/network-file.ts';
 
 /**
@@ -39,10 +42,37 @@ export class Majority {
    * @throws AppError `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*`, `SERVICE_*`
    */
   async make(effect: CallEffect, support?: string, signal?: AbortSignal): Promise<void> {
+    await this.#propose(await this.#openCallFor(effect), support, signal);
+  }
+
+  /**
+   * Like {@link make}, for an effect that could happen twice. The call stays in `document` until the operator has an answer.
+   * The authority goes on with an interrupted proposal, so a repeat must resume that call. `isResumed` says that it did.
+   */
+  async makeOnce(effect: CallEffect, documents: Documents, document: string): Promise<{ readonly isResumed: boolean }> {
+    const stored = await documents.load(document, callSchema);
+    const isResumed = stored !== undefined && (stored.until > (await this.#nowSeconds()) || (await this.reader.isMade(stored)));
+    const call = isResumed ? stored : await this.#openCallFor(effect);
+    await documents.save(document, callSchema, call);
+    try {
+      await this.#propose(call);
+    } catch (error) {
+      if (isAppError(error, 'AUTHORITIES_WAITING') || isAppError(error, 'CALL_REFUSED')) await documents.remove(document);
+      throw error;
+    }
+    await documents.remove(document);
+    return { isResumed };
+  }
+
+  async #openCallFor(effect: CallEffect): Promise<AuthoritiesCall> {
     const call = await this.callFor(effect);
     // The contract never executes an identical call twice. To repeat an effect, such as a payment, the call needs a different deadline.
     if (await this.reader.isMade(call)) call.until = deadlineAfter(await this.#nowSeconds());
     while (await this.reader.isMade(call)) call.until--;
+    return call;
+  }
+
+  async #propose(call: AuthoritiesCall, support?: string, signal?: AbortSignal): Promise<void> {
     const { isMade, missing } = await this.#own.propose(call, support, signal);
     if (!isMade) throw approvalsMissing(missing);
   }

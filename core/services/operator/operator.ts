@@ -227,9 +227,15 @@ async function changeValidators(
   if (validators === null) throw changeRefused(say`no validator has this key, or there is no such group`);
   const fault = validatorChangeFault(present, validators);
   if (fault !== null) throw changeRefused(fault);
-  await requireBlocksAfter(network, present, validators, change);
+  const survey = await surveyNetwork(network);
+  requireBlocksAfter(survey, present, validators, change);
   const order = { genesisHash: network.chain.genesisHash as Hex, epoch, validators, ...(authorities && { authorities }) };
-  await requireCaughtUp(provider, present, order);
+  // Take the median, because one validator's false height must not prevent its replacement.
+  const heights = survey.groups
+    .flat()
+    .flatMap(({ height }) => height ?? [])
+    .sort((left, right) => right - left);
+  await requireCaughtUp(provider, present, order, heights[Math.floor(heights.length / 2)]);
   await powers.order(order);
   return askValidators(provider, network);
 }
@@ -267,13 +273,7 @@ function isDone(present: ValidatorList, change: ValidatorChange): boolean {
  * Losing the quorum would halt the chain, and the operator could then not undo the change.
  * The check is skipped if the quorum is already lost before the change.
  */
-async function requireBlocksAfter(
-  network: Network,
-  present: ValidatorList,
-  changed: ValidatorList,
-  change: ValidatorChange,
-): Promise<void> {
-  const { groups } = await surveyNetwork(network);
+function requireBlocksAfter({ groups }: NetworkSurvey, present: ValidatorList, changed: ValidatorList, change: ValidatorChange): void {
   const running = new Set<string>(groups.flat().flatMap(({ key, state }) => (state === 'running' ? [key] : [])));
   const makesBlocks = (validators: ValidatorList): boolean =>
     resilienceOf(validators.map((group) => ({ members: group.length, able: group.filter(({ key }) => running.has(key)).length })))

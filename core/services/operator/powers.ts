@@ -20,7 +20,7 @@ import type { Documents } from '../../sharing/documents.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { passPowers } from './founding/hand-over.ts';
 import { type Majority, majorityOf } from './majority.ts';
-import { resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';
+import { paymentName, resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';
 
 interface PowersParts {
   readonly provider: ChainProvider;
@@ -65,7 +65,9 @@ export class OperatorPowers {
     return this.inTurn(async () => {
       if (await resumeTransfer(this.transfers, account, wei)) return { isResumed: true };
       const majority = await this.majority();
-      await (majority === null ? sendTransfer(this.transfers, account, wei) : majority.make(paymentEffect(account, wei)));
+      if (majority !== null)
+        return majority.makeOnce(paymentEffect(account, wei), this.#parts.documents, `payment-${paymentName(account, wei)}`);
+      await sendTransfer(this.transfers, account, wei);
       return { isResumed: false };
     });
   }

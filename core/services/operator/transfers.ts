@@ -25,7 +25,9 @@ export interface TransferPorts {
   deliver(transfer: SignedTransaction, signal: AbortSignal | undefined, store: Replacing['store']): Promise<TransactionFate>;
 }
 
-const documentOf = (to: Hex, wei: bigint): string => `transfer-${to.slice(2).toLowerCase()}-${wei.toString(36)}`;
+/** Names a payment in the name of a document. */
+export const paymentName = (to: Hex, wei: bigint): string => `${to.slice(2).toLowerCase()}-${wei.toString(36)}`;
+const documentOf = (to: Hex, wei: bigint): string => `transfer-${paymentName(to, wei)}`;
 
 /** Finishes an interrupted transfer of this amount to this account. Returns false if there is none, or if it had no effect. */
 export async function resumeTransfer(ports: TransferPorts, to: Hex, wei: bigint): Promise<boolean> {

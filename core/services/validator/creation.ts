@@ -25,6 +25,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { type GenesisDocument, genesisHash } from '../../ledger/genesis.ts';
 import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
+import { largestGroup } from '../../sharing/authorities/panel.ts';
 import { chainNodesOf, type Network, readNetworkFile } from '../../sharing/network-file.ts';
 import { writeServiceDescription } from '../hosting/service-description.ts';
 import { companyNetwork } from '../network/renewal.ts';
@@ -117,12 +118,15 @@ export async function chainOf(network: Network): Promise<Chain> {
   return { genesis, seeds };
 }
 
-/** Returns the newest epoch that a chain node reports, because a listed node may have stopped following the chain. */
+/** Returns the epoch that the company's own node reports, or most chain nodes. A node in epoch 0 may be stuck there, and adds nothing. */
 async function seedsOf(network: Network): Promise<Seeds | undefined> {
   const asked = await askAll(chainNodesOf(network), (url, signal) => new ValidatorClient(url, answerMs, network.authority, signal).epoch());
-  return asked
-    .flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []))
-    .sort((left, right) => right.number - left.number)[0];
+  const epochs = asked.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
+  const later = epochs.filter(({ number }) => number > 0);
+  const own = network.ownNode !== undefined && asked[0]?.status === 'fulfilled' ? asked[0].value : undefined;
+  if (own !== undefined && own.number > 0) return own;
+  later.sort((left, right) => right.number - left.number);
+  return largestGroup(later, (epoch) => JSON.stringify(epoch))[0] ?? epochs[0];
 }
 
 /**

@@ -167,7 +167,9 @@ interface Surroundings {
 function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberState {
   const connections = witnesses.flatMap(({ peers }) => peers.find(({ name, state }) => name === key && state === 'connected') ?? []);
   if (2 * connections.length <= witnesses.length) return 'unreachable';
-  return 2 * connections.filter(({ isCaughtUp }) => isCaughtUp !== false).length > connections.length ? 'running' : 'behind';
+  // Older releases have no opinion.
+  const opinions = connections.flatMap(({ isCaughtUp }) => isCaughtUp ?? []);
+  return opinions.length === 0 || 2 * opinions.filter(Boolean).length > opinions.length ? 'running' : 'behind';
 }
 
 function standingOf(key: Hex, asked: readonly AskedValidator[], surroundings: Surroundings): MemberStanding {

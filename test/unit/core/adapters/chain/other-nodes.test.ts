@@ -290,7 +290,29 @@ test('stays with a node whose call is slow, if the node answers other calls', as
   expect(await providerAt(urls).getBalance(ZeroAddress)).toBe(1n);
 });
 
-test('does not fail over to a node that has no blocks', async () => {
-  const nodes = [await nodeThat(never), await nodeThat(() => ({ result: 0 })), await nodeThat(() => ({ result: 7 }))];
+test('does not fail over to a node that is far behind', async () => {
+  const nodes = [await nodeThat(never), await nodeThat(() => ({ result: 1 })), await nodeThat(() => ({ result: 7 }))];
   expect(await providerAt(nodes.map((node) => node._getConnection().url)).getBalance(ZeroAddress)).toBe(7n);
+});
+
+test('gets the answer to a call that blocks each node for a while', async () => {
+  const blocked = () => {
+    let free: Promise<unknown> | undefined;
+    return nodeThat(async ({ method }) => {
+      if (method === 'eth_getBalance') free = new Promise((resolve) => setTimeout(resolve, 1_300));
+      await free;
+      return { result: 7 };
+    });
+  };
+  const nodes = [await blocked(), await blocked(), await blocked()];
+  expect(await providerAt(nodes.map((node) => node._getConnection().url)).getBalance(ZeroAddress)).toBe(7n);
+});
+
+test('begins at the first node again once that node answers', async () => {
+  let isSilent = true;
+  const nodes = [await nodeThat(() => (isSilent ? never() : { result: 1 })), await nodeThat(() => ({ result: 2 }))];
+  const balance = () => providerAt(nodes.map((node) => node._getConnection().url)).getBalance(ZeroAddress);
+  expect(await balance()).toBe(2n);
+  isSilent = false;
+  await expect.poll(balance, { timeout: 60_000 }).toBe(1n);
 });

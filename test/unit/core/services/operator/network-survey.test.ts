@@ -142,3 +142,12 @@ test('identifies an unreachable validator by its position in the list of nodes, 
   expect(keyOfSilent(keyOf(0, 1), 'https://alder.example:3')).toBeNull();
   expect(keyOfSilent(keyOf(0, 0), 'https://birch.example:2')).toBeNull();
 });
+
+test('a connected validator is behind if the witnesses that can tell say so', () => {
+  const stuck = keyOf(3, 2);
+  const asked = [{}, {}, { isCaughtUp: false }].map((opinion, member) => {
+    const status = statusOf(keyOf(0, member), { peers: [peerOf(stuck, opinion)] });
+    return { key: null, url: `http://${member}`, answer: { status } };
+  });
+  expect(surveyOf(groups, asked, nowMs).groups[3]?.[2]?.state).toBe('behind');
+});

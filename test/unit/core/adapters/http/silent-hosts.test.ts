@@ -1,0 +1,48 @@
+/** Tests requests to several hosts, of which one accepts connections and never answers. */
+import { once } from 'node:events';
+import { createServer, type RequestListener } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import { ServiceConnection } from '../../../../../core/adapters/http/connection/service-connection.ts';
+import { askAll, askFirst } from '../../../../../core/adapters/http/connection/several-hosts.ts';
+import { systemClock } from '../../../../../core/adapters/system/system-clock.ts';
+import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
+import { say } from '../../../../../core/base/sentence.ts';
+import { answersOf } from '../../../../../core/sharing/service-ports.ts';
+
+/** The connection's own timeout is longer than the test's, so a test fails if it waits for a silent host. */
+async function hostThat(listener: RequestListener): Promise<ServiceConnection> {
+  const server = createServer(listener);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return new ServiceConnection({ url, serviceName: say`network`, clock: systemClock, random: systemRandom, timeoutMs: 3_600_000 });
+}
+
+const silent = () => hostThat(() => undefined);
+const quick = () => hostThat((_, response) => response.end());
+const ask = async (host: ServiceConnection, signal?: AbortSignal) =>
+  (await host.request({ method: 'GET', path: '/v1/work', isSlow: true, signal })).status;
+
+test('with a quorum, gives up on a silent service, but waits for a slow one', async () => {
+  const slow = await hostThat(({ url }, response) => setTimeout(() => response.end(), url === '/v1/work' ? 2_000 : 0));
+  const hosts = [await silent(), slow, await quick()];
+  const hasQuorum = (successes: number) => successes >= 1;
+  const answers = [];
+  for await (const answer of answersOf(hosts, (host) => ask(host), hasQuorum)) answers[answer.position] = answer;
+  expect(answers).toMatchObject([{ failure: { code: 'SERVICE_UNREACHABLE' } }, { value: 200 }, { value: 200 }]);
+});
+
+test('a survey reports a silent host as unreachable', async () => {
+  expect(await askAll([await silent(), await quick()], ask)).toMatchObject([{ reason: { code: 'SERVICE_UNREACHABLE' } }, { value: 200 }]);
+});
+
+test('takes the answer of a later host if the first one is silent', async () => {
+  expect((await askFirst([await silent(), await silent(), await quick()], ask)).found).toBe(200);
+});
+
+test('asks no other host if the first one answers', async () => {
+  const asked: string[] = [];
+  await askFirst(['first', 'second'], async (host) => asked.push(host));
+  expect(asked).toEqual(['first']);
+});
