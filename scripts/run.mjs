@@ -6,17 +6,10 @@
  */
 import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
-import { runEndToEnd } from './e2e.mjs';
-import { packageApp } from './package/package-app.mjs';
-import { makePictures } from './pictures.mjs';
-import { checkSecrets } from './secrets.mjs';
-import { allSteps } from './setup/build-steps.mjs';
 import { isForbidden, SetUpError } from './setup/failure.mjs';
 import { buildFolder, projectRoot } from './setup/places.mjs';
-import { prepare, prepareAside } from './setup/prepare.mjs';
 import { descriptorsFor, runElectronNode } from './setup/processes.mjs';
-import { openApp } from './start.mjs';
-import { checkTypes, runLongTests, runTests } from './test.mjs';
+import { commandLineSteps, isMarkedReady } from './setup/ready-mark.mjs';
 
 const nodeVersionMin = [20, 19];
 
@@ -40,35 +33,39 @@ const program = (steps, file, ...fixed) => ({
 });
 
 /**
- * Defines a command that runs in the user's working folder, so that relative paths work.
+ * Defines a command that runs the command line in the user's working folder, so that relative paths work.
  * By default, npm would run the command in the project's folder.
  */
-const userProgram = (...words) => {
-  const { steps, run } = program(...words);
-  return { steps, ownsOutput: true, run: (args) => run(args, { cwd: process.env.INIT_CWD ?? process.cwd(), stdio: descriptorsFor(args) }) };
+const commandLine = (...fixed) => {
+  const { run } = program(commandLineSteps, 'core/cli/main.ts', ...fixed);
+  return { isCommandLine: true, run: (args) => run(args, { cwd: process.env.INIT_CWD ?? process.cwd(), stdio: descriptorsFor(args) }) };
 };
+
+/** Defines a command that calls the function `name` of a script. Only this command loads the script. */
+const script = (steps, file, name) => ({ steps, run: async (args) => (await import(file))[name](args) });
+
+const allSteps = ['contracts', 'circuits', 'windows'];
 
 const commands = {
   // The app opens before the circuits are built (start.mjs).
-  start: { steps: ['contracts', 'windows'], run: openApp },
+  start: script(['contracts', 'windows'], './start.mjs', 'openApp'),
   dev: program(['contracts', 'windows'], 'scripts/dev/main.mjs'),
-  // The next two commands omit the `circuits` step. They build any missing circuits later, when they create a network.
-  demo: userProgram(['contracts'], 'core/cli/main.ts', 'demo'),
-  vouchsafe: userProgram(['contracts'], 'core/cli/main.ts'),
+  demo: commandLine('demo'),
+  vouchsafe: commandLine(),
   crash: program(['contracts', 'circuits'], 'test/crash/main.ts'),
   soak: program(['contracts'], 'test/soak/main.ts'),
   simulate: program([], 'test/simulator/main.ts'),
-  'check:secrets': { steps: allSteps, run: checkSecrets },
+  'check:secrets': script(allSteps, './secrets.mjs', 'checkSecrets'),
   bench: program(allSteps, 'test/bench/main.ts'),
   lint: program([], 'node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'),
-  typecheck: { steps: [], run: checkTypes },
+  typecheck: script([], './test.mjs', 'checkTypes'),
   // If the user selects tests, each test builds the circuits that it needs. A run of all tests builds all circuits first.
-  test: { steps: (filters) => (filters.length === 0 ? ['contracts', 'circuits'] : ['contracts']), run: runTests },
-  'test:long': { steps: ['contracts', 'circuits'], run: runLongTests },
-  e2e: { steps: allSteps, run: runEndToEnd },
-  pictures: { steps: allSteps, run: makePictures },
+  test: script((filters) => (filters.length === 0 ? ['contracts', 'circuits'] : ['contracts']), './test.mjs', 'runTests'),
+  'test:long': script(['contracts', 'circuits'], './test.mjs', 'runLongTests'),
+  e2e: script(allSteps, './e2e.mjs', 'runEndToEnd'),
+  pictures: script(allSteps, './pictures.mjs', 'makePictures'),
   // `packageApp` checks Electron's version first, and then runs the build steps itself.
-  package: { steps: [], run: packageApp },
+  package: script([], './package/package-app.mjs', 'packageApp'),
   setup: { steps: (names) => allSteps.filter((name) => names.length === 0 || names.includes(name)), run: async () => 0 },
 };
 
@@ -93,7 +90,9 @@ async function main([name, ...args]) {
     return 2;
   }
   checkNodeVersion();
-  if (command.ownsOutput) return (await prepareAside(command)) || command.run(args);
+  if (command.isCommandLine && isMarkedReady()) return command.run(args);
+  const { prepare, prepareCommandLine } = await import('./setup/prepare.mjs');
+  if (command.isCommandLine) return (await prepareCommandLine()) || command.run(args);
   await prepare({ steps: typeof command.steps === 'function' ? command.steps(args) : command.steps });
   if (writingCommands.includes(name)) accessSync(buildFolder, constants.W_OK);
   return command.run(args);

@@ -1,16 +1,31 @@
 #!/usr/bin/env node
 /** The entry point that `npm install --global` installs. It works like `npm run vouchsafe`, from any folder. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SetUpError } from './setup/failure.mjs';
-import { runnableFolder } from './setup/installed-copy.mjs';
+import { readCached } from './setup/file-states.mjs';
+import { cacheFolder, projectRoot } from './setup/places.mjs';
+
+/**
+ * Returns the folder from which Vouchsafe runs. For a global installation, this is a copy in the cache.
+ * A git checkout always runs in place, even if `npm link` has made it the global command.
+ */
+async function runnableFolder() {
+  if (!projectRoot.split(path.sep).includes('node_modules')) return projectRoot;
+  const cacheFile = path.join(cacheFolder(), 'last-program.json');
+  const folder = readCached(cacheFile);
+  if (folder !== undefined && existsSync(folder)) return folder;
+  const { installedCopy } = await import('./setup/installed-copy.mjs');
+  return installedCopy(cacheFile);
+}
 
 // A script of another npm project may call this command. npm's variables then describe that other project, so delete them.
 delete process.env.INIT_CWD;
 delete process.env.npm_lifecycle_event;
 process.argv.splice(2, 0, 'vouchsafe');
 try {
-  await import(pathToFileURL(path.join(runnableFolder(), 'scripts', 'run.mjs')).href);
+  await import(pathToFileURL(path.join(await runnableFolder(), 'scripts', 'run.mjs')).href);
 } catch (error) {
   if (!(error instanceof SetUpError)) throw error;
   console.error(`\n${error.message}`);

@@ -15,7 +15,7 @@ import { step } from './progress.mjs';
 
 /**
  * Each step has a program. The field `reads` holds the paths that the program reads without importing them.
- * The field `writes` holds the program's outputs.
+ * The field `writes` holds the program's outputs. The steps are independent of each other.
  */
 const buildSteps = {
   contracts: {
@@ -50,9 +50,6 @@ const buildSteps = {
   },
 };
 
-/** The steps are independent of each other. */
-export const allSteps = /** @type {BuildStep[]} */ (Object.keys(buildSteps));
-
 const recordOf = (name) => path.join(setUpFolder, `${name}.json`);
 
 /** Whether the step's inputs are unchanged and its outputs are complete. */
@@ -60,6 +57,12 @@ export function isBuilt(name) {
   if (!existsSync(recordOf(name))) return false;
   const { inputs, outputs } = JSON.parse(readFileSync(recordOf(name), 'utf8'));
   return inputs === hashInputs(name) && Object.entries(outputs).every(([file, bytes]) => sizeOf(file) === bytes);
+}
+
+/** Returns the files that {@link isBuilt} depends on. */
+export function filesOf(name) {
+  const outputs = buildSteps[name].writes.flatMap(filesUnder).map(inProject);
+  return [recordOf(name), ...inputsOf(name), ...outputs];
 }
 
 /** Runs a step's program, which rebuilds only outdated files. Passes `options` to `run` in processes.mjs. */

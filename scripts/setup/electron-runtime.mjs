@@ -52,6 +52,11 @@ export function isElectronReady() {
   );
 }
 
+/** Returns the files that {@link isElectronReady} depends on. */
+export function electronFiles() {
+  return [electronExecutable(), ...['package.json', 'path.txt', 'dist/version'].map((file) => path.join(electronPackage, file))];
+}
+
 /** Returns the Electron version that package.json requires. */
 export function namedVersion() {
   return JSON.parse(readFileSync(path.join(electronPackage, 'package.json'), 'utf8')).version;

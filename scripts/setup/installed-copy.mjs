@@ -8,6 +8,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import path from 'node:path';
 import { filesUnder } from './build-steps.mjs';
 import { SetUpError } from './failure.mjs';
+import { statesOf, writeCached } from './file-states.mjs';
 import { cacheFolder, projectRoot } from './places.mjs';
 
 /** The devDependencies that the copy keeps. Electron runs the command line, and the other packages build contracts and circuits. */
@@ -15,18 +16,16 @@ const tools = ['electron', 'solc', '@openzeppelin/contracts', 'circom2', 'circom
 
 const read = (file) => readFileSync(path.join(projectRoot, file));
 
-/**
- * Returns the folder from which Vouchsafe runs. For a global installation, this is the copy in the cache.
- * A git checkout always runs in place, even if `npm link` has made it the global command.
- */
-export function runnableFolder() {
-  if (!projectRoot.split(path.sep).includes('node_modules')) return projectRoot;
+/** Returns the folder of the copy, and makes the copy if it is missing. Notes the folder in `cacheFile` for later commands. */
+export function installedCopy(cacheFile) {
   const manifest = JSON.parse(read('package.json'));
   const files = ['package.json', ...manifest.files].flatMap(filesUnder).sort();
+  const states = statesOf(files);
   const hash = createHash('sha256');
   for (const file of files) hash.update(`\0${file}\0`).update(read(file));
   const folder = path.resolve(cacheFolder(), 'programs', `${manifest.version}-${hash.digest('hex').slice(0, 16)}`);
   if (!existsSync(folder)) makeCopy(folder, files, manifest);
+  writeCached(cacheFile, folder, states);
   return folder;
 }
 

@@ -14,7 +14,7 @@ import { step } from './progress.mjs';
 
 const lockFile = path.join(projectRoot, 'package-lock.json');
 const packagesFolder = path.join(projectRoot, 'node_modules');
-const stampFile = path.join(packagesFolder, '.vouchsafe-packages');
+export const stampFile = path.join(packagesFolder, '.vouchsafe-packages');
 /** npm's own record of what it installed. */
 const recordFile = path.join(packagesFolder, '.package-lock.json');
 

@@ -2,19 +2,26 @@
  * The set-up of a command. It installs what is missing, in this order: npm packages, Electron, system libraries.
  * The set-up then runs the command's build steps in parallel. It takes the set-up lock (set-up-lock.mjs) only if something is missing.
  */
-import { build, isBuilt } from './build-steps.mjs';
-import { installElectron, isElectronReady } from './electron-runtime.mjs';
-import { arePackagesReady, installPackages } from './packages.mjs';
+import { build, filesOf, isBuilt } from './build-steps.mjs';
+import { electronFiles, installElectron, isElectronReady } from './electron-runtime.mjs';
+import { statesOf } from './file-states.mjs';
+import { arePackagesReady, installPackages, stampFile } from './packages.mjs';
 import { run } from './processes.mjs';
+import { commandLineSteps, isMarkedReady, markReady } from './ready-mark.mjs';
 import { whileAlone } from './set-up-lock.mjs';
-import { installLibraries, missingLibraries } from './system-libraries.mjs';
+import { installLibraries, loaderCache, missingLibraries } from './system-libraries.mjs';
 
 /**
  * Runs the set-up, including the given build steps. A command can call this again if it needs more steps later.
  * @param {{steps: readonly import('./build-steps.mjs').BuildStep[]}} wanted
  */
 export async function prepare({ steps }) {
-  if (await isPrepared(steps)) return;
+  if (!(await isPrepared(steps))) await installMissing(steps);
+  // The users of a read-only checkout cannot write the mark themselves.
+  if (!isMarkedReady()) await checkAndMark();
+}
+
+async function installMissing(steps) {
   await whileAlone(async (lend) => {
     if (!arePackagesReady()) await installPackages(lend);
     if (!isElectronReady()) await installElectron(lend);
@@ -25,12 +32,20 @@ export async function prepare({ steps }) {
 }
 
 /**
- * Runs the set-up in a child process that prints only to standard error. This keeps progress messages out of the output of the user's
- * command. Resolves to the child's exit code.
+ * Sets up the command line in a child process that prints only to standard error. This keeps progress messages out of the output of the
+ * user's command. Resolves to the child's exit code.
  */
-export async function prepareAside({ steps }) {
-  if (await isPrepared(steps)) return 0;
-  return (await run(process.execPath, ['scripts/run.mjs', 'setup', ...steps], { stdio: ['ignore', 2, 2] })).code;
+export async function prepareCommandLine() {
+  if (await checkAndMark()) return 0;
+  return (await run(process.execPath, ['scripts/run.mjs', 'setup', ...commandLineSteps], { stdio: ['ignore', 2, 2] })).code;
+}
+
+/** Returns whether the command line is set up, and marks it as ready if so. The mark lists every file that `isPrepared` depends on. */
+async function checkAndMark() {
+  const states = statesOf([stampFile, loaderCache, ...electronFiles(), ...commandLineSteps.flatMap(filesOf)]);
+  const isReady = await isPrepared(commandLineSteps);
+  if (isReady) markReady(states);
+  return isReady;
 }
 
 async function isPrepared(steps) {

@@ -2,9 +2,9 @@
  * Runs child processes for the set-up and the commands. This code forwards signals to the children, so they stop when the command stops.
  */
 import { spawn } from 'node:child_process';
-import { fstatSync } from 'node:fs';
+import { accessSync, constants, fstatSync } from 'node:fs';
 import path from 'node:path';
-import { buildFolder, electronExecutable, projectRoot } from './places.mjs';
+import { buildFolder, cacheFolder, electronExecutable, projectRoot } from './places.mjs';
 
 const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
@@ -64,7 +64,17 @@ export async function runElectronNode(args, options = {}) {
  * The variables also turn on Node's compile cache, which halves the start time of these processes.
  */
 export function electronNodeEnvironment(env = process.env) {
-  return { NODE_COMPILE_CACHE: path.join(buildFolder, 'compiled'), ...env, ELECTRON_RUN_AS_NODE: '1' };
+  return { NODE_COMPILE_CACHE: compileCache(), ...env, ELECTRON_RUN_AS_NODE: '1' };
+}
+
+/** Node keeps a compile cache for each user, and uses it only if it can create it. */
+function compileCache() {
+  try {
+    accessSync(buildFolder, constants.W_OK);
+    return path.join(buildFolder, 'compiled');
+  } catch {
+    return path.join(cacheFolder(), 'compiled'); // the checkout is read-only
+  }
 }
 
 /**

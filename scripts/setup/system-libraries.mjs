@@ -31,7 +31,7 @@ const debianPackages = [
 ];
 
 /** The dynamic loader's cache. It changes whenever a library is installed or removed. */
-const loaderCache = '/etc/ld.so.cache';
+export const loaderCache = '/etc/ld.so.cache';
 /**
  * A successful check writes Electron's path and the loader's state to `completeFile`.
  * The loader's state is the modification time of its cache, and LD_LIBRARY_PATH.

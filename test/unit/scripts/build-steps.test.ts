@@ -10,7 +10,6 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { projectFiles } from '../../tidy/project.ts';
 
 interface BuildSteps {
-  readonly allSteps: readonly string[];
   inputsOf(name: string): string[];
   isBuilt(name: string): boolean;
   build(name: string): Promise<void>;

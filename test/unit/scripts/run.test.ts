@@ -1,4 +1,4 @@
-/** Runs commands in a checkout that the user may not write to. The checkout has the real scripts, and a tiny command line. */
+/** Runs commands as the owner of a checkout, and as a user who may only read it. The checkout has the real scripts, and a tiny command line. */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,7 +17,13 @@ function write(file: string, content: string): void {
 /** Runs a command of the checkout. Root may write anywhere, so a reader runs without that right. */
 function run(user: 'owner' | 'reader', ...words: string[]) {
   if (user === 'reader') spawnSync('chmod', ['-R', 'a-w', folder]);
-  const environment = { ...process.env, ELECTRON_OVERRIDE_DIST_PATH: path.join(folder, 'electron'), INIT_CWD: folder };
+  const environment = {
+    ...process.env,
+    ELECTRON_OVERRIDE_DIST_PATH: path.join(folder, 'electron'),
+    INIT_CWD: folder,
+    NODE_COMPILE_CACHE: undefined,
+    XDG_CACHE_HOME: path.join(folder, 'cache'),
+  };
   const withoutRights = user === 'reader' && process.getuid?.() === 0 ? ['setpriv', '--bounding-set=-dac_override,-dac_read_search'] : [];
   const [program = '', ...args] = [...withoutRights, process.execPath, 'scripts/run.mjs', ...words];
   return spawnSync(program, args, { cwd: folder, env: environment, encoding: 'utf8' });
@@ -43,6 +49,39 @@ test('a checkout that is set up runs the command line, even after the system lib
   expect(run('owner', 'setup', 'contracts').status).toBe(0);
   write('build/setup/libraries', 'an earlier state');
   expect(run('reader', 'vouchsafe')).toMatchObject({ status: 0, stdout: 'the command ran\n', stderr: '' });
+});
+
+test('a command does not load the set-up once the checkout is set up', () => {
+  expect(run('owner', 'setup', 'contracts').status).toBe(0);
+  for (const file of ['prepare.mjs', 'build-steps.mjs']) rmSync(path.join(folder, 'scripts/setup', file));
+  expect(run('owner', 'vouchsafe')).toMatchObject({ status: 0, stdout: 'the command ran\n', stderr: '' });
+});
+
+test('a command repeats the set-up only after a source was edited or added, or an output was lost', () => {
+  const setsUp = () => {
+    const { stdout, stderr } = run('owner', 'vouchsafe');
+    expect(stdout).toBe('the command ran\n');
+    return stderr.includes('set-up: ');
+  };
+  write('contracts/libraries/Roles.sol', 'one');
+  write('build/contracts/Market.json', '{}');
+  expect(setsUp()).toBe(true);
+  write('contracts/libraries/Roles.sol', 'one');
+  expect(setsUp()).toBe(false);
+  write('build/setup/ready.json', '{"res');
+  expect(setsUp()).toBe(false);
+  write('contracts/libraries/Roles.sol', 'two');
+  expect(setsUp()).toBe(true);
+  write('contracts/libraries/Added.sol', '');
+  expect(setsUp()).toBe(true);
+  rmSync(path.join(folder, 'build/contracts'), { recursive: true });
+  expect(setsUp()).toBe(true);
+});
+
+test("the compile cache of a read-only checkout is in the user's cache", () => {
+  write('core/cli/main.ts', 'process.stdout.write(process.env.NODE_COMPILE_CACHE);');
+  expect(run('owner', 'vouchsafe').stdout).toBe(path.join(folder, 'build/compiled'));
+  expect(run('reader', 'vouchsafe').stdout).toBe(path.join(folder, 'cache/vouchsafe/compiled'));
 });
 
 test.each([
