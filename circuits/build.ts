@@ -1,6 +1,8 @@
 /**
- * Compiles each circuit whose sources have changed. The option `--circuit NAME` compiles that circuit instead of the default circuits.
- * The folder build/circuits/<name>/ receives `circuit.r1cs`, `circuit.wasm` (the witness calculator), `circuit.sym` and `circuit.json`.
+ * Builds each circuit whose sources have changed. The option `--circuit NAME` builds that circuit instead of the default circuits.
+ * A circuit is unpacked if it is precompiled from the same sources, and compiled otherwise.
+ * The folder build/circuits/<name>/ receives `circuit.r1cs`, `circuit.wasm` (the witness calculator) and `circuit.json`.
+ * Compiling also gives `circuit.sym`, the signals' names, which only tests read.
  * Invariant: each output folder is complete or absent.
  */
 import { spawn } from 'node:child_process';
@@ -10,12 +12,16 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import * as table from '../core/dataset/table/constants.ts';
+import { type Compilation, type Files, Precompiled, sha256 } from '../scripts/setup/precompiled.ts';
 import { type CircuitEntry, circuitNamed, defaultCircuits, mainSource } from './catalogue.ts';
+import { deltaFilter } from './delta-filter.ts';
 
 const projectRoot = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 const templatesFolder = path.join('circuits', 'templates');
 const outputFolder = path.join('build', 'circuits');
 const compiler = path.join('node_modules', 'circom2', 'cli.js');
+
+export const precompiledCircuits = new Precompiled(path.join(projectRoot, 'circuits'), deltaFilter);
 
 /** The content of the file `circuit.json`, which describes a compiled circuit. */
 export interface CircuitDescription {
@@ -46,54 +52,65 @@ export function isCompiled(name: string): boolean {
   return readDescription(name)?.sources === sourcesHash(circuitNamed(name));
 }
 
-/** Compiles each circuit in `names`, unless its compiled files are up to date. */
+/** Builds each circuit in `names`, unless its files are up to date. */
 export async function buildCircuits(names: readonly string[], report: (text: string) => void = () => undefined): Promise<void> {
   for (const name of names) {
     if (isCompiled(name)) continue;
-    report(`compiling ${name}`);
     const circuit = circuitNamed(name);
-    await compile(circuit, sourcesHash(circuit));
+    const sources = sourcesHash(circuit);
+    if (precompiledCircuits.has(sources)) {
+      await install(circuit, sources, await precompiledCircuits.unpack(sources));
+    } else {
+      report(`compiling ${name}`);
+      const { files, symbols } = await compileCircuit(name);
+      await install(circuit, sources, { ...files, 'circuit.sym': symbols });
+    }
   }
 }
 
-async function compile(circuit: CircuitEntry, sources: string): Promise<void> {
-  const work = path.join(outputFolder, `.${circuit.name}.${process.pid}.partial`);
-  removeLeftovers(path.join(projectRoot, outputFolder));
-  mkdirSync(path.join(projectRoot, work), { recursive: true });
-  try {
-    writeFileSync(path.join(projectRoot, work, 'constants.circom'), constantsSource());
-    writeFileSync(path.join(projectRoot, work, 'circuit.circom'), mainSource(circuit));
-    await runCompiler([
-      path.join(work, 'circuit.circom'),
-      '--r1cs',
-      '--wasm',
-      '--sym',
-      `--${circuit.optimization ?? 'O2'}`,
-      '-o',
-      work,
-      '-l',
-      work,
-      '-l',
-      templatesFolder,
-      '-l',
-      'node_modules',
-    ]);
-    const made = path.join(projectRoot, work, 'made');
-    mkdirSync(made);
-    renameSync(path.join(projectRoot, work, 'circuit.r1cs'), path.join(made, 'circuit.r1cs'));
-    renameSync(path.join(projectRoot, work, 'circuit.sym'), path.join(made, 'circuit.sym'));
-    renameSync(path.join(projectRoot, work, 'circuit_js', 'circuit.wasm'), path.join(made, 'circuit.wasm'));
+/** Compiles a circuit from its sources, and leaves its folder unchanged. `symbols` is the content of `circuit.sym`. */
+export function compileCircuit(name: string): Promise<Compilation & { readonly symbols: Buffer }> {
+  const circuit = circuitNamed(name);
+  const sources = sourcesHash(circuit);
+  return inWorkFolder(name, async (folder) => {
+    writeFileSync(path.join(folder, 'constants.circom'), constantsSource());
+    writeFileSync(path.join(folder, 'circuit.circom'), mainSource(circuit));
+    const work = path.relative(projectRoot, folder);
+    const outputs = ['--r1cs', '--wasm', '--sym', '-o', work];
+    const libraries = ['-l', work, '-l', templatesFolder, '-l', 'node_modules'];
+    await runCompiler([path.join(work, 'circuit.circom'), `--${circuit.optimization ?? 'O2'}`, ...outputs, ...libraries]);
+    const read = (file: string) => readFileSync(path.join(folder, file));
+    const files = { 'circuit.r1cs': read('circuit.r1cs'), 'circuit.wasm': read('circuit_js/circuit.wasm') };
+    return { sources, files, symbols: read('circuit.sym') };
+  });
+}
+
+/** Replaces a circuit's folder. */
+function install(circuit: CircuitEntry, sources: string, files: Files): Promise<void> {
+  return inWorkFolder(circuit.name, async (folder) => {
+    for (const [name, content] of Object.entries(files)) writeFileSync(path.join(folder, name), content);
     const description: CircuitDescription = {
       ...circuit,
       sources,
-      r1cs: fileHash(path.join(made, 'circuit.r1cs')),
-      wasm: fileHash(path.join(made, 'circuit.wasm')),
+      r1cs: sha256(files['circuit.r1cs'] as Buffer),
+      wasm: sha256(files['circuit.wasm'] as Buffer),
     };
-    writeFileSync(path.join(made, 'circuit.json'), `${JSON.stringify(description, null, 2)}\n`);
+    writeFileSync(path.join(folder, 'circuit.json'), `${JSON.stringify(description, null, 2)}\n`);
+    // Another process may have built the circuit meanwhile, and may be reading it.
+    if (isCompiled(circuit.name)) return;
     rmSync(circuitFolder(circuit.name), { recursive: true, force: true });
-    renameSync(made, circuitFolder(circuit.name));
+    renameSync(folder, circuitFolder(circuit.name));
+  });
+}
+
+async function inWorkFolder<Result>(name: string, work: (folder: string) => Promise<Result>): Promise<Result> {
+  const folder = circuitFolder(`.${name}.${process.pid}.partial`);
+  removeLeftovers(path.dirname(folder));
+  mkdirSync(folder, { recursive: true });
+  try {
+    return await work(folder);
   } finally {
-    rmSync(path.join(projectRoot, work), { recursive: true, force: true });
+    rmSync(folder, { recursive: true, force: true });
   }
 }
 
@@ -151,7 +168,8 @@ function constantsSource(): string {
   return ['// Generated by circuits/build.ts from core/dataset/table/constants.ts.', 'pragma circom 2.1.6;', ...functions, ''].join('\n');
 }
 
-function sourcesHash(circuit: CircuitEntry): string {
+/** Hashes all inputs of a circuit's compilation. */
+export function sourcesHash(circuit: CircuitEntry): string {
   const hash = createHash('sha256');
   for (const file of templatesOf(`${circuit.statement}.circom`)) {
     hash.update(`${file}\0`).update(readFileSync(path.join(projectRoot, templatesFolder, file)));
@@ -179,10 +197,6 @@ function templatesOf(first: string): readonly string[] {
       if (existsSync(path.join(projectRoot, templatesFolder, included))) found.add(included);
   }
   return [...found].sort();
-}
-
-function fileHash(file: string): string {
-  return createHash('sha256').update(readFileSync(file)).digest('hex');
 }
 
 if (import.meta.main) {

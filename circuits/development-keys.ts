@@ -51,7 +51,7 @@ export function areKeysMade(circuit: string): boolean {
 }
 
 /**
- * Returns a circuit's development keys. If needed, this function first compiles the circuit and generates the keys.
+ * Returns a circuit's development keys. If needed, this function first builds the circuit and generates the keys.
  * Generating the keys takes a few seconds for a circuit with 100,000 constraints.
  */
 export async function developmentKeys(circuit: string, report: (text: string) => void = () => undefined): Promise<DevelopmentKeys> {

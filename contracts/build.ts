@@ -1,16 +1,19 @@
 /**
- * Compiles the contracts to build/contracts/<Name>.json if their inputs have changed. The settings match foundry.toml, so tests and
- * deployments run the same bytecode.
+ * Builds build/contracts/<Name>.json if the inputs have changed. The contracts are unpacked if they are precompiled from the same inputs,
+ * and compiled otherwise. The settings match foundry.toml, so tests and deployments run the same bytecode.
  * Invariants: the same inputs always produce the same files. The folder build/contracts is either complete or absent.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { type Compilation, Precompiled } from '../scripts/setup/precompiled.ts';
 
 const projectRoot = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 const outputFolder = path.join(projectRoot, 'build', 'contracts');
 const stampFile = path.join(outputFolder, 'stamp.json');
+
+export const precompiledContracts = new Precompiled(path.join(projectRoot, 'contracts'));
 
 /** The contracts that are deployed, in the order of their deployment (docs/spec/formats-contracts.md). */
 export const deployedContracts = ['Authorities', 'EntityRegistry', 'DataRecords', 'Groth16Verifier', 'TradeMarket'] as const;
@@ -60,24 +63,28 @@ interface CompilerOutput {
   >;
 }
 
-/**
- * Compiles the contracts if the output is out of date, and returns whether it did so. Throws if the compiler reports an error or a
- * warning.
- */
+/** Builds the contracts if the output is out of date, and returns whether it did so. */
 export async function buildContracts(): Promise<boolean> {
-  const stamp = `${JSON.stringify({ inputs: inputsHash() })}\n`;
+  const inputs = inputsHash();
+  const stamp = `${JSON.stringify({ inputs })}\n`;
   if (existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp) return false;
-  const compiled = await compile();
+  const files = precompiledContracts.has(inputs) ? await precompiledContracts.unpack(inputs) : (await compileContracts()).files;
   const work = `${outputFolder}.${process.pid}`;
   rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true });
-  for (const [name, contract] of Object.entries(compiled)) {
-    writeFileSync(path.join(work, `${name}.json`), `${JSON.stringify(contract, null, 1)}\n`);
-  }
+  for (const [name, content] of Object.entries(files)) writeFileSync(path.join(work, name), content);
   writeFileSync(path.join(work, path.basename(stampFile)), stamp);
   rmSync(outputFolder, { recursive: true, force: true });
   renameSync(work, outputFolder);
   return true;
+}
+
+/** Compiles the contracts from their sources, and writes nothing. Throws if the compiler reports an error or a warning. */
+export async function compileContracts(): Promise<Compilation> {
+  const sources = inputsHash();
+  const contracts = Object.entries(await compile());
+  const files = contracts.map(([name, contract]) => [`${name}.json`, Buffer.from(`${JSON.stringify(contract, null, 1)}\n`)]);
+  return { sources, files: Object.fromEntries(files) };
 }
 
 async function compile(): Promise<Record<string, CompiledContract>> {
@@ -107,7 +114,7 @@ async function compile(): Promise<Record<string, CompiledContract>> {
 }
 
 /** Hashes all inputs of the compilation: settings, source files and package versions. */
-function inputsHash(): string {
+export function inputsHash(): string {
   const hash = createHash('sha256').update(JSON.stringify(settings));
   for (const folder of ['contracts', 'contracts/interfaces', 'contracts/libraries']) {
     for (const file of readdirSync(path.join(projectRoot, folder)).sort()) {
@@ -124,6 +131,6 @@ function inputsHash(): string {
 }
 
 if (import.meta.main) {
-  const compiled = await buildContracts();
-  process.stdout.write(compiled ? `compiled ${allContracts.join(', ')}\n` : 'the compiled contracts are up to date\n');
+  const built = await buildContracts();
+  process.stdout.write(built ? `built ${allContracts.join(', ')}\n` : 'the compiled contracts are up to date\n');
 }

@@ -57,6 +57,7 @@ const commands = {
   simulate: program([], 'test/simulator/main.ts'),
   'check:secrets': script(allSteps, './secrets.mjs', 'checkSecrets'),
   bench: program(allSteps, 'test/bench/main.ts'),
+  precompile: program([], 'scripts/precompile.ts'),
   lint: program([], 'node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'),
   typecheck: script([], './test.mjs', 'checkTypes'),
   // If the user selects tests, each test builds the circuits that it needs. A run of all tests builds all circuits first.
@@ -70,7 +71,7 @@ const commands = {
 };
 
 /** These commands write to the checkout even if it is set up. */
-const writingCommands = ['dev', 'test', 'test:long', 'e2e', 'pictures', 'bench', 'package'];
+const writingCommands = ['dev', 'test', 'test:long', 'e2e', 'pictures', 'bench', 'precompile', 'package'];
 
 function checkNodeVersion() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);

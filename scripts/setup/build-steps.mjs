@@ -19,13 +19,13 @@ import { step } from './progress.mjs';
  */
 const buildSteps = {
   contracts: {
-    text: 'compiling the contracts',
+    text: 'building the contracts',
     program: 'contracts/build.ts',
     reads: ['contracts'],
     writes: ['build/contracts'],
   },
   circuits: {
-    text: 'compiling the circuits and making the development proving keys',
+    text: 'building the circuits and making the development proving keys',
     program: 'circuits/prepared-keys.ts',
     reads: ['circuits'],
     writes: ['build/circuits', path.relative(projectRoot, path.join(cacheFolder(), 'keys'))],

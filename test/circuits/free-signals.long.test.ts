@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
-import { buildCircuits, circuitFolder } from '../../circuits/build.ts';
+import { buildCircuits, circuitFolder, compileCircuit } from '../../circuits/build.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { requirementStatement } from '../../core/proofs/conditions/statements.ts';
 import type { Statement } from '../../core/proofs/proof.ts';
@@ -18,6 +18,8 @@ import { calculateWitness, witnessValues } from './witness.ts';
 /** A linear equation, as a map from wire to coefficient. */
 type Equation = Map<number, bigint>;
 
+// A precompiled circuit lacks the names of its signals.
+const { symbols } = await compileCircuit('requirement');
 const hash = await loadPoseidon();
 
 const { columns, ...dataset } = await commit(exampleColumns(40, 'free signals'), hash);
@@ -35,7 +37,7 @@ test('a claim selects exactly the requested fact', async () => {
   // A slot is a requested column, and a claim is a bound on one fact (statistic) of that column. The signals `hot` select the fact.
   // The test sets `hot` to select no fact, a wrong fact or two facts. Each of these changes must break a constraint.
   // It does this in an unused slot (slot 7), where all facts are 0. The selected value stays 0, so only the checks of `hot` can fail.
-  const hot = signalNames('requirement').flatMap((name, wire) => {
+  const hot = signalNames().flatMap((name, wire) => {
     const place = /^slots\[7\]\.claims\[7\]\.hot\[(\d+)\]$/.exec(name)?.[1];
     return place === undefined ? [] : [{ place: Number(place), wire }];
   });
@@ -51,7 +53,7 @@ test('a claim selects exactly the requested fact', async () => {
 async function freeSignals(circuit: string, { inputs }: Statement): Promise<readonly string[]> {
   await buildCircuits([circuit]);
   const values = witnessValues(await calculateWitness(circuit, inputs));
-  const names = signalNames(circuit);
+  const names = signalNames();
   const known = names.map((name, wire) => wire === 0 || name.replace(/\[.*/, '') in inputs);
   const equations = equationsAt(systemOf(circuit), values);
   solveSingles(equations, known);
@@ -120,9 +122,9 @@ function systemOf(circuit: string): ConstraintSystem {
 }
 
 /** Returns the signal name of each wire, without the `main.` prefix. Wire 0 is the constant 1. */
-function signalNames(circuit: string): string[] {
+function signalNames(): string[] {
   const names = [''];
-  for (const line of readFileSync(path.join(circuitFolder(circuit), 'circuit.sym'), 'utf8').split('\n')) {
+  for (const line of symbols.toString().split('\n')) {
     const [, wire = '-1', , name = ''] = line.split(',');
     if (Number(wire) > 0) names[Number(wire)] ??= name.replace(/^main\./, '');
   }
