@@ -11,7 +11,7 @@ const longHeavy = ['test/{circuits,simulator}/**/*.long.test.ts', 'test/integrat
 const endToEnd = ['test/e2e/**/*.test.ts'];
 /** These tests call programs that exist only on Linux. */
 const linuxTools = [
-  'test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,run}.test.ts',
+  'test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,run,test-user}.test.ts',
   'test/unit/core/adapters/system/core-files.test.ts',
 ];
 const heavy = ['test/circuits/**/*.test.ts', 'test/contracts/**/*.test.ts', 'test/simulator/**/*.test.ts'];

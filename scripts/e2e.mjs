@@ -3,17 +3,15 @@
  * Chromium's sandbox does not work for root. If root runs this script, the script therefore runs the tests as a separate test user.
  * That user can write only to a temporary folder.
  */
-import { cpSync, existsSync, linkSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { SetUpError } from './setup/failure.mjs';
-import { buildFolder, cacheFolder, electronFolder, executableName } from './setup/places.mjs';
+import { buildFolder, cacheFolder, electronFolder, executableName, projectRoot } from './setup/places.mjs';
 import { electronNodeEnvironment, run } from './setup/processes.mjs';
 import { installDebianPackages } from './setup/system-libraries.mjs';
 import { countReport, printVerdict } from './test-report.mjs';
+import { copyReadable, folderForTestUser, readableFolder, readableProject, testUser } from './test-user.mjs';
 
-/** The system user that runs the app if root has started the tests. */
-export const testUser = 'vouchsafe-e2e';
 /** The virtual desktop needs these commands. Each entry lists the Debian packages to install for one command. */
 const sessionCommands = {
   'xvfb-run': ['xvfb', 'xauth'],
@@ -30,7 +28,7 @@ export async function runEndToEnd(args) {
   return printVerdict([await countEndToEnd(args)]);
 }
 
-/** Runs end-to-end tests like {@link runEndToEnd}, but resolves to the numbers of passed and failed tests. */
+/** Runs end-to-end tests like {@link runEndToEnd}, but resolves to their results. */
 export async function countEndToEnd(args) {
   mkdirSync(buildFolder, { recursive: true });
   return inSession(async (place, runNode) => {
@@ -46,7 +44,7 @@ export async function countEndToEnd(args) {
     const code = await runNode([...vitest, '--reporter=verbose', '--reporter=json', `--outputFile.json=${report}`, ...args]);
     const pictures = path.join(place, 'screenshots');
     if (existsSync(pictures)) cpSync(pictures, path.join(buildFolder, 'screenshots'), { recursive: true });
-    return countReport(code, report, args);
+    return countReport('window tests', code, report, args);
   });
 }
 
@@ -55,24 +53,28 @@ export async function countEndToEnd(args) {
  * The runner starts a program on Electron's Node in a desktop session, and resolves to the program's exit code.
  */
 export async function inSession(work) {
-  const place = mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-e2e-'));
+  const root = process.platform === 'linux' && process.getuid() === 0;
+  const place = root ? await folderForTestUser('vouchsafe-e2e-') : mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-e2e-'));
   let smallDisk;
   try {
-    const root = process.platform === 'linux' && process.getuid() === 0;
-    const owned = [
-      place,
-      path.join(place, 'cache'),
-      path.join(place, 'cache', 'vouchsafe'),
-      path.join(place, 'cache', 'vouchsafe', 'keys'),
-    ];
-    const electron = root ? await readableElectron(place) : electronFolder();
+    const cwd = root ? await readableProject(place) : projectRoot;
+    const electron = root ? await readableFolder(electronFolder(), path.join(place, 'electron')) : electronFolder();
     const environment = {
       ...electronNodeEnvironment(),
       ELECTRON_OVERRIDE_DIST_PATH: electron,
-      XDG_CACHE_HOME: root ? sharedCache(place) : path.dirname(cacheFolder()),
+      XDG_CACHE_HOME: path.dirname(cacheFolder()),
       VOUCHSAFE_E2E_FOLDER: place,
-      HOME: root ? place : os.homedir(),
     };
+    const owned = [place];
+    if (root) {
+      // The test user cannot write to root's caches.
+      const cache = path.join(place, 'cache');
+      const keys = path.join(cache, 'vouchsafe', 'keys');
+      copyReadable(path.join(cacheFolder(), 'keys'), keys);
+      environment.XDG_CACHE_HOME = cache;
+      environment.NODE_COMPILE_CACHE = path.join(cache, 'compiled');
+      owned.push(cache, path.dirname(keys), keys);
+    }
     smallDisk = root ? await mountSmallDisk(place) : undefined;
     if (smallDisk !== undefined) {
       environment.VOUCHSAFE_E2E_SMALL_DISK = smallDisk;
@@ -81,7 +83,7 @@ export async function inSession(work) {
     const program = path.join(electron, executableName());
     return await work(place, async (args) => {
       if (process.platform !== 'linux') return (await run(program, args, { env: environment })).code;
-      return runOnDesktop([program, ...args], { place, environment, owned });
+      return runOnDesktop([program, ...args], { place, environment, owned, cwd });
     });
   } finally {
     if (smallDisk !== undefined) await run('umount', [smallDisk]);
@@ -102,13 +104,13 @@ export async function ensureSession() {
 }
 
 /**
- * Mounts a small file system for the test that fills a disk. Only root can mount a file system.
- * Other users must provide a file system of about `smallDiskMegabytes` MB, and set VOUCHSAFE_E2E_SMALL_DISK to its path.
+ * Mounts a small file system for the test that fills a disk. Only root can mount, and not in every container.
+ * Otherwise that test asks for a file system of about `smallDiskMegabytes` MB in VOUCHSAFE_E2E_SMALL_DISK.
  */
 async function mountSmallDisk(place) {
   const folder = path.join(place, 'small-disk');
   mkdirSync(folder);
-  const { code } = await run('mount', ['-t', 'tmpfs', '-o', `size=${smallDiskMegabytes}m`, 'tmpfs', folder]);
+  const { code } = await run('mount', ['-t', 'tmpfs', '-o', `size=${smallDiskMegabytes}m`, 'tmpfs', folder], { stdio: 'ignore' });
   return code === 0 ? folder : undefined;
 }
 
@@ -116,59 +118,25 @@ async function mountSmallDisk(place) {
  * Runs a command on Linux with a virtual display, a message bus and an unlocked keyring. Resolves to the exit code.
  * If the current user is root, the command runs as the test user. The test user then also becomes the owner of the folders in `owned`.
  */
-export async function runOnDesktop(args, { place, environment, owned }) {
+export async function runOnDesktop(args, { place, environment, owned, cwd }) {
   await ensureSession();
   // The keyring starts inside the D-Bus session. The app then finds the keyring in the same way as on a real desktop.
   // "-s 0" turns off the screen saver, which would lock the app after ten minutes.
   const session = `printf test | gnome-keyring-daemon --unlock --components=secrets >/dev/null && exec xvfb-run -a -s "-screen 0 1600x1000x24 -s 0" "$@"`;
   const command = ['dbus-run-session', '--', 'bash', '-c', session, 'bash', ...args];
-  if (process.getuid() !== 0) return (await run(command[0], command.slice(1), { env: environment })).code;
-  await ensureTestUser();
+  // The session has its own home and display, so it never touches the user's real keyring or desktop.
+  const env = {
+    ...environment,
+    HOME: place,
+    TMPDIR: path.dirname(place),
+    XDG_CONFIG_HOME: undefined,
+    XDG_DATA_HOME: undefined,
+    XDG_RUNTIME_DIR: place,
+    XDG_SESSION_TYPE: undefined,
+    WAYLAND_DISPLAY: undefined,
+  };
+  if (process.getuid() !== 0) return (await run(command[0], command.slice(1), { env, cwd })).code;
   await run('chown', [testUser, ...owned]);
-  // The test user cannot write to root's XDG folders.
-  const { code } = await run('runuser', ['-u', testUser, '--preserve-environment', '--', ...command], {
-    env: {
-      ...environment,
-      XDG_CONFIG_HOME: undefined,
-      XDG_DATA_HOME: undefined,
-      USER: testUser,
-      LOGNAME: testUser,
-      XDG_RUNTIME_DIR: place,
-    },
-  });
-  return code;
-}
-
-async function ensureTestUser() {
-  const { code } = await run('id', [testUser], { stdio: 'ignore' });
-  if (code === 0) return;
-  const added = await run('useradd', ['--system', '--no-create-home', '--shell', '/usr/sbin/nologin', testUser]);
-  if (added.code !== 0)
-    throw new SetUpError(
-      'The user for the end-to-end tests cannot be created.',
-      'No test was run.',
-      'Run the command as an ordinary user.',
-    );
-}
-
-/** Copies Electron, because the test user cannot read root's cache. */
-async function readableElectron(place) {
-  const target = path.join(place, 'electron');
-  await run('cp', ['-rL', realpathSync(electronFolder()), target]);
-  return target;
-}
-
-/** Links the development keys into a cache that the test user can read. */
-function sharedCache(place) {
-  const from = path.join(cacheFolder(), 'keys');
-  const to = path.join(place, 'cache', 'vouchsafe', 'keys');
-  mkdirSync(to, { recursive: true });
-  for (const name of readdirSync(from)) {
-    try {
-      linkSync(path.join(from, name), path.join(to, name));
-    } catch {
-      cpSync(path.join(from, name), path.join(to, name)); // hard links fail across file systems
-    }
-  }
-  return path.join(place, 'cache');
+  const asTestUser = ['-u', testUser, '--preserve-environment', '--', ...command];
+  return (await run('runuser', asTestUser, { env: { ...env, USER: testUser, LOGNAME: testUser }, cwd })).code;
 }

@@ -18,7 +18,7 @@ export async function runTests(args) {
   await ensureSession();
   await prepare({ steps: ['windows'] });
   const lint = ['node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'];
-  const checks = [await runCheck('lint', () => runElectronNode(lint)), await runCheck('types', checkTypes)];
+  const checks = [await runCheck('lint', () => runElectronNode(lint)), await runCheck('typecheck', checkTypes)];
   // Network tests spend much of their time waiting, so up to three test files share two cores.
   // The window tests use the same ports as the project `own-ports`, so they follow it.
   // The project `heavy` runs one file at a time, and would leave a core idle if nothing ran beside it.
@@ -50,7 +50,7 @@ export async function checkTypes() {
 async function runCheck(name, check) {
   console.log(`\n${name}`);
   const ok = (await check()) === 0;
-  return { passed: ok ? 1 : 0, failed: ok ? 0 : 1 };
+  return ok ? { passed: 1, failures: [] } : { passed: 0, failures: [`npm run ${name}`] };
 }
 
 async function runVitest(projects, args) {
@@ -68,7 +68,7 @@ async function runVitest(projects, args) {
   ]);
   // Watch mode runs until the user stops it, so its exit code is meaningless.
   const watches = args.includes('--watch') || args.includes('-w');
-  const counts = countReport(watches ? 0 : code, reportFile, args);
+  const counts = countReport(`tests (${projects.join(', ')})`, watches ? 0 : code, reportFile, args);
   rmSync(reportFile, { force: true });
   return counts;
 }

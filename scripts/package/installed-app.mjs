@@ -4,13 +4,12 @@
  * Only root can install the package. The window runs as an ordinary user, with Chromium's sandbox turned on.
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
-import { runOnDesktop, testUser } from '../e2e.mjs';
+import { runOnDesktop } from '../e2e.mjs';
 import { SetUpError } from '../setup/failure.mjs';
-import { projectRoot } from '../setup/places.mjs';
 import { run } from '../setup/processes.mjs';
 import { step } from '../setup/progress.mjs';
+import { folderForTestUser, readableProject, testUser } from '../test-user.mjs';
 
 const installedCommand = '/usr/bin/vouchsafe';
 
@@ -23,12 +22,13 @@ export async function checkInstalledApp(folder) {
       'The packages are built; none was installed.',
       'Run the command in a disposable container or virtual machine.',
     );
-  const place = mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-installed-'));
+  const place = await folderForTestUser('vouchsafe-installed-');
   try {
+    const project = await readableProject(place);
     await must('installing the package', 'apt-get', ['install', '--yes', '--no-install-recommends', path.join(folder, file)]);
     await onDesktop(place, 'trying the window as an ordinary user', [
       process.execPath,
-      path.join(projectRoot, 'scripts', 'package', 'try-window.mjs'),
+      path.join(project, 'scripts', 'package', 'try-window.mjs'),
       installedCommand,
     ]);
     await must('asking for the version as root', 'env', [
@@ -41,7 +41,7 @@ export async function checkInstalledApp(folder) {
     await onServer(place, 'running the demo without a display', [installedCommand, 'demo', '--rows', '600']);
     await onServer(place, 'starting the commands of the systemd units', [
       process.execPath,
-      path.join(projectRoot, 'scripts', 'package', 'try-services.mjs'),
+      path.join(project, 'scripts', 'package', 'try-services.mjs'),
     ]);
   } finally {
     await run('apt-get', ['purge', '--yes', 'vouchsafe'], { stdio: 'ignore' });
@@ -64,11 +64,11 @@ async function onServer(place, text, args) {
 
 async function onDesktop(place, text, args) {
   const { ELECTRON_RUN_AS_NODE: _, ...inherited } = process.env;
-  const environment = { ...inherited, HOME: place, XDG_CONFIG_HOME: path.join(place, 'config'), XDG_CACHE_HOME: path.join(place, 'cache') };
+  const environment = { ...inherited, XDG_CACHE_HOME: path.join(place, 'cache') };
   await step(
     text,
     async () => {
-      const code = await runOnDesktop(args, { place, environment, owned: [place] });
+      const code = await runOnDesktop(args, { place, environment, owned: [place], cwd: place });
       if (code !== 0) throw failed(`${text} ended with code ${code}`);
     },
     { silent: false },

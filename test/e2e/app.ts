@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { _electron, type ElectronApplication, type Page } from '@playwright/test';
+import { hasSandbox } from '../kit/sandbox.ts';
 import { ask } from './bridge.ts';
 import { watchDocuments } from './document-scrolls.ts';
 import { inMain } from './in-main.ts';
@@ -15,8 +16,6 @@ const project = fileURLToPath(new URL('../..', import.meta.url));
 const folder = process.env.VOUCHSAFE_E2E_FOLDER ?? tmpdir();
 const screenshots = join(folder, 'screenshots');
 const executable = join(process.env.ELECTRON_OVERRIDE_DIST_PATH ?? join(project, 'node_modules/electron/dist'), 'electron');
-/** Chromium's sandbox does not work for root. */
-const hasSandbox = process.getuid?.() !== 0;
 
 interface LaunchOptions {
   /** The app's data folder, for example from an earlier start. The default is a new folder. */

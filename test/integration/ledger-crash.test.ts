@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setImmediate } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { getCreateAddress, JsonRpcProvider } from 'ethers';
 import { describe, expect, it } from 'vitest';
 import { start } from '../../core/services/validator/validator.ts';
@@ -30,7 +31,7 @@ function seeded(seed: number): (bound: number) => number {
 }
 
 async function launch(folder: string): Promise<{ child: ChildProcess; url: string }> {
-  const child = spawn(process.execPath, [new URL('../kit/ledger-process.ts', import.meta.url).pathname, folder, '0'], {
+  const child = spawn(process.execPath, [fileURLToPath(new URL('../kit/ledger-process.ts', import.meta.url)), folder, '0'], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const [line] = (await once(createInterface(child.stdout), 'line')) as [string];

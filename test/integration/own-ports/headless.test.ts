@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
+import { hasSandbox } from '../../kit/sandbox.ts';
 
 const project = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -15,8 +16,7 @@ describe('the app without windows', () => {
   /** Starts `vouchsafe --headless ...`, and passes `secret` through file descriptor 3. */
   function start(args: readonly string[], secret = '') {
     const { DISPLAY: _, WAYLAND_DISPLAY: __, ELECTRON_RUN_AS_NODE: ___, ...inherited } = process.env;
-    // Chromium's sandbox does not work for root, and Chromium refuses to start as root without this flag.
-    const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
+    const sandbox = hasSandbox ? [] : ['--no-sandbox'];
     const child: ChildProcess = spawn(process.execPath, [...sandbox, project, '--headless', ...args], {
       env: { ...inherited, XDG_CONFIG_HOME: join(folder, 'config') },
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
