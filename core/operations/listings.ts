@@ -79,7 +79,7 @@ export const orderView = z.strictObject({
   state: z.enum(['waiting', 'buying', 'paid', 'refunded', 'lapsed', 'cancelled']),
   deadline: seconds,
   offerId: offerIdText.nullable(),
-  /** Why the purchase waits, or why an offer was not bought. */
+  /** Why the purchase waits, why an offer was not bought, or why the home lacks the paid data. */
   reason: said.nullable(),
   obstacle: errorView.nullable(),
 });

@@ -18,6 +18,8 @@ export const deliveryView = z.strictObject({
   state: z.enum(['paid', 'waiting', 'missing', 'refused']),
   offerId: offerIdText.nullable(),
   reason: said.nullable(),
+  /** Null unless the period is paid, belongs in the subscription's table, and has been compared with it. */
+  inTable: z.boolean().nullable(),
   rows: z.int().nullable(),
   /** How long after its end the period was recorded. The data existed at that time. */
   recordedAfterSeconds: z.int().nullable(),
@@ -43,6 +45,8 @@ export const subscriptionView = z.strictObject({
   /** The folder or CSV file that the deliveries go into. */
   into: line(4096).nullable(),
   paid: z.int(),
+  /** How many paid periods the table lacks, including those that earlier subscriptions paid for. */
+  notInTable: z.int(),
   months: z.array(z.strictObject({ month: line(7), paid: z.int(), cost: wei })),
   /** The latest 48 periods that have ended, oldest first. */
   recent: z.array(deliveryView),

@@ -17,7 +17,7 @@ import { launch, newFolder, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { lookAt } from './look.ts';
-import { answered, enterPhrase, secretPage } from './secret-page.ts';
+import { enterPhrase, shownPhrase } from './secret-page.ts';
 import { willChoose } from './system-dialogs.ts';
 
 /** The timeout for transactions on a busy machine. */
@@ -229,15 +229,6 @@ test('a subscriber changes the budget and the end, and stops the subscription', 
   expect(await ask(window, 'delegate.list', {})).toMatchObject([{ workingBalance: String(coin) }]);
 });
 
-async function shownPhrase(): Promise<string> {
-  const showing = ask(running.window, 'profile.showPhrase', {});
-  const page = await secretPage(running.app);
-  const words = await page.getByRole('listitem').allTextContents();
-  await answered(page, () => page.getByRole('button', { name: 'Close' }).last().click());
-  await showing;
-  return words.map((word) => word.replace(/^\d+/, '').trim()).join(' ');
-}
-
 /** Pays most coins of the active profile's delegate to that profile, as if the delegate had spent them. */
 async function emptyDelegate(phrase: string): Promise<void> {
   const { window, userData } = running;
@@ -255,7 +246,7 @@ async function emptyDelegate(phrase: string): Promise<void> {
 
 test('a delegate that has used its top-ups is filled up', async () => {
   const { window } = running;
-  const phrase = await shownPhrase();
+  const phrase = await shownPhrase(running.app, window);
   const delegate = async () => (await ask(window, 'delegate.list', {}))[0];
   // The limit is one coin, which two top-ups use up. A vault looks at its delegate when it starts.
   for (const left of [coin / 2n, 0n]) {
@@ -279,7 +270,7 @@ test('a profile that is restored from its phrase ends the delegate of the lost c
   await hands.become('Carl');
   // A source gives Carl a delegate, if he has none yet.
   await ask(window, 'source.add', { name: 'Meter', url: 'influx://127.0.0.1:0' });
-  const phrase = await shownPhrase();
+  const phrase = await shownPhrase(running.app, window);
   const own = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
   const profile = { name: 'Restored', realName: 'Carl', contact: 'another contact', network: { own }, restore: true };
   await Promise.all([ask(window, 'profile.create', { ...profile, roles: ['consumer'] }), enterPhrase(app, phrase)]);

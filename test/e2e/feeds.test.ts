@@ -2,16 +2,18 @@
  * Follows listings, feeds and subscriptions through the real window: first the sample's, then a feed from the test's own machine.
  * That feed goes on selling while the app is locked.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { datasetPaths } from '../../core/adapters/datasets/home-folders.ts';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
+import { delegateHome } from '../../electron/main/delegate-key.ts';
 import { launch, newFolder, picture, type RunningApp } from './app.ts';
 import { killService, pidsOf } from './app-processes.ts';
 import { ask, until } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { lookAt } from './look.ts';
-import { answered, choosePassphrase, secretPage, typePassphrase } from './secret-page.ts';
+import { answered, choosePassphrase, enterPhrase, secretPage, shownPhrase, typePassphrase } from './secret-page.ts';
 import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
 
 /** The timeout for transactions and proofs on a busy machine. */
@@ -112,6 +114,22 @@ test('stopping a subscription returns the rest of its budget', async () => {
   const [delegate] = await ask(window, 'delegate.list', {});
   expect(delegate?.workingBalance).toBe(String(coin));
   expect(BigInt(delegate?.balance ?? 0)).toBeLessThan(2n * coin);
+});
+
+test('a paid period that the table lacks is marked, with its reason', async () => {
+  const { app, window, userData } = running;
+  const [subscription] = await ask(window, 'subscription.list', {});
+  const home = delegateHome(join(userData, 'profiles', (await ask(window, 'app.get', {})).activeProfile ?? ''));
+  const offerId = subscription?.recent.find(({ state }) => state === 'paid')?.offerId ?? '';
+  rmSync(datasetPaths.received(home, offerId), { recursive: true });
+  await willSaveTo(app, join(folder, 'sample.csv'));
+  await hands.pick('More for this subscription', 'Save as a CSV file');
+  await window.getByText('Your table lacks 1 of the paid periods. The data of this purchase is deleted').first().waitFor();
+  await window.getByText('Paid, not in the table', { exact: true }).scrollIntoViewIfNeeded();
+  await look('gap-periods');
+  await tab('Overview');
+  await strip(/Paid, not in the table: 1/);
+  await look('gap');
 });
 
 test('a buyer buys the sample dataset at its price', async () => {
@@ -251,6 +269,21 @@ test("a profile's backup brings back its subscriptions", async () => {
   const after = await ask(window, 'subscription.list', {});
   expect(after.map(({ subscriptionId }) => subscriptionId)).toEqual(before.map(({ subscriptionId }) => subscriptionId));
   expect(after).not.toEqual([]);
+});
+
+test('a profile from the recovery phrase is warned before it pays for past periods again', async () => {
+  const { app, window } = running;
+  const phrase = await shownPhrase(app, window);
+  const own = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
+  const profile = { name: 'Restored', realName: 'Carl', contact: 'another contact', network: { own }, restore: true };
+  await Promise.all([ask(window, 'profile.create', { ...profile, roles: ['consumer'] }), enterPhrase(app, phrase)]);
+  await hands.profile('Restored').waitFor();
+  await hands.open('Catalogue');
+  await hands.choose(/Sample machine/);
+  await hands.press('Subscribe');
+  await window.getByText(/before a restore are paid again/).scrollIntoViewIfNeeded();
+  await look('subscribe-restored');
+  await window.keyboard.press('Escape');
 });
 
 test('removing the network removes its profiles with their feeds and subscriptions', async () => {

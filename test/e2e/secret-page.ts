@@ -1,6 +1,6 @@
 /** Reads and answers the prompts in the secret window. That is the app's separate window for passphrases and recovery phrases. */
 import { type ElectronApplication, expect, type Page } from '@playwright/test';
-import { until } from './bridge.ts';
+import { ask, until } from './bridge.ts';
 
 /** Waits for the secret window. */
 export async function secretPage(app: ElectronApplication): Promise<Page> {
@@ -49,6 +49,16 @@ export async function confirmNewPhrase(app: ElectronApplication): Promise<string
   }
   await answered(page, () => page.getByRole('button', { name: 'Confirm' }).click());
   return words.join(' ');
+}
+
+/** Reads the recovery phrase of the active profile. */
+export async function shownPhrase(app: ElectronApplication, window: Page): Promise<string> {
+  const showing = ask(window, 'profile.showPhrase', {});
+  const page = await secretPage(app);
+  const words = await page.getByRole('listitem').allTextContents();
+  await answered(page, () => page.getByRole('button', { name: 'Close' }).last().click());
+  await showing;
+  return words.map((word) => word.replace(/^\d+/, '').trim()).join(' ');
 }
 
 /** Types a recovery phrase word by word, like a user who copies it from paper. */

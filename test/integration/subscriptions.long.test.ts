@@ -225,7 +225,7 @@ test('a restored backup does not revive a stopped subscription', async () => {
   await begin();
   // The storage nodes keep only the two periods that were paid in the last 30 days.
   const view = await call('subscription.into', { subscriptionId, path: table('restored') });
-  expect(view).toMatchObject({ state: 'stopped', paid: 6, spent: String(6n * PRICE), budget: String(100n * PRICE) });
+  expect(view).toMatchObject({ state: 'stopped', paid: 6, notInTable: 4, spent: String(6n * PRICE), budget: String(100n * PRICE) });
   expect([rowsOf('restored').length, await requests()]).toEqual([2 * ROWS, before]);
   await expect(call('subscription.change', { subscriptionId, budget: String(PRICE) })).rejects.toMatchObject({
     code: 'SUBSCRIPTION_STOPPED',
@@ -301,5 +301,7 @@ describe('a free feed with terms of use', () => {
 });
 
 test('no program has logged a fault', () => {
-  expect(faults.filter((line) => !/: (The budget is|A delivery failed|The owner has ended)/.test(line))).toEqual([]);
+  expect(
+    faults.filter((line) => !/: (The budget is|A delivery failed|The owner has ended|Your table lacks 4 of the paid periods)/.test(line)),
+  ).toEqual([]);
 });

@@ -54,8 +54,7 @@ export function show(subscriptionId: string, options: HomeOptions): Promise<void
     const view = await call('subscription.get', { subscriptionId });
     await report(call, view);
     for (const { month, paid, cost } of view.months) print(`${month}  ${paid} paid, ${coins(cost)} coins`);
-    for (const { startMs, state, rows, reason } of view.recent)
-      print([iso(startMs), state, ...(rows === null ? [] : [`${rows} rows`]), ...(reason === null ? [] : [english(reason)])].join('  '));
+    for (const period of view.recent) print(periodLine(period));
   });
 }
 
@@ -76,6 +75,13 @@ export function act(step: 'resume' | 'stop', subscriptionId: string, options: Ho
   return withMember(options, async (call) => report(call, await call(`subscription.${step}`, { subscriptionId })));
 }
 
+function periodLine({ startMs, state, inTable, rows, reason }: DeliveryView): string {
+  const words = [iso(startMs), inTable === false ? 'paid, not in the table' : state];
+  if (rows !== null) words.push(`${rows} rows`);
+  if (reason !== null) words.push(english(reason));
+  return words.join('  ');
+}
+
 function costWords({ price, spent, budget }: SubscriptionView): string {
   return price === '0' ? 'free' : `${coins(spent)} of ${coins(budget)} coins`;
 }
@@ -89,6 +95,7 @@ async function report(call: Call, view: SubscriptionView): Promise<void> {
     price: price === '0' ? 'free' : `${coins(price)} coins for each period`,
     ...{ spent: costWords(view), 'paid periods': paid, from: timeInWords(fromMs), until: timeInWords(untilMs) },
     ...(into !== null && { into }),
+    ...(view.notInTable > 0 && { 'paid, not in the table': view.notInTable }),
   });
   warn(...warnings.map(english), ...(obstacle === null ? [] : [english(obstacle.what), english(obstacle.remedy)]));
 }
@@ -99,6 +106,7 @@ function summaryJson(view: SubscriptionView) {
     ...{ subscriptionId, listingId, version, title, owner, state },
     ...{ price: coins(view.price), budget: coins(view.budget), spent: coins(view.spent), paid },
     ...{ from: iso(view.fromMs), until: iso(view.untilMs), into },
+    notInTable: view.notInTable,
     months: view.months.map((month) => ({ ...month, cost: coins(month.cost) })),
     warnings: view.warnings.map(english),
     obstacle: obstacleJson(view.obstacle),

@@ -9,7 +9,8 @@ import { isSameExtent } from '../../dataset/table/extent.ts';
 import { claimIn } from '../trade/preview-claim.ts';
 import { statedIn } from '../trade/terms-of-use.ts';
 import { isProvedAsListed, type Promised, provedIn } from './as-listed.ts';
-import type { FeedBooks, FeedOffer, FeedRequest, Limits } from './feed-books.ts';
+import { columnsHash } from './delivery.ts';
+import type { FeedBooks, FeedOffer, FeedRequest, Limits, PaidPeriod } from './feed-books.ts';
 import type { ListedFeed, Listing } from './listing.ts';
 import { ORDER_SECONDS_MAX } from './order.ts';
 import { periodRange } from './periods.ts';
@@ -125,6 +126,30 @@ export function objection(purchase: Purchase, standing: Standing, rules: Purchas
 /** The same, for an offer whose purchase has not begun. The judges are asked later. */
 export function objectionTo(offer: FeedOffer, standing: Standing, rules: PurchaseRules = purchaseRules): Sentence | null {
   return objection({ offer, described: offer.described, judgesKnow: true }, standing, rules);
+}
+
+/** Returns why a paid offer is not a delivery of the version `promised` of the subscribed listing, or null. */
+export function objectionToPaid(offer: FeedOffer, standing: Standing, promised: Promised): Sentence | null {
+  const { B1, B4 } = purchaseRules;
+  const subscribed = { ...standing.subscribed, promised, columns: columnsHash(promised.columns) };
+  return objectionTo(offer, { ...standing, subscribed }, { B1, B4 });
+}
+
+/** Returns the subscriptions of the feed that began after this one. */
+export function laterSubscriptions({ subscribed, books }: Standing): Set<Hex> {
+  const all = [...new Set([...books.requests.values()].map(({ subscriptionId }) => subscriptionId))];
+  const place = all.indexOf(subscribed.subscriptionId);
+  return new Set(place < 0 ? [] : all.slice(place + 1));
+}
+
+/** Returns the payments that belong in a subscription's table: its own, and those of earlier subscriptions for its periods. */
+export function paymentsCovered(standing: Standing): PaidPeriod[] {
+  const { subscriptionId: own, first } = standing.subscribed;
+  const { last } = limitsOf(standing);
+  const later = laterSubscriptions(standing);
+  return standing.books.payments.filter(
+    ({ subscriptionId, period }) => subscriptionId === own || (period >= first && period <= last && !later.has(subscriptionId)),
+  );
 }
 
 /** Returns the subscription's offers that the market would still sell, oldest period first. */

@@ -14,6 +14,7 @@ const looks = {
   waiting: 'waiting',
   outside: 'failed',
   refused: 'failed',
+  'not-in-table': 'failed',
   'no-data': 'absent',
   missing: 'absent',
   open: 'open',

@@ -101,6 +101,7 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
           />
         )}
       </Fields>
+      {!isFree && start !== 'now' && <BoughtElsewhere />}
       <div>
         <Text strong>{t(isFree ? 'subscribe.free' : 'subscribe.pay', paying)}</Text>
         {typedBudget === undefined && covered > 1 && covered < periods && <Text>{t('budget.half')}</Text>}
@@ -111,6 +112,15 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
       <Agreement terms={entry.terms} isAgreed={isAgreed} onChange={setAgreed} />
     </DecisionDialog>
   );
+}
+
+/** A subscription knows only the payments of its own delegate, and a profile that is restored from its phrase gets a new one. */
+function BoughtElsewhere() {
+  const t = useTexts('subscriptions');
+  const here = useProfile()?.delegate;
+  const delegates = useCall('delegate.list', {}).data ?? [];
+  const hasBought = delegates.some(({ address, purchases }) => address !== here && purchases > 0);
+  return hasBought ? <Notice kind="warning">{t('subscribe.elsewhere')}</Notice> : null;
 }
 
 interface UntilProps {

@@ -1,7 +1,7 @@
 /** The detail pane of a subscription: its deliveries, its cost and its folder. */
 import { FolderDown, FolderOpen } from 'lucide-react';
 import { useState } from 'react';
-import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
+import type { DeliveryView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { call, useTask } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
@@ -32,7 +32,7 @@ import {
 import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
-import { PeriodList, PeriodStrip } from '../listings/period-strip.tsx';
+import { PeriodList, PeriodStrip, type ShownPeriod } from '../listings/period-strip.tsx';
 import { ChangeDialog } from './subscribe-dialog.tsx';
 
 interface Shown {
@@ -40,6 +40,11 @@ interface Shown {
 }
 
 const isOver = ({ state }: SubscriptionView) => state === 'stopped' || state === 'ended';
+
+/** A paid period without a reason is about to be written, so it gets no warning. */
+function shownPeriod(period: DeliveryView): Omit<DeliveryView, 'state'> & ShownPeriod {
+  return period.inTable === false && period.reason !== null ? { ...period, state: 'not-in-table' } : period;
+}
 
 export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly onClose: () => void }) {
   const t = useTexts('subscriptions');
@@ -144,7 +149,7 @@ function Overview({ subscription }: Shown) {
         label={ofListings('overview')}
         items={[{ label: t('deliveries'), value: <Count value={paid} /> }, ...(price === '0' ? [] : money)]}
       />
-      <PeriodStrip periods={subscription.recent} />
+      <PeriodStrip periods={subscription.recent.map(shownPeriod)} />
       <KeyValueList
         items={[
           { label: ofListings('price'), value: priceOf(price, cadence) },
@@ -182,7 +187,7 @@ function Periods({ subscription: { subscriptionId } }: Shown) {
       {({ items }) => (
         <PeriodList
           pager={pager}
-          periods={items.map(({ rows, recordedAfterSeconds: after, ...period }) => ({
+          periods={items.map(shownPeriod).map(({ rows, recordedAfterSeconds: after, ...period }) => ({
             ...period,
             facts: [
               rows !== null && ofListings('rows.count', { count: rows, rows: formatCount(rows, language) }),

@@ -1,11 +1,13 @@
 /** The steps of a purchase that an order or a subscription takes by itself. Each runs as a job of the agenda. */
+import { existsSync } from 'node:fs';
 import { finalNonce } from '../../../adapters/chain/final-nonce.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import type { Said } from '../../../base/sentence.ts';
+import { type Said, say } from '../../../base/sentence.ts';
 import type { Guard } from '../../../sharing/outbox.ts';
 import { isServed } from '../../../sharing/trade/market.ts';
 import { type BoughtWork, type BuyingRule, boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
+import type { Participant } from '../home/participant.ts';
 import type { Member } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import { boughtNamed } from '../trade/buying.ts';
@@ -35,19 +37,30 @@ export function hasPassed(work: BoughtWork | undefined): boolean {
   return work?.state === 'received' || (work?.state === 'ended' && work.received);
 }
 
-/**
- * Receives a paid purchase that this home lacks: another computer bought it, or the judges have overruled the check here (B12).
- * Returns whether it has passed its check.
- */
-export async function collect(member: Member, offerId: string, caller: Caller): Promise<boolean> {
+/** Whether the storage nodes still serve the data of a purchase. */
+export async function isStillServed({ trade }: Participant, offerId: string): Promise<boolean> {
+  const offer = await trade.offer(BigInt(offerId));
+  return offer !== null && isServed(offer, await trade.timeSeconds());
+}
+
+/** Receives a paid purchase that this home lacks: another computer bought it, or the judges have overruled the check here (B12). */
+export async function collect(member: Member, offerId: string, caller: Caller): Promise<void> {
   const { participant } = member;
   const stored = () => boughtNamed(participant, offerId);
-  if (hasPassed(await stored())) return true;
-  const offer = await participant.trade.offer(BigInt(offerId));
-  if (offer === null || !isServed(offer, await participant.trade.timeSeconds())) return false;
+  if (hasPassed(await stored()) || !(await isStillServed(participant, offerId))) return;
   if ((await stored())?.state === 'refused') await takeOn(member, offerId, caller);
   const work = await stored();
   if (work?.state === 'ended' && !work.received) await participant.documents.remove(boughtDocument(offerId));
   await takeOn(member, offerId, caller);
-  return hasPassed(await stored());
+}
+
+/** Returns why the home lacks the checked data of a paid purchase, or null if it has the data. */
+export async function whyAbsent(participant: Participant, offerId: string): Promise<Said | null> {
+  const work = await boughtNamed(participant, offerId);
+  if (hasPassed(work))
+    return existsSync(participant.receivedFolder(offerId)) ? null : say`The data of this purchase is deleted from this computer.`;
+  if (work?.state === 'ended') return say`The judges found the data correct, but it fails its check here.`;
+  return (await participant.index.reading(() => isStillServed(participant, offerId)))
+    ? say`The data is not on this computer.`
+    : say`The data is not on this computer, and the storage nodes keep it for only 30 days. A backup may still have it.`;
 }

@@ -17,7 +17,7 @@ import type { Caller } from '../progress.ts';
 import { boughtNamed, publishRequest } from '../trade/buying.ts';
 import { closeRequest } from '../trade/request-closing.ts';
 import { acceptedShape } from './accepted.ts';
-import { collect, guardOf, hasPassed, takeOn, unlessObjected } from './by-rule.ts';
+import { collect, guardOf, hasPassed, takeOn, unlessObjected, whyAbsent } from './by-rule.ts';
 import { Rounds } from './rounds.ts';
 
 export const orderRecordSchema = z.strictObject({
@@ -58,10 +58,11 @@ export class Order {
       bought?.state === 'sold' && (await boughtNamed(this.#member.participant, String(bought.offerId)))?.state === 'refused';
     const waiting = listing.admits === 'approved' ? say`The owner must approve you, and must be online.` : say`The owner must be online.`;
     const objections = open.filter((offer) => offer.owner === owner).map((offer) => objectionToOrdered(offer, this.record));
+    const absence = bought?.state === 'paid' ? await whyAbsent(this.#member.participant, String(bought.offerId)) : null;
     return {
       ...{ requestId, listingId: listing.listingId, title: listing.title, owner, price: listing.price, state, deadline },
       offerId: bought === undefined ? null : String(bought.offerId),
-      reason: isRefused ? failedCheck : state === 'waiting' ? (objections.find((said) => said !== null) ?? waiting) : null,
+      reason: isRefused ? failedCheck : state === 'waiting' ? (objections.find((said) => said !== null) ?? waiting) : absence,
       obstacle: this.rounds.obstacle,
     };
   }

@@ -8,16 +8,15 @@ import { matches, pageOf } from '../../../operations/page.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import { isPreviewAsListed } from '../../../sharing/listings/as-listed.ts';
 import { answersAgain, requestTimes } from '../../../sharing/listings/buyer-rules.ts';
-import { orderWords } from '../../../sharing/listings/order.ts';
-import { isServed } from '../../../sharing/trade/market.ts';
+import { orderIn, orderWords } from '../../../sharing/listings/order.ts';
 import { agreeToTerms } from '../catalogue/terms-of-use.ts';
-import { readListingPreview } from '../listings/reading.ts';
+import { type KnownListing, readListing, readListingPreview } from '../listings/reading.ts';
 import type { Member } from '../member.ts';
 import type { OnFault, Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
 import { askFor, boughtNamed } from '../trade/buying.ts';
 import { cannotBuy, readAccepted, termsFor } from './accepted.ts';
-import { hasPassed } from './by-rule.ts';
+import { hasPassed, isStillServed } from './by-rule.ts';
 import { failedCheck, Order, type OrderRecord, orderDocument, orderRecordSchema } from './order.ts';
 
 /** While a user waits, the chain is asked at this pace. */
@@ -82,7 +81,8 @@ async function orderFor(
   const known = await readAccepted(member, asked, signal);
   const { listing } = known;
   if (listing.feed !== null) throw cannotBuy('LISTING_IS_FEED', say`This listing is a feed.`, say`Subscribe to it instead.`);
-  for (const order of orders.filter(({ record }) => record.listing.listingId === listing.listingId)) {
+  const stored = orders.filter(({ record }) => record.listing.listingId === listing.listingId);
+  for (const order of stored) {
     const { state, offerId } = await order.view();
     const isSame = order.record.listing.version === listing.version;
     if (state === 'buying' || (state === 'waiting' && isSame)) return order;
@@ -91,6 +91,8 @@ async function orderFor(
     await order.cancel();
     order.rounds.wake();
   }
+  const adopted = await adoptOrder(member, asked.listing, known, stored);
+  if (adopted !== undefined) return take(adopted);
   const preview = await readListingPreview(participant, known);
   if (preview !== null && !isPreviewAsListed(preview, listing))
     throw cannotBuy(
@@ -108,12 +110,32 @@ async function orderFor(
   return take(record);
 }
 
+/** Finds a bought order that only the chain knows, as after a restore. Stores it with the version under which it was bought. */
+async function adoptOrder(member: Member, link: string, newest: KnownListing, stored: readonly Order[]): Promise<OrderRecord | undefined> {
+  const { participant } = member;
+  const { index, pseudonyms, documents } = participant;
+  const { listingId, datasetId } = newest.listing;
+  for (const { index: pseudonymIndex, address } of pseudonyms)
+    for (const { requestId, words, atSeconds } of (await index.requests({ buyers: [address] })).items) {
+      const order = orderIn(words);
+      if (order?.listing !== listingId || stored.some(({ record }) => record.requestId === requestId)) continue;
+      const bought = (await index.offers({ requestId, states: ['sold', 'paid'] })).items.at(-1);
+      if (bought?.datasetId !== datasetId || !(await isStillGood(member, String(bought.offerId)))) continue;
+      const known = await readListing(participant, link, order.version);
+      // Orders are sorted by their deadlines, and closing has shortened the one on the chain.
+      const deadline = atSeconds + requestTimes.life;
+      const record = { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false } as const;
+      await documents.save(orderDocument(requestId), orderRecordSchema, record);
+      return record;
+    }
+  return undefined;
+}
+
 async function isStillGood({ participant }: Member, offerId: string): Promise<boolean> {
-  const offer = await participant.trade.offer(BigInt(offerId));
   return answersAgain({
     hasData: existsSync(participant.receivedFolder(offerId)),
     wasReceived: hasPassed(await boughtNamed(participant, offerId)),
-    isServed: offer !== null && isServed(offer, await participant.trade.timeSeconds()),
+    isServed: await isStillServed(participant, offerId),
   });
 }
 

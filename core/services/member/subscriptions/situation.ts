@@ -1,5 +1,5 @@
 /** Says which state a subscription is in, and what its buyer should know. */
-import { type Sentence, say } from '../../../base/sentence.ts';
+import { english, type Said, type Sentence, say, sentenceOf } from '../../../base/sentence.ts';
 import type { SubscriptionView } from '../../../operations/subscriptions.ts';
 import {
   doubtsOf,
@@ -21,6 +21,8 @@ export interface Situation extends Standing {
   readonly refused: ReadonlySet<string>;
   readonly isOwnerRevoked: boolean;
   readonly isFeedEnded: boolean;
+  /** The paid periods that the table lacks, with their reasons (collector.ts). */
+  readonly gaps: ReadonlyMap<number, Said | null>;
 }
 
 /** A warning comes when this share of the budget or of the time is left. */
@@ -56,12 +58,21 @@ export function lastEnded(standing: Standing): number {
   return Math.min(limitsOf(standing).last, periodAt(standing.subscribed.cadence, 1000 * standing.nowSeconds) - 1);
 }
 
+/** Returns one warning for each reason that keeps paid periods out of the table. */
+function gapWarnings({ gaps }: Situation): Map<string, Sentence> {
+  const reasons = [...gaps.values()].filter((reason) => reason !== null);
+  const warnings = new Map<string, Sentence>();
+  for (const [text, same] of Map.groupBy(reasons, (reason) => english(reason)))
+    warnings.set(`gaps ${same.length} ${text}`, say`Your table lacks ${same.length} of the paid periods. ${sentenceOf(same[0] as Said)}`);
+  return warnings;
+}
+
 /** Returns the warnings by a key that stays the same until the user has changed something. */
 export function warningsOf(situation: Situation): Map<string, Sentence> {
   const { subscribed, books, nowSeconds } = situation;
   const { revision, last, budget } = limitsOf(situation);
   const [state, left, end] = [stateOf(situation), periodsLeft(situation), endSeconds(situation)];
-  const warnings = new Map<string, Sentence>();
+  const warnings = gapWarnings(situation);
   if (state === 'stopped') return warnings;
   if (situation.isOwnerRevoked) return warnings.set('revoked', say`The owner of this feed is not a member any more. No deliveries follow.`);
   if (situation.isFeedEnded && state !== 'ended') warnings.set('ended', say`The owner has ended this feed.`);

@@ -8,7 +8,6 @@ import { takeTurns } from '../../../base/in-turn.ts';
 import { english, type Said, say } from '../../../base/sentence.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import {
-  isStoppedOnChain,
   limitsOf,
   nextDeadline,
   objection,
@@ -108,6 +107,7 @@ export class Subscription {
         market: participant.network.contracts.tradeMarket as Hex,
         nowSeconds: Math.max(blockSeconds, Math.floor(participant.clock.nowMs() / 1000)),
         isFeedEnded: this.#listing.isEnded,
+        gaps: this.collector.gaps,
       };
     });
   }
@@ -130,11 +130,8 @@ export class Subscription {
   }
 
   /** Fetches the paid periods that the home lacks, and writes them into the folder. Run it in the turn of {@link rounds}. */
-  async fillFolder(caller: Caller, isThorough = false): Promise<void> {
-    const situation = await this.situation();
-    const { record, collector } = this;
-    await collector.collect(situation, record.isStopped || isStoppedOnChain(situation), caller);
-    if (record.into !== null) await collector.write(situation, record, record.into, caller, isThorough);
+  async fillFolder(caller: Caller): Promise<void> {
+    await this.collector.fill(await this.situation(), this.record, caller);
   }
 
   async #publish(situation: Situation, caller: Caller): Promise<void> {

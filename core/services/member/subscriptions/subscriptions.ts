@@ -42,7 +42,10 @@ export async function openSubscriptions(member: Member, onFault: OnFault): Promi
         change(subscriptionId, async (subscription) => {
           await requireUsable(member, subscription.record.listing, path);
           await subscription.save({ into: path });
-          await subscription.rounds.inTurn(() => subscription.fillFolder(caller, true));
+          await subscription.rounds.inTurn(() => {
+            subscription.collector.reset();
+            return subscription.fillFolder(caller);
+          });
         }),
       'subscription.resume': ({ subscriptionId }) =>
         change(subscriptionId, async (subscription) => {

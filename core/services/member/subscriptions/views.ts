@@ -1,15 +1,18 @@
 /** Builds the views of a subscription and of its periods. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { isAppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import type { Page, PageRequest } from '../../../operations/page.ts';
+import type { ErrorView } from '../../../operations/shapes.ts';
 import type { DeliveryView, SubscriptionView } from '../../../operations/subscriptions.ts';
-import { limitsOf, objectionTo, openOffers, purchaseRules } from '../../../sharing/listings/buyer-rules.ts';
-import type { FeedOffer } from '../../../sharing/listings/feed-books.ts';
+import { laterSubscriptions, limitsOf, objectionTo, openOffers, purchaseRules } from '../../../sharing/listings/buyer-rules.ts';
+import type { FeedOffer, PaidPeriod } from '../../../sharing/listings/feed-books.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { licenceOf, statedIn } from '../../../sharing/trade/terms-of-use.ts';
+import { viewOfError } from '../../hosting/link.ts';
 import type { Member } from '../member.ts';
+import { whyAbsent } from '../orders/by-rule.ts';
 import { failedCheck } from '../orders/order.ts';
-import { boughtNamed } from '../trade/buying.ts';
 import { failedDeliveries, lastEnded, type Situation, stateOf, warningsOf } from './situation.ts';
 import type { Subscription } from './subscription.ts';
 
@@ -17,18 +20,27 @@ const RECENT = 48;
 const PAGE_MAX = 10_000;
 const WRITING_MS = 3000;
 
-/** Gives a delivery that has just been paid a moment to reach the folder. A script that sees "paid" then finds its rows. */
-async function settled(subscription: Subscription): Promise<Situation> {
+/**
+ * Gives a delivery that has just been paid a moment to reach the folder. A script that sees "paid" then finds its rows.
+ * Without background work, it looks up which periods the table lacks.
+ */
+async function settled(subscription: Subscription): Promise<{ situation: Situation; obstacle: ErrorView | null }> {
   const situation = await subscription.situation();
   const { rounds, collector, record } = subscription;
-  if (record.into !== null && rounds.hasBegun && rounds.obstacle === null && collector.isBehind(situation.books, record.into))
-    await Promise.race([rounds.inTurn.idle(), delay(WRITING_MS, undefined, { ref: false })]);
-  return situation;
+  try {
+    if (!rounds.hasBegun) await rounds.inTurn(() => collector.inspect(situation, record));
+    else if (record.into !== null && rounds.obstacle === null && collector.isBehind(situation.books))
+      await Promise.race([rounds.inTurn.idle(), delay(WRITING_MS, undefined, { ref: false })]);
+    return { situation, obstacle: rounds.obstacle };
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    return { situation, obstacle: viewOfError(error) };
+  }
 }
 
 export function viewOf(member: Member, subscription: Subscription): Promise<SubscriptionView> {
   return member.participant.index.reading(async () => {
-    const situation = await settled(subscription);
+    const { situation, obstacle } = await settled(subscription);
     const { subscribed, books } = situation;
     const { subscriptionId, cadence, first } = subscribed;
     const { listing, owner, into } = subscription.record;
@@ -37,7 +49,7 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
     const payments = books.payments.filter((paid) => paid.subscriptionId === subscriptionId);
     // The number of a period counts days or hours on the feed's own calendar, so this is the month in its zone.
     const months = Map.groupBy(payments, ({ period }) => monthOf(1000 * period * cadence.periodSeconds));
-    const needsRun = state === 'running' && !subscription.rounds.hasBegun;
+    const needsRun = (state === 'running' || [...situation.gaps.values()].includes(null)) && !subscription.rounds.hasBegun;
     return {
       ...{ subscriptionId, listingId, version, title, owner, state, price, conditions, into },
       budget: String(budget ?? 0n),
@@ -47,11 +59,12 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
       cadence: { ...cadence, firstMs: periodRange(cadence, feed?.firstPeriod ?? first).fromMs },
       terms: terms && { hash: terms, licence: licenceOf(terms) },
       paid: payments.length,
+      notInTable: situation.gaps.size,
       months: [...months]
         .map(([month, { length }]) => ({ month, paid: length, cost: String(BigInt(length) * BigInt(price)) }))
         .sort((left, right) => left.month.localeCompare(right.month)),
       warnings: [...warningsOf(situation).values(), ...(needsRun ? [say`Deliveries arrive only while "vouchsafe run" is running.`] : [])],
-      obstacle: subscription.rounds.obstacle,
+      obstacle,
       recent: (await pageIn(member, subscription, situation, { limit: RECENT })).items.reverse(),
     };
   });
@@ -63,8 +76,8 @@ function monthOf(ms: number): string {
 }
 
 /** Returns the periods that have ended, newest first. */
-export async function periodsOf(member: Member, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
-  return pageIn(member, subscription, await settled(subscription), page);
+export function periodsOf(member: Member, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
+  return member.participant.index.reading(async () => pageIn(member, subscription, (await settled(subscription)).situation, page));
 }
 
 async function pageIn(member: Member, subscription: Subscription, situation: Situation, page: PageRequest): Promise<Page<DeliveryView>> {
@@ -76,6 +89,7 @@ async function pageIn(member: Member, subscription: Subscription, situation: Sit
   // Of several offers for one period, the view shows the last in this list.
   const offers = [...openOffers(situation).filter(({ owner }) => owner === subscribed.owner), ...bought];
   const byPeriod = new Map(offers.map((offer) => [offer.delivery?.period, offer]));
+  const later = laterSubscriptions(situation);
   const items: DeliveryView[] = [];
   for (let place = offset; place < Math.min(total, offset + Math.min(limit, PAGE_MAX)); place++) {
     const period = newest - place;
@@ -83,8 +97,9 @@ async function pageIn(member: Member, subscription: Subscription, situation: Sit
     const [paid, offer] = [books.paidFor(period), byPeriod.get(period)];
     const offerId = paid?.offerId ?? offer?.offerId ?? null;
     const outcome =
-      paid === undefined ? unpaidOutcome(subscription, situation, offer) : await paidOutcome(member, subscription, paid.offerId);
-    items.push({ startMs, endMs, offerId, ...outcome, ...(await factsOf(member, offerId, endMs)) });
+      paid === undefined ? unpaidOutcome(subscription, situation, offer) : await paidOutcome(member, subscription, paid, later);
+    const inTable = subscription.collector.isInTable(period);
+    items.push({ startMs, endMs, offerId, ...outcome, inTable, ...(await factsOf(member, offerId, endMs)) });
   }
   return { items, total };
 }
@@ -97,12 +112,12 @@ function stoppedIn({ subscribed, books }: Situation): number {
 
 type Outcome = Pick<DeliveryView, 'state' | 'reason'>;
 
-async function paidOutcome({ participant }: Member, { collector }: Subscription, offerId: string): Promise<Outcome> {
-  const work = await boughtNamed(participant, offerId);
-  if (work?.state === 'ended' && work.received) return { state: 'paid', reason: null };
-  if (work?.state === 'ended') return { state: 'paid', reason: say`The judges found the data correct, but it fails its check here.` };
-  const absent = say`The data is not on this computer.`;
-  return { state: 'paid', reason: work?.state === 'received' ? null : (collector.failures.get(offerId) ?? absent) };
+async function paidOutcome({ participant }: Member, { collector }: Subscription, paid: PaidPeriod, later: Set<string>): Promise<Outcome> {
+  const { offerId, subscriptionId, period } = paid;
+  if (later.has(subscriptionId)) return { state: 'paid', reason: say`A later subscription has bought this period.` };
+  const absence = await whyAbsent(participant, offerId);
+  const reason = absence === null ? null : (collector.failures.get(offerId) ?? absence);
+  return { state: 'paid', reason: collector.gaps.get(period) ?? reason };
 }
 
 function unpaidOutcome({ setAside }: Subscription, situation: Situation, offer: FeedOffer | undefined): Outcome {

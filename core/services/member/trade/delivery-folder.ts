@@ -1,5 +1,6 @@
 /** Writes a subscription's paid deliveries into the buyer's Delta table or CSV file (docs/spec/deliveries.md). */
-import type { PaidDelivery, Series } from '../../../adapters/export/growing/shapes.ts';
+import { existsSync } from 'node:fs';
+import type { GrowingTarget, Holdings, PaidDelivery, Series } from '../../../adapters/export/growing/shapes.ts';
 import { assert } from '../../../base/assert.ts';
 import { type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
@@ -11,7 +12,7 @@ export interface Deliveries {
   readonly listingId: Hex;
   /** The columns of the subscribed version of the listing. */
   readonly columns: readonly Series[];
-  /** Purchases that are paid, have passed their check, and whose data is in the home. */
+  /** Paid purchases. To be written, they must have passed their check, and their data must be in the home. */
   readonly paid: readonly { readonly offerId: string; readonly period: number }[];
 }
 
@@ -20,21 +21,32 @@ const BATCH = 200;
 /** Two subscriptions of one feed may share a table. */
 const inTurn = takeTurns();
 
+function targetOf(path: string, { listingId, columns }: Deliveries): GrowingTarget {
+  return { path, listingId, columns: columns.map(({ title, unit, kind }) => ({ title, unit, kind })) };
+}
+
+/** Says which of the deliveries the table at `path` lacks. Creates no table. @throws the errors of {@link writeDeliveries} */
+export async function heldDeliveries(participant: Participant, path: string, deliveries: Deliveries): Promise<Holdings> {
+  const periods = deliveries.paid.map(({ period }) => period);
+  if (!existsSync(path)) return { held: 0, missing: periods };
+  return inTurn(async () => (await participant.tables).deliveriesHeld(targetOf(path, deliveries), periods));
+}
+
 /**
  * Adds the deliveries that the table at `path` lacks, oldest first. Without deliveries, it only checks that `path` can be used.
- * Returns how many deliveries the table holds. If that is fewer than were paid, the table was deleted: call again with all of them.
+ * Returns how many deliveries the table holds.
  * @throws AppError `FOLDER_HOLDS_OTHER_DATA`, `FOLDER_CHANGED`, `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export function writeDeliveries(
   participant: Participant,
   path: string,
-  { listingId, columns, paid }: Deliveries,
+  deliveries: Deliveries,
   { signal, onProgress }: TransferOptions = {},
 ): Promise<number> {
   return inTurn(async () => {
     const tables = await participant.tables;
-    const target = { path, listingId, columns: columns.map(({ title, unit, kind }) => ({ title, unit, kind })) };
-    const offers = new Map(paid.map(({ period, offerId }) => [period, offerId]));
+    const target = targetOf(path, deliveries);
+    const offers = new Map(deliveries.paid.map(({ period, offerId }) => [period, offerId]));
     const { held, missing } = await tables.deliveriesHeld(target, [...offers.keys()]);
     const periods = missing.toSorted((left, right) => left - right);
     for (let done = 0; done < periods.length; done += BATCH) {

@@ -1,7 +1,8 @@
 /** Tests when a subscription publishes and ends, its encrypted budget, and the rule of an order. The simulator plays the other rules. */
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
-import { holdsFeed, stateOf } from '../../../../../core/services/member/subscriptions/situation.ts';
+import { english } from '../../../../../core/base/sentence.ts';
+import { holdsFeed, stateOf, warningsOf } from '../../../../../core/services/member/subscriptions/situation.ts';
 import { isPreviewAsListed, type Promised } from '../../../../../core/sharing/listings/as-listed.ts';
 import {
   answersAgain,
@@ -10,9 +11,11 @@ import {
   nextDeadline,
   objectionTo,
   objectionToOrdered,
+  paymentsCovered,
   requestStep,
   type Standing,
 } from '../../../../../core/sharing/listings/buyer-rules.ts';
+import { deliveryOf } from '../../../../../core/sharing/listings/delivery.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../core/sharing/listings/feed-books.ts';
 import { BUDGET_MAX, limitsField, limitsIn } from '../../../../../core/sharing/listings/limits.ts';
 import { seededRandom } from '../../../../kit/seeded-random.ts';
@@ -164,7 +167,26 @@ test.for([
 test('a used-up subscription holds its feed, and a stopped one does not', () => {
   const standing = on(1, [0, 28]);
   standing.books.noteOffer({ ...open, state: 'paid', price: limits.budget });
-  const situation = { ...standing, refused: new Set<string>(), isOwnerRevoked: false, isFeedEnded: false };
+  const situation = { ...standing, refused: new Set<string>(), isOwnerRevoked: false, isFeedEnded: false, gaps: new Map() };
   expect([stateOf(situation), holdsFeed(situation)]).toEqual(['used-up', true]);
   expect(holdsFeed({ ...situation, ...stopped(standing) })).toBe(false);
+});
+
+test('a table gets its own payments, and those of earlier subscriptions for its periods', () => {
+  const standing = on(3, [0, 28, { subscriptionId: id('0a') }], [1, 29], [2, 30, { subscriptionId: id('0b') }]);
+  const payers = { 1: id('0a'), 2: id('01'), 3: id('0b'), 100: id('0a'), 101: id('01') };
+  for (const [period, subscriptionId] of Object.entries(payers)) {
+    const delivery = deliveryOf(id('02'), Number(period), { fromMs: 0, toMs: 1 }, []);
+    standing.books.noteOffer({ ...open, offerId: period, state: 'paid', subscriptionId, delivery });
+  }
+  expect(paymentsCovered(stopped(standing)).map(({ period }) => period)).toEqual([1, 2, 101]);
+});
+
+test('even a stopped subscription warns once for each reason that keeps periods out of its table', () => {
+  const gaps = new Map(['Deleted.', null, 'Expired.', 'Deleted.'].entries());
+  const situation = { ...stopped(on(1, [0, 28])), refused: new Set<string>(), isOwnerRevoked: false, isFeedEnded: false, gaps };
+  expect([...warningsOf(situation).values()].map(english)).toEqual([
+    'Your table lacks 2 of the paid periods. Deleted.',
+    'Your table lacks 1 of the paid periods. Expired.',
+  ]);
 });
