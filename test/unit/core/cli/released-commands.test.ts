@@ -1,0 +1,68 @@
+/**
+ * The parser must accept every command, argument and flag of the release c9ea441, and each command must declare its released JSON fields.
+ * released-commands.json was generated from that program's definitions. Never remove anything from it.
+ */
+import { readFileSync } from 'node:fs';
+import type { Command } from 'commander';
+import { expect, test } from 'vitest';
+import { commandLine } from '../../../../core/cli/command-line.ts';
+import { type JsonFields, jsonFields } from '../../../../core/cli/json-fields.ts';
+
+/** Words are separated by spaces. `1` stands for any value, and `1 2` for several. */
+interface ReleasedCommand extends JsonFields {
+  /** The ways to give the arguments. The first has only the required ones. */
+  readonly arguments: readonly string[];
+  readonly required: string;
+  /** The other options, once for each of their choices. */
+  readonly options: string;
+}
+
+const released: Record<string, ReleasedCommand> = JSON.parse(
+  readFileSync(new URL('../../../vectors/released-commands.json', import.meta.url), 'utf8'),
+);
+
+/** Returns the commands that the words of `name` select, by name or alias. */
+function pathTo(program: Command, name: string): Command[] {
+  const path: Command[] = [];
+  for (const word of name.split(' ')) {
+    const command = (path.at(-1) ?? program).commands.find((each) => [each.name(), ...each.aliases()].includes(word));
+    if (command === undefined) throw new Error(`The command "${name}" has vanished.`);
+    path.push(command);
+  }
+  return path;
+}
+
+/** Turns `a b(c)` into `a`, `b` and `b.c`. */
+function fieldPaths(declaration = ''): string[] {
+  const paths: string[] = [];
+  const prefixes = [''];
+  for (const [token] of declaration.matchAll(/\w+|[()]/g)) {
+    if (token === '(') prefixes.push(`${paths.at(-1)}.`);
+    else if (token === ')') prefixes.pop();
+    else paths.push(`${prefixes.at(-1)}${token}`);
+  }
+  return paths;
+}
+
+test.for(Object.entries(released))('%s keeps its arguments, flags and JSON fields', async ([name, promised]) => {
+  const program = commandLine();
+  const path = pathTo(program, name);
+  const command = path.at(-1) as Command;
+  // The command is only parsed.
+  command.action(() => undefined);
+  const expectAccepted = async (args = '', option = '') => {
+    const words = `${name} ${args} ${promised.required} ${option}`.trim().split(/ +/);
+    await expect(program.parseAsync(words, { from: 'user' }), words.join(' ')).resolves.toBe(program);
+    // If a flag took no value, its value could pass as an argument.
+    expect(command.args.join(' '), words.join(' ')).toBe(args);
+  };
+  for (const args of promised.arguments) await expectAccepted(args);
+  for (const option of promised.options.split(/ (?=-)/)) await expectAccepted(promised.arguments[0], option);
+
+  const declared = jsonFields[path.map((each) => each.name()).join(' ')];
+  for (const kind of ['fields', 'list'] as const) {
+    const kept = fieldPaths(declared?.[kind]);
+    const vanished = fieldPaths(promised[kind]).filter((field) => !kept.includes(field));
+    expect(vanished).toEqual([]);
+  }
+});
