@@ -1,24 +1,31 @@
-/** Opens the data folder of the released app ffa6960, without its network. released-homes.test.ts ends the trades of this profile. */
+/** Opens the data folders of the released apps, without their networks. The released-* tests in own-ports continue their trades. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { unpack } from '../kit/archive.ts';
+import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
 import { launch, newFolder, picture } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { givePassphrase } from './secret-window.ts';
 import { willSaveTo } from './system-dialogs.ts';
 
-test('the app unlocks a released profile, encrypts and shows its dataset, and saves its purchase', async () => {
-  const folder = newFolder();
-  const { offers } = await unpack<{ offers: { paidByApp: string } }>('homes-ffa6960.tar.zst', folder);
-  const { app, window, close } = await launch({ userData: join(folder, 'app'), keyring: 'none' });
+async function unlocked(folder: string) {
+  const running = await launch({ userData: join(folder, 'app'), keyring: 'none' });
+  const { app, window, close } = running;
   onTestFinished(close);
   window.setDefaultTimeout(120_000);
-  const { open, press } = handsAt(window);
-  await press('Unlock');
+  await handsAt(window).press('Unlock');
   await givePassphrase(app, 'released-fixture-passphrase');
   await window.getByRole('heading', { name: 'Hello, Bea' }).waitFor();
+  return running;
+}
+
+test('the app unlocks a profile of ffa6960, encrypts and shows its dataset, and saves its purchase', async () => {
+  const folder = newFolder();
+  const { offers } = await unpack<{ offers: { paidByApp: string } }>('homes-ffa6960.tar.zst', folder);
+  const { app, window } = await unlocked(folder);
+  const { open, press } = handsAt(window);
   await open('My data');
   await window.getByRole('row', { name: /Pump 7/ }).waitFor();
   const [dataset] = (await ask(window, 'dataset.list', {})).items;
@@ -30,4 +37,18 @@ test('the app unlocks a released profile, encrypts and shows its dataset, and sa
   await press('Show tasks');
   await window.getByText('Encrypt stored data').first().waitFor();
   await picture(app, 'encrypted-profile');
+});
+
+test('the app unlocks a profile of c9ea441, shows its running feed, and takes readings with the old token', async () => {
+  const folder = newFolder();
+  const { sources } = await unpack<{ sources: { oven: InfluxSource } }>('homes-c9ea441.tar.zst', folder);
+  const { app, window } = await unlocked(folder);
+  await sendLines(sources.oven, 'oven heat=250');
+  await expect.poll(() => ask(window, 'source.get', { name: 'oven' }), { timeout: 60_000 }).toMatchObject({ readings: 7 });
+  expect(await ask(window, 'feed.list', {})).toMatchObject([{ name: 'Oven', state: 'running', version: 2, isKeptGoing: true }]);
+  const { open, choose } = handsAt(window);
+  await open('Feeds');
+  await choose(/Oven/);
+  await window.getByRole('heading', { name: 'Oven' }).waitFor();
+  await picture(app, 'released-feed');
 });

@@ -6,11 +6,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { networkShape } from '../../core/services/operator/founding/creation.ts';
-import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
 import { type Run, type Service, serve, vouchsafe } from '../kit/command-line.ts';
 import { releasedCheckout } from '../kit/released-program.ts';
 import { createStoryNetwork, storyServices } from '../kit/story-network.ts';
-import { draft, type Member, memberAt, sell, typist } from '../kit/typing-member.ts';
+import { admit, draft, type Member, memberAt, sell, typist } from '../kit/typing-member.ts';
 
 const passphrase = 'a passphrase of a test';
 const current: Run = { passphrase };
@@ -27,16 +26,6 @@ afterAll(async () => {
 async function start(network: string, operator: Run): Promise<void> {
   await services?.stop();
   services = await serve(['network', 'start', '--home', network], storyServices, operator);
-}
-
-async function admit(network: string, operator: Run, name: string, program: Run): Promise<Member> {
-  const member = memberAt(join(folder, name), program);
-  const { applicationId } = await member.types('join', '--network', join(network, 'network.json'), '--name', name);
-  await makeOpeningCheap(member.home, passphrase);
-  await typist(operator)('pkg', 'approve', applicationId, '--network-home', network);
-  const { pseudonyms } = await member.types('identity', 'enrol', '--count', '1');
-  await typist(operator)('network', 'fund', pseudonyms[0].address, '20', '--home', network);
-  return member;
 }
 
 describe('on a network that the released program made', () => {

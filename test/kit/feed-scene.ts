@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Market, type Member, passphrase } from '../bench/trade/market.ts';
 import { begin } from './command-line.ts';
+import { sendLines } from './line-protocol.ts';
 import { freePortsInARow } from './story-network.ts';
 
 export const HOUR_MS = 3_600_000;
@@ -30,13 +31,7 @@ export function hourOfLines(startMs: number, everySeconds: number): string {
 export async function ownerWithSource(market: Market) {
   const [owner, port] = [await market.admit(), await freePortsInARow(1)];
   const { token } = await owner.types('source', 'add', 'press', `influx://127.0.0.1:${port}`);
-  const write = (body: string) =>
-    until('the source takes the readings', async () => {
-      const sent = { method: 'POST', headers: { authorization: `Token ${token}` }, body };
-      const answer = await fetch(`http://127.0.0.1:${port}/api/v2/write?precision=s`, sent).catch(() => undefined); // its program is down
-      assert(answer === undefined || [204, 503].includes(answer.status), `the source answered ${answer?.status}`);
-      return answer?.status === 204;
-    });
+  const write = (body: string) => sendLines({ port, token }, body);
   /** Adds an hourly feed for 0.1 coins. A period closes a second after a reading of a later period has arrived. */
   const addFeed = async (fromMs: number): Promise<string> => {
     const columns = ['--columns', ...fields.map((field) => `press.${field}=${field}`), '--between', 'temperature=0..100'];

@@ -2,11 +2,18 @@
  * Runs the networks that released programs made, from their archives in test/vectors (CONTRIBUTING.md#released-versions).
  * Offers and pseudonyms expire, so the test's process and its children continue from the time of archiving.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { systemSealing } from '../../core/adapters/home/argon2id.ts';
+import { fromHex, type Hex } from '../../core/base/bytes.ts';
+import { english } from '../../core/base/sentence.ts';
+import { openDocument } from '../../core/crypto/sealed-document.ts';
 import { restoreBackup } from '../../core/services/backup/backup.ts';
+import { openParticipant } from '../../core/services/member/home/participant-home.ts';
+import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
+import { delegateHome, delegateKey } from '../../electron/main/delegate-key.ts';
 import { unpack } from './archive.ts';
 import { cheapCost, makeOpeningCheap } from './cheap-passphrase.ts';
 import { serve, vouchsafe } from './command-line.ts';
@@ -45,6 +52,19 @@ export async function startReleasedHomes<Contents>(archive: Parameters<typeof un
     async restore(member: string): Promise<string> {
       await restoreBackup(at(`${member}.backup`), backupPassphrase, at(`restored-${member}`), { passphrase, cost: cheapCost });
       return `restored-${member}`;
+    },
+    /** Opens the program of the app's profile or of its delegate, and starts its background work. */
+    async openApp(part: 'profile' | 'delegate'): Promise<MemberProgram> {
+      const { keychain, activeProfile } = JSON.parse(readFileSync(at('app', 'installation.json'), 'utf8')).state;
+      const opened = await openDocument(systemSealing, 'sealing-key', { passphrase }, Buffer.from(keychain.sealed, 'base64'));
+      const key = fromHex((opened as { key: Hex }).key);
+      const home = at('app', 'profiles', activeProfile);
+      const place =
+        part === 'profile' ? { home, lock: { key } } : { home: delegateHome(home), lock: { key: delegateKey(key, activeProfile) } };
+      const participant = await openParticipant({ ...place, artifactFolder: at('app', 'artifacts') });
+      const program = await openProgram(participant, { tell: () => undefined, log: () => undefined, translate: english });
+      await program.begin();
+      return program;
     },
     async end(): Promise<void> {
       await network.stop();

@@ -1,6 +1,8 @@
 /** Members who trade on the command line. Each member may use another release of the program. */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
+import { makeOpeningCheap } from './cheap-passphrase.ts';
 import { type Run, vouchsafe } from './command-line.ts';
 
 /** Returns a function that runs a command with `--json`. The command must succeed. */
@@ -18,6 +20,17 @@ export function memberAt(home: string, run: Run) {
 }
 
 export type Member = ReturnType<typeof memberAt>;
+
+/** Admits a member with 20 coins, whose home lies beside the folder `network`. */
+export async function admit(network: string, operator: Run, name: string, program: Run): Promise<Member> {
+  const member = memberAt(join(dirname(network), name), program);
+  const { applicationId } = await member.types('join', '--network', join(network, 'network.json'), '--name', name);
+  await makeOpeningCheap(member.home, program.passphrase ?? '');
+  await typist(operator)('pkg', 'approve', applicationId, '--network-home', network);
+  const { pseudonyms } = await member.types('identity', 'enrol', '--count', '1');
+  await typist(operator)('network', 'fund', pseudonyms[0].address, '20', '--home', network);
+  return member;
+}
 
 let imports = 0;
 

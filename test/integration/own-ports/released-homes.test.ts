@@ -4,14 +4,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
-import { fromHex, type Hex } from '../../../core/base/bytes.ts';
-import { english } from '../../../core/base/sentence.ts';
-import { openDocument } from '../../../core/crypto/sealed-document.ts';
 import { type OperationName, operations } from '../../../core/operations/table.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
-import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
-import { passphrase, type ReleasedHomes, startReleasedHomes } from '../../kit/released-homes.ts';
+import type { MemberProgram } from '../../../core/services/member/program.ts';
+import { type ReleasedHomes, startReleasedHomes } from '../../kit/released-homes.ts';
 
 interface Contents {
   /** Carl has paid `paid`, has not confirmed `sold`, and has not bought `open` and `fromApp`. Bea has not bought `toApp`. */
@@ -26,22 +21,6 @@ interface Contents {
 
 let homes: ReleasedHomes<Contents>;
 let app: MemberProgram;
-
-/** Opens the program of the app's profile. */
-async function openProfile(): Promise<MemberProgram> {
-  const { keychain, activeProfile } = JSON.parse(readFileSync(homes.at('app', 'installation.json'), 'utf8')).state;
-  const { key } = (await openDocument(systemSealing, 'sealing-key', { passphrase }, Buffer.from(keychain.sealed, 'base64'))) as {
-    key: Hex;
-  };
-  const place = {
-    home: homes.at('app', 'profiles', activeProfile),
-    lock: { key: fromHex(key) },
-    artifactFolder: homes.at('app', 'artifacts'),
-  };
-  const program = await openProgram(await openParticipant(place), { tell: () => undefined, log: () => undefined, translate: english });
-  await program.begin();
-  return program;
-}
 
 async function expectShown(member: string, home = member, wanted = /./): Promise<void> {
   for (const { command, shown } of homes.contents.commands.filter((entry) => entry.home === member && wanted.test(entry.command)))
@@ -59,7 +38,7 @@ async function expectSaved(home: string, offerId: string, original: string): Pro
 
 beforeAll(async () => {
   homes = await startReleasedHomes<Contents>('homes-ffa6960.tar.zst');
-  app = await openProfile();
+  app = await homes.openApp('profile');
 });
 afterAll(async () => {
   await app.close();

@@ -1,0 +1,98 @@
+/** Trades, orders and subscribes between this program and c9ea441, in both directions, and on the services of both. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { type Run, type Service, serve } from '../kit/command-line.ts';
+import { HOUR_MS } from '../kit/feed-scene.ts';
+import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
+import { releasedCheckout } from '../kit/released-program.ts';
+import { freePortsInARow, storyServices } from '../kit/story-network.ts';
+import { admit, draft, type Member, sell, typist } from '../kit/typing-member.ts';
+
+const passphrase = 'a passphrase of a test';
+const programs = { current: { passphrase }, released: { passphrase, checkout: await releasedCheckout('c9ea441') } };
+const patiently = { timeout: 600_000, interval: 1000 };
+const firstMs = (Math.floor(Date.now() / HOUR_MS) - 10) * HOUR_MS;
+const from = new Date(firstMs).toISOString();
+const until = new Date(firstMs + 100 * HOUR_MS).toISOString();
+
+describe.each([
+  ['released', 'current'],
+  ['current', 'released'],
+] as const)('a %s owner and a %s buyer', (ownerProgram, buyerProgram) => {
+  const folder = mkdtempSync(join(tmpdir(), 'released-subscriptions-'));
+  const network = join(folder, 'network');
+  const table = join(folder, 'press.csv');
+  const running: Service[] = [];
+  let services: Service | undefined;
+  let owner: Member;
+  let buyer: Member;
+  let source: InfluxSource;
+  let subscriptionId: string;
+
+  async function startNetwork(operator: Run): Promise<void> {
+    await services?.stop();
+    services = await serve(['network', 'start', '--home', network], storyServices, operator);
+  }
+
+  /** Sends one row of an hour, and waits until the buyer's table has these lines after its times. */
+  async function deliver(hour: number, lines: readonly string[]): Promise<void> {
+    await sendLines(source, `press heat=${20 + hour},force=${hour} ${(firstMs + hour * HOUR_MS) / 1000}`);
+    await expect.poll(() => readFileSync(table, 'utf8').match(/(?<=,).+/g), patiently).toEqual(lines);
+  }
+
+  beforeAll(async () => {
+    await typist(programs.released)('network', 'create', '--home', network, '--first-port', '0');
+    await startNetwork(programs.released);
+    owner = await admit(network, programs.released, 'Ada', programs[ownerProgram]);
+    buyer = await admit(network, programs.released, 'Carl', programs[buyerProgram]);
+  });
+  afterAll(async () => {
+    await Promise.all(running.map((member) => member.stop()));
+    await services?.stop();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  test('trade a dataset through a request', async () => sell(owner, buyer, await draft(owner)));
+
+  test('deliver a period of a feed', async () => {
+    running.push(await serve(['run', '--home', owner.home], 1, programs[ownerProgram]));
+    running.push(await serve(['run', '--home', buyer.home], 1, programs[buyerProgram]));
+    const port = await freePortsInARow(1);
+    source = { port, token: (await owner.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
+    const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--between', 'heat=0..100'];
+    const periods = ['--period', '1h', '--from', from, '--grace', '1s'];
+    const { link } = await owner.types('feed', 'add', 'Press', ...columns, ...periods, '--price', '0.5');
+    ({ subscriptionId } = await buyer.types(
+      'subscription',
+      'add',
+      link,
+      '--budget',
+      '5',
+      '--from',
+      from,
+      '--until',
+      until,
+      '--into',
+      table,
+    ));
+    await deliver(0, ['heat', '20']);
+  });
+
+  test('deliver an added column at the old price, after the operator has updated', async () => {
+    await owner.types('feed', 'change', 'Press', '--add-columns', 'press.force=force', '--price', '2');
+    await startNetwork(programs.current);
+    await deliver(1, ['heat,force', '20,', '21,1']);
+    expect(await buyer.types('subscription', 'stop', subscriptionId)).toMatchObject({ state: 'stopped', paid: 2, spent: '1' });
+    expect(await owner.types('feed', 'show', 'Press')).toMatchObject({ earned: '1' });
+  });
+
+  test('trade a listed dataset with a preview', async () => {
+    const { datasetId } = await draft(owner);
+    const { link } = await owner.types('catalogue', 'add', datasetId, '--price', '1', '--preview', 'chart', '--check-on-delivery');
+    const { offerId, order } = await buyer.types('catalogue', 'buy', link, '--price', '1', '--wait', '600');
+    expect(order).toBe('paid');
+    expect(await buyer.types('purchase', 'received')).toContainEqual(expect.objectContaining({ offerId, rows: 40 }));
+  });
+});

@@ -1,0 +1,19 @@
+/** Sends readings to a source of the kind `influx` on this machine. */
+import assert from 'node:assert/strict';
+import { setTimeout as delay } from 'node:timers/promises';
+
+export interface InfluxSource {
+  readonly port: number;
+  readonly token: string;
+}
+
+/** Repeats the request until the source has acknowledged it. The times in `body` are in seconds. */
+export async function sendLines({ port, token }: InfluxSource, body: string): Promise<void> {
+  const sent = { method: 'POST', headers: { authorization: `Token ${token}` }, body };
+  for (const end = performance.now() + 600_000; performance.now() < end; await delay(100)) {
+    const answer = await fetch(`http://127.0.0.1:${port}/api/v2/write?precision=s`, sent).catch(() => undefined); // its program is down
+    if (answer?.status === 204) return;
+    assert(answer === undefined || answer.status === 503, `the source answered ${answer?.status}`);
+  }
+  assert.fail('Waited in vain until the source takes the readings.');
+}
