@@ -22,6 +22,8 @@ export default defineConfig({
   test: {
     pool: 'forks',
     setupFiles: ['test/kit/fixed-seeds.ts'],
+    // A command under test must never open the developer's own home.
+    env: { VOUCHSAFE_HOME: '', VOUCHSAFE_PASSPHRASE_FILE: '' },
     allowOnly: false,
     passWithNoTests: false,
     retry: 0,

@@ -8,6 +8,7 @@ import { ceremonyCommand } from './authorities/ceremony-commands.ts';
 import { completionCommand } from './completion.ts';
 import { delegateCommand } from './delegates/delegate-commands.ts';
 import { feedCommand } from './feeds/feed-commands.ts';
+import { groupCommands } from './help.ts';
 import { expandHomeFolder } from './home-folder.ts';
 import { serviceCommands } from './hosting/service-commands.ts';
 import { jsonFields, jsonSentences } from './json-fields.ts';
@@ -23,6 +24,7 @@ import { verifyCommand } from './network/verify-command.ts';
 import { addResult, chooseJson, fail, finishOutput, printError, warn, watchOutput } from './output.ts';
 import { catalogueCommands } from './requests/catalogue-commands.ts';
 import { consumerCommands } from './requests/consumer-commands.ts';
+import { addHomeVariable, addPassphraseFiles, unsetEmptyVariables } from './shared-options.ts';
 import { sourceCommand } from './sources/source-commands.ts';
 import { addOrderCommands, subscriptionCommand } from './subscriptions/subscription-commands.ts';
 import { ownerCommands } from './trades/owner-commands.ts';
@@ -54,6 +56,7 @@ export function commandLine(): Command {
   addFeesCommand(program);
   program.addCommand(runCommand());
   program.addCommand(completionCommand(program));
+  groupCommands(program);
   addSharedRules(program);
   program.hook('preAction', async (_, command) => {
     if (command.optsWithGlobals().json) chooseJson();
@@ -63,9 +66,11 @@ export function commandLine(): Command {
   return program;
 }
 
-/** Adds `--json` and `~` to every command. Also makes the `commander` library throw an error instead of exiting the process. */
+/** Adds the shared options and `~` to every command. Also makes the `commander` library throw an error instead of exiting the process. */
 function addSharedRules(command: Command, names: readonly string[] = []): void {
   const isOnlyGroup = command.commands.length > 0 && command.options.length === 0;
+  addHomeVariable(command);
+  addPassphraseFiles(command);
   if (!isOnlyGroup) command.option('--json', 'print JSON; messages go to standard error');
   for (const sentence of jsonSentences(jsonFields[names.join(' ')] ?? {})) command.addHelpText('after', `\n${sentence}`);
   command.exitOverride();
@@ -79,6 +84,7 @@ function addSharedRules(command: Command, names: readonly string[] = []): void {
 export async function runCommandLine(args: readonly string[]): Promise<void> {
   preventCoreFiles();
   watchOutput();
+  unsetEmptyVariables();
   // Node would print the error's message as it is, and the message may quote another member.
   process.on('uncaughtException', (error) => {
     printError(error);

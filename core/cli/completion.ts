@@ -29,14 +29,13 @@ export function completionCommand(program: Command): Command {
 }
 
 function completionsOf(command: Command, path: string): Completions[] {
-  const words = [...command.commands.map((child) => child.name()), ...(command.registeredArguments[0]?.argChoices ?? [])];
-  const options = command
-    .createHelp()
-    .visibleOptions(command)
-    .map(({ long }) => long);
+  const help = command.createHelp();
+  const visible = help.visibleCommands(command).filter((child) => command.commands.includes(child));
+  const words = [...visible.map((child) => child.name()), ...(command.registeredArguments[0]?.argChoices ?? [])];
+  const options = help.visibleOptions(command).map(({ long }) => long);
   return [
     { path, words: words.join(' '), options: options.join(' ') },
-    ...command.commands.flatMap((child) => completionsOf(child, `${path} ${child.name()}`)),
+    ...command.commands.flatMap((child) => [child.name(), ...child.aliases()].flatMap((name) => completionsOf(child, `${path} ${name}`))),
   ];
 }
 

@@ -1,11 +1,11 @@
 /** Defines the options of every command that opens a home. */
 
-import type { Command } from 'commander';
+import type { Command, CommandOptions } from 'commander';
 
 /** Adds a subcommand that opens a home. The subcommand gets the options `--home` and `--passphrase-fd`. */
-export function homeCommand(parent: Command, name: string, description: string): Command {
+export function homeCommand(parent: Command, name: string, description: string, options: CommandOptions = {}): Command {
   return parent
-    .command(name)
+    .command(name, options)
     .description(description)
     .requiredOption('--home <folder>', 'your home')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');

@@ -205,7 +205,10 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
       'datasetId name state publishing owner importedAt file(name bytes sha256) rows columns(title kind unit) hasOriginal partOf block datasetRoot offers warnings obstacle',
     note: '`offers` is their number. `obstacle` is an error or null.',
   },
-  'dataset history': { list: 'event block time transactionHash offerId fields' },
+  'dataset history': {
+    list: 'event block time transactionHash offerId fields',
+    note: '`fields` holds the event as the contract recorded it, with amounts in [wei](manual/scripts.md#amounts).',
+  },
   'dataset watch start': watched,
   'dataset watch show': watched,
   'dataset watch stop': watched,
@@ -232,40 +235,40 @@ export const jsonFields: Readonly<Record<string, JsonFields>> = {
   'offer expire': endedOffer,
   'offer post': onlyVersion1(`${offer} block`),
 
-  'requirement publish': { fields: `${published.fields} checkOnDelivery` },
-  'requirement continue': published,
-  'requirement list': {
+  'request publish': { fields: `${published.fields} checkOnDelivery` },
+  'request continue': published,
+  'request list': {
     list: 'requestId state requirement marketClosed',
     note: '`marketClosed` appears if the request was published before the PKG was split.',
   },
-  'requirement open': { list: `${request} match`, note: '`--can-meet` adds `match`, the best dataset.' },
-  'requirement export': {
+  'request open': { list: `${request} match`, note: '`--can-meet` adds `match`, the best dataset.' },
+  'request export': {
     fields: 'file bytes rows description origin notes purchases(purchase offerId owner seller rows terms) leftOut(offerId reason text)',
     note: '`reason` is `refunded`, `disputed`, `not-received`, `deleted` or `columns-unknown`.',
   },
-  'requirement offers': {
+  'request offers': {
     list: `${offer} columns(title unit decimals rounded) extent terms sales(paid atFault) preview checkOnDelivery doubts rounding`,
     note: "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer. `preview` is `chart`, `rows`, `unknown` or null.",
   },
-  'requirement show': {
+  'request show': {
     fields: `${request} state mine offers deposit marketClosed`,
     note: 'The state is `drafted`, `proved`, `open` or `closed`.',
   },
-  'requirement close': { fields: 'requestId closed' },
-  'requirement discard': { fields: 'requestId discarded' },
-  'requirement check': {
+  'request close': { fields: 'requestId closed' },
+  'request discard': { fields: 'requestId discarded' },
+  'request check': {
     fields: 'possible problem requirement samples(file holds trial)',
     note: '`--sample` adds `samples`. The exit status is 1 if no data can meet the conditions, or if a sample does not.',
   },
-  'requirement prices': { fields: 'sales low median high', note: 'The prices are null if `sales` is 0.' },
-  'requirement past': { list: 'requestId price paid requirement', note: 'The newest request comes first.' },
-  'requirement matches': {
+  'request prices': { fields: 'sales low median high', note: 'The prices are null if `sales` is 0.' },
+  'request past': { list: 'requestId price paid requirement', note: 'The newest request comes first.' },
+  'request matches': {
     list: 'datasetId name verdict ready columns onlyAsPart',
     note: 'The best match comes first. The verdict `meets` means that the dataset can be offered as it is, or with `--only-asked` if `onlyAsPart` is set.',
   },
-  'requirement wanted': { list: 'datasetId requests', note: '`requests` counts the open requests that the dataset can be offered for.' },
-  'requirement fund': onlyVersion1('block'),
-  'requirement reclaim': onlyVersion1('block'),
+  'request wanted': { list: 'datasetId requests', note: '`requests` counts the open requests that the dataset can be offered for.' },
+  'request fund': onlyVersion1('block'),
+  'request reclaim': onlyVersion1('block'),
 
   'purchase fetch': purchaseStep,
   'purchase accept': purchaseStep,

@@ -10,29 +10,40 @@ import type { Documents } from '../sharing/documents.ts';
 import { argumentInvalid } from './arguments.ts';
 import { printError, warn } from './output.ts';
 import { showSealing } from './sealing-progress.ts';
+import { passphraseFileVariable } from './shared-options.ts';
 
-export interface HomeOptions {
-  readonly home: string;
+export interface PassphraseOptions {
   readonly passphraseFd?: string;
+  readonly passphraseFile?: string;
+}
+
+export interface HomeOptions extends PassphraseOptions {
+  readonly home: string;
 }
 
 let read: Promise<string> | undefined;
 
 /** Returns the passphrase of an existing home as a `DocumentLock`. The passphrase is read only once per command. */
-export async function lockOf(options: Pick<HomeOptions, 'passphraseFd'>): Promise<DocumentLock> {
-  read ??= readPassphrase(secretFrom(options.passphraseFd, '--passphrase-fd', 'Passphrase: '));
+export async function lockOf(options: PassphraseOptions): Promise<DocumentLock> {
+  read ??= readPassphrase(passphraseSource(options, 'Passphrase: '));
   return { passphrase: await read };
 }
 
 /** Reads the passphrase for a new home, and returns it as a `DocumentLock`. */
-export async function newLockOf(options: Pick<HomeOptions, 'passphraseFd'>, prompt: string): Promise<DocumentLock> {
-  read ??= readNewPassphrase(secretFrom(options.passphraseFd, '--passphrase-fd', prompt));
+export async function newLockOf(options: PassphraseOptions, prompt: string): Promise<DocumentLock> {
+  read ??= readNewPassphrase(passphraseSource(options, prompt));
   return { passphrase: await read };
 }
 
-/** Selects the source of a secret: a file descriptor or a prompt. One descriptor can supply several secrets, one per line. */
-export function secretFrom(fd: string | undefined, option: string, prompt: string): PassphraseRequest {
-  if (fd === undefined) return { prompt };
+function passphraseSource({ passphraseFd, passphraseFile }: PassphraseOptions, prompt: string): PassphraseRequest {
+  // Commander does not read this variable, because it would report a conflict with `--passphrase-fd`.
+  const variable = process.env[passphraseFileVariable];
+  return secretFrom(passphraseFd, '--passphrase-fd', prompt, passphraseFile ?? variable);
+}
+
+/** Selects the source of a secret: a file descriptor, a file or a prompt. One descriptor can supply several secrets, one per line. */
+export function secretFrom(fd: string | undefined, option: string, prompt: string, file?: string): PassphraseRequest {
+  if (fd === undefined) return file === undefined ? { prompt } : { file };
   if (!/^\d{1,4}$/.test(fd)) throw argumentInvalid(`${option} takes the number of a file descriptor`);
   return { fd: Number(fd) };
 }

@@ -20,7 +20,7 @@ const services: ChildProcess[] = [];
 const placeholders: Readonly<Record<string, RegExp>> = {
   APPLICATION: /\b(0x[0-9a-f]{32})\b/g,
   ADDRESS: /pseudonym 0 +(0x[0-9a-f]{40})/g,
-  REQUIREMENT: /^requirement (0x[0-9a-f]{64})$/gm,
+  REQUEST: /^requirement (0x[0-9a-f]{64})$/gm,
   DATASET: /^dataset (0x[0-9a-f]{64})$/gm,
   OFFER: /^offer (\d+)$/gm,
   TERMS: /--terms (0x[0-9a-f]{64})/g,
@@ -30,7 +30,7 @@ const placeholders: Readonly<Record<string, RegExp>> = {
 const command = `#!/bin/bash
 more=()
 case " $* " in
-  *" --passphrase-fd "*) ;;
+  *" --passphrase-"*) ;;
   *home\\ *) more+=(--passphrase-fd 8) ;;
 esac
 [ "$1 $2" = "network create" ] && more+=(--first-port 0)

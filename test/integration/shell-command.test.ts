@@ -14,6 +14,10 @@ test.each([
   ['--json network members re', 'remove replace'],
   ['pkg list --net', '--network-home'],
   ['dataset import list --home preset --js', '--json'],
+  ['req', 'request'],
+  ['request f', ''],
+  ['requirement publish --b', '--between'],
+  ['identity show --pass', '--passphrase-fd --passphrase-file'],
   ['completion z', 'zsh'],
   ['pkg --home ', ''],
 ])('bash completes "%s" with "%s"', (typed, offered) => {

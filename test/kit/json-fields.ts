@@ -4,6 +4,7 @@ import { jsonFields } from '../../core/cli/json-fields.ts';
 /** Throws if the result, or an entry of its list, has a field that the command does not declare. Nested fields are not compared. */
 export function requireDeclaredFields(args: readonly string[], output: string): void {
   const words = args.filter((word) => word !== '--json');
+  if (words[0] === 'requirement') words[0] = 'request';
   const name = [3, 2, 1].map((count) => words.slice(0, count).join(' ')).find((candidate) => Object.hasOwn(jsonFields, candidate));
   if (name === undefined || !args.includes('--json') || !/^[[{]/.test(output)) return;
   const { fields, list } = jsonFields[name] ?? {};

@@ -1,8 +1,8 @@
 /**
- * Reads secrets from a file descriptor, or from a terminal with echo turned off.
+ * Reads secrets from a file, from a file descriptor, or from a terminal with echo turned off.
  * Secrets never come from command-line arguments or environment variables, because other processes can read those.
  */
-import { readSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { stderr, stdin } from 'node:process';
 import { emitKeypressEvents, type Key } from 'node:readline';
 import type { ReadStream, WriteStream } from 'node:tty';
@@ -18,6 +18,8 @@ const lineBytesMax = 4 * passphraseLengthMax + 2;
 export interface PassphraseRequest {
   /** If set, the next line is read from this file descriptor, and no prompt is shown. */
   readonly fd?: number;
+  /** If set, a passphrase is the first line of this file. `fd` takes precedence. */
+  readonly file?: string;
   readonly prompt?: string;
   readonly terminal?: Terminal;
 }
@@ -29,7 +31,7 @@ interface Terminal {
 
 /**
  * Reads one passphrase. A file descriptor may supply several passphrases, one per line.
- * @throws AppError `PASSPHRASE_UNAVAILABLE` if there is neither a readable descriptor nor a terminal
+ * @throws AppError `PASSPHRASE_UNAVAILABLE` if there is neither a readable file or descriptor nor a terminal
  * @throws AppError `PASSPHRASE_EMPTY`, `PASSPHRASE_TOO_LONG`, `PASSPHRASE_CANCELLED` (Ctrl-C or Ctrl-D at the prompt)
  */
 export async function readPassphrase(request: PassphraseRequest = {}): Promise<string> {
@@ -45,14 +47,14 @@ export async function readPassphrase(request: PassphraseRequest = {}): Promise<s
 export async function readNewPassphrase(request: PassphraseRequest = {}): Promise<string> {
   for (;;) {
     const passphrase = await readPassphrase(request);
-    if (request.fd !== undefined || passphrase === (await readSecretLine({ ...request, prompt: 'Repeat the passphrase: ' })))
-      return passphrase;
+    if (request.fd !== undefined || request.file !== undefined) return passphrase;
+    if (passphrase === (await readSecretLine({ ...request, prompt: 'Repeat the passphrase: ' }))) return passphrase;
     (request.terminal?.output ?? stderr).write('The passphrases do not match. Enter them again.\n');
   }
 }
 
 /** Reads a recovery phrase, which may span several lines. Throws the same errors as {@link readPassphrase}. */
-export async function readPhrase(request: PassphraseRequest = {}): Promise<string> {
+export async function readPhrase(request: Omit<PassphraseRequest, 'file'> = {}): Promise<string> {
   let text = '';
   for (let count = 0; count < phraseWordCount && text.length <= lineBytesMax; count = wordsOf(text).length) {
     const prompt = `${count} words so far. Enter the remaining words: `;
@@ -73,15 +75,31 @@ type Tabs = 'separate' | 'leave out';
 
 /** Returns null if the file descriptor has no more lines. */
 async function readSecretLine(
-  { fd, prompt = 'Passphrase: ', terminal = { input: stdin, output: stderr } }: PassphraseRequest,
+  { fd, file, prompt = 'Passphrase: ', terminal = { input: stdin, output: stderr } }: PassphraseRequest,
   tabs: Tabs = 'leave out',
 ): Promise<string | null> {
-  if (fd !== undefined) return readLine(fd);
+  if (fd !== undefined) return readLine(fd, say`file descriptor ${fd}`);
+  if (file !== undefined) return readFirstLine(file);
   if (!terminal.input.isTTY) throw unavailable(say`the command cannot ask for it without a terminal`);
   return ask(prompt, terminal, tabs);
 }
 
-function readLine(fd: number): string | null {
+function readFirstLine(file: string): string | null {
+  let fd: number;
+  try {
+    fd = openSync(file, 'r');
+  } catch (cause) {
+    throw unreadable(file, cause);
+  }
+  try {
+    return readLine(fd, file);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** `source` names the file or descriptor in errors. */
+function readLine(fd: number, source: Sentence | string): string | null {
   const buffer = new Uint8Array(lineBytesMax);
   let length = 0;
   try {
@@ -94,8 +112,8 @@ function readLine(fd: number): string | null {
   } catch (cause) {
     if (cause instanceof AppError) throw cause;
     // The decoding error adds nothing useful, so it is not attached as the cause.
-    if (cause instanceof TypeError) throw unavailable(say`the first line of file descriptor ${fd} is not UTF-8 text`);
-    throw unavailable(say`file descriptor ${fd} cannot be read (${(cause as NodeJS.ErrnoException).code ?? say`unknown`})`, cause);
+    if (cause instanceof TypeError) throw unavailable(say`the first line of ${source} is not UTF-8 text`);
+    throw unreadable(source, cause);
   } finally {
     buffer.fill(0);
   }
@@ -142,7 +160,7 @@ function ask(prompt: string, { input, output }: Terminal, tabs: Tabs): Promise<s
         input.off('keypress', onKey);
         input.setRawMode(wasRaw);
         input.pause();
-        output.write(hadTab ? '\nTabs were left out. A passphrase with tabs must come through a file descriptor.\n' : '\n');
+        output.write(hadTab ? '\nTabs were left out. A passphrase with tabs must come through a file descriptor or a file.\n' : '\n');
         settle();
       });
     };
@@ -213,11 +231,15 @@ function tooLong(): AppError {
   );
 }
 
+function unreadable(source: Sentence | string, cause: unknown): AppError {
+  return unavailable(say`${source} cannot be read (${(cause as NodeJS.ErrnoException).code ?? say`unknown`})`, cause);
+}
+
 function unavailable(why: Sentence, cause?: unknown): AppError {
   return refused(
     'PASSPHRASE_UNAVAILABLE',
     say`A passphrase is needed, but ${why}.`,
-    say`Start the command in a terminal, or pass the passphrase through a file descriptor.`,
+    say`Start the command in a terminal, or pass the passphrase in a file or a file descriptor. --help lists the options.`,
     cause,
   );
 }

@@ -97,7 +97,7 @@ export async function publish(text: string, options: HomeOptions & { readonly pr
   });
   if (engine === undefined) print('No reading was proved now. If a request needs proofs, the offer makes them for its columns.');
   else print(`Every reading is proved, once for all buyers. ${proverWords[engine]}`);
-  print(`To list the open requests, run: ${command('requirement open', options.home)}`);
+  print(`To list the open requests, run: ${command('request open', options.home)}`);
 }
 
 interface Recorded {

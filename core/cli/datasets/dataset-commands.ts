@@ -1,7 +1,9 @@
 /** Defines `vouchsafe dataset ...`. To resume an interrupted command, the user runs it again. */
 
 import { Command, Option } from 'commander';
+import { ignoredOption } from '../help.ts';
 import { homeCommand } from '../home-command.ts';
+import { homeVariableOnlyIf } from '../shared-options.ts';
 
 const datasetActions = () => import('./dataset-actions.ts');
 const deletionActions = () => import('./deletion-actions.ts');
@@ -36,6 +38,19 @@ function readAs(command: Command): Command {
     .option('--repeated-hour <which>', 'summer or standard: how to read an ambiguous hour when the clocks go back');
 }
 
+function addInspect(dataset: Command): void {
+  readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
+    .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
+    .option('--home <folder>', 'your home, to find a preset for the file; the variable counts only with --preset')
+    .option('--passphrase-fd <number>', 'read the passphrase of the home from this file descriptor')
+    .option('--preset <name>', 'read the file with the settings of this preset')
+    .hook(
+      'preAction',
+      homeVariableOnlyIf(({ preset }) => preset !== undefined),
+    )
+    .action(async (files, options) => (await importActions()).inspect(files, options));
+}
+
 function addCut(dataset: Command): void {
   homeCommand(dataset, 'cut', 'make a part: a new dataset with chosen columns and rows, and without the original file')
     .argument('<dataset>', 'id of the dataset')
@@ -52,12 +67,7 @@ function addCut(dataset: Command): void {
 
 export function datasetCommand(): Command {
   const dataset = new Command('dataset').description('import data, encrypt it, record it on chain');
-  readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
-    .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
-    .option('--home <folder>', 'your home, to find a preset for the file')
-    .option('--passphrase-fd <number>', 'read the passphrase of the home from this file descriptor')
-    .option('--preset <name>', 'read the file with the settings of this preset')
-    .action(async (files, options) => (await importActions()).inspect(files, options));
+  addInspect(dataset);
   readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
     .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
     .option('--columns <names...>', 'import only these columns and the time column; "(column 5)" picks one of several equal names')
@@ -65,10 +75,10 @@ export function datasetCommand(): Command {
     .option('--no-original', 'keep only the table; otherwise buyers of the whole dataset also get the file')
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
-    .option('--for <requirement>', 'take the units from this request, for columns whose unit the file does not give')
-    .option('--scale <column=places...>', 'has no effect: every decimal place is kept')
-    .option('--width <column=bits...>', 'has no effect')
-    .option('--keyword <words...>', 'has no effect')
+    .option('--for <request>', 'take the units from this request, for columns whose unit the file does not give')
+    .addOption(ignoredOption('--scale <column=places...>', 'every decimal place is kept'))
+    .addOption(ignoredOption('--width <column=bits...>'))
+    .addOption(ignoredOption('--keyword <words...>'))
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'index of the pseudonym that owns the dataset', '0')
     .action(async (files, options) => (await importActions()).importFiles(files, options));
@@ -82,7 +92,7 @@ export function datasetCommand(): Command {
     .action(async (datasetId, options) => (await datasetActions()).pause(datasetId, options));
   homeCommand(dataset, 'copy', 'copy a dataset, and give its columns without a unit the units of a request')
     .argument('<dataset>', 'id of the dataset')
-    .requiredOption('--for <requirement>', 'id of the request')
+    .requiredOption('--for <request>', 'id of the request')
     .action(async (datasetId, options) => (await datasetActions()).copy(datasetId, options));
   homeCommand(dataset, 'remove', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
     .argument('<dataset>', 'id of the dataset')

@@ -16,12 +16,12 @@ import { addResult, print, printFields, tell, warn, warnIgnored } from '../outpu
 import { precisionWords } from '../precision-words.ts';
 import { withStored } from '../stored-answers.ts';
 import { command } from '../turns.ts';
-import { type HomeOptions, withMember } from '../unlock.ts';
+import { type HomeOptions, type PassphraseOptions, withMember } from '../unlock.ts';
 import { withFiles } from './input-files.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 import { type AnswerOptions, answersIn, readingLines, readingView } from './reading-answers.ts';
 
-interface InspectOptions extends AnswerOptions, Pick<HomeOptions, 'passphraseFd'> {
+interface InspectOptions extends AnswerOptions, PassphraseOptions {
   readonly home?: string;
   readonly preset?: string;
 }

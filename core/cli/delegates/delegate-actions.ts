@@ -20,6 +20,7 @@ interface CreateOptions extends HomeOptions {
   readonly pseudonym?: string;
   readonly payout?: string;
   readonly delegatePassphraseFd?: string;
+  readonly delegatePassphraseFile?: string;
 }
 
 const isLive = ({ state }: DelegateView) => state === 'starting' || state === 'working';
@@ -54,15 +55,13 @@ export async function create(folder: string, options: CreateOptions): Promise<vo
 /** An unattended computer keeps its passphrase in a file, so that passphrase must not open the member's home or backups. */
 async function delegateLock(options: CreateOptions): Promise<DocumentLock> {
   const own = await lockOf(options);
-  const from = secretFrom(
-    options.delegatePassphraseFd ?? options.passphraseFd,
-    '--delegate-passphrase-fd',
-    'Passphrase for the delegate: ',
-  );
+  const file = options.delegatePassphraseFile;
+  const fd = file === undefined ? (options.delegatePassphraseFd ?? options.passphraseFd) : undefined;
+  const from = secretFrom(fd, '--delegate-passphrase-fd', 'Passphrase for the delegate: ', file);
   const passphrase = await readNewPassphrase(from).catch((error: unknown) => {
     if (!isAppError(error, 'PASSPHRASE_EMPTY')) throw error;
     throw argumentInvalid(
-      'the delegate needs a passphrase of its own, as the second line of --passphrase-fd or in --delegate-passphrase-fd',
+      'the delegate needs a passphrase of its own, in --delegate-passphrase-file, --delegate-passphrase-fd or the second line of --passphrase-fd',
     );
   });
   requireAcceptablePassphrase(passphrase);

@@ -21,10 +21,11 @@ interface SetOptions extends HomeOptions {
   readonly everyHours?: string;
   readonly keep?: string;
   readonly backupPassphraseFd?: string;
+  readonly backupPassphraseFile?: string;
 }
 
 export async function set(options: SetOptions): Promise<void> {
-  const { home, backupPassphraseFd } = options;
+  const { home, backupPassphraseFd, backupPassphraseFile } = options;
   const runner = await runnerOf(home);
   const before = await readSchedule(home);
   const folder = options.folder ?? before?.folder;
@@ -33,8 +34,8 @@ export async function set(options: SetOptions): Promise<void> {
   const everyHours = wholeNumber(options.everyHours ?? `${present.everyHours}`, '--every-hours', 1, backupHoursMax);
   const keep = wholeNumber(options.keep ?? `${present.keep}`, '--keep', 1, backupsKeptMax);
   const opened = await openForBackup(home, await lockOf(options));
-  const secret = secretFrom(backupPassphraseFd, '--backup-passphrase-fd', 'New passphrase for the backups: ');
-  const passphrase = before === null || backupPassphraseFd !== undefined ? await readNewPassphrase(secret) : null;
+  const secret = secretFrom(backupPassphraseFd, '--backup-passphrase-fd', 'New passphrase for the backups: ', backupPassphraseFile);
+  const passphrase = before === null || (backupPassphraseFd ?? backupPassphraseFile) !== undefined ? await readNewPassphrase(secret) : null;
   await setSchedule(opened, { folder, everyHours, keep, passphrase });
   await show(options);
   tell(`Backups are made while this runs, the next one at once: ${command(runner, home)}`);

@@ -7,13 +7,24 @@ import { print, warn } from '../output.ts';
 import { checkWords } from '../requests/check-words.ts';
 import { claimWords, slotName } from '../trades/trade-words.ts';
 
-/** The fields of a listing stand beside those of its entry. */
+const coins = (wei: string) => formatCoins(BigInt(wei));
+
+/** The fields of a listing stand beside those of its entry. Scripts rely on its amounts in wei, so each has a second field in coins. */
 export function entryJson({ priced, ...entry }: ListingView & { readonly priced?: PricedView | null }) {
-  return { ...entry, terms: entry.terms?.hash ?? null, ...priced };
+  return { ...entry, terms: entry.terms?.hash ?? null, ...(priced && { ...priced, priceCoins: coins(priced.price) }) };
+}
+
+export function ownListingJson({ obstacle: _, buyers, earned, ...entry }: OwnListingView) {
+  return {
+    ...entryJson(entry),
+    buyers: buyers.map((buyer) => ({ ...buyer, earnedCoins: coins(buyer.earned) })),
+    earned,
+    earnedCoins: coins(earned),
+  };
 }
 
 export function priceLine({ price, feed }: PricedView): string {
-  const amount = price === '0' ? 'free' : `${formatCoins(BigInt(price))} coins`;
+  const amount = price === '0' ? 'free' : `${coins(price)} coins`;
   if (feed === null) return `Price: ${amount}`;
   const minutes = feed.periodSeconds / 60;
   const length = minutes % 60 === 0 ? `${minutes / 60} h` : `${minutes} min`;
@@ -35,6 +46,6 @@ export function printPromises({ conditions, everyReading, admits, ended, listing
 
 export function printBuyers({ buyers, obstacle }: OwnListingView): void {
   for (const { buyer, state, openOffers, paid, earned } of buyers)
-    print(`  Buyer ${buyer}: ${state}, open offers ${openOffers}, paid ${paid} (${formatCoins(BigInt(earned))} coins)`);
+    print(`  Buyer ${buyer}: ${state}, open offers ${openOffers}, paid ${paid} (${coins(earned)} coins)`);
   if (obstacle !== null) warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`);
 }

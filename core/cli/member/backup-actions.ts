@@ -8,6 +8,7 @@ import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from '
 
 interface BackupOptions {
   readonly backupPassphraseFd?: string;
+  readonly backupPassphraseFile?: string;
 }
 
 /** The texts for each kind of home. `holds` describes what its backup contains, and `next` tells the user what to do after a restore. */
@@ -89,9 +90,9 @@ function contentsOf({ kind, documents, datasets, received, ciphertexts }: Backup
 }
 
 /**
- * Selects where the backup's passphrase is read from: a file descriptor or a prompt.
+ * Selects where the backup's passphrase is read from: a file descriptor, a file or a prompt.
  * A backup has its own passphrase, because the backup is stored apart from the home.
  */
-function backupSecret({ backupPassphraseFd }: BackupOptions, prompt: string) {
-  return secretFrom(backupPassphraseFd, '--backup-passphrase-fd', prompt);
+function backupSecret({ backupPassphraseFd, backupPassphraseFile }: BackupOptions, prompt: string) {
+  return secretFrom(backupPassphraseFd, '--backup-passphrase-fd', prompt, backupPassphraseFile);
 }

@@ -46,8 +46,9 @@ export async function showActivity(typed: string, options: HomeOptions): Promise
 
 /** Lists the member's history, newest first. */
 export async function listHistory(options: ListOptions & { readonly kind?: string }): Promise<void> {
-  const kind = activityKind.optional().safeParse(options.kind);
-  if (!kind.success) throw argumentInvalid(`--kind takes one of ${activityKind.options.join(', ')}, not "${options.kind}"`);
+  const kind = activityKind.optional().safeParse(options.kind === 'request' ? 'requirement' : options.kind);
+  const kinds = activityKind.options.join(', ').replace('requirement', 'request');
+  if (!kind.success) throw argumentInvalid(`--kind takes one of ${kinds}, not "${options.kind}"`);
   const asked = { ...pageAsked(options), kind: kind.data };
   await withMember(options, async (call) => {
     const { items } = await call('activity.list', asked);

@@ -230,7 +230,7 @@ export function ownPseudonym({ pseudonyms }: Pick<ResponseOf<'identity.stored'>,
 }
 
 function roleOf(name: string): RoleName {
-  const role = roleName.safeParse(name).data;
-  if (role === undefined) throw argumentInvalid(`"${name}" is not a role of a person; the roles are ${roleName.options.join(' and ')}`);
+  const role = roleName.safeParse(name === 'buyer' ? 'consumer' : name).data;
+  if (role === undefined) throw argumentInvalid(`"${name}" is not a role of a person; the roles are owner and buyer`);
   return role;
 }

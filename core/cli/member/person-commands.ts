@@ -11,7 +11,7 @@ export function personCommands(): Command[] {
     .requiredOption('--network <file>', 'the network file')
     .option('--name <name>', "your real name: only the PKG's operator sees it (required, unless you restore)")
     .option('--contact <text>', 'how the operator reaches you', 'none given')
-    .option('--roles <names...>', 'owner, consumer', ['owner', 'consumer'])
+    .option('--roles <names...>', 'owner, buyer, or both; consumer also means buyer', ['owner', 'buyer'])
     .option('--restore', 'enter an existing recovery phrase instead of creating a new one')
     .option('--phrase-fd <number>', 'read the existing phrase from this file descriptor')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
@@ -28,7 +28,7 @@ export function personCommands(): Command[] {
   home(identity.command('apply').description('apply for membership, if that failed during join'))
     .requiredOption('--name <name>', "your real name: only the PKG's operator sees it")
     .option('--contact <text>', 'how the operator reaches you', 'none given')
-    .option('--roles <names...>', 'owner, consumer', ['owner', 'consumer'])
+    .option('--roles <names...>', 'owner, buyer, or both; consumer also means buyer', ['owner', 'buyer'])
     .action(async (options) => (await actions()).applyAgain(options));
   home(identity.command('phrase').description('show your recovery phrase of 24 words')).action(async (options) =>
     (await actions()).showPhrase(options),
@@ -56,7 +56,7 @@ export function personCommands(): Command[] {
       .option('--limit <number>', 'list at most this many entries');
   const history = new Command('history').description('the recorded events of your requests, datasets and trades');
   list(history.command('list').description('list your history, newest first'))
-    .option('--kind <kind>', 'requirement, offer, trade, data, money or identity')
+    .option('--kind <kind>', 'request (or requirement), offer, trade, data, money or identity')
     .action(async (options) => (await historyActions()).listHistory(options));
   home(history.command('export').description('save your history as a CSV file'))
     .argument('<file>', 'the file to write')

@@ -1,7 +1,9 @@
 /** Defines `vouchsafe network ...`: create and run a network, fund accounts, inspect its file. */
 
 import { Command } from 'commander';
+import { ignoredOption } from '../help.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
+import { homeVariableOnlyIf } from '../shared-options.ts';
 import { membersCommand } from './validator-list-commands.ts';
 
 const actions = () => import('./network-actions.ts');
@@ -25,7 +27,7 @@ export function networkCommand(): Command {
     .option('--members <number>', 'validators in each group, at least 3', '3')
     .option('--proxies <number>', 'number of storage nodes, at least 2 * threshold - 1', '4')
     .option('--threshold <number>', 'number of storage nodes needed to deliver data', '2')
-    .option('--templates <names...>', 'has no effect: every network supports all conditions')
+    .addOption(ignoredOption('--templates <names...>', 'every network supports all conditions'))
     .option('--host <name>', 'public host name or IP address of this machine (default: serve only this machine)')
     .option('--certificate <file>', 'certificate chain for --host (PEM); by default the network creates its own certificate authority')
     .option('--private-key <file>', 'private key of the certificate (PEM)')
@@ -66,6 +68,10 @@ export function networkCommand(): Command {
     .description('list the recorded proofs that validators broke the rules')
     .option('--home <folder>', 'folder of the network')
     .option('--network <file>', 'the network file')
+    .hook(
+      'preAction',
+      homeVariableOnlyIf(({ network }) => network === undefined),
+    )
     .action(async (options) => (await actions()).showMisbehaviour(options));
   network
     .command('show')

@@ -10,12 +10,12 @@ import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { Extent } from '../../dataset/table/extent.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import { type ListingView, listingTexts, type TermsOfUseView } from '../../operations/catalogue.ts';
-import type { EntryView, OwnListingView, PricedView } from '../../operations/listings.ts';
+import type { PricedView } from '../../operations/listings.ts';
 import type { Call } from '../../services/member/member.ts';
 import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
 import { addressArgument, argumentInvalid, formatCoins, hexArgument, id32, parseCoins } from '../arguments.ts';
-import { entryJson, priceLine, printBuyers, printPromises } from '../listings/listing-words.ts';
+import { entryJson, ownListingJson, priceLine, printBuyers, printPromises } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, tell, warn } from '../output.ts';
 import { tellProgress } from '../progress.ts';
 import { previewLines } from '../trades/preview-actions.ts';
@@ -81,7 +81,7 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
     const { own, other, datasetId, entry } = await named(call, typed);
     const listed = own ?? other;
     if (listed !== undefined) {
-      addResult({ ...listedJson(listed), listed: !listed.priced.ended });
+      addResult({ ...(own === undefined ? entryJson(listed) : ownListingJson(own)), listed: !listed.priced.ended });
       printListing(listed, options.home);
       printPromises(listed.priced);
       if (own !== undefined) printBuyers(own);
@@ -95,10 +95,6 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
     printListing(listing, options.home);
     if (entry === null) tell(`Add it with: ${command(`catalogue add ${datasetId}`, options.home)}`);
   });
-}
-
-function listedJson({ obstacle: _, ...listed }: EntryView & Partial<OwnListingView>) {
-  return entryJson(listed);
 }
 
 /** Shows how the earlier sales of an owner ended. */
@@ -160,7 +156,7 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
     await warnOfOriginal(call, datasetId);
     return added;
   });
-  addResult(listedJson(listed));
+  addResult(ownListingJson(listed));
   print(listed.priced.admits === 'link' ? 'Those who have the link now see:' : 'All members now see:');
   printListing(listed, home);
   printPromises(listed.priced);
@@ -211,9 +207,11 @@ export async function deposits(options: HomeOptions & { readonly limit?: string 
   const found = await withMember(options, (call) =>
     limit === undefined ? call('listing.deposits', {}) : call('listing.limitDeposits', { limit }),
   );
-  addResult(found);
-  print(`Offers for your listings and feeds hold ${formatCoins(BigInt(found.locked))} coins as deposits.`);
-  print(`The limit is ${formatCoins(BigInt(found.limit))} coins.`);
+  const limitCoins = formatCoins(BigInt(found.limit));
+  const lockedCoins = formatCoins(BigInt(found.locked));
+  addResult({ ...found, limitCoins, lockedCoins });
+  print(`Offers for your listings and feeds hold ${lockedCoins} coins as deposits.`);
+  print(`The limit is ${limitCoins} coins.`);
 }
 
 export async function setTerms(

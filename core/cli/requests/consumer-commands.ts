@@ -1,6 +1,7 @@
-/** Defines the buyer's commands, `vouchsafe requirement|purchase ...`. To resume an interrupted command, the user runs it again. */
+/** Defines the buyer's commands, `vouchsafe request|purchase ...`. To resume an interrupted command, the user runs it again. */
 
 import { Command } from 'commander';
+import { ignoredOption } from '../help.ts';
 import { homeCommand } from '../home-command.ts';
 import { purchaseCommand } from '../trades/purchase-commands.ts';
 
@@ -12,23 +13,23 @@ export function consumerCommands(): Command[] {
 }
 
 function requirementCommand(): Command {
-  const requirement = new Command('requirement').description('publish requests for data, and see their offers');
+  const requirement = new Command('request').alias('requirement').description('publish requests for data, and see their offers');
   withConditions(homeCommand(requirement, 'publish', 'publish a request; no money is locked until you buy'))
-    .option('--scale <places>', 'has no effect: every decimal place counts')
-    .option('--width <bits>', 'has no effect')
+    .addOption(ignoredOption('--scale <places>', 'every decimal place counts'))
+    .addOption(ignoredOption('--width <bits>'))
     .requiredOption('--price <coins>', 'the price that you pay for one offer')
-    .option('--offers <number>', 'has no effect: the price is locked when you buy')
-    .option('--bond <coins>', "has no effect: the owner's deposit is a tenth of the price")
+    .addOption(ignoredOption('--offers <number>', 'the price is locked when you buy'))
+    .addOption(ignoredOption('--bond <coins>', "the owner's deposit is a tenth of the price"))
     .option('--days <number>', 'days until the deadline', '7')
     .option('--exclusive-until <date>', 'require that the data is sold to no other buyer until the end of this date')
     .option('--check-on-delivery', 'for large data: owners need not prove every reading; false data is refunded after delivery')
-    .option('--grant-hours <number>', 'has no effect')
-    .option('--deliver-hours <number>', 'has no effect')
-    .option('--confirm-hours <number>', 'has no effect')
+    .addOption(ignoredOption('--grant-hours <number>'))
+    .addOption(ignoredOption('--deliver-hours <number>'))
+    .addOption(ignoredOption('--confirm-hours <number>'))
     .option('--pseudonym <index>', 'index of the pseudonym that publishes the request', '0')
     .action(async (options) => (await own()).publish(options));
   const onRequest = (name: string, description: string) =>
-    homeCommand(requirement, name, description).argument('<requirement>', 'id of the request');
+    homeCommand(requirement, name, description).argument('<request>', 'id of the request');
   onRequest('continue', 'resume publishing a request after an interruption').action(async (id, options) => (await own()).goOn(id, options));
   homeCommand(requirement, 'list', 'list your requests').action(async (options) => (await own()).list(options));
   homeCommand(requirement, 'open', 'list the open requests of all buyers')
@@ -60,7 +61,8 @@ function requirementCommand(): Command {
   homeCommand(requirement, 'wanted', 'count the open requests that your datasets meet')
     .argument('<datasets...>', 'ids of the datasets')
     .action(async (ids, options) => (await open()).wanted(ids, options));
-  onRequest('fund', 'has no effect: the price is locked when you buy')
+  homeCommand(requirement, 'fund', 'has no effect: the price is locked when you buy', { hidden: true })
+    .argument('<request>', 'id of the request')
     .argument('<coins>', 'amount, such as 5')
     .action(async (_, __, options) => (await own()).fund(options));
   onRequest('reclaim', 'version 1 only: take back unused locked money after the deadline').action(async (id, options) =>

@@ -1,4 +1,4 @@
-/** Implements the commands on the requests of all buyers: `vouchsafe requirement open|show|matches|wanted|past|prices`. */
+/** Implements the commands on the requests of all buyers: `vouchsafe request open|show|matches|wanted|past|prices`. */
 
 import { AppError } from '../../base/app-error.ts';
 import { formatCoins } from '../../base/coins.ts';
@@ -84,7 +84,7 @@ export async function listOpen(options: HomeOptions & { readonly canMeet?: boole
         entries.push({ ...requestJson(view), ...(best && { match: matchJson(best) }) });
         printRequest(view);
         if (best !== null) print(`  ${matchLine(best)}`);
-        else if (view.mine) print(`  This is your request. See its offers with: ${command(`requirement offers ${requestId}`, home)}`);
+        else if (view.mine) print(`  This is your request. See its offers with: ${command(`request offers ${requestId}`, home)}`);
         else print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
       }
     });

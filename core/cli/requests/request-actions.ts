@@ -1,4 +1,4 @@
-/** Implements the commands on the user's own requests: `vouchsafe requirement publish|continue|list|close|discard|...`. */
+/** Implements the commands on the user's own requests: `vouchsafe request publish|continue|list|close|discard|...`. */
 
 import { isAppError } from '../../base/app-error.ts';
 import { formatCoins } from '../../base/coins.ts';
@@ -42,7 +42,7 @@ export async function publish(options: PublishOptions): Promise<void> {
       tell(
         `Your balance is less than the price. You can publish the request, but you need ${formatCoins(BigInt(terms.price))} coins to buy.`,
       );
-    tell(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
+    tell(`If this is interrupted, go on with: ${command(`request continue ${requestId}`, options.home)}`);
     await tellBeforeFirstTrade(call);
     await finish(call, requestId, options.home);
   });
@@ -72,7 +72,7 @@ async function finish(call: Call, typed: string, home: string): Promise<void> {
   addResult({ requestId, state: block === null ? view.state : 'published', block });
   if (block === null) return;
   if (view.marketClosed) return tell(closedWords);
-  print(`Open since block ${block}. Owners can now make offers. List them with: ${command(`requirement offers ${typed}`, home)}`);
+  print(`Open since block ${block}. Owners can now make offers. List them with: ${command(`request offers ${typed}`, home)}`);
 }
 
 /** Lists the requests that are stored in this home. */
@@ -91,7 +91,7 @@ export async function list(options: HomeOptions): Promise<void> {
       addEntries(entries);
       if (entries.length === 0)
         print(
-          `No request yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', options.home)}`,
+          `No request yet. Publish one with: ${command('request publish --column NAME --between LOW HIGH --price COINS', options.home)}`,
         );
       for (const { requestId, state, requirement, marketClosed } of entries) {
         print(`${requestId}  ${state.padEnd(9)}  ${requirementLine(requirement)}`);
@@ -145,12 +145,12 @@ export async function discard(typed: string, options: HomeOptions): Promise<void
 export async function fund(options: HomeOptions): Promise<void> {
   // This call only fails on a network of version 1, where a request did need funding.
   await withMember(options, (call) => call('requirement.mine', { stored: true, limit: 0 }));
-  notNeeded('requirement fund is not needed: the price is locked when you buy.');
+  notNeeded('request fund is not needed: the price is locked when you buy.');
 }
 
 /** Refunds the buyer's unspent coins that are still locked for a version 1 request. */
 export async function reclaim(requestId: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
-    if (!(await version1.reclaim(call, requestId))) notNeeded('requirement reclaim is not needed: a request locks no money.');
+    if (!(await version1.reclaim(call, requestId))) notNeeded('request reclaim is not needed: a request locks no money.');
   });
 }

@@ -1,4 +1,4 @@
-/** Implements `vouchsafe requirement offers`. */
+/** Implements `vouchsafe request offers`. */
 
 import type { Hex } from '../../base/bytes.ts';
 import type { TradeTrustView } from '../../operations/offers.ts';

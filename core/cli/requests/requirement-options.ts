@@ -1,4 +1,4 @@
-/** Turns the options of `vouchsafe requirement publish` into a requirement and its terms, and repeats them in words. */
+/** Turns the options of `vouchsafe request publish` into a requirement and its terms, and repeats them in words. */
 
 import { english } from '../../base/sentence.ts';
 import { DAYS_MAX, type TermsView } from '../../operations/requests.ts';
@@ -128,7 +128,6 @@ async function conditionsAsked(options: ConditionOptions): Promise<Requirement> 
   if (column === undefined || between?.length !== 2)
     throw argumentInvalid('a request needs --column NAME and --between LOW HIGH, or --file');
   if (mean !== undefined && mean.length !== 2) throw argumentInvalid('--mean takes two numbers');
-  if ((timeFrom === undefined) !== (timeTo === undefined)) throw argumentInvalid('--time-from and --time-to must be used together');
   const days = wholeNumber(minDays, '--min-days');
   const from = timeFrom === undefined ? undefined : timeArgument(timeFrom, '--time-from', 'start');
   const to = timeTo === undefined ? undefined : timeArgument(timeTo, '--time-to', 'end');

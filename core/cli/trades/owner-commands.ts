@@ -2,6 +2,7 @@
 
 import { Command, Option } from 'commander';
 import { datasetCommand } from '../datasets/dataset-commands.ts';
+import { ignoredOption } from '../help.ts';
 import { homeCommand } from '../home-command.ts';
 
 const offerActions = () => import('./offer-actions.ts');
@@ -14,21 +15,21 @@ export function ownerCommands(): Command[] {
 function offerCommand(): Command {
   const offer = new Command('offer').description('check your data against a request, and offer it');
   homeCommand(offer, 'check', 'dry run: show which conditions of a request your data meets; nothing leaves this home')
-    .argument('<requirement>', 'id of the request')
+    .argument('<request>', 'id of the request')
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
     .option('--only-asked', 'check only the requested columns and period')
     .addOption(previewOption('also show the preview that the buyer would see'))
     .action(async (requestId, datasetId, options) => (await offerActions()).check(requestId, datasetId, options));
   homeCommand(offer, 'make', 'prove that a dataset meets a request, and offer it with a deposit')
-    .argument('<requirement>', 'id of the request')
+    .argument('<request>', 'id of the request')
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
     .option('--only-asked', 'cut out the requested columns and period, record that part, and offer it without the original file')
     .option('--accept-overlap', 'offer although it is unknown whether an exclusive trade has the same readings')
     .option('--accept-units', 'offer although the check doubts that a unit means what the buyer asked for')
     .addOption(previewOption('let the buyer see a chart, or also up to 20 rows, before paying'))
-    .option('--short-windows', 'has no effect')
+    .addOption(ignoredOption('--short-windows'))
     .action(async (requestId, datasetId, options) => (await offerActions()).make(requestId, datasetId, options));
   homeCommand(offer, 'preview', 'show the preview of an offer that you got or made')
     .argument('<offer>', 'id of the offer')

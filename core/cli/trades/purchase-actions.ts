@@ -124,7 +124,7 @@ async function listPurchases(call: Call, home: string): Promise<void> {
   const needsChain = ({ workState }: OfferView) =>
     workState !== 'ended' && (trust.isSplit || (workState !== 'received' && workState !== 'refused'));
   await showRecords(call, 'consumer', needsChain, (purchases, failure) => {
-    if (purchases.length === 0) print(`No purchase yet. See the offers with: ${command('requirement offers REQUIREMENT', home)}`);
+    if (purchases.length === 0) print(`No purchase yet. See the offers with: ${command('request offers REQUEST', home)}`);
     const entries = purchases.map((purchase) => {
       const error = needsChain(purchase) ? failure : null;
       print(

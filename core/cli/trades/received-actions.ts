@@ -1,4 +1,4 @@
-/** Implements `vouchsafe purchase received|check|origin|save|export|delete` and `vouchsafe requirement export`. */
+/** Implements `vouchsafe purchase received|check|origin|save|export|delete` and `vouchsafe request export`. */
 
 import { basename, dirname, join, resolve } from 'node:path';
 import { exportFormatOf } from '../../adapters/export/export-table.ts';

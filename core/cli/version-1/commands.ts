@@ -73,7 +73,7 @@ export function showActivity(call: Call, offer: string, home: string): Promise<b
   });
 }
 
-/** Runs `requirement continue`. */
+/** Runs `request continue`. */
 export async function continueRequest(call: Call, request: string): Promise<boolean> {
   // Before the upgrade, version 2 reports that no request can be published.
   if (await call('version1.owns', {})) return false;
@@ -83,14 +83,14 @@ export async function continueRequest(call: Call, request: string): Promise<bool
       throw new AppError('REQUIREMENT_OUTDATED', {
         what: 'This request was drafted before the network was upgraded, so it cannot be finished.',
         consequence: 'Nothing was sent.',
-        remedy: 'Publish a new request with `vouchsafe requirement publish`.',
+        remedy: 'Publish a new request with `vouchsafe request publish`.',
       });
     addResult({ requestId, state: own.state, block: own.block });
     print(`Published in block ${own.block}, before the network was upgraded. To get new offers, publish a new request.`);
   });
 }
 
-/** Runs `requirement offers`. */
+/** Runs `request offers`. */
 export function listOffersFor(call: Call, request: string, home: string): Promise<boolean> {
   return ifOwned(call, requestNamed(request), async ({ requestId }) => {
     const found = await call('version1.offersFor', { requestId });
@@ -103,7 +103,7 @@ export function listOffersFor(call: Call, request: string, home: string): Promis
   });
 }
 
-/** Runs `requirement reclaim`. */
+/** Runs `request reclaim`. */
 export function reclaim(call: Call, request: string): Promise<boolean> {
   return ifOwned(call, requestNamed(request), async (named) => printFinal('reclaim', await call('requirement.reclaim', named)));
 }
@@ -131,7 +131,7 @@ export async function listOffers(call: Call, home: string, listNewer: () => Prom
 export async function listPurchases(call: Call, home: string, listNewer: () => Promise<void>): Promise<void> {
   if (!(await isListedAfter(call, listNewer))) return;
   const all = await call('version1.purchases', {});
-  if (all.length === 0) print(`No purchase yet. See the offers with: ${command('requirement offers REQUIREMENT', home)}`);
+  if (all.length === 0) print(`No purchase yet. See the offers with: ${command('request offers REQUEST', home)}`);
   await askingOthers(async (ask) => {
     for (const purchase of all) {
       print(`${purchase.offerId}  ${purchase.state}  dataset ${purchase.datasetId}`);
@@ -142,13 +142,13 @@ export async function listPurchases(call: Call, home: string, listNewer: () => P
   });
 }
 
-/** Runs `requirement list`. */
+/** Runs `request list`. */
 export async function listRequests(call: Call, home: string, listNewer: () => Promise<void>): Promise<void> {
   if (!(await isListedAfter(call, listNewer))) return;
   const all = await call('version1.requirements', {});
   addEntries(all.map(({ requestId, state, document }) => ({ requestId, state, requirement: document })));
   if (all.length === 0)
-    print(`No request yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', home)}`);
+    print(`No request yet. Publish one with: ${command('request publish --column NAME --between LOW HIGH --price COINS', home)}`);
   for (const { requestId, state, sentence } of all) print(`${requestId}  ${state.padEnd(9)}  ${sentence}`);
 }
 

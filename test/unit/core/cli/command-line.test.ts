@@ -4,7 +4,8 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
-import { commandReference } from './command-reference.ts';
+import { commandGroups } from '../../../../core/cli/help.ts';
+import { commandReference, runnableCommands } from './command-reference.ts';
 
 const main = fileURLToPath(new URL('../../../../core/cli/main.ts', import.meta.url));
 const printLoaded = `import { registerHooks } from 'node:module';
@@ -17,6 +18,22 @@ it('the help text of every command matches help.txt', async () => {
 
 it('docs/commands.md is current', async () => {
   await expect(commandReference(commandLine())).toMatchFileSnapshot('../../../../docs/commands.md');
+});
+
+it('lists what has no effect in the reference, but not in the help', () => {
+  const { commands } = commandLine();
+  const shown = commands.flatMap(helpOf).filter((text) => !text.startsWith('Usage: vouchsafe request fund'));
+  expect(shown.join()).not.toMatch(/has\s+no\s+effect/);
+  expect(commandReference(commandLine())).toContain('| `--bond <coins>` | has no effect');
+});
+
+it.each(commandGroups)('has a valid example under: $heading', async ({ names, example }) => {
+  expect(names).toContain((await chosenBy(example))?.split(' ')[0]);
+});
+
+it.each(['request', 'requirement'])('accepts the spelling "%s", also with hidden commands and options', async (word) => {
+  expect(await chosenBy(`${word} publish --price 1 --bond 1 --home ada`)).toBe('request publish');
+  expect(await chosenBy(`${word} fund 0x01 1 --home ada`)).toBe('request fund');
 });
 
 it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the command definitions for: %s', (line) => {
@@ -34,6 +51,18 @@ it('lists datasets without loading the chain client, service clients or prover',
     ),
   ).toEqual([]);
 });
+
+/** Parses a command line, and returns the name of its command without running it. */
+async function chosenBy(line: string): Promise<string | undefined> {
+  const program = commandLine();
+  let chosen: string | undefined;
+  for (const { name, command } of runnableCommands(program))
+    command.action(() => {
+      chosen = name;
+    });
+  await program.parseAsync(line.split(' '), { from: 'user' });
+  return chosen;
+}
 
 /** Runs a command and returns the URLs of the modules that it loads. */
 function loadedBy(line: string): string[] {

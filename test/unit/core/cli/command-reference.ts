@@ -1,5 +1,6 @@
 /** Generates docs/commands.md from the definitions of the commands and their declared JSON fields. */
 import { type Command, Help } from 'commander';
+import { commandGroups } from '../../../../core/cli/help.ts';
 import { jsonFields, jsonSentences } from '../../../../core/cli/json-fields.ts';
 
 /** Returns the commands that do something, by their full names. A mere group of commands has no `--json`. */
@@ -16,7 +17,7 @@ const cell = (text: string) => text.replaceAll('|', '\\|');
 const help = new Help();
 
 function section({ name, command }: { name: string; command: Command }): string[] {
-  const options = command.options.filter(({ long, hidden }) => long !== '--json' && !hidden);
+  const options = command.options.filter(({ long }) => long !== '--json');
   const required = options.filter(({ mandatory, defaultValue }) => mandatory && defaultValue === undefined);
   const usage = [
     `vouchsafe ${name}`,
@@ -34,6 +35,7 @@ function section({ name, command }: { name: string; command: Command }): string[
     `## ${name}`,
     `${command.description().replace(/^./, (first) => first.toUpperCase())}.`,
     `    ${usage.join(' ')}`,
+    ...(command.parent?.aliases() ?? []).map((alias) => `Also spelled ${code(`vouchsafe ${alias} ${command.name()}`)}.`),
     ['| argument or option | meaning |', '| --- | --- |', ...rows].join('\n'),
     [...jsonSentences(fields, code), ...(note === undefined ? [] : [note])].join(' '),
   ];
@@ -41,12 +43,13 @@ function section({ name, command }: { name: string; command: Command }): string[
 
 export function commandReference(program: Command): string {
   const commands = runnableCommands(program);
-  const contents = Map.groupBy(commands, ({ name }) => name.split(' ')[0]).values();
+  const below = (first: string) => commands.filter(({ name }) => name.split(' ')[0] === first);
+  const links = (first: string) => below(first).map(({ name }) => `[${name}](#${name.replaceAll(' ', '-')})`);
   return `${[
     '# Commands',
     'This page is generated from the code by `npm test -- test/unit/core/cli/command-line.test.ts -u`. Do not edit it.',
-    'Every command also takes `--help` and `--json`. [Scripts and servers](manual/scripts.md) explains JSON values, errors and exit codes. Parentheses after a JSON field list the fields of its object, or of each entry of its list.',
-    [...contents].map((group) => `- ${group.map(({ name }) => `[${name}](#${name.replaceAll(' ', '-')})`).join(', ')}`).join('\n'),
+    'Every command also takes `--help` and `--json`. [Scripts and servers](manual/scripts.md) explains environment variables, JSON values, errors and exit codes. Parentheses after a JSON field list the fields of its object, or of each entry of its list. `--help` leaves out what has no effect.',
+    ...commandGroups.flatMap(({ heading, names }) => [heading, names.map((first) => `- ${links(first).join(', ')}`).join('\n')]),
     ...commands.flatMap(section),
   ].join('\n\n')}\n`;
 }

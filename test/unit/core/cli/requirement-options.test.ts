@@ -54,6 +54,13 @@ test.each(['--scale 0', '--width 32', '--offers 1', '--bond 2', '--grant-hours 1
   },
 );
 
+test.each([
+  ['--time-from', { fact: 'earliest', atLeast: '2026-01-01T00:00:00Z' }],
+  ['--time-to', { fact: 'latest', atMost: '2026-01-01T23:59:59.999Z' }],
+])('takes %s alone', async (option, claim) => {
+  expect((await asked(`${option} 2026-01-01`)).requirement.slots[1]?.claims).toEqual([claim]);
+});
+
 test('keeps keywords, and warns that they are not checked', async () => {
   expect(await asked('--keyword pump tank')).toMatchObject({
     requirement: { keywords: ['pump', 'tank'] },
@@ -63,7 +70,6 @@ test('keeps keywords, and warns that they are not checked', async () => {
 
 test.each([
   '--mean 1',
-  '--time-from 2026-01-01',
   '--min-days 1.5',
   '--mean 1,000 2',
   '--time-from 2026-02-30 --time-to 2026-03-31',

@@ -1,0 +1,45 @@
+/** Lets every command take its home from the environment, and its passphrases from files. */
+import type { EventEmitter } from 'node:events';
+import { type Command, Option } from 'commander';
+
+export const homeVariable = 'VOUCHSAFE_HOME';
+export const passphraseFileVariable = 'VOUCHSAFE_PASSPHRASE_FILE';
+
+const passphraseFiles = {
+  passphrase: `read the passphrase from the first line of this file (env: ${passphraseFileVariable})`,
+  'backup-passphrase': "read the backup's passphrase from the first line of this file",
+  'delegate-passphrase': "read the delegate's passphrase from the first line of this file",
+};
+
+/** Gives `command` a `-file` option for each passphrase that it reads from a descriptor. */
+export function addPassphraseFiles(command: Command): void {
+  for (const [name, description] of Object.entries(passphraseFiles)) {
+    const descriptor = command.options.find(({ long }) => long === `--${name}-fd`);
+    if (descriptor !== undefined) command.addOption(new Option(`--${name}-file <file>`, description).conflicts(descriptor.attributeName()));
+  }
+}
+
+/** Makes the variable the default of the option that names the home. */
+export function addHomeVariable(command: Command): void {
+  const option = command.options.find(({ long }) => long === '--home' || long === '--network-home');
+  if (option === undefined) return;
+  option.env(homeVariable);
+  // Commander listens for a variable only if the option had it when it was added.
+  command.on(`optionEnv:${option.name()}`, (folder: string) => {
+    (command as Command & EventEmitter).emit(`option:${option.name()}`, folder);
+    const key = option.attributeName();
+    command.setOptionValueWithSource(key, command.getOptionValue(key), 'env');
+  });
+}
+
+/** Treats empty variables as unset. An empty home would mean the current folder. */
+export function unsetEmptyVariables(): void {
+  for (const name of [homeVariable, passphraseFileVariable]) if (process.env[name] === '') delete process.env[name];
+}
+
+/** Returns a `preAction` hook for a command whose home is optional. It drops the variable unless the other options need a home. */
+export function homeVariableOnlyIf(isNeeded: (options: Record<string, unknown>) => boolean): (command: Command) => void {
+  return (command) => {
+    if (command.getOptionValueSource('home') === 'env' && !isNeeded(command.opts())) command.setOptionValue('home', undefined);
+  };
+}
