@@ -9,7 +9,7 @@ import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { HDKey } from '@scure/bip32';
-import { entropyToMnemonic, mnemonicToSeed, validateMnemonic } from '@scure/bip39';
+import { entropyToMnemonic, mnemonicToSeedWebcrypto, validateMnemonic } from '@scure/bip39';
 import { wordlist } from '@scure/bip39/wordlists/english.js';
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
@@ -92,7 +92,7 @@ export function parsePhrase(text: string): string {
 
 /** Derives the BIP-39 seed of a phrase, without the optional BIP-39 passphrase. Throws the same errors as {@link parsePhrase}. */
 export async function seedOfPhrase(phrase: string): Promise<PersonSeed> {
-  return (await mnemonicToSeed(parsePhrase(phrase))) as PersonSeed;
+  return (await mnemonicToSeedWebcrypto(parsePhrase(phrase))) as PersonSeed;
 }
 
 function chainAccount(seed: PersonSeed, index: number): ChainAccount {

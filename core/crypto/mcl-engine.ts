@@ -8,6 +8,7 @@ import createModule from 'mcl-wasm/dist/mcl_c.js';
 import { assert } from '../base/assert.ts';
 import { equalBytes, fromHex, utf8 } from '../base/bytes.ts';
 import { DecodeError } from '../base/codec.ts';
+import { once } from '../base/once.ts';
 import { decodeGroupElement } from './gt-membership.ts';
 import { type G1Element, type G2Element, type GtElement, g1Bytes, g2Bytes, type PairingEngine } from './pairing-engine.ts';
 import { encodeScalar, type Scalar } from './scalar.ts';
@@ -196,6 +197,7 @@ function instantiate(module: MclModule): PairingEngine {
         '024aa2b2f08f0a91260805272dc51051c6e47ad4fa403b02b4510b647ae3d1770bac0326a805bbefd48056c8c121bdb8',
     ),
   );
+  const gt = once(() => pairingProduct(module, [[g1, g2]]));
 
   return {
     name: 'mcl',
@@ -211,7 +213,9 @@ function instantiate(module: MclModule): PairingEngine {
     multiplyG2: (point, scalar) => element2(binary(module._mclBnG2_mulCT, words(point), scalarOf(scalar))),
     hashToG2: (message, tag) => hashToG2(module, message, tag),
 
-    gt: pairingProduct(module, [[g1, g2]]),
+    get gt() {
+      return gt();
+    },
     multiplyGt: (left, right) => elementT(binary(module._mclBnGT_mul, words(left), words(right))),
     divideGt: (left, right) => elementT(binary(module._mclBnGT_div, words(left), words(right))),
     powerGt: (base, exponent) => elementT(binary(module._mclBnGT_pow, words(base), scalarOf(exponent))),

@@ -4,13 +4,12 @@
  * Invariant: the HPKE `info` includes the box's purpose and context, such as an offer or a dataset.
  * A box therefore cannot be decrypted for another purpose or in another context.
  */
-import { Aes256Gcm, CipherSuite, HkdfSha256 } from '@hpke/core';
-import { DhkemX25519HkdfSha256 } from '@hpke/dhkem-x25519';
 import { x25519 } from '@noble/curves/ed25519.js';
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { concatBytes } from '../base/bytes.ts';
 import { Encoder } from '../base/codec.ts';
+import { once } from '../base/once.ts';
 import type { Random } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 
@@ -40,7 +39,12 @@ export interface BoxLabel {
   readonly context: Uint8Array;
 }
 
-const suite = new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes256Gcm() });
+/** HPKE has 47 modules, and most commands open no box. */
+const loadSuite = once(async () => {
+  const { Aes256Gcm, CipherSuite, HkdfSha256 } = await import('@hpke/core');
+  const { DhkemX25519HkdfSha256 } = await import('@hpke/dhkem-x25519');
+  return new CipherSuite({ kem: new DhkemX25519HkdfSha256(), kdf: new HkdfSha256(), aead: new Aes256Gcm() });
+});
 
 /** Derives the key pair from a 32-byte X25519 private key. */
 export function messageKeyFrom(privateKey: Uint8Array): MessageKey {
@@ -68,6 +72,7 @@ export async function sealBox(
   assert(plaintext.length <= boxPlaintextBytesMax, 'a box must hold at most 1 MiB');
   // RFC 9180, section 4, allows deriving the ephemeral key pair from 32 random bytes.
   const ephemeralSeed = random.bytes(32);
+  const suite = await loadSuite();
   try {
     const { enc, ct } = await suite.seal(
       {
@@ -115,6 +120,7 @@ export async function openBox(
     );
   }
   if (version !== boxVersion || box.length < boxOverheadBytes || box.length > boxPlaintextBytesMax + boxOverheadBytes) return null;
+  const suite = await loadSuite();
   const recipientKey = {
     privateKey: await suite.kem.deserializePrivateKey(key.privateKey.slice().buffer),
     publicKey: await suite.kem.deserializePublicKey(key.publicKey.slice().buffer),

@@ -15,6 +15,14 @@ export interface RequestKey {
   readonly publicKey: Uint8Array;
 }
 
+/**
+ * Makes this process precompute fewer multiples of the base point. That saves 50 ms once, and costs 1 ms for each signature.
+ * The signatures are the same, and so is the constant-time algorithm.
+ */
+export function expectFewSignatures(): void {
+  ed25519.Point.BASE.precompute(2);
+}
+
 /** Derives the key pair from a 32-byte RFC 8032 seed. */
 export function requestKeyFrom(privateKey: Uint8Array): RequestKey {
   assert(privateKey.length === 32, 'an Ed25519 private key must have 32 bytes');

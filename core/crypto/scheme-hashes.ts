@@ -109,5 +109,10 @@ export function grantHash(engine: PairingEngine, context: GrantContext, grant: G
 
 /** Returns the hash of the public parameters. The chain and the network file both contain this hash. */
 export function publicParametersHash(engine: PairingEngine, parameters: PublicParameters): Uint8Array {
-  return sha256(new Encoder().text(hashTags.publicParameters).bytes(encodePublicParameters(engine, parameters)).finish());
+  return encodedParametersHash(encodePublicParameters(engine, parameters));
+}
+
+/** Returns {@link publicParametersHash} without decoding the parameters. They have only one valid encoding. */
+export function encodedParametersHash(encoded: Uint8Array): Uint8Array {
+  return sha256(new Encoder().text(hashTags.publicParameters).bytes(encoded).finish());
 }

@@ -15,6 +15,7 @@ import type { Notice } from '../../core/services/member/member.ts';
 import { Notices } from '../../core/services/member/notices.ts';
 import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
 import { advanceBuying, askFor, publishRequest } from '../../core/services/member/trade/buying.ts';
+import { Matcher } from '../../core/services/member/trade/matcher.ts';
 import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
@@ -118,7 +119,7 @@ test('ranks open requests by fit and deadline, and searches and filters all page
 
 test('does not match again while nothing changes', async () => {
   await fitsOf(owner);
-  const matches = vi.spyOn(owner.member.matcher, 'matches');
+  const matches = vi.spyOn(Matcher.of(owner.member.participant), 'matches');
   await pass(1);
   await fitsOf(owner);
   expect(matches).not.toHaveBeenCalled();

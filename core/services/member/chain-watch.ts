@@ -6,7 +6,7 @@ import type { ChainChanges } from '../../sharing/chain-index.ts';
 import { underWay } from './agenda/under-way.ts';
 import type { Participant } from './home/participant.ts';
 import { isRenewed } from './home/participant-home.ts';
-import type { Member, MemberHost } from './member.ts';
+import { type Member, type MemberHost, ownTopics } from './member.ts';
 import { Notices } from './notices.ts';
 import { type Repeats, withRepeats } from './repeats.ts';
 
@@ -15,9 +15,6 @@ export const POLL_MS = { busy: 2000, quiet: 10_000 };
 
 /** A transaction that is pending for this long may belong to a step that was cancelled or has failed. */
 const RESEND_MS = 60_000;
-
-/** The topics that an event of the member's own pseudonyms can change. */
-export const ownTopics: readonly Topic[] = ['offers', 'requirements', 'datasets', 'activity', 'people', 'identity', 'outbox'];
 
 export class ChainWatch {
   readonly #member: Member;

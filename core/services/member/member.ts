@@ -10,10 +10,12 @@ import type { Agenda } from './agenda/agenda.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
 import type { Participant } from './home/participant.ts';
 import type { Caller, Progress } from './progress.ts';
-import type { Matcher } from './trade/matcher.ts';
 
 export { secondsView } from '../../operations/shapes.ts';
 export { whileOnline } from '../../sharing/while-online.ts';
+
+/** The topics that an event of the member's own pseudonyms can change. */
+export const ownTopics: readonly Topic[] = ['offers', 'requirements', 'datasets', 'activity', 'people', 'identity', 'outbox'];
 
 /** Something that the user should know at once. The app shows it as a system notification. */
 export interface Notice {
@@ -61,7 +63,6 @@ export interface Member {
   readonly host: MemberHost;
   readonly participant: Participant;
   readonly agenda: Agenda;
-  readonly matcher: Matcher;
   /** The latest warning about each company's authority. */
   readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;
   /** Aborts when the program stops. */

@@ -4,38 +4,28 @@
  */
 
 import { isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { once } from '../../base/once.ts';
 import type { JournalReader } from '../../dataset/readings/readings.ts';
 import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
-import { isDroppedFromKeys } from '../ceremony/member.ts';
-import { scheduleNewKeys } from '../ceremony/new-keys.ts';
 import { faultText } from '../hosting/link.ts';
 import { Agenda } from './agenda/agenda.ts';
 import { jobReporter, workId } from './agenda/job-tasks.ts';
-import { goOn } from './agenda/jobs.ts';
-import { underWay } from './agenda/under-way.ts';
-import { catalogueAnswers } from './answers/catalogue.ts';
-import { datasetAnswers } from './answers/datasets.ts';
-import { deletionAnswers } from './answers/deletions.ts';
-import { feeAnswers } from './answers/fees.ts';
-import { historyAnswers } from './answers/history.ts';
-import { identityAnswers } from './answers/identity.ts';
-import { networkAnswers } from './answers/network.ts';
-import { offerAnswers } from './answers/offers.ts';
-import { purchaseAnswers } from './answers/purchases.ts';
-import { receivedAnswers } from './answers/received.ts';
-import { requestAnswers } from './answers/request-answers.ts';
-import { statementAnswers } from './answers/statements.ts';
-import { withVersion1 } from './answers/version-1-overlay.ts';
-import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
-import { ChainWatch, ownTopics, POLL_MS } from './chain-watch.ts';
-import { unfinishedDeletions } from './deletion/records.ts';
+import { lazyAnswers } from './answers/lazy-answers.ts';
+import type { Newer } from './answers/version-1-overlay.ts';
+import type { WatchedFiles } from './answers/watched-folder.ts';
+import type { ChainWatch } from './chain-watch.ts';
 import type { Participant } from './home/participant.ts';
-import type { Call, Member, MemberHost } from './member.ts';
-import { keepMembership, needsLivePseudonym, renewFirst } from './membership/upkeep.ts';
+import { type Answers, type Call, type Member, type MemberHost, ownTopics } from './member.ts';
+import { needsLivePseudonym, renewFirst } from './membership/upkeep.ts';
 import type { Caller } from './progress.ts';
 import { openStanding } from './standing.ts';
-import { Matcher } from './trade/matcher.ts';
+
+/** A window's query does not ask the chain if the index is at most this old. */
+const FRESH_MS = 2000;
+
+const background = once(() => import('./background.ts'));
 
 export interface MemberProgram {
   readonly member: Member;
@@ -63,46 +53,44 @@ export async function openProgram(
   const agenda: Agenda = await Agenda.open({
     documents: participant.documents,
     clock: participant.clock,
-    run: (job, caller) => goOn(member, job, caller),
-    isUnderWay: async (name) => (await underWay(participant, name)).length > 0,
+    run: async (job, caller) => (await background()).goOn(member, job, caller),
+    isUnderWay: async (name) => (await (await background()).underWay(participant, name)).length > 0,
     onChange: jobReporter(participant, host, changed),
     onUnreadable: fault,
     onFault: fault,
   });
-  const member: Member = {
-    participant,
-    agenda,
-    matcher: new Matcher(participant),
-    ...{ host, changed, warnings, closing: closing.signal },
-  };
-  const watched = await openWatched(member, fault);
-  const chainWatch = new ChainWatch(member, fault);
+  const member: Member = { participant, agenda, host, changed, warnings, closing: closing.signal };
+  let watched: WatchedFiles | undefined;
+  let chainWatch: ChainWatch | undefined;
+  const openWatched = once(async () => {
+    watched = await (await import('./answers/watched-folder.ts')).openWatched(member, fault);
+    return watched;
+  });
+  const { answers, loadAll } = lazyAnswers(member, openWatched);
   const standing = openStanding(member, fault);
   return {
     member,
-    call: await callOf(member, { ...watched.answers, ...standing.answers }, watched, chainWatch),
+    call: callOf(member, await ofAllVersions(member, { ...answers, ...standing.answers }), () => chainWatch?.lookNow()),
     journalOf: standing.journalOf,
     async begin() {
-      // Opening the tables cleans up the dataset folders after a crash. That must finish before any job uses those folders.
-      await participant.tables;
-      agenda.takeUp((await unfinishedDeletions(participant.documents)).map((id) => ({ kind: 'deletion', id })));
-      agenda.begin();
-      chainWatch.begin();
-      await scheduleNewKeys(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);
-      keepMembership(member, fault);
-      watched.begin();
+      // A program that keeps running loads everything now, because an update may replace its files later.
+      const [work] = await Promise.all([background(), loadAll()]);
+      if (closing.signal.aborted) return;
+      chainWatch ??= new work.ChainWatch(member, fault);
+      await work.beginWork(member, chainWatch, fault);
+      watched?.begin();
       await standing.begin();
     },
     async cancelTask(id) {
       const entry = agenda.views().find((view) => workId(participant, view.entry) === id)?.entry;
       if (entry !== undefined) await agenda.pause(entry);
-      else watched.cancelTask(id);
+      else watched?.cancelTask(id);
     },
     async close() {
       closing.abort();
-      await watched.close();
+      await watched?.close();
       await Promise.all([agenda.close(), standing.close()]);
-      await chainWatch.ended();
+      await chainWatch?.ended();
       await participant.close();
     },
   };
@@ -110,7 +98,8 @@ export async function openProgram(
 
 /** Does what a command does before its first call. The background work does the same for a window. */
 export async function prepareForCommand({ participant, host }: Member): Promise<void> {
-  if (await isDroppedFromKeys(participant))
+  const hasCeremony = participant.network.markets.at(-1)?.ceremony !== undefined;
+  if (hasCeremony && (await (await import('../ceremony/member.ts')).isDroppedFromKeys(participant)))
     host.log("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
   await participant.membership.reportPseudonyms();
 }
@@ -118,37 +107,35 @@ export async function prepareForCommand({ participant, host }: Member): Promise<
 /** After one of these operations, the windows reload their data, even if the operation failed. */
 const sending: readonly OperationName[] = ['requirement.close', 'requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
 
-type PartAnswers = WatchedFiles['answers'] & ReturnType<typeof openStanding>['answers'];
+/** The answers of a network that never had version 1. No command calls the other operations of version 1 there. */
+const withoutVersion1: Partial<Answers> = {
+  'version1.owns': () => false,
+  'version1.listed': () => ({ version1: false, version2: true }),
+  'requirement.reclaim': async ({ requestId }) => {
+    throw (await import('./answers/request-answers.ts')).unknownRequirement(requestId as Hex);
+  },
+};
 
-async function callOf(member: Member, ofParts: PartAnswers, watched: WatchedFiles, chainWatch: ChainWatch): Promise<Call> {
-  const answers = await withVersion1(member, {
-    ...datasetAnswers(member, watched),
-    ...ofParts,
-    ...deletionAnswers(member),
-    ...requestAnswers(member),
-    ...offerAnswers(member),
-    ...purchaseAnswers(member),
-    ...receivedAnswers(member),
-    ...catalogueAnswers(member),
-    ...historyAnswers(member),
-    ...identityAnswers(member),
-    ...networkAnswers(member),
-    ...feeAnswers(member),
-    ...statementAnswers(member),
-  });
+async function ofAllVersions(member: Member, newer: Newer): Promise<Answers> {
+  const answers = { ...newer, ...withoutVersion1 } as Answers;
+  const first = await member.participant.version1;
+  return first === undefined ? answers : (await import('./answers/version-1-overlay.ts')).withVersion1(member, first, answers);
+}
+
+function callOf(member: Member, answers: Answers, onSent: () => void): Call {
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
     if (needsLivePseudonym(name)) await renewFirst(member, signal);
     const answer = () => (answers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
     // A window shows old data if the chain is away, and a command fails.
     if (operations[name].kind === 'query')
-      return member.participant.index.reading(answer, isCommand ? {} : { orOld: true, freshMs: POLL_MS.busy });
+      return member.participant.index.reading(answer, isCommand ? {} : { orOld: true, freshMs: FRESH_MS });
     try {
       return await answer();
     } finally {
       if (sending.includes(name)) {
         member.changed(...ownTopics);
-        chainWatch.lookNow();
+        onSent();
       }
     }
   };

@@ -22,6 +22,7 @@ import { tableOfDataset } from '../datasets/tables.ts';
 import type { Answers } from '../member.ts';
 import { type Member, obstacleOf, progressOf } from '../member.ts';
 import { type Caller, watchFor } from '../progress.ts';
+import { Matcher } from '../trade/matcher.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { sales } from '../trade/selling.ts';
 import { requireUpgraded } from '../trade/tools.ts';
@@ -142,11 +143,11 @@ async function datasetCut(
 
 /** Copies a dataset. In the copy, columns without a unit get the unit that the request asks for. */
 async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex, chosen?: readonly number[]): Promise<DatasetView> {
-  const { participant, matcher } = member;
+  const { participant } = member;
   requireUpgraded(participant);
   const { requirement } = await requestNamed(participant, requestId);
   const source = await tableOfDataset(participant, datasetId);
-  const known = await matcher.columnsOf(source);
+  const known = await Matcher.of(participant).columnsOf(source);
   // If only a part can meet the conditions, the offer of that part checks them.
   // Columns that the owner chose get their units in any case. The copy then shows which conditions they meet.
   const slots =

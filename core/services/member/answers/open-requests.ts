@@ -9,7 +9,7 @@ import { isPast } from '../../../sharing/terms.ts';
 import { type Uses, usesOf } from '../datasets/uses.ts';
 import { isOwn, type Member, whileOnline } from '../member.ts';
 import { remembered, revisionsOf } from '../remembered.ts';
-import type { Candidate } from '../trade/matcher.ts';
+import { type Candidate, Matcher } from '../trade/matcher.ts';
 import { copiedRequests } from '../trade/request-copies.ts';
 import { type CheckedRequest, checkedOpen, checkedWords, type KnownRequest, requestNamed } from '../trade/requests-seen.ts';
 import { timeNow, viewOfPublished } from './requests.ts';
@@ -58,7 +58,7 @@ export async function openRequests(member: Member, asked: RequestOf<'requirement
 export async function requestMatches(member: Member, asked: RequestOf<'requirement.matches'>): Promise<ResponseOf<'requirement.matches'>> {
   const known = await requestNamed(member.participant, asked.requestId as Hex);
   const { candidates, uses, now } = await stockOf(member, await timeNow(member), asked.datasetId as Hex | undefined);
-  const matchOf = await member.matcher.matches(known);
+  const matchOf = await Matcher.of(member.participant).matches(known);
   const views = (isOwn(member, known.request.buyer) ? [] : candidates).map((candidate) => {
     const match = matchOf(candidate);
     return viewOf(candidate, match.columns, uses.verdictOf(known, candidate.datasetId, match, now));
@@ -79,7 +79,7 @@ export async function wantedCounts(member: Member, datasetIds: readonly string[]
   const asked = candidates.filter(({ datasetId }) => counts.has(datasetId));
   for (const { request, requirement } of others) {
     if (requirement === null) continue;
-    const matchOf = await member.matcher.matches({ request, requirement });
+    const matchOf = await Matcher.of(member.participant).matches({ request, requirement });
     for (const candidate of asked) {
       const { datasetId } = candidate;
       if (isOfferable(request, datasetId, uses.verdictOf({ request, requirement }, datasetId, matchOf(candidate), now).verdict, uses))
@@ -112,8 +112,8 @@ async function openAt({ participant }: Member, now: bigint): Promise<Open> {
   return Promise.all(copies.map(async (request) => ({ request, requirement: await checkedWords(request) })));
 }
 
-async function stockOf({ participant, matcher }: Member, now: bigint, only?: Hex): Promise<Stock> {
-  const all = await matcher.candidates();
+async function stockOf({ participant }: Member, now: bigint, only?: Hex): Promise<Stock> {
+  const all = await Matcher.of(participant).candidates();
   return { candidates: only === undefined ? all : all.filter(({ datasetId }) => datasetId === only), uses: await usesOf(participant), now };
 }
 
@@ -123,7 +123,7 @@ async function ranking(member: Member, open: Open, now: bigint, only?: Hex): Pro
   const stock = await stockOf(member, now, only);
   const inputs = [open, stock.candidates, stock.uses, now / RANKING_SECONDS, only];
   return rankings[only === undefined ? 'all' : 'ofDataset'](member.participant, inputs, async () => {
-    member.matcher.keepOnly(new Set(open.map(({ request }) => request.requestId)));
+    Matcher.of(member.participant).keepOnly(new Set(open.map(({ request }) => request.requestId)));
     const rows: Row[] = [];
     for (const { request, requirement } of open)
       if (requirement !== null) rows.push({ request, requirement, ...(await rowOf(member, { request, requirement }, stock, only)) });
@@ -136,7 +136,7 @@ async function ranking(member: Member, open: Open, now: bigint, only?: Hex): Pro
 async function rowOf(member: Member, known: KnownRequest, { candidates, uses, now }: Stock, only?: Hex) {
   const { request } = known;
   if (isOwn(member, request.buyer)) return { fit: 'no', best: null, isOffered: false } as const;
-  const matchOf = await member.matcher.matches(known);
+  const matchOf = await Matcher.of(member.participant).matches(known);
   const isOffered = uses.hasOffer(request.requestId, only);
   let [best, last]: (MatchView | undefined)[] = [];
   for (const candidate of candidates) {

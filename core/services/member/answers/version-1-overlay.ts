@@ -21,28 +21,18 @@ import { listReceived, withNote } from './received.ts';
 import { unknownRequirement } from './request-answers.ts';
 import { isAskedFor } from './requests.ts';
 
-type Newer = Omit<Answers, keyof typeof version1Operations | 'requirement.reclaim'>;
+export type Newer = Omit<Answers, keyof typeof version1Operations | 'requirement.reclaim'>;
 type Answer = (request: never, context: CallContext) => unknown;
 
-/** The answers of a network that never had version 1. No command calls the other operations of version 1 there. */
-const withoutVersion1: Partial<Answers> = {
-  'version1.owns': () => false,
-  'version1.listed': () => ({ version1: false, version2: true }),
-  'requirement.reclaim': ({ requestId }) => Promise.reject(unknownRequirement(requestId as Hex)),
-};
-
-export async function withVersion1(member: Member, newer: Newer): Promise<Answers> {
-  const first = await member.participant.version1;
-  const below = { ...newer, ...withoutVersion1 } as Answers;
-  if (first === undefined) return below;
+export function withVersion1(member: Member, first: Version1, newer: Answers): Answers {
   const own = ownAnswers(member, first);
   const byOwner = Object.entries({ ...own, ...changedAnswers(member, first, own, newer) }).map(([name, answer]: [string, Answer]) => [
     name,
     async (asked: never, context: CallContext) =>
-      (name in version1Operations || (await first.owns(asked)) ? answer : below[name as OperationName])(asked, context),
+      (name in version1Operations || (await first.owns(asked)) ? answer : newer[name as OperationName])(asked, context),
   ]);
   return {
-    ...below,
+    ...newer,
     ...Object.fromEntries(byOwner),
     ...lookups(member, first, newer),
     ...longerLists(member, first, newer),

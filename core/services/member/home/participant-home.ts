@@ -10,10 +10,13 @@ import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { fromHex, toHex, utf8 } from '../../../base/bytes.ts';
+import { once } from '../../../base/once.ts';
 import { createPhrase, parsePhrase, seedOfPhrase, storedSeed } from '../../../crypto/key-derivation.ts';
 import { createMclEngine } from '../../../crypto/mcl-engine.ts';
+import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
+import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import { decodePublicParameters } from '../../../crypto/scheme-encodings.ts';
-import { publicParametersHash } from '../../../crypto/scheme-hashes.ts';
+import { encodedParametersHash } from '../../../crypto/scheme-hashes.ts';
 import { readNetworkFile } from '../../../sharing/network-file.ts';
 import { Participant, type ParticipantConfig } from './participant.ts';
 import { type Identity, identityDocument, identitySchema, networkFileName, readHome } from './person-home.ts';
@@ -61,7 +64,7 @@ export async function createParticipant(config: JoiningConfig): Promise<{ partic
     const identity: Identity = { version: 1, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
     await writeFileAtomically(join(config.home, networkFileName), utf8(config.networkFile));
     await homeDocuments(store).save(identityDocument, identitySchema, identity);
-    return { participant: await assemble(config, store), phrase };
+    return { participant: await assemble(config, store, { isJoining: true }), phrase };
   } catch (error) {
     await store.close();
     throw error;
@@ -104,11 +107,11 @@ export async function withLatestNetwork(
   return openParticipant(config);
 }
 
-async function assemble(config: ParticipantConfig, store: HomeStore): Promise<Participant> {
+async function assemble(config: ParticipantConfig, store: HomeStore, { isJoining = false } = {}): Promise<Participant> {
   const { documents, identity, network } = await readHome(store);
   const engine = await createMclEngine();
-  const parameters = decodePublicParameters(engine, fromHex(network.pkg.parameters));
-  if (toHex(publicParametersHash(engine, parameters)) !== network.pkg.parametersHash)
+  const encoded = fromHex(network.pkg.parameters);
+  if (toHex(encodedParametersHash(encoded)) !== network.pkg.parametersHash)
     throw new AppError('NETWORK_FILE_MALFORMED', {
       what: 'The public parameters in the network file do not match their stated hash.',
       consequence: 'Nothing was encrypted with them.',
@@ -121,7 +124,23 @@ async function assemble(config: ParticipantConfig, store: HomeStore): Promise<Pa
     identity,
     network,
     engine,
-    parameters,
+    parameters: isJoining ? decodePublicParameters(engine, encoded) : decodedOnUse(engine, encoded),
     seed: identity.phrase === null ? storedSeed(fromHex(identity.delegate.seed)) : await seedOfPhrase(identity.phrase),
   });
+}
+
+/** Decoding checks that the parameters are in their groups. That is slow, and a command that only reads never uses them. */
+function decodedOnUse(engine: PairingEngine, encoded: Uint8Array): PublicParameters {
+  const decoded = once(() => decodePublicParameters(engine, encoded));
+  return {
+    get pa() {
+      return decoded().pa;
+    },
+    get pb() {
+      return decoded().pb;
+    },
+    get zc() {
+      return decoded().zc;
+    },
+  };
 }

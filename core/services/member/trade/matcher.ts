@@ -39,6 +39,8 @@ export interface Candidate {
 
 const byName = new Intl.Collator().compare;
 
+const matchers = new WeakMap<Participant, Matcher>();
+
 export class Matcher {
   readonly #participant: Participant;
   readonly #columns = new Map<Hex, Promise<KnownColumn[]>>();
@@ -48,6 +50,13 @@ export class Matcher {
   /** For each request, the matches of the first so many tables, and the queue in which their parts are tried. */
   readonly #matches = new Map<Hex, { readonly matches: DatasetMatch[]; readonly inTurn: InTurn }>();
   readonly #candidates = remembered<readonly Candidate[]>();
+
+  /** Returns the one matcher of an open home. */
+  static of(participant: Participant): Matcher {
+    const matcher = matchers.get(participant) ?? new Matcher(participant);
+    matchers.set(participant, matcher);
+    return matcher;
+  }
 
   constructor(participant: Participant) {
     this.#participant = participant;
