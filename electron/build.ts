@@ -2,7 +2,7 @@
  * Builds the pages, the sandboxed preload scripts, the icons and the main process. Services run from source (ARCHITECTURE.md).
  * A build does not break a running app, because an output folder is replaced only when the new folder is complete.
  * The build also keeps the chunks of earlier builds for a day, because a running app may still load them.
- * With `--package`, the build removes the old chunks at once.
+ * With `--package`, the build removes the old chunks at once, and adds the bundle of the command line.
  */
 import { cpSync, existsSync, linkSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import react from '@vitejs/plugin-react';
 import { type RolldownOutput, rolldown } from 'rolldown';
 import { build, type Plugin } from 'vite';
+import { bundleCommands } from '../core/cli/build.ts';
 import { contract, events, secretContract } from './ipc-contract.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -26,6 +27,7 @@ const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|(?:\w+[\\/])+(?:pro
 
 if (import.meta.main) {
   await requireKnownInputs(await buildMain());
+  if (process.argv.includes('--package')) await bundleCommands(join(folders.main, 'cli'));
   buildIcons();
   await buildPreloadScripts();
   // test/tidy/window-modules.test.ts reads this file.
@@ -133,7 +135,8 @@ function settle(folder: string, parts?: string): void {
   const kept = earlier !== undefined && existsSync(earlier) && !process.argv.includes('--package') ? readdirSync(earlier) : [];
   for (const name of kept) {
     const [source, target] = [join(folder, parts as string, name), join(`${folder}.new`, parts as string, name)];
-    if (!existsSync(target) && Date.now() - statSync(source).mtimeMs < dayMs) linkSync(source, target);
+    const status = statSync(source);
+    if (status.isFile() && !existsSync(target) && Date.now() - status.mtimeMs < dayMs) linkSync(source, target);
   }
   rmSync(`${folder}.old`, { recursive: true, force: true });
   if (existsSync(folder)) renameSync(folder, `${folder}.old`);

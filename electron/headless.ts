@@ -60,10 +60,15 @@ async function run(args: readonly string[]): Promise<number> {
     await program();
     return new Promise(() => undefined);
   }
-  const { runCommandLine, webProxySettings } = await import('../core/cli/command-line.ts');
+  const { runCommandLine, webProxySettings } = await loadCommandLine();
   (await webProxySettings()).runProxyScriptsWith((url) => app.resolveProxy(url));
   await runCommandLine(args);
   return Number(process.exitCode ?? 0);
+}
+
+/** A packaged app has the command line's bundle in its archive, beside the bundle of this file (build.ts). */
+function loadCommandLine(): Promise<typeof import('../core/cli/command-line.ts')> {
+  return app.isPackaged ? import(new URL('cli/command-line.js', import.meta.url).href) : import('../core/cli/command-line.ts');
 }
 
 /** Returns whether an argument is meant for Chromium instead of the command. No command has an option with one of these names. */

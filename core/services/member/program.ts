@@ -73,7 +73,7 @@ export async function openProgram(
     call: callOf(member, await ofAllVersions(member, { ...answers, ...standing.answers }), () => chainWatch?.lookNow()),
     journalOf: standing.journalOf,
     async begin() {
-      // A program that keeps running loads everything now, because an update may replace its files later.
+      // A program that keeps running loads all answers now, because an update may replace its files later.
       const [work] = await Promise.all([background(), loadAll()]);
       if (closing.signal.aborted) return;
       chainWatch ??= new work.ChainWatch(member, fault);

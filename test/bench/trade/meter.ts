@@ -40,7 +40,8 @@ export function together(steps: readonly Measured[]): Measured {
   }));
 }
 
-function processorSeconds(): number {
+/** The processor time of all child processes that have ended. */
+export function processorSeconds(): number {
   const [user, system] = procFile('self/stat').split(') ')[1]?.split(' ').slice(13, 15) ?? [];
   return (Number(user) + Number(system)) / TICKS_A_SECOND;
 }
@@ -53,7 +54,7 @@ export function descendants(id: string): string[] {
 /** Returns the first words of a command, or the name of a script. */
 function nameOf(id: string): string {
   const [, script = '', ...words] = procFile(`${id}/cmdline`).split('\0');
-  return script.endsWith('main.ts') ? (/^[a-z]+( [a-z]+)?/.exec(words.join(' '))?.[0] ?? '') : (script.split('/').at(-1) ?? '');
+  return /main\.[jt]s$/.test(script) ? (/^[a-z]+( [a-z]+)?/.exec(words.join(' '))?.[0] ?? '') : (script.split('/').at(-1) ?? '');
 }
 
 function procFile(path: string): string {

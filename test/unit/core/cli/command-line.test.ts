@@ -1,15 +1,13 @@
 /** Tests the help texts of all commands. Also checks that simple commands load few modules. */
-import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
 import { commandGroups } from '../../../../core/cli/help.ts';
+import { loadedBy } from '../../../kit/loaded-modules.ts';
+import { projectRoot } from '../../../tidy/project.ts';
 import { commandReference, runnableCommands } from './command-reference.ts';
 
-const main = fileURLToPath(new URL('../../../../core/cli/main.ts', import.meta.url));
-const printLoaded = `import { registerHooks } from 'node:module';
-registerHooks({ load: (url, context, next) => { console.error(url); return next(url, context); } });`;
+const fromSource = { checkout: projectRoot };
 
 it('the help text of every command matches help.txt', async () => {
   // After you change a command, run vitest with -u to update help.txt.
@@ -36,14 +34,14 @@ it.each(['request', 'requirement'])('accepts the spelling "%s", also with hidden
   expect(await chosenBy(`${word} fund 0x01 1 --home ada`)).toBe('request fund');
 });
 
-it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the command definitions for: %s', (line) => {
-  const loaded = loadedBy(line);
+it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the command definitions for: %s', async (line) => {
+  const loaded = await loadedBy(line.split(' '), fromSource);
   expect(loaded).toContainEqual(expect.stringContaining('/core/cli/trades/owner-commands.ts'));
   expect(loaded.filter((url) => !/\/core\/(?:cli|base)\/|\/core-files\.ts$|\/node_modules\/commander\//.test(url))).toEqual([]);
 });
 
-it('lists datasets without loading the chain client, service clients or prover', () => {
-  const loaded = loadedBy('dataset list --home nowhere --passphrase-fd 0');
+it('lists datasets without loading the chain client, service clients or prover', async () => {
+  const loaded = await loadedBy(['dataset', 'list', '--home', 'nowhere'], fromSource);
   expect(loaded).toContainEqual(expect.stringContaining('/core/services/member/home/person-home.ts'));
   expect(
     loaded.filter((url) =>
@@ -62,16 +60,6 @@ async function chosenBy(line: string): Promise<string | undefined> {
     });
   await program.parseAsync(line.split(' '), { from: 'user' });
   return chosen;
-}
-
-/** Runs a command and returns the URLs of the modules that it loads. */
-function loadedBy(line: string): string[] {
-  const hook = `data:text/javascript,${encodeURIComponent(printLoaded)}`;
-  const { stderr } = spawnSync(process.execPath, ['--import', hook, main, ...line.split(' ')], {
-    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
-    encoding: 'utf8',
-  });
-  return stderr.split('\n').filter((text) => text.startsWith('file:'));
 }
 
 function helpOf(command: Command): string[] {

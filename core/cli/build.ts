@@ -1,0 +1,92 @@
+/**
+ * Bundles the command line, because loading hundreds of modules one by one would take a third of a short command's time.
+ * Child processes and threads still run from source. `core/cli/main.ts` also runs without this bundle, with exact stack traces.
+ */
+import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { isAbsolute, join, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { type Plugin, rolldown } from 'rolldown';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const core = join(root, 'core', sep);
+
+/** The packages that most commands need. The others stay in node_modules, where they find their native code and data files. */
+const bundledPackages =
+  /^(?:@noble|@scure|canonicalize|commander|ethers|http-message-signatures|mcl-wasm\/dist|structured-headers|zod)(?:\/|$)/;
+
+/** Each of these chunks holds the named files, and those of their imports that no earlier chunk has. */
+const chunks = [
+  { name: 'definitions', test: /(?:cli.command-line|slow-services)\.ts$/ },
+  { name: 'home', test: /(?:cli.unlock|running.client|stored-answers|folder-sealing)\.ts$/ },
+  { name: 'member', test: /(?:participant-home|member.program)\.ts$/ },
+  { name: 'trades', test: /answers.offers\.ts$/ },
+];
+
+/** A service that was started from an earlier build still loads its chunks. */
+const BUILDS_KEPT = 5;
+
+if (import.meta.main) await buildForCheckout();
+
+async function buildForCheckout(): Promise<void> {
+  const folder = join(root, 'build', 'cli');
+  const name = String(Date.now());
+  await bundleCommands(join(folder, name));
+  const entry = join(folder, 'main.js');
+  writeFileSync(`${entry}.partial`, `import './${name}/main.js';`);
+  renameSync(`${entry}.partial`, entry);
+  const earlier = readdirSync(folder).filter((each) => /^\d+$/.test(each) && each !== name);
+  for (const old of earlier.toSorted().slice(0, -BUILDS_KEPT)) rmSync(join(folder, old), { recursive: true });
+}
+
+/** Writes `main.js`, `command-line.js` and their chunks to `folder`, which must be inside the project. */
+export async function bundleCommands(folder: string): Promise<void> {
+  const bundle = await rolldown({
+    input: ['main.ts', 'command-line.ts'].map((file) => join(core, 'cli', file)),
+    cwd: root,
+    platform: 'node',
+    preserveEntrySignatures: 'allow-extension',
+    checks: { ineffectiveDynamicImport: false, pluginTimings: false },
+    external: (id, importer = '') => importer.startsWith(core) && isPackage(id) && !bundledPackages.test(id),
+    // Only a provider of ethers that Vouchsafe does not use imports this copy of ws.
+    treeshake: { moduleSideEffects: [{ test: /node_modules.ws\b/, sideEffects: false }] },
+    plugins: [sourceUrls(folder), plainHttp(), nativeBase64()],
+  });
+  await bundle.write({ dir: folder, format: 'esm', comments: { jsdoc: false }, codeSplitting: { groups: chunks } });
+  await bundle.close();
+}
+
+function isPackage(id: string): boolean {
+  return !isAbsolute(id) && !/^(?:\.|\0|node:)/.test(id);
+}
+
+/** Lets each module keep the URL of its source file, from which it finds programs and data files. */
+function sourceUrls(folder: string): Plugin {
+  return {
+    name: 'source-urls',
+    transform: {
+      filter: { id: /\.ts$/, code: 'import.meta.url' },
+      handler(code, id) {
+        const source = JSON.stringify(relative(folder, id).replaceAll(sep, '/'));
+        return code.replaceAll('import.meta.url', `new URL(${source}, import.meta.url).href`);
+      },
+    },
+  };
+}
+
+/** Importing `node:http` reads all its exports, and `WebSocket` loads Node's whole fetch client. This plugin reads only the used ones. */
+function plainHttp(): Plugin {
+  return {
+    name: 'plain-http',
+    resolveId: { filter: { id: /^(?:node:)?http$/ }, handler: () => '\0plain-http.cjs' },
+    load: { filter: { id: /plain-http\.cjs$/ }, handler: () => "module.exports = process.getBuiltinModule('node:http');" },
+  };
+}
+
+/** mcl-wasm decodes its WebAssembly with one callback for each byte. Without a match, the package stays as it is. */
+function nativeBase64(): Plugin {
+  const slow = 'Uint8Array.from(atob(wasmBase64), function (c) { return c.charCodeAt(0); })';
+  return {
+    name: 'native-base64',
+    transform: { filter: { id: /mcl_c\.js$/ }, handler: (code) => code.replace(slow, "Buffer.from(wasmBase64, 'base64')") },
+  };
+}
