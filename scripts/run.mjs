@@ -37,14 +37,15 @@ const program = (steps, file, ...fixed) => ({
  * By default, npm would run the command in the project's folder.
  */
 const commandLine = (...fixed) => {
-  const { run } = program(commandLineSteps, 'core/cli/main.ts', ...fixed);
+  const { run } = program(commandLineSteps, 'build/cli/main.js', ...fixed);
   return { isCommandLine: true, run: (args) => run(args, { cwd: process.env.INIT_CWD ?? process.cwd(), stdio: descriptorsFor(args) }) };
 };
 
 /** Defines a command that calls the function `name` of a script. Only this command loads the script. */
 const script = (steps, file, name) => ({ steps, run: async (args) => (await import(file))[name](args) });
 
-const allSteps = ['contracts', 'circuits', 'windows'];
+const headlessSteps = [...commandLineSteps, 'circuits'];
+const allSteps = [...headlessSteps, 'windows'];
 
 const commands = {
   // The app opens before the circuits are built (start.mjs).
@@ -52,8 +53,8 @@ const commands = {
   dev: program(['contracts', 'windows'], 'scripts/dev/main.mjs'),
   demo: commandLine('demo'),
   vouchsafe: commandLine(),
-  crash: program(['contracts', 'circuits'], 'test/crash/main.ts'),
-  soak: program(['contracts'], 'test/soak/main.ts'),
+  crash: program(headlessSteps, 'test/crash/main.ts'),
+  soak: program(commandLineSteps, 'test/soak/main.ts'),
   simulate: program([], 'test/simulator/main.ts'),
   'check:secrets': script(allSteps, './secrets.mjs', 'checkSecrets'),
   bench: program(allSteps, 'test/bench/main.ts'),
@@ -61,8 +62,8 @@ const commands = {
   lint: program([], 'node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'),
   typecheck: script([], './test.mjs', 'checkTypes'),
   // If the user selects tests, each test builds the circuits that it needs. A run of all tests builds all circuits first.
-  test: script((filters) => (filters.length === 0 ? ['contracts', 'circuits'] : ['contracts']), './test.mjs', 'runTests'),
-  'test:long': script(['contracts', 'circuits'], './test.mjs', 'runLongTests'),
+  test: script((filters) => (filters.length === 0 ? headlessSteps : commandLineSteps), './test.mjs', 'runTests'),
+  'test:long': script(headlessSteps, './test.mjs', 'runLongTests'),
   e2e: script(allSteps, './e2e.mjs', 'runEndToEnd'),
   pictures: script(allSteps, './pictures.mjs', 'makePictures'),
   // `packageApp` checks Electron's version first, and then runs the build steps itself.

@@ -24,10 +24,10 @@ fi
 # Wine 8 also lacks TCP keep-alive.
 echo "require('node:net').Socket.prototype.setKeepAlive = function () { return this; };" >"$work/keep-alive.cjs"
 
-# Run a trivial command, because its set-up builds the contracts.
+# Run a trivial command, because its set-up builds the contracts and the command line.
 node scripts/run.mjs vouchsafe --version >/dev/null
 find "$work/project" -mindepth 1 -maxdepth 1 ! -name node_modules -exec rm -r {} +
-{ git ls-files --cached --others --exclude-standard; echo build/contracts; } | tar -c --ignore-failed-read -T - | tar -x -C "$work/project"
+{ git ls-files --cached --others --exclude-standard; echo build/contracts; echo build/cli; } | tar -c --ignore-failed-read -T - | tar -x -C "$work/project"
 cd "$work/project"
 if ! cmp -s package-lock.json node_modules/installed-lock.json; then
   npm ci --os=win32 --cpu=x64 --loglevel=error

@@ -1,5 +1,5 @@
 /**
- * Runs the three build steps: the contracts, the circuits with their development keys, and the app's windows.
+ * Runs the build steps: the contracts, the circuits with their development keys, the command line, and the app's windows.
  * A step is skipped if its inputs and outputs have not changed since the last build.
  * Invariant: a step's inputs are package-lock.json and every file that the step's program reads or imports, directly or indirectly.
  */
@@ -11,7 +11,7 @@ import { cacheFolder, projectRoot, setUpFolder } from './places.mjs';
 import { runElectronNode } from './processes.mjs';
 import { step } from './progress.mjs';
 
-/** @typedef {'contracts' | 'circuits' | 'windows'} BuildStep */
+/** @typedef {'contracts' | 'circuits' | 'commands' | 'windows'} BuildStep */
 
 /**
  * Each step has a program. The field `reads` holds the paths that the program reads without importing them.
@@ -30,6 +30,12 @@ const buildSteps = {
     reads: ['circuits'],
     writes: ['build/circuits', path.relative(projectRoot, path.join(cacheFolder(), 'keys'))],
   },
+  commands: {
+    text: 'bundling the command line',
+    program: 'core/cli/build.ts',
+    reads: ['core/cli/main.ts'],
+    writes: ['build/cli/main.js'],
+  },
   windows: {
     text: 'building the desktop app',
     program: 'electron/build.ts',
@@ -44,8 +50,8 @@ const buildSteps = {
       'SECURITY.md',
     ],
     // These files are not inputs of this step, because they are not bundled.
-    // The main process loads them from source (`runFromSource` in electron/build.ts).
-    leavesOut: ['command-line.ts', 'prover-process.ts', 'ceremony-process.ts', 'keeper-process.ts', 'source-process.ts'],
+    // The main process loads them from source (`runFromSource` in electron/build.ts). Only packaging uses core/cli/build.ts.
+    leavesOut: ['build.ts', 'command-line.ts', 'prover-process.ts', 'ceremony-process.ts', 'keeper-process.ts', 'source-process.ts'],
     writes: ['build/app', 'build/main', 'build/window-modules.json'],
   },
 };

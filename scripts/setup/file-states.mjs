@@ -48,7 +48,8 @@ export function writeCached(cacheFile, result, states) {
 
 function stateOf(place) {
   try {
-    const { size, mtimeMs, ctimeMs } = statSync(path.resolve(projectRoot, place));
+    // `path.resolve` would cost as much as the system call, and each command checks over a thousand files.
+    const { size, mtimeMs, ctimeMs } = statSync(path.isAbsolute(place) ? place : `${projectRoot}/${place}`);
     return `${size} ${mtimeMs} ${ctimeMs}`;
   } catch (error) {
     return error.code; // being missing or private is a state too

@@ -4,7 +4,7 @@ import { readCached, writeCached } from './file-states.mjs';
 import { electronExecutable, setUpFolder } from './places.mjs';
 
 /** The command line builds missing circuits later, when it creates a network. */
-export const commandLineSteps = /** @type {const} */ (['contracts']);
+export const commandLineSteps = /** @type {const} */ (['contracts', 'commands']);
 
 const markFile = path.join(setUpFolder, 'ready.json');
 

@@ -117,6 +117,26 @@ test('buys the data, and does not print the purchase’s secret keys', async () 
   expect(await ada(`backup save ${at('backup')} --backup-passphrase-fd 3`)).toMatchObject({ kind: 'person', datasets: 1, savedAt: time });
 });
 
+test('gives each amount of a listing in wei and in coins, and names both prices if they differ', async () => {
+  const price = { price: '2500000000000000000', priceCoins: '2.5' };
+  const listing = await ada(`catalogue add ${ids.datasetId} --price 2.5 --check-on-delivery`);
+  expect(listing).toMatchObject({ ...price, earned: '0', earnedCoins: '0' });
+  expect(await carl('catalogue list')).toMatchObject([price]);
+  expect(await carl(`catalogue show ${listing.listingId}`)).toMatchObject(price);
+  expect(await ada('catalogue deposits --limit 3')).toEqual({
+    limit: '3000000000000000000',
+    limitCoins: '3',
+    locked: '0',
+    lockedCoins: '0',
+  });
+  const { error } = await carl(`catalogue buy ${listing.listingId} --price 2`, 1);
+  expect(error).toMatchObject({ code: 'LISTING_CHANGED', what: 'The listing costs 2.5 coins, but you accepted 2.' });
+});
+
+test.each(['request', 'requirement'])('filters the history by the kind %s', async (kind) => {
+  expect(await carl(`history list --kind ${kind}`)).toMatchObject([{ event: 'Published' }]);
+});
+
 test("lists the home's offers while the chain is down", async () => {
   await services?.end('SIGTERM');
   expect(await ada('offer list', 1)).toMatchObject([{ offerId: ids.offerId, error: { code: 'CHAIN_UNREACHABLE' } }]);

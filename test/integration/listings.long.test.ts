@@ -234,7 +234,12 @@ test('the commands list, show, change and end a listing', async () => {
   expect(await types('show', link)).toContain('Price: 6 coins');
   expect(await types('list', '--max-price', '0', '--json')).toMatchObject([{ price: '0', version: 4 }]);
   expect(await types('approve', datasetId, addressOf(eve), '--refuse', '--json')).toMatchObject({ listingId, approved: false });
-  expect(await types('deposits', '--limit', '3', '--json')).toEqual({ limit: String(3n * COIN), locked: '0' });
+  expect(await types('deposits', '--limit', '3', '--json')).toEqual({
+    limit: String(3n * COIN),
+    locked: '0',
+    limitCoins: '3',
+    lockedCoins: '0',
+  });
   expect(await types('remove', datasetId, '--json')).toEqual({ datasetId, listingId, removed: true });
 
   const path = join(net.folder, 'private.csv');

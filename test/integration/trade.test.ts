@@ -54,7 +54,9 @@ import { previewLabel } from '../../core/sharing/trade/preview-claim.ts';
 import { statedIn, termsHash } from '../../core/sharing/trade/terms-of-use.ts';
 import { advance } from '../../core/sharing/workflow.ts';
 import { vouchsafe } from '../kit/command-line.ts';
+import { loadedBy } from '../kit/loaded-modules.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
+import { projectRoot } from '../tidy/project.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
@@ -241,6 +243,20 @@ function replaced(own: Uint8Array, from: string, to: string): Uint8Array {
   view.setUint32(18, view.getUint32(18) + grown);
   return new Uint8Array(changed);
 }
+
+test('a command that only reads the chain loads no code for files, proofs or background work', async () => {
+  const show = ['identity', 'show', '--home', buyer.home];
+  await buyer.close();
+  const sources = await loadedBy(show, { ...net.lock, checkout: projectRoot });
+  const chunks = await loadedBy(show, net.lock);
+  buyer = await net.reopen('buyer');
+  const heavyPackages = /node_modules\/(?:hyparquet|yazl|yauzl|csv-parse|snarkjs|ffjavascript|fastify|@hpke|@ethereumjs|@aws-sdk)/;
+  const heavySources = /core\/(?:consensus|ledger|adapters\/(?:ceremony|export)|dataset\/import\/formats|services\/member\/background)/;
+  expect(sources).toContainEqual(expect.stringContaining('/answers/identity.ts'));
+  expect(sources.filter((url) => heavyPackages.test(url) || heavySources.test(url))).toEqual([]);
+  expect(chunks).toContainEqual(expect.stringContaining('/identity-'));
+  expect(chunks.length, 'see `chunks` and `bundledPackages` in core/cli/build.ts').toBeLessThan(40);
+});
 
 describe('a sale', () => {
   test('lets the owner go offline after making the offer, and delivers the original file', async () => {

@@ -39,9 +39,10 @@ export interface Run {
   readonly msMax?: number;
 }
 
-function start(args: readonly string[], { passphrase, phrase, environment, checkout = project }: Run): ChildProcess {
+function start(args: readonly string[], { passphrase, phrase, environment, checkout }: Run): ChildProcess {
   const secrets = [...(passphrase === undefined ? [] : ['--passphrase-fd', '3']), ...(phrase === undefined ? [] : ['--phrase-fd', '4'])];
-  const child = spawn(process.execPath, [join(checkout, 'core/cli/main.ts'), ...args, ...secrets], {
+  const program = checkout === undefined ? join(project, 'build/cli/main.js') : join(checkout, 'core/cli/main.ts');
+  const child = spawn(process.execPath, [program, ...args, ...secrets], {
     env: { ...process.env, ...environment, ELECTRON_RUN_AS_NODE: '1' },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe'],
   });

@@ -21,8 +21,8 @@ export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>
         filesOf,
         linkRunner(() => peer('prover')),
       ),
-    async openTables(home, datasetIds, keys) {
-      await (await data()).call('files.settle', { home, datasetIds: [...datasetIds] });
+    settleFolders: async (home, datasetIds) => (await data()).call('files.settle', { home, datasetIds: [...datasetIds] }),
+    async openTables(home, keys) {
       const methods = remoteMethods(
         { channel: 'tables.work', work: tableWork, givenTo: givenToTable, foldersOf: tableFoldersOf },
         home,

@@ -34,7 +34,9 @@ beforeAll(async () => {
     on: (event, listener) => port1.on(event, listener),
   });
   new Link(port2 as unknown as Port, data.peerHandlers);
-  tables = await remoteWorkplace(async () => here).openTables(folder, [], testKeys);
+  const workplace = remoteWorkplace(async () => here);
+  await workplace.settleFolders(folder, []);
+  tables = await workplace.openTables(folder, testKeys);
 });
 afterAll(async () => {
   await data.stop();

@@ -37,6 +37,7 @@ beforeEach(() => {
   write('electron/electron', `#!/bin/sh\nexec "${process.execPath}" "$@"\n`);
   chmodSync(path.join(folder, 'electron/electron'), 0o755);
   write('contracts/build.ts', '');
+  write('core/cli/build.ts', `require('node:fs').cpSync('core/cli/main.ts', 'build/cli/main.js');`);
   write('core/cli/main.ts', `console.log('the command ran');\n`);
 });
 
@@ -46,13 +47,13 @@ afterEach(() => {
 });
 
 test('a checkout that is set up runs the command line, even after the system libraries have changed', () => {
-  expect(run('owner', 'setup', 'contracts').status).toBe(0);
+  expect(run('owner', 'setup', 'contracts', 'commands').status).toBe(0);
   write('build/setup/libraries', 'an earlier state');
   expect(run('reader', 'vouchsafe')).toMatchObject({ status: 0, stdout: 'the command ran\n', stderr: '' });
 });
 
 test('a command does not load the set-up once the checkout is set up', () => {
-  expect(run('owner', 'setup', 'contracts').status).toBe(0);
+  expect(run('owner', 'setup', 'contracts', 'commands').status).toBe(0);
   for (const file of ['prepare.mjs', 'build-steps.mjs']) rmSync(path.join(folder, 'scripts/setup', file));
   expect(run('owner', 'vouchsafe')).toMatchObject({ status: 0, stdout: 'the command ran\n', stderr: '' });
 });
@@ -78,6 +79,12 @@ test('a command repeats the set-up only after a source was edited or added, or a
   expect(setsUp()).toBe(true);
 });
 
+test('a command never runs an outdated bundle', () => {
+  expect(run('owner', 'vouchsafe').stdout).toBe('the command ran\n');
+  write('core/cli/main.ts', `console.log('the edit ran');`);
+  expect(run('owner', 'vouchsafe').stdout).toBe('the edit ran\n');
+});
+
 test("the compile cache of a read-only checkout is in the user's cache", () => {
   write('core/cli/main.ts', 'process.stdout.write(process.env.NODE_COMPILE_CACHE);');
   expect(run('owner', 'vouchsafe').stdout).toBe(path.join(folder, 'build/compiled'));
@@ -86,7 +93,7 @@ test("the compile cache of a read-only checkout is in the user's cache", () => {
 
 test.each([
   ['the checkout is not set up', [], ['vouchsafe']],
-  ['the command writes to the checkout', ['setup', 'contracts'], ['test', 'unit']],
+  ['the command writes to the checkout', ['setup', 'contracts', 'commands'], ['test', 'unit']],
 ])('says what to do if %s', (_, before, command) => {
   if (before.length > 0) expect(run('owner', ...before).status).toBe(0);
   const { status, stderr } = run('reader', ...command);

@@ -17,7 +17,7 @@ import { indexedMarkets } from '../../../adapters/chain/index/indexed-trade.ts';
 import { checkNetworkOnChain } from '../../../adapters/chain/network-check.ts';
 import { type SealingWatch, sealFolders } from '../../../adapters/datasets/folder-sealing.ts';
 import { datasetPaths, type FolderKeys, HomeFolders, settleFolders } from '../../../adapters/datasets/home-folders.ts';
-import { TableDatasets, type TableWorkshop } from '../../../adapters/datasets/table-datasets.ts';
+import type { TableWorkshop } from '../../../adapters/datasets/table-datasets.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { OnFaultyAuthority } from '../../../adapters/http/clients/key-collector.ts';
 import type { ProxyClient } from '../../../adapters/http/clients/proxy.ts';
@@ -32,6 +32,7 @@ import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
+import { once } from '../../../base/once.ts';
 import {
   applicantKey,
   type ChainAccount,
@@ -55,9 +56,8 @@ import type { ProxyPort, TransferOptions } from '../../../sharing/service-ports.
 import type { Markets } from '../../../sharing/trade/markets.ts';
 import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts';
 import { type FirstWorkshop, openFirstFiles, openVersion1, type Version1 } from '../../../version-1/door.ts';
-import { checkContributions, type KeysOrigin } from '../../ceremony/checks.ts';
+import type { KeysOrigin } from '../../ceremony/checks.ts';
 import { keySources } from '../../ceremony/hosts.ts';
-import { Workspace } from '../../ceremony/workspace.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
 import { renewNetworkFile } from '../../network/renewal.ts';
 import { storeFailover } from '../../network/stored-failover.ts';
@@ -87,8 +87,10 @@ export interface ParticipantConfig extends SealingWatch {
 /** Runs the heavy work: reading large files, parsing untrusted data, and proving. */
 export interface Workplace {
   prover(filesOf: FilesOfCircuit): Prover;
-  /** Opens the dataset folders of a home and cleans up after a crash. `datasetIds` lists the datasets whose document is in the home. */
-  openTables(home: string, datasetIds: readonly Hex[], keys: FolderKeys): Promise<TableWorkshop>;
+  /** Cleans up the dataset folders of a home after a crash. `datasetIds` lists the datasets whose document is in the home. */
+  settleFolders(home: string, datasetIds: readonly Hex[]): Promise<unknown>;
+  /** Opens the dataset folders of a home. Call {@link settleFolders} first. */
+  openTables(home: string, keys: FolderKeys): Promise<TableWorkshop>;
   /** Opens a home's version 1 datasets. Call {@link openTables} first. */
   openFirstFiles(home: string, keys: FolderKeys): Promise<FirstWorkshop>;
 }
@@ -185,8 +187,9 @@ export class Participant {
     const artifacts = new ArtifactStore(config.artifactFolder ?? defaultArtifactFolder(), network, keySources(network));
     this.#workplace = config.workplace ?? {
       prover: (filesOf) => createProver(filesOf),
-      openTables: async (home, datasetIds, keys) => {
-        await settleFolders(home, datasetIds);
+      settleFolders,
+      openTables: async (home, keys) => {
+        const { TableDatasets } = await import('../../../adapters/datasets/table-datasets.ts');
         return new TableDatasets(home, loadPoseidon, keys);
       },
       openFirstFiles: async (home, keys) => openFirstFiles(home, await loadPoseidon(), keys),
@@ -247,7 +250,11 @@ export class Participant {
    * @throws AppError `CEREMONY_*`
    */
   checkKeys(watch: CeremonyWatch = {}, market = this.network.markets.at(-1)): Promise<KeysOrigin> {
-    return this.#checkingKeys(() => checkContributions(new Workspace(join(this.home, 'keys-check'), this.documents, this), market, watch));
+    return this.#checkingKeys(async () => {
+      const { checkContributions } = await import('../../ceremony/checks.ts');
+      const { Workspace } = await import('../../ceremony/workspace.ts');
+      return checkContributions(new Workspace(join(this.home, 'keys-check'), this.documents, this), market, watch);
+    });
   }
 
   /** Returns a sender that signs nothing until {@link checkNetwork} has passed, and that tells the index about final blocks. */
@@ -268,9 +275,15 @@ export class Participant {
     };
   }
 
+  /** Cleans up the dataset folders after a crash, and encrypts the data of earlier releases. */
+  readonly prepareFolders = once(async () => {
+    await this.#workplace.settleFolders(this.home, await datasetIdsIn(this.documents));
+    await sealFolders(this.home, this.#store.folderKey, this.#sealing);
+  });
+
   /** The files of this home's datasets. */
   get tables(): Promise<TableWorkshop> {
-    this.#tables ??= this.#openTables();
+    this.#tables ??= this.prepareFolders().then(() => this.#workplace.openTables(this.home, this.#store.folderKey));
     return this.#tables;
   }
 
@@ -420,12 +433,5 @@ export class Participant {
     this.index.close();
     this.#sender.provider.destroy();
     await storeFailover(this.documents, this.network).finally(() => this.#store.close());
-  }
-
-  async #openTables(): Promise<TableWorkshop> {
-    const { folderKey } = this.#store;
-    const tables = await this.#workplace.openTables(this.home, await datasetIdsIn(this.documents), folderKey);
-    await sealFolders(this.home, folderKey, this.#sealing);
-    return tables;
   }
 }

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { formatCoins } from '../../../base/coins.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { acceptedListing } from '../../../operations/listings.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
@@ -21,6 +22,16 @@ export const acceptedShape = {
   pseudonymIndex: z.int().min(0),
 };
 
+function otherPrice(listedWei: string, acceptedWei: string): AppError {
+  const listed = { decimal: formatCoins(BigInt(listedWei)) };
+  const accepted = { decimal: formatCoins(BigInt(acceptedWei)) };
+  return new AppError('LISTING_CHANGED', {
+    what: say`The listing costs ${listed} coins, but you accepted ${accepted}.`,
+    consequence: 'Nothing was paid.',
+    remedy: 'Read the listing again. If you still want the data, repeat the step.',
+  });
+}
+
 /** @throws AppError `LISTING_*`, `TERMS_OF_USE_NOT_AGREED`, `IDENTITY_NOT_LIVE` */
 export async function readAccepted(member: Member, asked: z.infer<typeof acceptedListing>, signal: AbortSignal): Promise<KnownListing> {
   const { participant } = member;
@@ -35,7 +46,8 @@ export async function readAccepted(member: Member, asked: z.infer<typeof accepte
       consequence: 'Nothing was paid.',
       remedy: 'Look for other data in the catalogue.',
     });
-  if (version !== (asked.version ?? version) || price !== (asked.price ?? price))
+  if (asked.price !== undefined && asked.price !== price) throw otherPrice(price, asked.price);
+  if (version !== (asked.version ?? version))
     throw new AppError('LISTING_CHANGED', {
       what: 'The owner has changed this listing since you read it.',
       consequence: 'Nothing was paid.',

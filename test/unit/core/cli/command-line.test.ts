@@ -1,14 +1,13 @@
 /** Tests the help texts of all commands. Also checks that simple commands load few modules. */
-import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
-import { commandReference } from './command-reference.ts';
+import { commandGroups } from '../../../../core/cli/help.ts';
+import { loadedBy } from '../../../kit/loaded-modules.ts';
+import { projectRoot } from '../../../tidy/project.ts';
+import { commandReference, runnableCommands } from './command-reference.ts';
 
-const main = fileURLToPath(new URL('../../../../core/cli/main.ts', import.meta.url));
-const printLoaded = `import { registerHooks } from 'node:module';
-registerHooks({ load: (url, context, next) => { console.error(url); return next(url, context); } });`;
+const fromSource = { checkout: projectRoot };
 
 it('the help text of every command matches help.txt', async () => {
   // After you change a command, run vitest with -u to update help.txt.
@@ -19,14 +18,30 @@ it('docs/commands.md is current', async () => {
   await expect(commandReference(commandLine())).toMatchFileSnapshot('../../../../docs/commands.md');
 });
 
-it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the command definitions for: %s', (line) => {
-  const loaded = loadedBy(line);
+it('lists what has no effect in the reference, but not in the help', () => {
+  const { commands } = commandLine();
+  const shown = commands.flatMap(helpOf).filter((text) => !text.startsWith('Usage: vouchsafe request fund'));
+  expect(shown.join()).not.toMatch(/has\s+no\s+effect/);
+  expect(commandReference(commandLine())).toContain('| `--bond <coins>` | has no effect');
+});
+
+it.each(commandGroups)('has a valid example under: $heading', async ({ names, example }) => {
+  expect(names).toContain((await chosenBy(example))?.split(' ')[0]);
+});
+
+it.each(['request', 'requirement'])('accepts the spelling "%s", also with hidden commands and options', async (word) => {
+  expect(await chosenBy(`${word} publish --price 1 --bond 1 --home ada`)).toBe('request publish');
+  expect(await chosenBy(`${word} fund 0x01 1 --home ada`)).toBe('request fund');
+});
+
+it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the command definitions for: %s', async (line) => {
+  const loaded = await loadedBy(line.split(' '), fromSource);
   expect(loaded).toContainEqual(expect.stringContaining('/core/cli/trades/owner-commands.ts'));
   expect(loaded.filter((url) => !/\/core\/(?:cli|base)\/|\/core-files\.ts$|\/node_modules\/commander\//.test(url))).toEqual([]);
 });
 
-it('lists datasets without loading the chain client, service clients or prover', () => {
-  const loaded = loadedBy('dataset list --home nowhere --passphrase-fd 0');
+it('lists datasets without loading the chain client, service clients or prover', async () => {
+  const loaded = await loadedBy(['dataset', 'list', '--home', 'nowhere'], fromSource);
   expect(loaded).toContainEqual(expect.stringContaining('/core/services/member/home/person-home.ts'));
   expect(
     loaded.filter((url) =>
@@ -35,14 +50,16 @@ it('lists datasets without loading the chain client, service clients or prover',
   ).toEqual([]);
 });
 
-/** Runs a command and returns the URLs of the modules that it loads. */
-function loadedBy(line: string): string[] {
-  const hook = `data:text/javascript,${encodeURIComponent(printLoaded)}`;
-  const { stderr } = spawnSync(process.execPath, ['--import', hook, main, ...line.split(' ')], {
-    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
-    encoding: 'utf8',
-  });
-  return stderr.split('\n').filter((text) => text.startsWith('file:'));
+/** Parses a command line, and returns the name of its command without running it. */
+async function chosenBy(line: string): Promise<string | undefined> {
+  const program = commandLine();
+  let chosen: string | undefined;
+  for (const { name, command } of runnableCommands(program))
+    command.action(() => {
+      chosen = name;
+    });
+  await program.parseAsync(line.split(' '), { from: 'user' });
+  return chosen;
 }
 
 function helpOf(command: Command): string[] {
