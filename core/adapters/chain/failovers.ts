@@ -1,7 +1,6 @@
 /** Finds a node that answers in place of a silent one, and remembers it. New connections of this process then begin there. */
 
 import { z } from 'zod';
-import { lagMax } from '../../ledger/limits.ts';
 import { askFirst } from '../http/connection/several-hosts.ts';
 import { systemClock } from '../system/system-clock.ts';
 import type { ChainNode } from './chain-node.ts';
@@ -13,6 +12,8 @@ import type { ChainNode } from './chain-node.ts';
 export const silenceMs = 400;
 /** The quickest node may be far behind, so the others get this much longer. */
 const COMPARING_MS = 200;
+/** The chain grows while we ask, so nodes within this many blocks are equally good. */
+const LAG_BLOCKS_MAX = 5;
 const REMEMBERED_MS = 3_600_000;
 
 /** `from` is the first node of a list, and `to` is the node that answered. */
@@ -47,7 +48,7 @@ export async function answeringNode(
     if (height === 0) return null;
     heights.set(node, height);
     await new Promise((resolve) => setTimeout(resolve, COMPARING_MS));
-    const least = Math.max(1, Math.max(...heights.values()) - lagMax);
+    const least = Math.max(1, Math.max(...heights.values()) - LAG_BLOCKS_MAX);
     return nodes.find((other) => (heights.get(other) ?? 0) >= least) ?? null;
   };
   const others = nodes.filter((node) => node !== current);
