@@ -11,8 +11,8 @@ import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
 import { issueCertificate, makeAuthority } from '../../core/adapters/http/certificates/certificate-authority.ts';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { toHex } from '../../core/base/bytes.ts';
-import { networkOf } from '../../core/cli/network/network-source.ts';
 import { delegateSeed, pseudonymKeys, seedOfPhrase } from '../../core/crypto/key-derivation.ts';
+import { networkIn } from '../../core/services/network/renewal.ts';
 import { launch, newFolder, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { handsAt } from './hands.ts';
@@ -232,7 +232,7 @@ test('a subscriber changes the budget and the end, and stops the subscription', 
 /** Pays most coins of the active profile's delegate to that profile, as if the delegate had spent them. */
 async function emptyDelegate(phrase: string): Promise<void> {
   const { window, userData } = running;
-  const { network } = await networkOf(join(userData, 'profiles', (await ask(window, 'app.get', {})).activeProfile ?? ''));
+  const { network } = await networkIn(join(userData, 'profiles', (await ask(window, 'app.get', {})).activeProfile ?? ''));
   const [delegate] = await ask(window, 'delegate.list', {});
   const { account } = pseudonymKeys(delegateSeed(await seedOfPhrase(phrase), 0), 0);
   const provider = providerOf(network);
