@@ -9,6 +9,7 @@ import { datasetView, importReport, presetView, watchedFolderView } from '../ope
 import { delegateView } from '../operations/delegates.ts';
 import { deletionView, nodeDeletionView } from '../operations/deletions.ts';
 import { feedPeriodView, feedPlanView, feedView } from '../operations/feeds.ts';
+import { healthEntryView, healthView } from '../operations/health.ts';
 import { activityView, outboxView, personView } from '../operations/history.ts';
 import { identityOperations } from '../operations/identity.ts';
 import { cadenceView, entryView, listingBuyerView, orderView, pricedView } from '../operations/listings.ts';
@@ -59,6 +60,8 @@ const expires = time.nullable();
 const requirement = z.unknown();
 const error = object({ code: text, what: text, consequence: text, remedy: text });
 const blockingError = error.nullable();
+const health = object({ ...omit(healthView, 'sinceMs'), since: time.nullable(), why: text, remedy: textOrNull });
+const healthEntries = list({ ...pick(healthEntryView.shape.about, 'kind', 'id'), name: text, ...health.shape });
 
 const service = log('Runs until it is stopped, and prints [its log](operate/monitor.md#logs).');
 const epoch = object(pick(operator.epochView, 'epoch', 'sinceBlock'));
@@ -148,6 +151,7 @@ const source = {
   ...journal,
   setAside: list({ reason, count: int }),
   obstacle: blockingError,
+  health,
   problems: list({ ...omit(sourceView.shape.problems.element, 'lastMs'), why: text, step: textOrNull, lastAt: time, command: textOrNull }),
   gaps: list({ ...omit(sourceView.shape.gaps.element, 'fromMs', 'toMs'), why: text, from: time, to: time }),
   facts: texts,
@@ -156,12 +160,22 @@ const source = {
 const withToken = object({ ...source, token: textOrNull }, '`token` is shown only this once. Only a listener has one.');
 const feedAsIs = { ...omit(feedView, 'everyReading', 'cadence', 'recent', 'isKeptGoing'), ...omit(cadenceView, 'firstMs') };
 const subscribers = list({ ...omit(listingBuyerView, 'isActive'), active: flag, earned: coins });
-const feed = { ...feedAsIs, from: time, price: coins, checkOnDelivery: flag, terms, earned: coins, subscribers, obstacle: blockingError };
+const feed = {
+  ...feedAsIs,
+  from: time,
+  price: coins,
+  checkOnDelivery: flag,
+  terms,
+  earned: coins,
+  subscribers,
+  obstacle: blockingError,
+  health,
+};
 const periods = list({ start: time, end: time, ...omit(feedPeriodView, 'startMs', 'endMs'), reason });
 const withLink = 'The `link` of an unlisted feed is **secret**.';
 const subscriptionAsIs = omit(subscriptionView, 'fromMs', 'untilMs', 'cadence', 'conditions', 'terms', 'recent');
 const spending = { price: coins, budget: coins, spent: coins, months: list({ month: text, paid: int, cost: coins }) };
-const summary = { ...subscriptionAsIs, ...spending, from: time, until: time, warnings: texts, obstacle: blockingError };
+const summary = { ...subscriptionAsIs, ...spending, from: time, until: time, warnings: texts, obstacle: blockingError, health };
 const withTable = '`notInTable` counts the paid periods that the table lacks.';
 const subscription = object(
   { ...summary, periods: list({ start: time, end: time, ...omit(deliveryView, 'startMs', 'endMs'), reason }) },
@@ -278,7 +292,15 @@ export const jsonFields = {
   'people name': object(pick(personView, 'address', 'name')),
   outbox: list({ ...omit(outboxView, 'method'), since: time }),
   status: object(
-    { ...status, ...freshness, authorities: texts, needed: int, warnings: list({ company: text, warning: text, time }), updatesNeeded },
+    {
+      ...status,
+      ...freshness,
+      authorities: texts,
+      needed: int,
+      warnings: list({ company: text, warning: text, time }),
+      updatesNeeded,
+      health: healthEntries,
+    },
     'The exit status is 0 even if services are down. A home keeps warnings only while `run` runs.',
   ),
   run: log('Runs until it is stopped, and prints [its log](manual/scripts.md#the-log).'),

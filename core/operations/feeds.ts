@@ -6,6 +6,7 @@ import { takes } from '../dataset/table/cut-choice.ts';
 import { depositOf } from '../sharing/trade/market.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { datasetView } from './datasets.ts';
+import { healthView } from './health.ts';
 import { admitted, cadenceView, listingBuyerView } from './listings.ts';
 import { delegate } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
@@ -100,6 +101,7 @@ export const feedView = z.strictObject({
   /** False if no program keeps this home going. */
   isKeptGoing: z.boolean(),
   obstacle: errorView.nullable(),
+  health: healthView,
 });
 export type FeedView = z.infer<typeof feedView>;
 

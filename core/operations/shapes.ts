@@ -127,6 +127,7 @@ export const topicName = z.enum([
   'feeds',
   'subscriptions',
   'delegates',
+  'health',
   'activity',
   'people',
   'identity',

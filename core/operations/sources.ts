@@ -1,6 +1,7 @@
 /** A member's operations on sources, which bring a machine's readings into a journal (docs/spec/sources.md). */
 
 import { z } from 'zod';
+import { healthView } from './health.ts';
 import { keyPairTokens, machineAccess, machineChoice, machineView, sourceUrl, timeFieldChange } from './machines.ts';
 import { delegate } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
@@ -65,6 +66,7 @@ export const sourceView = z.strictObject({
   continued: z.array(z.strictObject({ series: line(300), from: line(300) })),
   /** What keeps readings from arriving, or otherwise the first open question. */
   obstacle: errorView.nullable(),
+  health: healthView,
   /** Null for a listener or a folder. */
   machine: machineView.nullable(),
 });

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { termsOfUseView } from './catalogue.ts';
+import { healthView } from './health.ts';
 import { acceptedListing, cadenceView } from './listings.ts';
 import { delegate } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
@@ -55,6 +56,7 @@ export const subscriptionView = z.strictObject({
   /** For example, that the budget or the time ends soon, or that the owner has ended the feed. */
   warnings: z.array(localizedText),
   obstacle: errorView.nullable(),
+  health: healthView,
 });
 export type SubscriptionView = z.infer<typeof subscriptionView>;
 

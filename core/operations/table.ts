@@ -11,6 +11,7 @@ import { delegateOperations } from './delegates.ts';
 import { deletionOperations } from './deletions.ts';
 import { feedOperations } from './feeds.ts';
 import { feeOperations } from './fees.ts';
+import { healthOperations } from './health.ts';
 import { historyOperations } from './history.ts';
 import { identityOperations } from './identity.ts';
 import { listingOperations, orderOperations } from './listings.ts';
@@ -40,6 +41,7 @@ export const operations = {
   ...feedOperations,
   ...subscriptionOperations,
   ...delegateOperations,
+  ...healthOperations,
   ...historyOperations,
   ...identityOperations,
   ...networkOperations,

@@ -25,6 +25,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   feeds: ['feed.list', 'feed.get', 'feed.periods'],
   subscriptions: ['subscription.'],
   delegates: ['delegate.'],
+  health: ['health.'],
   people: ['person.'],
   identity: ['identity.'],
   network: ['network.', 'statement.rates'],

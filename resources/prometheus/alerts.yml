@@ -54,26 +54,21 @@ groups:
           summary: "{{ $labels.home }} keeps failing requests. Read its log."
   - name: vouchsafe-run
     rules:
-      - alert: VouchsafeSourceSilent
-        expr: time() - vouchsafe_member_source_last_arrival_timestamp_seconds > 3600
-        for: 5m
+      - alert: VouchsafeDataLate
+        expr: vouchsafe_member_health{state="late"} == 1 and ignoring(state) vouchsafe_member_health_needs_attention == 1
+        for: 1m
         annotations:
-          summary: "The source {{ $labels.source }} has received nothing for an hour. Check the machine and its connection."
-      - alert: VouchsafeSourceBlocked
-        expr: vouchsafe_member_source_blocked == 1
-        for: 5m
+          summary: "The {{ $labels.kind }} {{ $labels.name }} is late. `vouchsafe status` says why, and what to do."
+      - alert: VouchsafeDataStopped
+        expr: vouchsafe_member_health{state="stopped"} == 1 and ignoring(state) vouchsafe_member_health_needs_attention == 1
+        for: 1m
         annotations:
-          summary: "The source {{ $labels.source }} takes no readings. Run `vouchsafe source show`."
-      - alert: VouchsafeFeedBlocked
-        expr: vouchsafe_member_feed_blocked == 1
-        for: 30m
+          summary: "The {{ $labels.kind }} {{ $labels.name }} has stopped. `vouchsafe status` says why, and what to do."
+      - alert: VouchsafeSourceQuestion
+        expr: vouchsafe_member_health{state="working"} == 1 and ignoring(state) vouchsafe_member_health_needs_attention == 1
+        for: 15m
         annotations:
-          summary: "The feed {{ $labels.feed }} is held up. Run `vouchsafe feed show`."
-      - alert: VouchsafeSubscriptionBlocked
-        expr: vouchsafe_member_subscription_blocked == 1
-        for: 30m
-        annotations:
-          summary: "The subscription {{ $labels.subscription }} buys nothing. Run `vouchsafe subscription show`."
+          summary: "The {{ $labels.kind }} {{ $labels.name }} has an open question. `vouchsafe status` says why, and what to do."
       - alert: VouchsafeBalanceLow
         expr: vouchsafe_member_balance_coins < 1
         for: 30m

@@ -410,6 +410,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'source.continueSeries': { name, series: 'a', from: null },
   'source.preview': { connectionId: 'abcdefgh', id: 'a', rules: [] },
   'source.certificate': {},
+  'health.list': {},
   'source.list': {},
   'source.get': { name },
   'source.renewToken': { name },

@@ -9,6 +9,7 @@ import { NS_PER_MS, textOfReading } from '../../core/dataset/readings/readings.t
 import { machineOperations } from '../../core/operations/machines.ts';
 import { sourceOperations } from '../../core/operations/sources.ts';
 import type { RequestOf, ResponseOf } from '../../core/operations/table.ts';
+import { HealthMonitor } from '../../core/services/member/health/monitor.ts';
 import type { Notice } from '../../core/services/member/member.ts';
 import { openSources } from '../../core/services/member/sources/sources.ts';
 import { testScheduler } from './scheduler.ts';
@@ -23,10 +24,14 @@ export async function sourceScene(parent = tmpdir()) {
   const faults: unknown[] = [];
   const open = async () => {
     const host = { log: () => undefined, notify: (_: string, notice: unknown) => notices.push(notice as Notice) };
-    const scheduler = testScheduler({ onFault: (error) => faults.push(error) });
-    const part = openSources({ participant: { home, documents, clock: systemClock }, host, scheduler, changed: () => undefined });
+    const onFault = (error: unknown) => faults.push(error);
+    const changed = () => undefined;
+    const scheduler = testScheduler({ onFault });
+    const health = new HealthMonitor({ documents, clock: systemClock, scheduler, host, changed, onFault });
+    const part = openSources({ participant: { home, documents, clock: systemClock }, host, scheduler, changed, health });
+    health.begin();
     await part.begin();
-    return { part, close: () => part.close() };
+    return { part, close: () => Promise.all([part.close(), scheduler.close()]) };
   };
   let opened = await open();
   const call = async <Name extends keyof typeof operations>(name: Name, request: RequestOf<Name>) =>

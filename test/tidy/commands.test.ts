@@ -119,7 +119,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'identity enrol': ['identity.enrol'],
   'identity renew': ['identity.renew'],
   'identity withdraw': ['identity.withdraw'],
-  status: ['network.status', 'network.freshness', 'network.dismissWarning'],
+  status: ['network.status', 'network.freshness', 'network.dismissWarning', 'health.list'],
   'ceremony check': ['network.checkKeys', 'network.keysProgress', 'ceremony.get', 'ownNetwork.ceremony'],
   fees: ['fees.get', 'fees.setLimit'],
   'ceremony contribute': ['ceremony.contribute'],

@@ -5,6 +5,7 @@ import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { overlay } from '../../dataset/readings/held-values.ts';
+import type { Pace } from '../../dataset/readings/pace.ts';
 import {
   type Cursor,
   type Held,
@@ -52,6 +53,7 @@ export interface JournalContents {
   /** The series that an earlier version began. */
   readonly legacy: ReadonlySet<string>;
   readonly origins: ReadonlyMap<string, string>;
+  readonly paces: ReadonlyMap<string, Pace | undefined>;
 }
 
 interface Stretch {
@@ -88,7 +90,7 @@ export class Journal implements JournalReader {
       // The retention can leave nothing of a series but a withdrawal.
       const filled = [...all.series.values()].filter(({ name, lastMs, epoch = 0 }) => lastMs > 0 && epoch >= (this.resets.get(name) ?? 0));
       const series = filled
-        .map(({ origin: _origin, epoch: _epoch, newest: _newest, ...each }) => each)
+        .map(({ origin: _origin, epoch: _epoch, newest: _newest, pace: _pace, ...each }) => each)
         .sort((a, b) => (a.name < b.name ? -1 : 1));
       const origins = new Map(filled.map(({ name, origin }) => [name, origin]));
       const legacy = new Set(filled.filter(({ epoch }) => epoch === undefined).map(({ name }) => name));
@@ -101,6 +103,7 @@ export class Journal implements JournalReader {
         gaps: all.gaps,
         legacy,
         origins,
+        paces: new Map(filled.map(({ name, pace }) => [name, pace])),
       };
     });
   }

@@ -1,6 +1,7 @@
 /** What a stretch of a journal holds. A finished segment has its summary in a file, which can always be made again from the segment. */
 
 import type { Hex } from '../../base/bytes.ts';
+import { joinPaces, type Pace, withArrival } from '../../dataset/readings/pace.ts';
 import { type Held, NS_PER_MS, type SeriesSummary, type SetAside, textOfReading } from '../../dataset/readings/readings.ts';
 import { digestOf } from '../../dataset/readings/recent-times.ts';
 import { openBytes, sealBytes } from '../system/keyed-file.ts';
@@ -15,6 +16,8 @@ const LAST_LENGTH_MAX = 100;
 
 type Tally = { -readonly [Field in keyof SeriesSummary]: SeriesSummary[Field] } & Pick<StoredSeries, 'origin' | 'epoch'> & {
     newest?: { ms: number; ns: number; digest: number };
+    /** Only arrivals that bring a newer time count. */
+    pace?: Pace;
   };
 
 export class Summary {
@@ -39,6 +42,7 @@ export class Summary {
     this.problems.merge(problems);
     for (const gap of gaps) addGap(this.gaps, gap);
     const tallies = series.map((each) => this.#tallyOf(each));
+    const earlierMs = tallies.map(({ lastMs }) => lastMs);
     // For each series, the place of its newest reading, or its newest held value.
     const newest = new Array<number | Held | undefined>(series.length);
     let lastHour = -1;
@@ -68,6 +72,7 @@ export class Summary {
       if (found === undefined) continue;
       const value = typeof found === 'number' ? frame.valueAt(found) : found.value;
       const tally = tallies[place] as Tally;
+      if (tally.lastMs > (earlierMs[place] as number)) tally.pace = withArrival(tally.pace, arrivalMs, typeof found !== 'number');
       if (typeof found === 'number') {
         tally.newest ??= { ms: 0, ns: 0, digest: 0 };
         tally.newest.ms = frame.msAt(found);
@@ -88,6 +93,9 @@ export class Summary {
       const tally = this.#tallyOf(each);
       tally.readings += each.readings;
       tally.firstMs = Math.min(tally.firstMs, each.firstMs);
+      // The summaries of released versions have no pace.
+      if (each.lastMs > tally.lastMs)
+        tally.pace = each.pace ? joinPaces(tally.pace, each.pace) : withArrival(undefined, later.lastArrivalMs ?? 0, false);
       if (each.lastMs >= tally.lastMs) Object.assign(tally, { lastMs: each.lastMs, last: each.last });
     }
   }

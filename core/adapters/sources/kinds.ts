@@ -5,7 +5,7 @@ import type { SourceKind } from './source-kind.ts';
 
 interface Row {
   readonly address: { test(address: string): boolean };
-  /** A source that brings nothing for this long is reported as silent. */
+  /** While the usual interval is unknown, a source that brings nothing for this long is silent. */
   readonly silentMinutes: number;
   readonly load: () => Promise<{ readonly source: SourceKind }>;
 }

@@ -6,6 +6,7 @@ import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FeedPeriodView, FeedPlanView, FeedView } from '../../operations/feeds.ts';
 import { addressArgument, argumentInvalid, parseCoins, timeArgument, wholeNumber } from '../arguments.ts';
 import { everyOf } from '../datasets/cut-action.ts';
+import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
@@ -58,6 +59,7 @@ export async function list(options: HomeOptions): Promise<void> {
   for (const feed of feeds) {
     const active = feed.subscribers.filter(({ isActive, state }) => isActive && state === 'admitted').length;
     print(`${feed.name}  ${feed.state}  ${priceWords(feed)}  subscribers: ${active}  earned: ${coins(feed.earned)} coins`);
+    if (feed.state !== 'ended') print(`  ${healthWords(feed.health)}`);
   }
 }
 
@@ -116,6 +118,7 @@ function report(feed: FeedView, options: HomeOptions): void {
   addResult<'feed change'>(feedJson(feed));
   printFields({
     Feed: `${feed.name} (${feed.state})`,
+    Health: healthWords(feed.health),
     Source: feed.source,
     Columns: feed.columns.map(({ title, unit }) => (unit === '' ? title : `${title} [${unitForPeople(unit)}]`)).join(', '),
     Price: priceWords(feed),
@@ -179,5 +182,6 @@ function feedJson({ everyReading, cadence: { firstMs, ...cadence }, recent: _, i
     earned: coins(feed.earned),
     subscribers: feed.subscribers.map(({ isActive, earned, ...buyer }) => ({ ...buyer, active: isActive, earned: coins(earned) })),
     obstacle: blockingErrorJson(feed.obstacle),
+    health: healthJson(feed.health),
   };
 }

@@ -72,7 +72,9 @@ export function personCommands(): Command[] {
   const outbox = home(new Command('outbox').description('list your steps that are not recorded yet')).action(async (options) =>
     (await historyActions()).listOutbox(options),
   );
-  const status = home(new Command('status').description("show which of the network's services answer, and any warnings about authorities"))
+  const status = home(
+    new Command('status').description("show which of the network's services answer, any warnings, and whether your data flows"),
+  )
     .option('--dismiss <company>', 'remove the warning about this company first')
     .action(async (options) => (await import('./status-action.ts')).showStatus(options));
   return [join, identity, activity, history, people, outbox, status];

@@ -1,6 +1,7 @@
-/** Implements `vouchsafe status`, a member's view of the network. */
+/** Implements `vouchsafe status`, a member's view of the network and of its own sources, feeds and subscriptions. */
 
 import { english } from '../../base/sentence.ts';
+import { healthEntryJson, healthWords } from '../health-words.ts';
 import { isoTime } from '../json-views.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
@@ -14,10 +15,10 @@ const chainWords = {
 };
 
 export async function showStatus(options: HomeOptions & { readonly dismiss?: string }): Promise<void> {
-  const [status, { state, checkedAtMs }, updatesNeeded] = await withMember(options, async (call) => {
+  const [status, { state, checkedAtMs }, updatesNeeded, entries] = await withMember(options, async (call) => {
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
     const [read, outdated] = await Promise.all([call('network.status', { readsClock: true }), call('offer.updatesNeeded', {})]);
-    return [read, await call('network.freshness', {}), outdated] as const;
+    return [read, await call('network.freshness', {}), outdated, await call('health.list', {})] as const;
   });
   const { name, chainId, blockNumber, blockSeconds, makesBlocks, clockAheadSeconds, pkg, proxies, threshold, trust } = status;
   const warnings = status.warnings.map(({ company, warning, atMs }) => ({
@@ -40,6 +41,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     threshold,
     warnings,
     updatesNeeded,
+    health: entries.map(healthEntryJson),
   });
   const lastRead =
     state === 'current' || checkedAtMs === null ? '' : `; last read ${formatSeconds(BigInt(Math.floor(checkedAtMs / 1000)))}`;
@@ -57,4 +59,5 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   });
   for (const { company, warning } of warnings) print(`Warning about ${company}: ${warning}`);
   print(...updateLines(updatesNeeded));
+  if (entries.length > 0) print('', ...entries.map(({ about, name, health }) => `${about.kind} "${name}": ${healthWords(health)}`));
 }

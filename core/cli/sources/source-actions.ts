@@ -5,6 +5,7 @@ import { english } from '../../base/sentence.ts';
 import { matches } from '../../operations/page.ts';
 import type { SourceView } from '../../operations/sources.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { healthWords } from '../health-words.ts';
 import { iso } from '../json-views.ts';
 import { addEntries, addResult, print, printFields } from '../output.ts';
 import { command, shellWord } from '../turns.ts';
@@ -84,9 +85,10 @@ export async function list(options: HomeOptions): Promise<void> {
   const sources = await withMember(options, (call) => call('source.list', {}));
   addEntries<'source list'>(sources.map((source) => sourceJson(source, options.home)));
   if (sources.length === 0) print('There are no sources.');
-  for (const { name, state, address, series, readings, obstacle } of sources) {
+  for (const { name, state, address, series, readings, obstacle, health } of sources) {
     print(`${name}  ${state}  ${address}  ${series} series, ${readings} readings`);
-    if (obstacle !== null) print(`  ${english(obstacle.what)}`);
+    print(`  ${healthWords(health)}`);
+    if (obstacle !== null && health.cause === 'not-running') print(`  ${english(obstacle.what)}`);
   }
 }
 
@@ -103,6 +105,7 @@ export async function show(name: string, words: readonly string[], options: Home
     Address: source.address,
     ...(source.machine && machineFields(source.machine)),
     State: source.problems.some(({ isOpen }) => isOpen) ? `${source.state}, with open questions` : source.state,
+    Health: healthWords(source.health),
     Readings: source.readings === 0 ? 'none' : `${source.readings}, from ${timeOf(source.firstMs)} to ${timeOf(source.lastMs)}`,
     'Last arrival': timeOf(source.lastArrivalMs) ?? 'none',
     Journal: `${Math.ceil(source.bytes / 1e6)} MB of ${source.keepBytes / 1e6} MB, kept for ${source.keepDays} days`,

@@ -2,6 +2,7 @@
 import { english } from '../../base/sentence.ts';
 import type { RuleView } from '../../operations/machines.ts';
 import type { ProblemView, SourceView } from '../../operations/sources.ts';
+import { healthJson } from '../health-words.ts';
 import { blockingErrorJson, iso } from '../json-views.ts';
 import { print, warn } from '../output.ts';
 import { command, shellWord } from '../turns.ts';
@@ -23,6 +24,7 @@ export function sourceJson(view: SourceView, home: string) {
     lastArrivalAt: timeOf(lastArrivalMs),
     setAside: source.setAside.map(({ reason, count }) => ({ reason: english(reason), count })),
     obstacle: blockingErrorJson(source.obstacle),
+    health: healthJson(source.health),
     problems: source.problems.map((problem) => problemJson(view, problem, home)),
     gaps: source.gaps.map(({ fromMs, toMs, why, ...gap }) => ({ ...gap, from: iso(fromMs), to: iso(toMs), why: english(why) })),
     facts: source.facts.map(english),

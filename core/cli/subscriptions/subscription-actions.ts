@@ -4,6 +4,7 @@ import { english } from '../../base/sentence.ts';
 import type { DeliveryView, SubscriptionView } from '../../operations/subscriptions.ts';
 import type { Call } from '../../services/member/member.ts';
 import { argumentInvalid, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
+import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
 import { addEntries, addResult, print, printFields, warn } from '../output.ts';
 import { printProgress } from '../progress.ts';
@@ -43,6 +44,7 @@ export function list(options: HomeOptions): Promise<void> {
     if (views.length === 0) print(`No subscription yet. See the feeds with: ${command('catalogue list', options.home)}`);
     for (const view of views) {
       print(`${view.subscriptionId}  ${view.state}  ${costWords(view)}  ${view.title}`);
+      if (view.health.cause !== 'ended') print(`  ${healthWords(view.health)}`);
       for (const message of [...view.warnings, ...(view.obstacle === null ? [] : [view.obstacle.what])]) print(`  ${english(message)}`);
     }
     addEntries<'subscription list'>(views.map(summaryJson));
@@ -94,6 +96,7 @@ async function report(call: Call, view: SubscriptionView): Promise<void> {
     subscription: subscriptionId,
     feed: title,
     state,
+    health: healthWords(view.health),
     price: price === '0' ? 'free' : `${coins(price)} coins for each period`,
     spent: costWords(view),
     'paid periods': paid,
@@ -125,6 +128,7 @@ function summaryJson(view: SubscriptionView) {
     months: view.months.map((month) => ({ ...month, cost: coins(month.cost) })),
     warnings: view.warnings.map(english),
     obstacle: blockingErrorJson(view.obstacle),
+    health: healthJson(view.health),
   };
 }
 

@@ -2,12 +2,14 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import type { LocalizedText } from '../../base/sentence.ts';
+import type { HealthEntryView } from '../../operations/health.ts';
 import type { NetworkStatusView } from '../../operations/network.ts';
 import type { ErrorView, Language, TaskView, Topic } from '../../operations/shapes.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../operations/table.ts';
 import { type CallContext, viewOfError } from '../hosting/link.ts';
 import type { Agenda } from './agenda/agenda.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
+import type { HealthMonitor } from './health/monitor.ts';
 import type { Participant } from './home/participant.ts';
 import type { Caller, Progress } from './progress.ts';
 import type { Scheduler } from './scheduler/scheduler.ts';
@@ -36,6 +38,8 @@ export interface MemberHost {
   notify<Name extends keyof MemberEvents>(event: Name, value: MemberEvents[Name]): void;
   /** Writes one line to the log. The line must not contain a secret. */
   log(line: string): void;
+  /** A host whose notifications go to its log gets each changed health here, instead of as a line and a notification. */
+  logHealth?(entry: HealthEntryView): void;
   translate(message: LocalizedText, language: Language): string;
 }
 
@@ -60,6 +64,7 @@ export interface Member {
   readonly participant: Participant;
   readonly agenda: Agenda;
   readonly scheduler: Scheduler;
+  readonly health: HealthMonitor;
   /** The latest warning about each company's authority. */
   readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;
   /** Aborts when the program stops. */

@@ -13,6 +13,7 @@ import { faultText } from '../hosting/link.ts';
 import { Agenda } from './agenda/agenda.ts';
 import type { Newer } from './handlers/version-1-overlay.ts';
 import type { WatchedFiles } from './handlers/watched-folder.ts';
+import { HealthMonitor } from './health/monitor.ts';
 import type { Participant } from './home/participant.ts';
 import { jobReporter, workId } from './jobs/reports.ts';
 import { lazyHandlers } from './lazy-handlers.ts';
@@ -70,7 +71,8 @@ export async function openProgram(
     onUnreadable: fault,
     onFault: fault,
   });
-  const member: Member = { participant, agenda, scheduler, host, changed, warnings, closing: closing.signal };
+  const health = new HealthMonitor({ documents: participant.documents, clock, scheduler, host, changed, onFault: fault });
+  const member: Member = { participant, agenda, scheduler, health, host, changed, warnings, closing: closing.signal };
   let watched: WatchedFiles | undefined;
   let chainPoll: Task | undefined;
   const openWatched = once(async () => {

@@ -17,7 +17,7 @@ type Running = Pick<Part<never>, 'begin' | 'close'>;
 export function openStanding(
   member: Member,
   onFault: OnFault,
-): Required<Part<'listing.' | 'order.' | 'source.' | 'feed.' | 'subscription.' | 'delegate.'>> & Pick<Sources, 'journalOf'> {
+): Required<Part<'listing.' | 'order.' | 'source.' | 'feed.' | 'subscription.' | 'delegate.' | 'health.'>> & Pick<Sources, 'journalOf'> {
   const all: (() => Promise<Running>)[] = [];
   const opened: Promise<Running>[] = [];
   const lazily = <Opened extends Running>(open: () => Promise<Opened>) => {
@@ -47,11 +47,17 @@ export function openStanding(
       ...handledBy(feedOperations, feeds),
       ...handledBy(subscriptionOperations, subscriptions),
       ...handledBy(delegateOperations, delegates),
+      'health.list': async () => {
+        await Promise.all([sources, feeds, subscriptions].map((open) => open().catch(onFault)));
+        return member.health.list();
+      },
     },
     journalOf: async (name) => (await sources()).journalOf(name),
     async begin() {
       // All parts are open before any begins, because a feed tells its source what it still needs, and supplies its listing.
-      for (const part of await Promise.allSettled(all.map((get) => get())))
+      const parts = await Promise.allSettled(all.map((get) => get()));
+      member.health.begin();
+      for (const part of parts)
         if (part.status === 'rejected') onFault(part.reason);
         else await Promise.resolve(part.value.begin()).catch(onFault);
     },

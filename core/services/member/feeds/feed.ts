@@ -2,7 +2,6 @@
  * Keeps one feed going: closes its periods when they are due, supplies its listing, and deletes old periods.
  * Invariants: a period closes once, and only after the feed has adopted what the chain has. All changes run one at a time.
  */
-import { say } from '../../../base/sentence.ts';
 import { periodRange } from '../../../sharing/listings/periods.ts';
 import { keptListing, newestOf } from '../listings/own.ts';
 import type { Selling } from '../listings/selling.ts';
@@ -46,7 +45,6 @@ export class Feed {
       name: `feed ${name}`,
       run: async () => Math.min(await this.#step(), POLL_MS),
       topics: ['feeds'],
-      notice: { about: { kind: 'feed', id: name, side: 'owner' }, title: say`The feed "${name}" is held up` },
     });
   }
 

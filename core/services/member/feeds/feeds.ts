@@ -17,6 +17,7 @@ import type { Part } from '../part.ts';
 import type { Sources } from '../sources/sources.ts';
 import { columnsOf, invalidChoice } from './choice.ts';
 import { Feed, type FeedPorts } from './feed.ts';
+import { feedSubject } from './health.ts';
 import { addStretch, tableOfStretch } from './importing.ts';
 import { lostColumn, publishFeed, removeExample } from './listing.ts';
 import { type Plan, planFeed, requireRoom } from './plan.ts';
@@ -43,6 +44,7 @@ class Feeds implements Part<Operation> {
 
   constructor(ports: FeedPorts) {
     this.#ports = ports;
+    ports.member.health.watch(() => this.#all.map((feed) => feedSubject(ports, feed)));
   }
 
   readonly handlers: Handlers<Operation> = {

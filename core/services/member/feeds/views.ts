@@ -6,6 +6,7 @@ import { licenceOf } from '../../../sharing/trade/terms-of-use.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import { unknownListing } from '../listings/reading.ts';
 import type { Feed, FeedPorts } from './feed.ts';
+import { feedSubject } from './health.ts';
 import { lostColumn } from './listing.ts';
 import { PERIODS_SHOWN } from './plan.ts';
 import { periodsKept } from './stored.ts';
@@ -39,6 +40,7 @@ export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView
     late: feed.closed.all.reduce((sum, { late }) => sum + late, 0),
     recent,
     isKeptGoing: feed.task.isActive,
+    health: await ports.member.health.of(feedSubject(ports, feed)),
     obstacle: feed.task.blockingError ?? own.obstacle ?? (lost && viewOfError(lost)),
   };
 }

@@ -224,7 +224,8 @@ export class Selling implements Part<'listing.'> {
       const isNew = (name: string) => !this.#notified.has(`${listingId} ${name}`) && Boolean(this.#notified.add(`${listingId} ${name}`));
       if (asking.filter(isNew).length > 0)
         host.notify('notice', { about, title: say`A buyer waits for your approval`, body: say`A buyer asks for "${title}".` });
-      if (obstacle === undefined || transientErrors.includes(obstacle.code) || !isNew(obstacle.code)) continue;
+      // The health of a feed announces its obstacle.
+      if (datasetId === null || obstacle === undefined || transientErrors.includes(obstacle.code) || !isNew(obstacle.code)) continue;
       this.#onFault(obstacle);
       host.notify('notice', { about, title: say`A buyer of "${title}" gets no offer`, body: sentenceOf(obstacle.sentences.what) });
     }

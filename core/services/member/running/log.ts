@@ -1,5 +1,6 @@
 /** Turns the events of a member's program into the log of `vouchsafe run` (docs/manual/scripts.md). */
 import { english } from '../../../base/sentence.ts';
+import { healthEntryJson } from '../health/json.ts';
 import type { MemberEvents, MemberHost } from '../member.ts';
 
 export type Log = (event: string, data: object) => void;
@@ -18,5 +19,10 @@ export function loggingHost(log: Log, warn: (line: string) => void): MemberHost 
       else logged.delete(id);
     },
   };
-  return { notify: (event, value) => listeners[event]?.(value), log: warn, translate: english };
+  return {
+    notify: (event, value) => listeners[event]?.(value),
+    log: warn,
+    logHealth: (entry) => log('health', healthEntryJson(entry)),
+    translate: english,
+  };
 }

@@ -3,12 +3,16 @@ import { statfs } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { Gauge, Registry } from '@prometheus-io/client';
 import { isAppError } from '../../../base/app-error.ts';
+import { healthView } from '../../../operations/health.ts';
 import type { Call } from '../member.ts';
 
 const helps = {
   member_unreadable: 'Whether the metrics of this part could not be read.',
   member_balance_coins: 'Coins of all pseudonyms, with their balance on the markets.',
   member_expiry_timestamp_seconds: 'The end of the first enrolment that ends, or 0 if all are revoked.',
+  member_health: 'Whether the source, feed or subscription is in this state.',
+  member_health_since_timestamp_seconds: 'Since when it is in its state.',
+  member_health_needs_attention: 'Whether it needs a person. A feed whose source is the cause has 0.',
   member_source_readings: 'Readings in the journal.',
   member_source_last_reading_timestamp_seconds: 'The time of the newest reading.',
   member_source_last_arrival_timestamp_seconds: 'When the last reading arrived.',
@@ -43,6 +47,14 @@ const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> =
     );
     const ends = pseudonyms.flatMap(({ expires, isRevoked }) => (isRevoked ? [] : (expires ?? [])));
     put('member_expiry_timestamp_seconds', ends.length === 0 ? 0 : Math.min(...ends));
+  },
+  async health(call, put) {
+    for (const { about, health } of await call('health.list', {})) {
+      const labels = { kind: about.kind, name: about.kind === 'subscription' ? about.id.slice(0, 10) : about.id };
+      for (const state of healthView.shape.state.options) put('member_health', state === health.state, { ...labels, state });
+      if (health.sinceMs !== null) put('member_health_since_timestamp_seconds', health.sinceMs / 1000, labels);
+      put('member_health_needs_attention', health.needsAttention && health.cause !== 'source', labels);
+    }
   },
   async sources(call, put) {
     for (const { name: source, state, readings, lastMs, lastArrivalMs, setAside } of await call('source.list', {})) {
@@ -94,7 +106,7 @@ const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> =
 /** Returns the page. A part that cannot be read is marked, and does not hide the others. */
 export async function memberMetrics(home: string, call: Call): Promise<string> {
   const registry = new Registry();
-  const labelNames = ['home', 'part', 'source', 'feed', 'subscription', 'delegate', 'state'];
+  const labelNames = ['home', 'part', 'source', 'feed', 'subscription', 'delegate', 'kind', 'name', 'state'];
   const gauges = new Map(
     Object.entries(helps).map(([name, help]) => [name, new Gauge({ name: `vouchsafe_${name}`, help, labelNames, registers: [registry] })]),
   );

@@ -1,6 +1,6 @@
 /** Builds the views of a source from its journal and its process. */
 
-import type { Journal } from '../../../adapters/journal/journal-reader.ts';
+import type { JournalContents } from '../../../adapters/journal/journal-reader.ts';
 import { reasons, setAsideList } from '../../../adapters/journal/set-aside.ts';
 import { sourceKinds } from '../../../adapters/sources/kinds.ts';
 import { failedStep } from '../../../adapters/sources/machine-errors.ts';
@@ -8,8 +8,11 @@ import type { SourceChild } from '../../../adapters/sources/source-child.ts';
 import { say } from '../../../base/sentence.ts';
 import { samplesOf } from '../../../dataset/readings/held-values.ts';
 import { type JournalReader, NS_PER_MS, textOfReading } from '../../../dataset/readings/readings.ts';
+import type { HealthView } from '../../../operations/health.ts';
 import type { RecentView, SourceView } from '../../../operations/sources.ts';
 import { viewOfError } from '../../hosting/link.ts';
+import type { SourceFacts } from '../health/rules.ts';
+import { type SeriesFlow, seriesFlow } from '../health/silence.ts';
 import { problemsOf, questionError } from './questions.ts';
 import type { StoredMachine, StoredSource } from './stored-sources.ts';
 
@@ -20,14 +23,14 @@ const gapReasons = {
   overflow: reasons.overflow.why,
 };
 
-export async function sourceViewOf(
+export function sourceViewOf(
   source: StoredSource,
-  journal: Journal,
+  contents: JournalContents,
   child: SourceChild | undefined,
+  health: HealthView,
   nowMs: number,
-): Promise<SourceView> {
+): SourceView {
   const { name, kind, address, keepDays, keepBytes } = source;
-  const contents = await journal.contents();
   const { series, bytes, lastArrivalMs, setAside, gaps } = contents;
   const problems = problemsOf(source, contents, nowMs).slice(0, PROBLEMS_SHOWN);
   const blockingError = child?.blockingError ?? (problems[0]?.isOpen ? questionError(problems[0]) : null);
@@ -37,7 +40,8 @@ export async function sourceViewOf(
     kind,
     address,
     hasTls: source.tls !== undefined,
-    state: stateOf(source, child, lastArrivalMs, nowMs),
+    state: stateOf(child, lastArrivalMs, health),
+    health,
     series: series.length,
     readings: series.reduce((sum, { readings }) => sum + readings, 0),
     firstMs: isEmpty ? null : Math.min(...series.map(({ firstMs }) => firstMs)),
@@ -80,14 +84,39 @@ function machineViewOf(
   };
 }
 
-function stateOf({ kind }: StoredSource, child: SourceChild | undefined, lastArrivalMs: number | null, nowMs: number): SourceView['state'] {
+function stateOf(child: SourceChild | undefined, lastArrivalMs: number | null, { cause }: HealthView): SourceView['state'] {
   if (child === undefined) return 'stopped';
-  const code = child.blockingError?.code;
+  const flow = cause === 'silent' ? 'silent' : 'receiving';
+  return failureOf(child) ?? (lastArrivalMs === null ? 'waiting' : flow);
+}
+
+function failureOf({ blockingError, isRunning }: SourceChild): 'full' | 'failed' | null {
+  const code = blockingError?.code;
   if (code === 'JOURNAL_FULL' || code === 'DISK_FULL') return 'full';
-  if (code !== undefined && (!child.isRunning || code === 'DISK_NOT_WRITABLE' || code === 'SOURCE_ADDRESS_INVALID')) return 'failed';
-  if (failedStep(child.blockingError) !== undefined) return 'failed';
-  if (lastArrivalMs === null) return 'waiting';
-  return nowMs - lastArrivalMs > sourceKinds[kind].silentMinutes * 60_000 ? 'silent' : 'receiving';
+  if (code !== undefined && (!isRunning || code === 'DISK_NOT_WRITABLE' || code === 'SOURCE_ADDRESS_INVALID')) return 'failed';
+  return failedStep(blockingError) === undefined ? null : 'failed';
+}
+
+export function healthFactsOf(
+  source: StoredSource,
+  contents: JournalContents,
+  child: SourceChild | undefined,
+  nowMs: number,
+): Omit<SourceFacts, 'isPaused' | 'startedMs'> {
+  const firstWithinMs = sourceKinds[source.kind].silentMinutes * 60_000;
+  const series = new Map<string, SeriesFlow>();
+  for (const { name, lastMs } of contents.series) {
+    const pace = contents.paces.get(name);
+    if (pace !== undefined) series.set(name, seriesFlow(pace, lastMs, firstWithinMs, source.kind === 'folder'));
+  }
+  const [problem] = problemsOf(source, contents, nowMs);
+  return {
+    series,
+    firstWithinMs,
+    error: child?.blockingError ? viewOfError(child.blockingError) : null,
+    hasFailed: child !== undefined && failureOf(child) !== null,
+    question: problem?.isOpen ? viewOfError(questionError(problem)) : null,
+  };
 }
 
 /** Returns a chart of the last `spanMs` before the newest reading of these series. */

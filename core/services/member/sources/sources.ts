@@ -2,7 +2,7 @@
 
 import { rm } from 'node:fs/promises';
 import { Journal, type JournalContents } from '../../../adapters/journal/journal-reader.ts';
-import { loadKind, sourceKinds } from '../../../adapters/sources/kinds.ts';
+import { loadKind } from '../../../adapters/sources/kinds.ts';
 import { pinnedChoice } from '../../../adapters/sources/pins.ts';
 import { SourceChild } from '../../../adapters/sources/source-child.ts';
 import type { MachineSettings } from '../../../adapters/sources/source-kind.ts';
@@ -15,6 +15,8 @@ import type { machineOperations } from '../../../operations/machines.ts';
 import { matches, pageOf } from '../../../operations/page.ts';
 import type { SourceView, sourceOperations } from '../../../operations/sources.ts';
 import { importPresets } from '../datasets/import-presets.ts';
+import type { Subject } from '../health/monitor.ts';
+import { type SourceReport, sourceHealth } from '../health/rules.ts';
 import type { Participant } from '../home/participant.ts';
 import type { Handlers, Member } from '../member.ts';
 import type { Part } from '../part.ts';
@@ -23,7 +25,7 @@ import { Connections } from './connections.ts';
 import { problemsOf, questionError, withRepairs } from './questions.ts';
 import { answersTo, type SoldColumn, withAnswers, withContinuation, withReset, withUse } from './series-choice.ts';
 import { changedSource, newSource, newToken, type SourceChange } from './source-choice.ts';
-import { recentOf, sourceViewOf } from './source-views.ts';
+import { healthFactsOf, recentOf, sourceViewOf } from './source-views.ts';
 import { placeOf, type StoredSource, saveSources, soldOf, sourceNamed, storedSources } from './stored-sources.ts';
 
 export type { JournalReader };
@@ -31,6 +33,8 @@ export type { JournalReader };
 export interface Sources extends Part<keyof typeof sourceOperations | keyof typeof machineOperations> {
   /** @throws AppError `SOURCE_UNKNOWN` */
   journalOf(name: string): Promise<JournalReader>;
+  /** Says whether the source's readings arrive. @throws AppError `SOURCE_UNKNOWN` */
+  reportOf(name: string, nowMs: number): Promise<SourceReport>;
   /** Calls `listener` after readings have reached the disk, at most once a second for each source. Returns a function that ends this. */
   onArrival(listener: (name: string) => void): () => void;
   /**
@@ -43,21 +47,22 @@ export interface Sources extends Part<keyof typeof sourceOperations | keyof type
 }
 
 const WATCH_MS = 5000;
-/** A source that fails again and again is reported once in this time. */
+/** All feeds of a source share its report for this long. */
+const REPORT_MS = 1000;
+/** Each kind of question is reported once in this time. */
 const NOTICE_MS = 6 * 3_600_000;
 
 interface Running {
   readonly child: SourceChild;
   order: string;
-  /** The last arrival or the start, on the steady clock. Infinite if the source never had readings, or its silence was reported. */
-  heardMs: number;
+  readonly startedMs: number;
   hasNewProblems: boolean;
   /** What the process wants remembered, until it is saved. */
   pinned?: unknown;
   readonly noticedMs: Map<string, number>;
 }
 
-export interface SourcePorts extends Pick<Member, 'scheduler' | 'changed'> {
+export interface SourcePorts extends Pick<Member, 'scheduler' | 'changed' | 'health'> {
   readonly participant: Pick<Participant, 'home' | 'documents' | 'clock'>;
   readonly host: Pick<Member['host'], 'log' | 'notify'>;
 }
@@ -74,6 +79,7 @@ class HomeSources implements Sources {
   readonly #mutex = createQueue();
   readonly #journals = new Map<string, Journal>();
   readonly #running = new Map<string, Running>();
+  readonly #reports = new Map<string, { readonly atMs: number; readonly report: Promise<SourceReport> }>();
   readonly #listeners = new Set<(name: string) => void>();
   #hasBegun = false;
 
@@ -82,6 +88,7 @@ class HomeSources implements Sources {
     this.#watching = member.scheduler.add({ name: 'sources', run: () => this.#mutex(() => this.#watch()) });
     this.#connections = new Connections(member.participant.documents, () => this.#runAll());
     this.handlers = { ...this.#handlers, ...this.#connections.handlers };
+    member.health.watch(async () => (await storedSources(this.#documents)).map((source) => this.#subject(source)));
   }
 
   readonly #handlers: Handlers<keyof typeof sourceOperations> = {
@@ -125,6 +132,13 @@ class HomeSources implements Sources {
 
   async journalOf(name: string): Promise<JournalReader> {
     return this.#journal(await sourceNamed(this.#documents, name));
+  }
+
+  async reportOf(name: string, nowMs: number): Promise<SourceReport> {
+    const source = await sourceNamed(this.#documents, name);
+    const known = this.#reports.get(source.id);
+    if (known !== undefined && Math.abs(nowMs - known.atMs) < REPORT_MS) return known.report;
+    return this.#renewReport(source, this.#journal(source).contents(), nowMs);
   }
 
   onArrival(listener: (name: string) => void): () => void {
@@ -174,8 +188,30 @@ class HomeSources implements Sources {
     return journal;
   }
 
+  #subject({ id, name }: StoredSource): Subject {
+    const examine = async (nowMs: number) => (await this.reportOf(name, nowMs)).finding;
+    return { key: id, about: { kind: 'source', id: name, side: 'owner' }, name, examine };
+  }
+
+  #renewReport(source: StoredSource, reading: Promise<JournalContents>, nowMs: number): Promise<SourceReport> {
+    const report = reading.then((contents) => {
+      const { child, startedMs = nowMs } = this.#running.get(source.id) ?? {};
+      const facts = {
+        ...healthFactsOf(source, contents, child, nowMs),
+        startedMs,
+        isPaused: this.#connections.rivalsOf(source).length > 0,
+      };
+      return { name: source.name, facts, finding: sourceHealth(facts, nowMs) };
+    });
+    this.#reports.set(source.id, { atMs: nowMs, report });
+    return report;
+  }
+
   async #view(source: StoredSource): Promise<SourceView> {
-    const view = await sourceViewOf(source, this.#journal(source), this.#running.get(source.id)?.child, this.#nowMs);
+    const contents = this.#journal(source).contents();
+    await this.#renewReport(source, contents, this.#nowMs);
+    const health = await this.#member.health.of(this.#subject(source));
+    const view = sourceViewOf(source, await contents, this.#running.get(source.id)?.child, health, this.#nowMs);
     if (this.#connections.rivalsOf(source).length === 0) return view;
     return { ...view, facts: [say`The source pauses while you test or browse the broker with its client id.`] };
   }
@@ -252,6 +288,8 @@ class HomeSources implements Sources {
     await rm(placeOf(this.#member.participant.home, source).folder, { recursive: true, force: true, maxRetries: 5 });
     const others = (await storedSources(this.#documents)).filter(({ id }) => id !== source.id);
     await saveSources(this.#documents, others);
+    this.#reports.delete(source.id);
+    this.#member.health.refresh();
     this.#member.changed('sources');
     return {};
   }
@@ -270,7 +308,7 @@ class HomeSources implements Sources {
       series: { isMachine: machine !== undefined, sold: soldOf(source), resets, continued, answers },
       settings: { address, tls, tokenHash, preset, machine, presets },
     };
-    const running = this.#running.get(source.id) ?? (await this.#start(source, order));
+    const running = this.#running.get(source.id) ?? this.#start(source, order);
     if (running === undefined || running.order === JSON.stringify(order)) return;
     running.order = JSON.stringify(order);
     await running.child.update(order);
@@ -282,12 +320,10 @@ class HomeSources implements Sources {
     return { id, address, ...access, ...choice, continued, own: await this.#connections.certificateFor(kind) };
   }
 
-  async #start(source: StoredSource, order: SourceOrder): Promise<Running | undefined> {
-    const { lastArrivalMs } = await this.#journal(source).contents();
+  #start(source: StoredSource, order: SourceOrder): Running | undefined {
     if (!this.#hasBegun) return undefined;
     const child = new SourceChild(order, {
       onArrival: () => {
-        running.heardMs = performance.now();
         this.#member.changed('sources');
         for (const listener of this.#listeners) listener(source.name);
       },
@@ -299,15 +335,12 @@ class HomeSources implements Sources {
         running.hasNewProblems = true;
         this.#member.changed('sources');
       },
-      onChange: () => {
-        this.#member.changed('sources');
-        if (child.blockingError !== null) this.#notice(source, running, child.blockingError.code, child.blockingError.sentences.what);
-      },
+      onChange: () => this.#member.changed('sources'),
     });
     const running: Running = {
       child,
       order: '',
-      heardMs: lastArrivalMs === null ? Infinity : performance.now(),
+      startedMs: this.#nowMs,
       hasNewProblems: false,
       noticedMs: new Map(),
     };
@@ -326,17 +359,12 @@ class HomeSources implements Sources {
     this.#member.changed('sources');
   }
 
-  /** Passes on new presets, and reports new questions and sources that have fallen silent. */
+  /** Passes on new presets, and reports new questions. */
   async #watch(): Promise<NextRun> {
     for (const source of await storedSources(this.#documents)) {
       await this.#run(source);
       const running = this.#running.get(source.id);
       if (running?.hasNewProblems) await this.#noticeQuestions(source, running);
-      const { silentMinutes } = sourceKinds[source.kind];
-      if (running === undefined || performance.now() - running.heardMs < silentMinutes * 60_000) continue;
-      running.heardMs = Infinity;
-      this.#member.changed('sources');
-      this.#notice(source, running, 'silent', say`No reading has arrived for ${silentMinutes} minutes.`);
     }
     for (const source of await storedSources(this.#documents)) await this.#savePins(source);
     return WATCH_MS;

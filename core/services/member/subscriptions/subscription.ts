@@ -43,6 +43,8 @@ const PAUSE_MS = { rest: 10 * 60_000, waiting: 15_000 };
 /** How often the listing is read while a delivery is overdue. */
 const LISTING_MS = 3_600_000;
 const NOTIFIED_MAX = 20;
+/** The keys of the warnings that the health monitor announces. */
+const HEALTH_WARNINGS = /^(ended|paused|used-up)\b/;
 
 export class Subscription {
   record: SubscriptionRecord;
@@ -65,7 +67,6 @@ export class Subscription {
       name: `subscription ${record.subscriptionId}`,
       run: (signal) => this.#round({ signal, onProgress: () => undefined }),
       topics: ['subscriptions'],
-      notice: this.#notice,
     });
     this.#bookkeeper = new Bookkeeper(member.participant, this.#account, record.listing.listingId, () => {
       member.changed('subscriptions');
@@ -222,7 +223,7 @@ export class Subscription {
     agenda.expect(subscribed.subscriptionId, isOverdue && !this.#listing.isEnded);
     if (isOverdue && Math.abs(nowMs - this.#listing.readAtMs) >= LISTING_MS) await this.#readListing(nowMs);
     const warnings = warningsOf({ ...snapshot, isFeedEnded: this.#listing.isEnded });
-    const fresh = [...warnings].filter(([key]) => !this.record.told.includes(key));
+    const fresh = [...warnings].filter(([key]) => !this.record.told.includes(key) && !HEALTH_WARNINGS.test(key));
     if (fresh.length > 0) await this.save({ told: [...new Set([...this.record.told, ...warnings.keys()])].slice(-NOTIFIED_MAX) });
     for (const [, warning] of fresh) {
       // The log of `vouchsafe run` shows only the title of a notice.

@@ -11,6 +11,7 @@ import type { Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
 import { requirementProblem } from '../trade/buying.ts';
 import { budgetOf, firstPeriodOf, lastPeriodOf, requireUsable } from './choices.ts';
+import { subscriptionSubject } from './health.ts';
 import { recordDocument, recordSchema, type SubscriptionRecord } from './record.ts';
 import { failedDeliveries, holdsFeed, type Snapshot } from './snapshot.ts';
 import { Subscription } from './subscription.ts';
@@ -19,6 +20,7 @@ import { periodsOf, viewOf } from './views.ts';
 export async function openSubscriptions(member: Member): Promise<Part<'subscription.'>> {
   const records = await member.participant.records(recordDocument('0x'), recordSchema);
   const all = records.sort((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record));
+  member.health.watch(() => all.map((subscription) => subscriptionSubject(member, subscription)));
   const changing = createQueue();
   let hasBegun = false;
   /** Runs a user's change, and lets the background work go on from there, also after a failure. */

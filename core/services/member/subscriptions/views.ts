@@ -13,6 +13,7 @@ import { viewOfError } from '../../hosting/link.ts';
 import type { Member } from '../member.ts';
 import { whyAbsent } from '../orders/by-rule.ts';
 import { failedCheck } from '../orders/order.ts';
+import { subscriptionSubject } from './health.ts';
 import { failedDeliveries, lastEnded, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
@@ -74,6 +75,7 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
         .sort((left, right) => left.month.localeCompare(right.month)),
       warnings: [...warningsOf(snapshot).values(), ...(needsRun ? [say`Deliveries arrive only while "vouchsafe run" is running.`] : [])],
       obstacle,
+      health: await member.health.of(subscriptionSubject(member, subscription)),
       recent: (await pageIn(member, subscription, snapshot, { limit: RECENT })).items.reverse(),
     };
   });

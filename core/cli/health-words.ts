@@ -1,0 +1,12 @@
+/** Prints the health of a source, a feed or a subscription. */
+import { english } from '../base/sentence.ts';
+import type { HealthView } from '../operations/health.ts';
+import { formatSeconds } from './output.ts';
+
+export { healthEntryJson, healthJson } from '../services/member/health/json.ts';
+
+export function healthWords({ state, sinceMs, cause, why, remedy }: HealthView): string {
+  const since = sinceMs === null ? '' : ` since ${formatSeconds(BigInt(Math.floor(sinceMs / 1000)))}`;
+  if (cause === 'flowing') return `${state}${since}`;
+  return [`${cause === 'waiting' ? 'waiting' : state}${since}.`, english(why), ...(remedy === null ? [] : [english(remedy)])].join(' ');
+}

@@ -1,0 +1,69 @@
+/** Gathers the facts from which a feed's health follows. It reads only the latest periods, and never asks the network. */
+import type { LocalizedText } from '../../../base/sentence.ts';
+import type { ErrorView } from '../../../operations/shapes.ts';
+import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
+import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
+import { viewOfError } from '../../hosting/link.ts';
+import type { Subject } from '../health/monitor.ts';
+import { type FeedFacts, feedHealth, idleFeed, UNSOLD_MAX } from '../health/rules.ts';
+import type { SeriesFlow } from '../health/silence.ts';
+import { isTransient } from '../scheduler/retry-policy.ts';
+import type { Feed, FeedPorts } from './feed.ts';
+import { lostColumn } from './listing.ts';
+
+export function feedSubject(ports: FeedPorts, feed: Feed): Subject {
+  const { listingId, name, state } = feed.stored;
+  return {
+    key: listingId,
+    about: { kind: 'feed', id: name, side: 'owner' },
+    name,
+    examine: async (nowMs) => (state === 'running' ? feedHealth(await factsOf(ports, feed, nowMs), nowMs) : idleFeed[state]),
+  };
+}
+
+async function factsOf(ports: FeedPorts, feed: Feed, nowMs: number): Promise<FeedFacts> {
+  const source = await ports.sources.reportOf(feed.stored.source, nowMs);
+  const series = feed.stored.columns.map((column) => column.series);
+  const flows = series.flatMap((name) => source.facts.series.get(name) ?? []);
+  const [newest] = flows.sort((left, right) => right.newestMs - left.newestMs);
+  return {
+    source,
+    series,
+    createdMs: feed.stored.createdAtMs,
+    isOffline: ports.member.participant.index.status().trouble !== null,
+    error: feed.task.blockingError,
+    offerError: await offerErrorOf(ports, feed),
+    hasOldReadings: newest !== undefined && (await cameTooLate(feed, newest)),
+    unsold: await unsoldReasons(feed),
+  };
+}
+
+async function offerErrorOf({ member, selling }: FeedPorts, { stored }: Feed): Promise<ErrorView | null> {
+  const own = await selling.own(stored.listingId);
+  if (own?.obstacle) return own.obstacle;
+  const lost = own && lostColumn(stored, own.listing);
+  if (lost) return viewOfError(lost);
+  // The listing knows only the offers that have failed, and not those that wait for a service.
+  for (const { entry, error } of member.agenda.views()) {
+    if (entry.kind !== 'offer' || !isTransient(error)) continue;
+    const sale = await member.participant.documents.load(saleDocument(entry.id), saleWorkSchema);
+    if (sale?.listed?.listingId === stored.listingId) return viewOfError(error);
+  }
+  return null;
+}
+
+async function cameTooLate({ stored, closed }: Feed, { newestMs, arrivedMs }: SeriesFlow): Promise<boolean> {
+  const { cadence, firstPeriod, waitMs } = stored;
+  const period = periodAt(cadence, newestMs);
+  if (period < firstPeriod) return arrivedMs > periodRange(cadence, firstPeriod).toMs + waitMs;
+  return arrivedMs > ((await closed.get(period))?.closedAtMs ?? Infinity);
+}
+
+async function unsoldReasons(feed: Feed): Promise<LocalizedText[]> {
+  const reasons: LocalizedText[] = [];
+  for (const { reason } of feed.closed.all.slice(-UNSOLD_MAX).reverse()) {
+    if (reason === null) break;
+    reasons.push(reason);
+  }
+  return reasons;
+}

@@ -1,0 +1,211 @@
+/** Pure rules that turn the facts about a source, a feed or a subscription into its health. The first rule that applies wins. */
+import { type LocalizedText, listed, say, sentenceOf } from '../../../base/sentence.ts';
+import type { FeedView } from '../../../operations/feeds.ts';
+import type { HealthView } from '../../../operations/health.ts';
+import type { ErrorView } from '../../../operations/shapes.ts';
+import type { SubscriptionView } from '../../../operations/subscriptions.ts';
+import { transientErrors } from '../../../sharing/service-ports.ts';
+import { isSilent, MARGIN_MS, type SeriesFlow, silenceOf } from './silence.ts';
+
+/** Without `sinceMs`, the state counts from when it was first seen. */
+export interface Finding extends Pick<HealthView, 'state' | 'cause' | 'why'> {
+  readonly remedy?: LocalizedText | undefined;
+  readonly sinceMs?: number | undefined;
+}
+
+/** A feed has stopped when this many periods in a row are not for sale. */
+export const UNSOLD_MAX = 3;
+/** The periods since the last delivery after which a subscription is late, and has stopped. */
+const OVERDUE_PERIODS = { late: 2, stopped: 6 };
+
+export const notRunning: Finding = {
+  state: 'stopped',
+  cause: 'not-running',
+  why: say`No program is running for this home.`,
+  remedy: say`Start "vouchsafe run", and leave it running.`,
+};
+
+const offline: Finding = {
+  state: 'late',
+  cause: 'offline',
+  why: say`The network does not answer, so nothing is delivered.`,
+  remedy: say`Check this computer's connection, or ask the operator. Deliveries catch up by themselves.`,
+};
+
+const checkMachine = say`Check that the machine is running and sends its readings, and that its clock is right.`;
+
+export function errorFinding({ code, what, remedy }: ErrorView, state: Finding['state'] = 'stopped'): Finding {
+  if (code === 'CHAIN_UNREACHABLE') return offline;
+  if (transientErrors.includes(code)) return { state: 'late', cause: 'offline', why: what, remedy };
+  return { state, cause: 'error', why: what, remedy };
+}
+
+export interface SourceFacts {
+  readonly series: ReadonlyMap<string, SeriesFlow>;
+  /** Whether a test of the broker uses the source's client id. */
+  readonly isPaused: boolean;
+  readonly error: ErrorView | null;
+  /** Whether the error keeps out all readings. */
+  readonly hasFailed: boolean;
+  readonly question: ErrorView | null;
+  readonly startedMs: number;
+  /** How long a first reading may take. */
+  readonly firstWithinMs: number;
+}
+
+export function sourceHealth(facts: SourceFacts, nowMs: number): Finding {
+  const { series, error, question } = facts;
+  if (facts.isPaused)
+    return { state: 'stopped', cause: 'paused', why: say`The source pauses while you test or browse the broker with its client id.` };
+  if (error !== null && facts.hasFailed) return errorFinding(error);
+  const flow = flowFinding([...series.values()], facts.startedMs + facts.firstWithinMs, nowMs);
+  const obstacle = error ?? question;
+  if (obstacle === null) return flow ?? { state: 'working', cause: 'flowing', why: say`Readings are arriving.` };
+  const { what, remedy } = obstacle;
+  if (flow?.cause === 'silent') return { ...flow, why: listed([sentenceOf(flow.why), sentenceOf(what)], ' '), remedy };
+  return error === null ? { state: flow?.state ?? 'working', cause: 'question', why: what, remedy } : errorFinding(error, 'late');
+}
+
+/** Returns null while readings arrive. */
+function flowFinding(flows: readonly SeriesFlow[], firstDueMs: number, nowMs: number): Finding | null {
+  if (flows.length === 0)
+    return { state: 'late', cause: nowMs < firstDueMs ? 'waiting' : 'silent', why: say`No reading has arrived yet.`, remedy: checkMachine };
+  const silence = silenceOf(flows, nowMs);
+  if (silence === null) return null;
+  return { ...silence, cause: 'silent', why: say`No new reading has arrived since ${new Date(silence.sinceMs)}.`, remedy: checkMachine };
+}
+
+export interface SourceReport {
+  readonly name: string;
+  readonly facts: SourceFacts;
+  readonly finding: Finding;
+}
+
+export interface FeedFacts {
+  readonly source: SourceReport;
+  readonly series: readonly string[];
+  readonly createdMs: number;
+  readonly isOffline: boolean;
+  /** Why no period closes. */
+  readonly error: ErrorView | null;
+  /** Why the listing is not published, or why a subscriber gets no offer. */
+  readonly offerError: ErrorView | null;
+  /** Whether the newest reading arrived too late for its period. */
+  readonly hasOldReadings: boolean;
+  /** Why the latest periods in a row are not for sale, newest first. */
+  readonly unsold: readonly LocalizedText[];
+}
+
+export const idleFeed: Readonly<Record<Exclude<FeedView['state'], 'running'>, Finding>> = {
+  paused: { state: 'stopped', cause: 'paused', why: say`You have paused the feed.`, remedy: say`Resume the feed to sell its periods.` },
+  ended: { state: 'stopped', cause: 'ended', why: say`The feed has ended.` },
+};
+
+/** The worst finding counts, so a lasting small trouble hides no greater one. */
+export function feedHealth(facts: FeedFacts, nowMs: number): Finding {
+  const { source, error, offerError } = facts;
+  const flows = facts.series.flatMap((name) => source.facts.series.get(name) ?? []);
+  const firstDueMs = Math.max(source.facts.startedMs, facts.createdMs) + source.facts.firstWithinMs;
+  const findings = [
+    sourceTrouble(source) ?? flowFinding(flows, firstDueMs, nowMs),
+    error && errorFinding(error),
+    facts.isOffline ? offline : null,
+    offerError && errorFinding(offerError, 'late'),
+    facts.hasOldReadings ? oldReadings : null,
+    silentSeries(facts, firstDueMs, nowMs),
+    unsoldPeriods(facts.unsold),
+  ].filter((finding) => finding !== null);
+  const worst = findings.find(({ state }) => state === 'stopped') ?? findings[0];
+  return worst ?? { state: 'working', cause: 'flowing', why: say`Readings are arriving, and each period goes on sale when it closes.` };
+}
+
+function sourceTrouble({ name, facts, finding }: SourceReport): Finding | null {
+  if (!facts.hasFailed && finding.cause !== 'silent') return null;
+  return { ...finding, cause: 'source', why: say`The source "${name}" brings no readings. ${sentenceOf(finding.why)}` };
+}
+
+const oldReadings: Finding = {
+  state: 'late',
+  cause: 'old-readings',
+  why: say`The newest readings are too old for any open period, so they are not sold.`,
+  remedy: say`Check the machine's clock and time zone. If it sends with a delay, add a feed with a longer wait.`,
+};
+
+function silentSeries({ source, series }: FeedFacts, firstDueMs: number, nowMs: number): Finding | null {
+  const [first, ...others] = series.filter((name) => {
+    const flow = source.facts.series.get(name);
+    return flow === undefined ? nowMs >= firstDueMs : isSilent(flow, nowMs);
+  });
+  if (first === undefined) return null;
+  return {
+    state: 'late',
+    cause: 'series-silent',
+    sinceMs: source.facts.series.get(first)?.arrivedMs,
+    why:
+      others.length === 0
+        ? say`The series "${first}" gets no new readings.`
+        : say`The series "${first}" and ${others.length} more get no new readings.`,
+    remedy: say`Check the sensor, and the questions of the source. If the series has a new name, continue it from that one.`,
+  };
+}
+
+function unsoldPeriods(reasons: readonly LocalizedText[]): Finding | null {
+  if (reasons[0] === undefined) return null;
+  const reason = sentenceOf(reasons[0]);
+  const remedy = say`Check the machine's readings. If they are right, change the feed's conditions.`;
+  return reasons.length < UNSOLD_MAX
+    ? { state: 'late', cause: 'unsold', why: say`The latest period is not for sale. ${reason}`, remedy }
+    : { state: 'stopped', cause: 'unsold', why: say`Several periods in a row are not for sale. ${reason}`, remedy };
+}
+
+export interface SubscriptionFacts {
+  readonly state: SubscriptionView['state'];
+  readonly isFeedEnded: boolean;
+  readonly hasNewVersion: boolean;
+  readonly isOffline: boolean;
+  /** Why nothing is bought, or why the table is not written. */
+  readonly error: ErrorView | null;
+  readonly periodMs: number;
+  /** The start of the first period, or the time of subscribing if that is later. */
+  readonly startMs: number;
+  /** When the latest paid period was offered. */
+  readonly deliveredMs: number | null;
+}
+
+export const endedSubscription: Finding = { state: 'stopped', cause: 'ended', why: say`The subscription has ended.` };
+
+export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Finding {
+  const { state, periodMs, startMs, deliveredMs } = facts;
+  const trouble = facts.error === null ? (facts.isOffline ? offline : null) : errorFinding(facts.error);
+  // The last periods of an ended subscription must still reach the table.
+  if (trouble?.state === 'stopped') return trouble;
+  if (state === 'stopped' || state === 'ended') return endedSubscription;
+  if (state === 'paused') {
+    const remedy = say`Look at the refused period, and then resume the subscription.`;
+    return { state: 'stopped', cause: 'failed-check', why: say`A delivery failed its check. Nothing is bought until you resume.`, remedy };
+  }
+  if (facts.isFeedEnded)
+    return { state: 'stopped', cause: 'feed-ended', why: say`The owner has ended this feed.`, remedy: say`Stop the subscription.` };
+  if (state === 'used-up')
+    return { state: 'stopped', cause: 'used-up', why: say`The budget is used up.`, remedy: say`Raise it, or stop the subscription.` };
+  const sinceMs = Math.max(startMs, deliveredMs ?? 0);
+  const periods = (nowMs + MARGIN_MS - sinceMs) / periodMs;
+  if (periods >= OVERDUE_PERIODS.late) {
+    const why = say`No delivery has arrived since ${new Date(sinceMs)}.`;
+    const remedy = facts.hasNewVersion
+      ? say`The feed has a new version. Periods that meet only its conditions arrive once you accept it.`
+      : say`Look at the missing periods, and ask the owner. They cost nothing, and are bought if they are offered later.`;
+    return {
+      state: periods < OVERDUE_PERIODS.stopped ? 'late' : 'stopped',
+      cause: 'overdue',
+      sinceMs,
+      why: trouble === null ? why : listed([why, sentenceOf(trouble.why)], ' '),
+      remedy: trouble?.remedy ?? remedy,
+    };
+  }
+  if (trouble !== null) return trouble;
+  // An earlier subscription of the feed may have bought the latest period.
+  if (deliveredMs === null || nowMs - deliveredMs >= OVERDUE_PERIODS.late * periodMs)
+    return { state: 'late', cause: 'waiting', why: say`The first delivery follows the end of a period.` };
+  return { state: 'working', cause: 'flowing', why: say`Deliveries are arriving.` };
+}
