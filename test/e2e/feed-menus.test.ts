@@ -160,7 +160,7 @@ test('an owner changes, extends, pauses and resumes a feed', async () => {
   await row(/Oven heat.*Paused/).waitFor();
   await snap('paused');
   await hands.press('Resume');
-  await row(/Oven heat.*Running/).waitFor();
+  await row(/Oven heat.*Paused/).waitFor({ state: 'detached' });
   expect(await ask(window, 'feed.get', { name })).toMatchObject({ state: 'running', version: 3, price: String(coin / 4n) });
 });
 
@@ -217,7 +217,7 @@ test('a subscriber changes the budget and the end, and stops the subscription', 
   await hands.pick('More for this subscription', 'Stop the subscription');
   await snap('stop-subscription');
   await confirm('Stop the subscription');
-  await row(/Sample machine.*Stopped/).waitFor();
+  await row(/Sample machine.*Ended/).waitFor();
   expect(await ask(window, 'delegate.list', {})).toMatchObject([{ workingBalance: String(coin) }]);
 });
 

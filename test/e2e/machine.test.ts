@@ -141,7 +141,7 @@ test('ticked values become a feed, with their units', async () => {
   await hands.type({ 'Price per period': '0.5' });
   await snap('feed-form');
   await hands.press('Start the feed');
-  await window.getByRole('row', { name: /Press 4.*Running/ }).waitFor();
+  await window.getByRole('row', { name: /Press 4.*(Working|Waiting)/ }).waitFor();
   expect((await ask(window, 'feed.get', { name: 'Press 4' })).columns.map(({ unit }) => unit)).toEqual(['kN', 'Cel']);
   expect(server.calls.filter((name) => !readingServices.test(name))).toEqual([]);
 });
@@ -193,7 +193,7 @@ test("a source's page leads to the cure for a new certificate and a new password
   await window.getByText('Show only the ticked').click();
   await snap('change');
   await hands.press('Save the changes');
-  await window.getByRole('row', { name: /Press 4.*Receiving/ }).waitFor();
+  await window.getByRole('row', { name: /Press 4.*Working/ }).waitFor();
   await see('Door panel');
   await window.getByText(/^Gaps/).click();
   await snap('source');
@@ -232,7 +232,7 @@ test('a question leads to a rule, and the series goes on at another broker and t
   await see(/^41\.5\s*$/);
   await check('rule');
   await hands.agree('Save the rule');
-  await window.getByRole('row', { name: /Yard.*Receiving/ }).waitFor();
+  await window.getByRole('row', { name: /Yard.*Working/ }).waitFor();
   const tank = async () => (await ask(window, 'source.series', { name: 'Yard', search: 'tank.value' })).items[0];
   await expect.poll(tank, { timeout: 60_000 }).toMatchObject({ last: '41.5' });
 

@@ -1,4 +1,5 @@
 /** The detail pane of a feed: its newest readings, its periods, its subscribers and its earnings. */
+
 import { Play } from 'lucide-react';
 import { useState } from 'react';
 import { Link } from 'wouter';
@@ -13,14 +14,12 @@ import {
   ConfirmDialog,
   Count,
   DetailPane,
-  ErrorPanel,
   Figures,
   formatCount,
   KeyValueList,
   Menu,
   Query,
   Stack,
-  StateBadge,
   Tabs,
   Text,
   toastError,
@@ -30,6 +29,7 @@ import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { AskingBuyers, Buyers } from '../listings/buyers.tsx';
 import { ListingLink } from '../listings/dataset-price.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
+import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { PeriodList, PeriodStrip } from '../listings/period-strip.tsx';
 import { AddSeries, ChangeFeed } from './change-feed.tsx';
@@ -60,9 +60,14 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
       <Buyers buyers={subscribers} onDecide={(decision) => call('feed.approve', { name, ...decision })} />
     );
   return (
-    <DetailPane title={name} badge={<StateBadge state={state} />} onClose={onClose} actions={state !== 'ended' && <Actions feed={feed} />}>
+    <DetailPane
+      title={name}
+      badge={<HealthBadge health={feed.health} />}
+      onClose={onClose}
+      actions={state !== 'ended' && <Actions feed={feed} />}
+    >
       <Stack gap={4}>
-        <ErrorPanel error={feed.obstacle} compact />
+        <HealthNotice health={feed.health} error={feed.obstacle} />
         {tab !== 'subscribers' && <AskingBuyers buyers={subscribers} onShow={() => setTab('subscribers')} />}
         <Tabs
           label={t('feed')}

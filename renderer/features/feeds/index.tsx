@@ -1,4 +1,5 @@
 /** The screen of an owner's feeds. A feed is one row, however many periods it has. */
+
 import { Activity, Cable, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { Redirect, useLocation, useRoute } from 'wouter';
@@ -22,10 +23,10 @@ import {
   Row,
   SplitView,
   Stack,
-  StateBadge,
   TitleCell,
 } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
+import { HealthBadge } from '../listings/health.tsx';
 import { SampleStart } from '../listings/sample-start.tsx';
 import { ConnectMachine, type TickedSeries } from '../machines/connect-machine.tsx';
 import { activeSubscribers, FeedDetail } from './feed-detail.tsx';
@@ -106,7 +107,7 @@ function useColumns(): DataColumn<FeedView>[] {
       cell: (feed) => <Count value={activeSubscribers(feed)} />,
     },
     { id: 'earned', header: ofListings('earned'), width: '8rem', secondary: true, cell: ({ earned }) => <Amount wei={earned} /> },
-    { id: 'state', header: ofListings('state'), width: '6.5rem', cell: ({ state }) => <StateBadge state={state} /> },
+    { id: 'state', header: ofListings('state'), width: '7.5rem', cell: ({ health }) => <HealthBadge health={health} /> },
   ];
 }
 

@@ -1,4 +1,5 @@
 /** The detail pane of a source: how a machine reaches it, and what has arrived. */
+
 import { Plus } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
@@ -25,13 +26,15 @@ import {
   toast,
   toastError,
 } from '../../ui/index.ts';
+import { HealthBadge } from '../listings/health.tsx';
+import { KeepRunning } from '../listings/keep-running.tsx';
 import type { AddedSource } from './add-source.tsx';
 import styles from './feeds.module.css';
 import { MakeDataset } from './make-dataset.tsx';
 import { MoveListener } from './move-listener.tsx';
 import { type Repair, RepairDialog } from './repair-dialog.tsx';
 import { GapList, RuleList, SeriesList } from './source-lists.tsx';
-import { failureOf, SourceBadge, SourceProblems } from './source-problems.tsx';
+import { failureOf, isStarting, SourceProblems } from './source-problems.tsx';
 import { telegrafConfiguration } from './telegraf.ts';
 
 /** Readings arrive without an event. */
@@ -52,7 +55,6 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
   const [, navigate] = useLocation();
   const { name, kind, state, series, machine } = source;
   const needsRepair = machine !== null && failureOf(source) !== null && state !== 'full';
-  const isWaiting = series === 0 && state === 'waiting' && source.obstacle === null;
   const steps = {
     renew: () => call('source.renewToken', { name }).then(onToken),
     remove: () => call('source.remove', { name }).then(onClose),
@@ -82,12 +84,13 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
     </>
   );
   return (
-    <DetailPane title={name} badge={<SourceBadge source={source} />} onClose={onClose} actions={actions}>
+    <DetailPane title={name} badge={<HealthBadge health={source.health} />} onClose={onClose} actions={actions}>
       <Stack gap={5}>
         <SourceProblems source={source} />
         {kind === 'influx' && (token !== null || series === 0) && <Configuration source={source} token={token} />}
-        {isWaiting && <Notice>{t(`source.waiting.${kind}`)}</Notice>}
+        {isStarting(source) && <Notice>{t(`source.waiting.${kind}`)}</Notice>}
         <Facts source={source} onRepair={setRepair} />
+        <KeepRunning />
         <GapList gaps={source.gaps} />
         <RuleList source={source} onRepair={setRepair} />
         {series > 0 && <SeriesList source={source} onRepair={setRepair} />}

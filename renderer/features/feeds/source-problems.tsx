@@ -1,9 +1,11 @@
 /** Says why a source's readings do not arrive or are not taken, and offers the step that mends each problem. */
+
 import { useState } from 'react';
 import type { ProblemView, SourceView } from '../../../core/operations/sources.ts';
 import { machineRoute } from '../../app/places.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, formatCount, LinkButton, Notice, Pager, Row, Stack, StateBadge, Text, Time } from '../../ui/index.ts';
+import { Button, formatCount, LinkButton, Notice, Pager, Row, Stack, Text, Time } from '../../ui/index.ts';
+import { HealthNotice } from '../listings/health.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './feeds.module.css';
 import { type Repair, RepairDialog } from './repair-dialog.tsx';
@@ -11,10 +13,8 @@ import { type Repair, RepairDialog } from './repair-dialog.tsx';
 /** Returns what stops the source, apart from its questions. */
 export const failureOf = ({ obstacle }: SourceView) => (obstacle?.code === 'SOURCE_QUESTION' ? null : obstacle);
 
-export function SourceBadge({ source: { state, obstacle } }: { readonly source: SourceView }) {
-  const asks = obstacle?.code === 'SOURCE_QUESTION' && (state === 'receiving' || state === 'waiting');
-  return asks ? <StateBadge state="question" tone="warning" /> : <StateBadge state={state} />;
-}
+/** Returns whether a new source only awaits its first readings. */
+export const isStarting = ({ series, health, obstacle }: SourceView) => series === 0 && health.cause === 'waiting' && obstacle === null;
 
 export function SourceProblems({ source }: { readonly source: SourceView }) {
   const t = useTexts('repairs');
@@ -33,7 +33,7 @@ export function SourceProblems({ source }: { readonly source: SourceView }) {
   const withoutExample = source.setAside.filter(({ reason }) => !sorted.some(({ why }) => inWords(reason).startsWith(inWords(why))));
   return (
     <>
-      <ErrorPanel error={failureOf(source)} compact />
+      {!isStarting(source) && <HealthNotice health={source.health} error={failureOf(source)} />}
       {byReason(true).map(([why, problems]) => (
         <Notice key={why} kind="warning" title={why}>
           <Problems source={source} problems={problems} onRepair={setRepair} />

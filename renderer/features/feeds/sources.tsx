@@ -23,9 +23,9 @@ import {
   Time,
   TitleCell,
 } from '../../ui/index.ts';
+import { HealthBadge } from '../listings/health.tsx';
 import { type AddedSource, AddSource } from './add-source.tsx';
 import { SOURCE_REFRESH_MS, SourceDetail } from './source-detail.tsx';
-import { SourceBadge } from './source-problems.tsx';
 
 export function Sources({ name, startsAdding }: { readonly name: string | null; readonly startsAdding: boolean }) {
   const t = useTexts('feeds');
@@ -61,7 +61,7 @@ export function Sources({ name, startsAdding }: { readonly name: string | null; 
       secondary: true,
       cell: ({ lastMs }) => (lastMs === null ? '–' : <Time ms={lastMs} relative />),
     },
-    { id: 'state', header: ofListings('state'), width: '7.5rem', cell: (source) => <SourceBadge source={source} /> },
+    { id: 'state', header: ofListings('state'), width: '7.5rem', cell: ({ health }) => <HealthBadge health={health} /> },
   ];
   const add = (
     <Button kind={selected === undefined ? 'primary' : 'secondary'} icon={<Plus />} onPress={() => setAdding(true)}>

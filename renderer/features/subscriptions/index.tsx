@@ -1,4 +1,5 @@
 /** The screen of a buyer's subscriptions. Each subscription is one row, however many deliveries it has. */
+
 import { Repeat } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
@@ -16,10 +17,10 @@ import {
   matches,
   Query,
   SplitView,
-  StateBadge,
   Time,
   TitleCell,
 } from '../../ui/index.ts';
+import { HealthBadge } from '../listings/health.tsx';
 import { SubscriptionDetail } from './subscription-detail.tsx';
 
 /** A period ends without an event. */
@@ -43,7 +44,7 @@ export default function Subscriptions() {
     },
     { id: 'until', header: t('until'), width: '10rem', secondary: true, cell: ({ untilMs }) => <Time ms={untilMs - 1} /> },
     { id: 'spent', header: t('spent'), width: '8rem', secondary: true, cell: ({ spent }) => <Amount wei={spent} /> },
-    { id: 'state', header: ofListings('state'), width: '7.5rem', cell: ({ state }) => <StateBadge state={state} /> },
+    { id: 'state', header: ofListings('state'), width: '7.5rem', cell: ({ health }) => <HealthBadge health={health} /> },
   ];
   const toCatalogue = (
     <LinkButton to="/catalogue" kind={selected === undefined ? 'primary' : 'secondary'}>

@@ -1,4 +1,5 @@
 /** The detail pane of a subscription: its deliveries, its cost and its folder. */
+
 import { FolderDown, FolderOpen } from 'lucide-react';
 import { useState } from 'react';
 import type { DeliveryView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
@@ -12,7 +13,6 @@ import {
   ConfirmDialog,
   Count,
   DetailPane,
-  ErrorPanel,
   Figures,
   formatCount,
   KeyValueList,
@@ -22,7 +22,6 @@ import {
   Query,
   Section,
   Stack,
-  StateBadge,
   Tabs,
   TaskProgress,
   Time,
@@ -31,6 +30,7 @@ import {
 } from '../../ui/index.ts';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
+import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { PeriodList, PeriodStrip, type ShownPeriod } from '../listings/period-strip.tsx';
 import { ChangeDialog } from './subscribe-dialog.tsx';
@@ -52,16 +52,19 @@ export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly
   const inWords = useLocalizedText();
   const [tab, setTab] = useState('overview');
   const saving = useTask('subscription.into');
-  const { title, state, warnings, obstacle } = subscription;
+  const { title, health, obstacle } = subscription;
+  const warnings = subscription.warnings.filter(
+    (warning) => health.state === 'working' || !inWords(warning).startsWith(inWords(health.why)),
+  );
   return (
     <DetailPane
       title={title}
-      badge={<StateBadge state={state} />}
+      badge={<HealthBadge health={health} />}
       onClose={onClose}
       actions={<Actions subscription={subscription} saving={saving} />}
     >
       <Stack gap={4}>
-        <ErrorPanel error={obstacle} compact />
+        <HealthNotice health={health} error={obstacle} />
         <TaskProgress task={saving} />
         {warnings.length > 0 && <Notice kind="warning">{warnings.map(inWords).join(' ')}</Notice>}
         <Tabs

@@ -1,0 +1,47 @@
+/** Shows the health of a source, feed or subscription. Green means that data is flowing. */
+import type { HealthView } from '../../../core/operations/health.ts';
+import type { ErrorView } from '../../../core/operations/shapes.ts';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { ErrorPanel, formatTime, Notice, Stack, StateBadge, Text, type Tone } from '../../ui/index.ts';
+
+/** Returns a key of states.json. What needs no attention is named by its cause. */
+function labelOf({ state, cause, needsAttention }: HealthView): string {
+  if (cause === 'question' || (!needsAttention && ['waiting', 'paused', 'ended'].includes(cause))) return cause;
+  return state === 'stopped' ? 'halted' : state;
+}
+
+function toneOf({ state, needsAttention }: HealthView): Exclude<Tone, 'accent'> {
+  if (needsAttention) return state === 'stopped' ? 'danger' : 'warning';
+  return state === 'working' ? 'success' : 'neutral';
+}
+
+export function HealthBadge({ health }: { readonly health: HealthView }) {
+  return <StateBadge state={labelOf(health)} tone={toneOf(health)} />;
+}
+
+/** Says since when no data flows, why, and what to do. An `error` that is the reason appears only once. */
+export function HealthNotice({ health, error }: { readonly health: HealthView; readonly error: ErrorView | null }) {
+  const t = useTexts('listings');
+  const ofStates = useTexts('states');
+  const language = useLanguage();
+  const inWords = useLocalizedText();
+  const { sinceMs, why, remedy } = health;
+  const panel = <ErrorPanel error={error} compact />;
+  if (health.state === 'working') return panel;
+  const state = ofStates(labelOf(health));
+  const title = sinceMs === null ? state : t('health.since', { state, time: formatTime(sinceMs, language) });
+  const tone = toneOf(health);
+  return (
+    <Stack gap={2}>
+      {error !== null && inWords(why).includes(inWords(error.what)) ? (
+        <Text strong>{title}</Text>
+      ) : (
+        <Notice kind={tone === 'neutral' ? 'info' : tone} title={title}>
+          <p>{inWords(why)}</p>
+          {remedy !== null && <p>{inWords(remedy)}</p>}
+        </Notice>
+      )}
+      {panel}
+    </Stack>
+  );
+}
