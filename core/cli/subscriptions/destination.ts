@@ -1,0 +1,29 @@
+/** Reads `--into` and the options that go with it. */
+import { resolve } from 'node:path';
+import { type BucketAccess, isBucketAddress, parseBucketAddress, requireLocalPath } from '../../operations/destination.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { readBucketCredentials } from '../bucket-credentials.ts';
+
+export interface DestinationOptions {
+  readonly into?: string;
+  readonly compact?: boolean;
+  readonly endpoint?: string;
+  readonly region?: string;
+  readonly virtualHosted?: boolean;
+  readonly credentialsFd?: string;
+}
+
+export async function destinationIn(options: DestinationOptions): Promise<{ path?: string; compact?: boolean; bucket?: BucketAccess }> {
+  const { into, compact, endpoint, region, virtualHosted, credentialsFd } = options;
+  const chosen = { ...(into !== undefined && { path: pathOf(into) }), ...(compact !== undefined && { compact }) };
+  if ((endpoint ?? region ?? virtualHosted ?? credentialsFd) === undefined) return chosen;
+  if (endpoint === undefined) throw argumentInvalid('a bucket needs --endpoint, such as https://s3.eu-central-1.amazonaws.com');
+  const credentials = await readBucketCredentials(credentialsFd);
+  return { ...chosen, bucket: { endpoint, region: region ?? 'us-east-1', virtualHosted, ...credentials } };
+}
+
+function pathOf(into: string): string {
+  if (isBucketAddress(into)) return parseBucketAddress(into).address;
+  requireLocalPath(into);
+  return resolve(into);
+}

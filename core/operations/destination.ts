@@ -1,0 +1,60 @@
+/** Where the deliveries of a subscription go: a folder, a CSV file or a bucket (docs/spec/deliveries.md). */
+import { z } from 'zod';
+import { AppError } from '../base/app-error.ts';
+import { type Sentence, say, verbatim } from '../base/sentence.ts';
+import { line, path } from './shapes.ts';
+
+/** The handler checks the form of these fields, so that it can name the wrong one. */
+export const bucketAccess = z.strictObject({
+  endpoint: z.string().max(300),
+  region: z.string().max(300),
+  virtualHosted: z.boolean().optional(),
+  accessKeyId: z.string().max(1024),
+  secretAccessKey: z.string().max(1024),
+});
+export type BucketAccess = z.infer<typeof bucketAccess>;
+
+/** A window never sees the secret key, and never names a local path. */
+export const windowBucket = bucketAccess.omit({ secretAccessKey: true }).extend({ address: path.regex(/^s3:\/\//) });
+
+export const destinationFields = {
+  /** Without it, a table keeps its setting, and a new one does not compact. `if-new` turns it on only for a new Delta table. */
+  compact: z.union([z.boolean(), z.literal('if-new')]).optional(),
+  bucket: bucketAccess.optional(),
+};
+
+export const storedDestination = { compact: z.boolean().optional(), bucket: bucketAccess.nullish() };
+
+export const destinationView = {
+  compact: z.boolean(),
+  bucket: z.strictObject({ endpoint: line(300), region: line(300) }).nullable(),
+};
+
+export const isCsvPath = (text: string) => /[^/\\]\.csv$/i.test(text);
+export const isBucketAddress = (text: string) => /^s3:\/\//i.test(text);
+
+export function invalidDestination(what: Sentence, remedy: Sentence = say`Correct it and try again.`): AppError {
+  return new AppError('DESTINATION_INVALID', { what, consequence: 'Nothing was changed.', remedy });
+}
+
+/** Refuses an address, but not a Windows drive. The error names only the scheme, because the rest can hold a password. */
+export function requireLocalPath(text: string): void {
+  const [scheme] = /^[a-z][a-z\d+.-]{1,30}:(?=(?:[a-z\d]+:)*[/\\@])/i.exec(text.trim()) ?? [];
+  if (scheme === undefined) return;
+  throw invalidDestination(
+    say`Vouchsafe cannot write to this address, which begins with "${verbatim(scheme)}".`,
+    say`Give a path on this computer. The table of a subscription can also be at s3://bucket/path.`,
+  );
+}
+
+/** `prefix` is empty or ends in a slash. Readers disagree about how to escape other characters than the allowed ones. */
+export function parseBucketAddress(text: string): { readonly address: string; readonly name: string; readonly prefix: string } {
+  const [, name, folders = ''] = /^s3:\/\/([a-z\d][\w.-]{2,254})((?:\/[\w=-][\w.=-]*)*)\/?$/i.exec(text) ?? [];
+  if (name === undefined || folders.length > 800)
+    throw invalidDestination(
+      say`The address must have the form s3://bucket/path, with only letters from A to Z, digits and . _ - = in its names.`,
+    );
+  const address = `s3://${name}${folders}`;
+  if (isCsvPath(address)) throw invalidDestination(say`A bucket can hold a Delta table, but no growing CSV file.`);
+  return { address, name, prefix: `${folders}/`.slice(1) };
+}
