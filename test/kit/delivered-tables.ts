@@ -1,5 +1,5 @@
 /** Builds the tables of a feed's periods in memory, and writes them into a growing table. */
-import { addDeliveries } from '../../core/adapters/export/growing/growing-table.ts';
+import { addDeliveries, deliveriesHeld, maintainTable } from '../../core/adapters/export/growing/growing-table.ts';
 import type { GrowingTarget, Series } from '../../core/adapters/export/growing/shapes.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Table } from '../../core/dataset/table/table.ts';
@@ -36,12 +36,26 @@ export function hourOf(period: number, ...more: FilledColumn[]): Table {
   return tableOf([times(0, start, start + 1n), ...series, ...more]);
 }
 
-export const targetAt = (path: string): GrowingTarget => ({ path, listingId: id('11'), columns: listed });
+export const targetAt = (path: string): GrowingTarget => ({
+  path,
+  bucket: null,
+  listingId: id('11'),
+  columns: listed,
+  cadence: { periodSeconds: 3600, zone: null, every: null },
+  compact: false,
+});
 
 /** The id of each offer is its period. */
 export function deliver(target: GrowingTarget, periods: readonly number[], tableAt: (period: number) => Table = hourOf): Promise<void> {
   const deliveries = periods.map((period) => ({ offerId: String(period), period, root: id('22'), terms: id('33') }));
   return addDeliveries(target, deliveries, (offerId, work) => work(tableAt(Number(offerId))));
+}
+
+export const firstHours = (length: number) => Array.from({ length }, (_, hour) => FIRST + hour);
+
+/** Repairs and compacts a table until nothing is left to do. */
+export async function maintain(target: GrowingTarget): Promise<void> {
+  while ((await deliveriesHeld(target, [])).needsUpkeep) await maintainTable(target);
 }
 
 /** Three hours: a silent first series, an ordinary hour, and an hour in nanoseconds with two added columns, one of them silent. */

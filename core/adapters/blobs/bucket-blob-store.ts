@@ -1,38 +1,20 @@
-/**
- * Stores blobs in an S3-compatible bucket. Import this file only where a bucket is used, because the AWS SDK is large.
- * Invariant: the SDK never queries a cloud metadata service. To ensure this, we set endpoint, region, credentials and modes explicitly.
- */
-import { createHash } from 'node:crypto';
+/** Stores blobs in an S3-compatible bucket. Import this file only where a bucket is used, because the AWS SDK is large. */
 import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
-import { DeleteObjectCommand, GetObjectCommand, HeadObjectCommand, NotFound, S3Client, S3ServiceException } from '@aws-sdk/client-s3';
+import { DeleteObjectCommand, GetObjectCommand, HeadObjectCommand, NotFound, type S3Client } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say, verbatim } from '../../base/sentence.ts';
-import { newAgent } from '../http/connection/outgoing.ts';
 import type { BlobStore, ByteRange } from './blob-store.ts';
+import { failureReason, isMissingObject, newBucketClient, PART_BYTES } from './bucket-client.ts';
+import type { ServiceSettings } from './bucket-settings.ts';
 
-export interface Bucket {
-  readonly endpoint: string;
-  readonly region: string;
+export interface Bucket extends ServiceSettings {
   readonly name: string;
   /** Prefix of all object names. */
   readonly prefix: string;
-  /** If true, the bucket's name is part of the URL's host name. If false, it is part of the URL's path. */
-  readonly virtualHosted: boolean;
-  readonly accessKeyId: string;
-  readonly secretAccessKey: string;
-}
-
-/** The size of one part of a multipart upload. An upload keeps four parts in memory at a time. */
-const PART_BYTES = 8 * 2 ** 20;
-
-/** Adds the MD5 hash to a request that uploads a file or a part of it. */
-function withChecksum<Input extends object>(input: Input): Input {
-  if (!('Body' in input && input.Body instanceof Uint8Array)) return input;
-  return { ...input, ContentMD5: createHash('md5').update(input.Body).digest('base64') };
 }
 
 /** On failure, every method calls `onFailure` and throws AppError `PROXY_BUCKET_FAILED`. */
@@ -42,26 +24,8 @@ export class BucketBlobStore implements BlobStore {
   readonly #onFailure: ((reason: string) => void) | undefined;
 
   constructor(bucket: Bucket, onFailure?: (reason: string) => void) {
-    const { endpoint, region, name, prefix, virtualHosted, accessKeyId, secretAccessKey } = bucket;
-    const agent = newAgent({ url: endpoint });
-    this.#client = new S3Client({
-      endpoint,
-      region,
-      credentials: { accessKeyId, secretAccessKey },
-      // Set the mode explicitly. Otherwise the environment could select "auto", which queries the metadata service.
-      defaultsMode: 'standard',
-      useFipsEndpoint: false,
-      useDualstackEndpoint: false,
-      forcePathStyle: !virtualHosted,
-      // By default the SDK sends a checksum after the body, and some S3 providers refuse such requests.
-      requestChecksumCalculation: 'WHEN_REQUIRED',
-      responseChecksumValidation: 'WHEN_REQUIRED',
-      // If the SDK sent the header "Expect: 100-continue", it would ignore our `agent`.
-      expectContinueHeader: false,
-      requestHandler: { httpAgent: agent, httpsAgent: agent, connectionTimeout: 10_000, socketTimeout: 60_000 },
-    });
-    // A bucket with Object Lock refuses an upload without a checksum. Content-MD5 is the checksum that S3 has always had.
-    this.#client.middlewareStack.add((next) => (args) => next({ ...args, input: withChecksum(args.input) }), { step: 'initialize' });
+    const { name, prefix } = bucket;
+    this.#client = newBucketClient(bucket);
     this.#object = (sha256) => ({ Bucket: name, Key: `${prefix}${sha256.slice(2)}` });
     this.#onFailure = onFailure;
   }
@@ -106,18 +70,13 @@ export class BucketBlobStore implements BlobStore {
     }, this.#failUnlessMissing);
   }
 
-  readonly #failUnlessMissing = (error: unknown): null =>
-    error instanceof S3ServiceException && error.name === 'NoSuchKey' ? null : this.#fail(error);
+  readonly #failUnlessMissing = (error: unknown): null => (isMissingObject(error) ? null : this.#fail(error));
 
-  /**
-   * Converts an SDK error to an AppError. Members may see that AppError.
-   * We therefore drop the SDK's message, which can contain the bucket's access key.
-   */
+  /** Converts an SDK error to an AppError, which members may see. */
   readonly #fail = (error: unknown): never => {
-    const { name, code = name } = error as NodeJS.ErrnoException;
-    const reason = error instanceof S3ServiceException ? `HTTP ${error.$metadata.httpStatusCode} ${name.slice(0, 60)}` : code;
+    const reason = failureReason(error);
     this.#onFailure?.(reason);
-    if (name === 'NoSuchBucket')
+    if ((error as Error).name === 'NoSuchBucket')
       throw new AppError('PROXY_BUCKET_FAILED', {
         what: 'The bucket of the storage node does not exist.',
         consequence: 'This step was not done. The node cannot store or serve files without its bucket.',

@@ -37,8 +37,8 @@ import type { Lineage } from '../../sharing/lineage.ts';
 import { type Delivery, matchesDelivery } from '../../sharing/listings/delivery.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from '../export/export-table.ts';
-import { addDeliveries, deliveriesHeld } from '../export/growing/growing-table.ts';
-import type { GrowingTarget, Holdings, PaidDelivery } from '../export/growing/shapes.ts';
+import { addDeliveries, chooseTable, deliveriesHeld, maintainTable } from '../export/growing/growing-table.ts';
+import type { CompactChoice, GrowingTarget, Holdings, PaidDelivery } from '../export/growing/shapes.ts';
 import { hashedFiles } from '../import/file-hashes.ts';
 import { type Inputs, inputFiles, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
@@ -269,8 +269,16 @@ export class TableDatasets extends HomeFolders {
   }
 
   /** Tells which periods a subscription's growing table lacks. */
-  deliveriesHeld(target: GrowingTarget, periods: readonly number[]): Promise<Holdings> {
-    return deliveriesHeld(target, periods);
+  deliveriesHeld(target: GrowingTarget, periods: readonly number[], { signal }: TransferOptions): Promise<Holdings> {
+    return deliveriesHeld(target, periods, signal);
+  }
+
+  chooseTable(target: GrowingTarget, compact: CompactChoice, { signal }: TransferOptions): Promise<boolean> {
+    return chooseTable(target, compact, signal);
+  }
+
+  maintainTable(target: GrowingTarget, { signal }: TransferOptions): Promise<void> {
+    return maintainTable(target, signal);
   }
 
   addDeliveries(target: GrowingTarget, deliveries: readonly PaidDelivery[], { signal }: TransferOptions): Promise<void> {

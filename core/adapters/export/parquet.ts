@@ -11,9 +11,24 @@ import { notPossible } from './refusals.ts';
 /** The number of cells buffered for one row group. */
 const GROUP_CELLS = 1 << 20;
 
+type Values = readonly (readonly unknown[])[];
+
 /** With `doubles`, whole numbers are doubles like all others. @throws AppError `EXPORT_NOT_POSSIBLE` */
-export async function* parquetOf(table: ExportedTable, { doubles = false } = {}): AsyncGenerator<Uint8Array> {
-  const { columns, names, long } = table;
+export function parquetOf(table: ExportedTable, { doubles = false } = {}): AsyncGenerator<Uint8Array> {
+  return parquetOfValues(table, valuesOf(table, { doubles }), { doubles });
+}
+
+/** Yields each block of a table as the values that Parquet stores. */
+export async function* valuesOf(table: Omit<ExportedTable, 'names'>, { doubles = false } = {}): AsyncGenerator<Values> {
+  for await (const block of table.blocks())
+    yield block.map((cells, position) => storedValues(table.columns[position] as Column, cells, table.long[position] === true, doubles));
+}
+
+export async function* parquetOfValues(
+  { columns, names, long }: Pick<ExportedTable, 'columns' | 'names' | 'long'>,
+  blocks: AsyncIterable<Values>,
+  { doubles = false } = {},
+): AsyncGenerator<Uint8Array> {
   const output = new ByteWriter();
   const schema = [
     { name: 'table', num_children: columns.length },
@@ -35,9 +50,8 @@ export async function* parquetOf(table: ExportedTable, { doubles = false } = {})
     kept = columns.map(() => []);
     return written();
   };
-  for await (const block of table.blocks()) {
-    for (const [position, cells] of block.entries())
-      append(kept[position] as unknown[], columns[position] as Column, cells, long[position] === true, doubles);
+  for await (const block of blocks) {
+    for (const [position, values] of block.entries()) for (const value of values) kept[position]?.push(value);
     if ((kept[0]?.length ?? 0) * columns.length >= GROUP_CELLS) yield await writeGroup();
   }
   if ((kept[0]?.length ?? 0) > 0) yield await writeGroup();
@@ -62,9 +76,9 @@ function timestampDecimals(decimals: number): number {
   return Math.max(3, Math.ceil(decimals / 3) * 3);
 }
 
-function append(target: unknown[], { kind, decimals }: Column, cells: Cells, isLong: boolean, doubles: boolean): void {
+function storedValues({ kind, decimals }: Column, cells: Cells, isLong: boolean, doubles: boolean): unknown[] {
   const factor = 10n ** BigInt(timestampDecimals(decimals) - Math.max(decimals, 0));
-  for (const cell of cells) target.push(exportedValue(cell));
+  return Array.from<bigint | string, unknown>(cells, exportedValue);
 
   function exportedValue(cell: bigint | string): unknown {
     if (typeof cell === 'string') return cell === '' ? null : cell;

@@ -2,14 +2,13 @@
 import { join } from 'node:path';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
-import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
-import { isAppError } from '../../base/app-error.ts';
 import { readServiceDescription } from '../../services/hosting/service-description.ts';
 import { type BucketChoice, bucketOf, moveStorage } from '../../services/proxy/storage.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { argumentInvalid } from '../arguments.ts';
+import { readBucketCredentials } from '../bucket-credentials.ts';
 import { addResult, printFields, printMessage } from '../output.ts';
-import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
+import { type HomeOptions, lockOf } from '../unlock.ts';
 
 interface BucketOptions extends HomeOptions {
   readonly endpoint: string;
@@ -33,14 +32,8 @@ export function toDisk(options: HomeOptions): Promise<void> {
 
 export function toBucket(options: BucketOptions): Promise<void> {
   const { home, endpoint, region, bucket: name, virtualHosted = false, credentialsFd } = options;
-  const ask = (prompt: string) =>
-    readPassphrase(secretFrom(credentialsFd, '--credentials-fd', prompt)).catch((error: unknown) => {
-      if (!isAppError(error)) throw error;
-      throw argumentInvalid('type the access key and the secret key at a terminal, or pass them as two lines through --credentials-fd');
-    });
   return inProxyHome(options, async (documents) => {
-    const accessKeyId = (await ask('Access key: ')).trim();
-    const secretAccessKey = (await ask('Secret key: ')).trim();
+    const { accessKeyId, secretAccessKey } = await readBucketCredentials(credentialsFd);
     await move(home, documents, { endpoint, region, name, virtualHosted, accessKeyId, secretAccessKey });
   });
 }

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { folderName } from '../../adapters/datasets/home-folders.ts';
 import type { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
-import { growingTarget, paidDeliveries, periodList } from '../../adapters/export/growing/shapes.ts';
+import { compactChoice, growingTarget, paidDeliveries, periodList } from '../../adapters/export/growing/shapes.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
 import { cutChoice } from '../../dataset/table/cut-choice.ts';
 import { exportFormats } from '../../dataset/table/exported.ts';
@@ -92,6 +92,8 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   receivedPreview: { takes: [offerIdText, previewLevel] },
   matchesDelivery: { takes: [offerIdText, deliverySchema] },
   deliveriesHeld: { takes: [growingTarget, periodList] },
+  chooseTable: { takes: [growingTarget, compactChoice] },
+  maintainTable: { takes: [growingTarget] },
   addDeliveries: { takes: [growingTarget, paidDeliveries] },
   receivedExtent: { takes: [offerIdText] },
   recompute: { takes: [offerIdText, hash] },

@@ -27,8 +27,17 @@ function readCsv(path: string): Row[] {
 
 async function readDelta(path: string): Promise<Row[]> {
   const log = join(path, '_delta_log');
-  const commits = existsSync(log) ? readdirSync(log).filter((name) => /^\d+\.json$/.test(name)) : [];
-  const files: string[] = commits.flatMap((name) => linesOf(join(log, name))).flatMap((line) => JSON.parse(line).add?.path ?? []);
+  const names = existsSync(log) ? readdirSync(log).sort() : [];
+  const checkpoint = names.findLast((name) => name.endsWith('.checkpoint.parquet'));
+  const actions = checkpoint === undefined ? [] : await parquetReadObjects({ file: await asyncBufferFromFile(join(log, checkpoint)) });
+  const first = checkpoint === undefined ? 0 : Number.parseInt(checkpoint, 10) + 1;
+  const commits = names.filter((name) => /^\d+\.json$/.test(name) && Number.parseInt(name, 10) >= first);
+  for (const line of commits.flatMap((name) => linesOf(join(log, name)))) actions.push(JSON.parse(line));
+  const files = new Set<string>();
+  for (const { add, remove } of actions) {
+    if (add) files.add(add.path);
+    if (remove) files.delete(remove.path);
+  }
   const rows: Row[] = [];
   for (const name of files)
     for (const { time, ...cells } of await parquetReadObjects({ file: await asyncBufferFromFile(join(path, name)), compressors }))

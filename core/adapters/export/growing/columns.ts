@@ -14,6 +14,7 @@ export type HeldColumn = z.infer<typeof heldColumn>;
 
 export const TIME_NAME = 'time';
 const MICROSECONDS = 6;
+export const TIME_COLUMN: Column = { kind: 'time', title: TIME_NAME, unit: 's', decimals: MICROSECONDS, rounded: false };
 
 const keyOf = ({ position, title, unit, kind }: HeldColumn) => JSON.stringify([position, title, unit, kind]);
 const placed = (series: readonly Series[]) =>
@@ -32,12 +33,14 @@ export async function widened(held: readonly HeldColumn[], listed: readonly Seri
 export function fitted(table: Table, columns: readonly HeldColumn[]): BlockTable {
   const delivered = new Set(placed(table.columns).map(keyOf));
   const sources = columns.map((column) => (delivered.has(keyOf(column)) ? column.position : -1));
-  const time: Column = { kind: 'time', title: TIME_NAME, unit: 's', decimals: MICROSECONDS, rounded: false };
   const second = powerOfTen(table.columns[0]?.decimals ?? 0);
   const micros = powerOfTen(MICROSECONDS);
   return {
     rows: table.rows,
-    columns: [time, ...columns.map((column, index) => table.columns[sources[index] ?? -1] ?? { ...column, decimals: 0, rounded: false })],
+    columns: [
+      TIME_COLUMN,
+      ...columns.map((column, index) => table.columns[sources[index] ?? -1] ?? { ...column, decimals: 0, rounded: false }),
+    ],
     async *blocks() {
       for await (const block of blocksOf(table)) {
         const times = (block[0] as BigInt64Array).map((cell) => floorDivide(cell * micros, second));

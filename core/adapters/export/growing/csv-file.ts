@@ -3,22 +3,32 @@
  * A hidden note beside the file describes it before and after the last replacement. The file's size tells which of the two holds.
  */
 import { createReadStream, existsSync } from 'node:fs';
-import { chmod, constants, copyFile, rm, stat } from 'node:fs/promises';
+import { chmod, constants, copyFile, readFile, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { utf8 } from '../../../base/bytes.ts';
 import { csvOf, quoted } from '../../../dataset/table/csv.ts';
 import { nameWithCode, plainText, uniqueNames } from '../../../dataset/table/exported.ts';
-import { behindLinks, renameDurably } from '../../system/atomic-file.ts';
+import { sha256OfFile } from '../../proving/artifact-store.ts';
+import { behindLinks, renameDurably, unlessMissing } from '../../system/atomic-file.ts';
 import { fitted, type HeldColumn, heldColumn, TIME_NAME, widened } from './columns.ts';
-import { jsonLines, partialIn, writeFlushed, writeWhole } from './files.ts';
-import { changedByOthers, holdsOtherData } from './refusals.ts';
+import { jsonLines, partialIn, writeFlushed } from './files.ts';
+import { changedByOthers, fileLocked, holdsOtherData } from './refusals.ts';
 import { type GrowingTable, type GrowingTarget, periodList } from './shapes.ts';
 
-const contentShape = z.object({ bytes: z.int(), columns: z.array(heldColumn), periods: periodList });
+const contentShape = z.object({
+  bytes: z.int(),
+  columns: z.array(heldColumn),
+  periods: periodList,
+  sha256: z.string().optional(),
+  modifiedMs: z.number().optional(),
+});
 type Content = z.infer<typeof contentShape>;
 const noteShape = z.object({ version: z.literal(1), listing: z.string(), contents: z.array(contentShape) });
 
+const NO_CONTENT: Content = { bytes: 0, columns: [], periods: [] };
+/** A program that changes the file again and again must not fill the disk with copies. */
+const CHANGED_COPIES_MAX = 9;
 const QUOTE = 0x22;
 const LINE_END = 0x0a;
 
@@ -26,22 +36,40 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
   const path = await behindLinks(target.path);
   const notePath = join(dirname(path), `.${basename(path)}.vouchsafe`);
   const partial = partialIn(dirname(path), basename(path));
-  const before = await contentOf(target, notePath);
+  const found = await contentOf(target, notePath);
+  const before = found ?? NO_CONTENT;
   const periods = new Set(before.periods);
+  const maintain = async () => {
+    if (found === null) await setAside(path);
+  };
   return {
-    held: periods.size,
-    has: (period) => periods.has(period),
+    periods,
+    damaged: found === null ? [basename(path)] : [],
+    compact: false,
+    needsUpkeep: async () => found === null,
+    maintain,
+    async choose() {
+      if (found === null) throw changedByOthers(path);
+    },
     async add(deliveries, withReceived) {
       let { columns, bytes } = before;
       for (const { offerId } of deliveries) columns = await withReceived(offerId, (table) => widened(columns, target.columns, table));
       try {
-        await beginCopy(path, partial, before, columns);
+        await unlessLocked(path, beginCopy(path, partial, before, columns));
         for (const { offerId } of deliveries)
           bytes = await withReceived(offerId, (table) => writeFlushed(partial, 'a', withoutFirst(csvOf(fitted(table, columns)))));
-        const after = { bytes, columns, periods: [...periods, ...deliveries.map(({ period }) => period)] };
+        const after = {
+          bytes,
+          columns,
+          periods: [...periods, ...deliveries.map(({ period }) => period)],
+          sha256: await sha256OfFile(partial),
+          modifiedMs: (await stat(partial)).mtimeMs,
+        };
         const note = { version: 1, listing: target.listingId, contents: [before, after] };
-        await writeWhole(notePath, utf8(JSON.stringify(note)), `${notePath}.partial`);
-        await renameDurably(partial, path);
+        await writeFlushed(`${notePath}.partial`, 'w', [utf8(JSON.stringify(note))]);
+        await maintain();
+        await renameDurably(`${notePath}.partial`, notePath);
+        await unlessLocked(path, renameDurably(partial, path));
       } finally {
         await rm(partial, { force: true });
       }
@@ -49,14 +77,30 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
   };
 }
 
-async function contentOf({ path, listingId }: GrowingTarget, notePath: string): Promise<Content> {
-  const size = existsSync(path) ? (await stat(path)).size : 0;
-  if (size === 0) return { bytes: 0, columns: [], periods: [] };
-  const note = noteShape.safeParse((await jsonLines(notePath))[0]).data;
+/** Returns null if the file is damaged, or another program has changed it. */
+async function contentOf({ path, listingId }: GrowingTarget, notePath: string): Promise<Content | null> {
+  const file = await stat(path).catch(unlessMissing);
+  if (file === undefined || file.size === 0) return NO_CONTENT;
+  const note = noteShape.safeParse(jsonLines(await readFile(notePath).catch(unlessMissing))[0]).data;
   if (note?.listing !== listingId) throw holdsOtherData(path);
-  const content = note.contents.find(({ bytes }) => bytes === size);
-  if (content === undefined) throw changedByOthers(path);
-  return content;
+  const content = note.contents.findLast(({ bytes }) => bytes === file.size) ?? null;
+  if (content?.sha256 === undefined || content.modifiedMs === file.mtimeMs) return content;
+  return content.sha256 === (await unlessLocked(path, sha256OfFile(path))) ? content : null;
+}
+
+/** The change may be the user's work, so the file stays under another name. */
+async function setAside(path: string): Promise<void> {
+  const names = Array.from({ length: CHANGED_COPIES_MAX }, (_, index) => `${path}.changed-${index + 1}`);
+  const free = names.find((name) => !existsSync(name));
+  if (free === undefined) throw changedByOthers(path);
+  await unlessLocked(path, renameDurably(path, free));
+}
+
+function unlessLocked<Result>(path: string, step: Promise<Result>): Promise<Result> {
+  return step.catch((error: NodeJS.ErrnoException) => {
+    const { code = '' } = error;
+    throw ['EBUSY', 'EPERM', 'EACCES'].includes(code) ? fileLocked(path, code) : error;
+  });
 }
 
 /** Writes the titles and the earlier rows to `partial`, with the file's permissions. */

@@ -1,116 +1,166 @@
-/** The log of a Delta table: its commits and checkpoints (https://github.com/delta-io/delta/blob/master/PROTOCOL.md). */
-import { existsSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+/** Replays and extends the log of a Delta table. Other programs may write to the same log. */
 import { join } from 'node:path';
-import { parquetReadObjects, type SchemaElement } from 'hyparquet';
-import { parquetWriteBuffer } from 'hyparquet-writer';
 import { z } from 'zod';
 import { utf8 } from '../../../base/bytes.ts';
-import { jsonLines, partialIn, writeWhole } from './files.ts';
-import { changedByOthers } from './refusals.ts';
+import { heldColumn } from './columns.ts';
+import { type Action, type Add, decodeCheckpoint, decodeCommit, encodeCheckpoint, encodeCommit } from './delta-actions.ts';
+import { jsonLines } from './files.ts';
+import { StaleTable } from './refusals.ts';
+import type { StoredFile, TableStore } from './store.ts';
 
-/** The oldest protocol, which every reader knows. */
-export const protocol = { minReaderVersion: 1, minWriterVersion: 2 };
-/** A reader opens the last checkpoint, and the commits after it. */
-const CHECKPOINT_COMMITS = 100;
-
-export const logOf = (folder: string) => join(folder, '_delta_log');
-const numbered = (folder: string, version: number, ending: string) => join(logOf(folder), `${String(version).padStart(20, '0')}.${ending}`);
-export const commitPath = (folder: string, version: number) => numbered(folder, version, 'json');
-const checkpointPath = (folder: string, version: number) => numbered(folder, version, 'checkpoint.parquet');
-const pointerPath = (folder: string) => join(logOf(folder), '_last_checkpoint');
+export const LOG = '_delta_log';
+const POINTER = `${LOG}/_last_checkpoint`;
+const numbered = (version: number) => `${LOG}/${String(version).padStart(20, '0')}`;
+export const commitName = (version: number) => `${numbered(version)}.json`;
+export const commitPath = (folder: string, version: number) => join(folder, commitName(version));
+const checkpointName = (version: number) => `${numbered(version)}.checkpoint.parquet`;
+const versionOf = (name: string) => Number.parseInt(name.slice(LOG.length + 1), 10);
+const COMMIT = /\/\d{20}\.json$/;
+/** A checkpoint is one file, or has as many parts as their names say. */
+const CHECKPOINT = /\/\d{20}\.checkpoint\.(?:\d{10}\.(\d{10})\.)?parquet$/;
+const NEWER_CHECKPOINT = /\/\d{20}\.checkpoint\.[\da-f-]{36}\./;
 
 const pointerShape = z.object({ version: z.int().min(0), previous: z.int().optional() });
-const addShape = z.object({ path: z.string(), size: z.coerce.bigint(), modificationTime: z.coerce.bigint(), stats: z.string() });
+/** The part of `commitInfo` by which Vouchsafe knows its own commits. */
+export const ownInfo = z.object({ listing: z.string(), vouchsafe: z.object({ version: z.int(), columns: z.array(heldColumn) }) });
 
-/** Returns the first action of this name that has the shape. */
-export function actionIn<Shape extends z.ZodType>(actions: readonly unknown[], name: string, shape: Shape): z.output<Shape> | undefined {
-  return actions.map((action) => shape.safeParse(Object(action)[name]).data).find((found) => found !== undefined);
-}
+type Decoded = Map<string, { readonly stamp: string; readonly actions: readonly Action[] | null }>;
+/** For each table, the files of its log that were read last time. The check of an unchanged table reads none of them again. */
+const decoded = new Map<string, Decoded>();
 
-/** Returns the version of the last checkpoint and of the one before it. A version that does not exist is -1. */
-async function lastCheckpoint(folder: string): Promise<{ readonly version: number; readonly previous: number }> {
-  const { version = -1, previous = -1 } = pointerShape.safeParse((await jsonLines(pointerPath(folder)))[0]).data ?? {};
-  return { version, previous };
-}
+export class DeltaLog {
+  /** -1 if there is no log. */
+  version = -1;
+  checkpointVersion = -1;
+  protocol: Action['protocol'];
+  metaData: Action['metaData'];
+  readonly files = new Map<string, Add>();
+  /** When each file was removed from the table. */
+  readonly tombstones = new Map<string, number>();
+  /** The files of the log that a reader needs, and that are missing or damaged. */
+  readonly damaged = new Set<string>();
+  /** False if damage hides which files the table has. */
+  isComplete = true;
+  lastOwn: z.infer<typeof ownInfo> | undefined;
+  /** Whether another program has changed rows since `lastOwn`, or the format of the log. */
+  isChangedByOthers = false;
+  readonly #transactions = new Map<string, Action>();
+  readonly #store: TableStore;
+  readonly #decoded: Decoded = new Map();
+  #pointer: z.infer<typeof pointerShape> | undefined;
 
-/** Returns the version of the last commit, or -1. It does not list the log, which grows with each delivery. */
-export async function lastVersion(folder: string): Promise<number> {
-  let { version } = await lastCheckpoint(folder);
-  while (existsSync(commitPath(folder, version + 1))) version++;
-  return version;
-}
-
-/** Writes a checkpoint if one is due. The one before stays for readers that are at work, and the commits stay for earlier versions. */
-export async function checkpointIfDue(folder: string, version: number, metaData: { readonly createdTime: number }): Promise<void> {
-  const last = await lastCheckpoint(folder);
-  if (version - last.version < CHECKPOINT_COMMITS) return;
-  const adds = await addsUpTo(folder, version, last.version);
-  const rows: Record<string, object>[] = [
-    { protocol },
-    { metaData: { ...metaData, createdTime: BigInt(metaData.createdTime) } },
-    ...adds.map((add) => ({ add: { ...add, partitionValues: {}, dataChange: false } })),
-  ];
-  const columnData = ['protocol', 'metaData', 'add'].map((name) => ({ name, data: rows.map((row) => row[name] ?? null) }));
-  const bytes = parquetWriteBuffer({ schema: checkpointSchema, columnData, statistics: false, rowGroupSize: rows.length });
-  await writeWhole(checkpointPath(folder, version), new Uint8Array(bytes), partialIn(folder));
-  await writeWhole(pointerPath(folder), utf8(JSON.stringify({ version, size: rows.length, previous: last.version })), partialIn(folder));
-  if (last.previous >= 0) await rm(checkpointPath(folder, last.previous), { force: true });
-}
-
-async function addsUpTo(folder: string, version: number, checkpoint: number): Promise<z.output<typeof addShape>[]> {
-  const known = await addsOfCheckpoint(folder, checkpoint).catch(() => null); // the commits hold everything, so this only costs time
-  const adds = new Map(known?.map((add) => [add.path, add]));
-  for (let next = known === null ? 0 : checkpoint + 1; next <= version; next++) {
-    const add = actionIn(await jsonLines(commitPath(folder, next)), 'add', addShape);
-    if (add === undefined) throw changedByOthers(folder);
-    adds.set(add.path, add);
+  private constructor(store: TableStore) {
+    this.#store = store;
   }
-  return [...adds.values()];
+
+  static async read(store: TableStore): Promise<DeltaLog> {
+    const bytes = await store.read(POINTER);
+    const pointer = pointerShape.safeParse(jsonLines(bytes)[0]).data;
+    // The log grows with each delivery, and its end is usually enough.
+    let log = await new DeltaLog(store).#replay(await store.list(`${LOG}/`, pointer && numbered(pointer.version)));
+    if (pointer !== undefined && (log.damaged.size > 0 || log.lastOwn === undefined))
+      log = await new DeltaLog(store).#replay(await store.list(`${LOG}/`));
+    if (bytes !== null && (pointer === undefined || pointer.version > log.checkpointVersion)) log.damaged.add(POINTER);
+    log.#pointer = pointer;
+    decoded.set(store.location, log.#decoded);
+    return log;
+  }
+
+  /** @throws StaleTable */
+  async commit(actions: readonly Action[]): Promise<void> {
+    if (!(await this.#store.create(commitName(this.version + 1), encodeCommit(actions)))) throw new StaleTable();
+    this.version++;
+    this.#apply(actions);
+  }
+
+  /**
+   * Readers start from the last checkpoint, so a new one also mends a damaged log. The one before stays for readers that are at work.
+   * VACUUM needs the tombstones of the files that still exist.
+   */
+  async checkpoint(exists: (name: string) => boolean): Promise<void> {
+    const actions: Action[] = [{ protocol: this.protocol }, { metaData: this.metaData }, ...this.#transactions.values()];
+    for (const add of this.files.values()) actions.push({ add });
+    for (const [path, deletionTimestamp] of this.tombstones)
+      if (exists(path)) actions.push({ remove: { path, deletionTimestamp, dataChange: false } });
+    const pointer = { version: this.version, size: actions.length, previous: this.checkpointVersion };
+    await this.#store.write(checkpointName(this.version), [encodeCheckpoint(actions)]);
+    await this.#store.write(POINTER, [utf8(JSON.stringify(pointer))]);
+    const outdated = this.#pointer?.previous ?? -1;
+    if (outdated >= 0 && outdated < this.checkpointVersion) await this.#store.remove(checkpointName(outdated));
+    for (const name of this.damaged) if (versionOf(name) < this.version) await this.#store.remove(name);
+    this.damaged.clear();
+    this.#pointer = pointer;
+    this.checkpointVersion = this.version;
+  }
+
+  async #replay(listing: ReadonlyMap<string, StoredFile>): Promise<this> {
+    const newestFirst = [...listing.values()].sort((left, right) => (left.name < right.name ? 1 : -1));
+    const commits = newestFirst.filter(({ name }) => COMMIT.test(name));
+    const checkpoints = newestFirst.filter(({ name }) => CHECKPOINT.test(name));
+    this.version = Math.max(...[commits, checkpoints].map(([last]) => (last === undefined ? -1 : versionOf(last.name))));
+    this.isChangedByOthers = newestFirst.some(({ name }) => NEWER_CHECKPOINT.test(name));
+    await this.#applyCheckpoint(checkpoints);
+    let next = this.checkpointVersion + 1;
+    for (const file of commits.filter(({ name }) => versionOf(name) >= this.checkpointVersion).reverse()) {
+      const actions = await this.#actionsOf(file);
+      if (actions === null) this.damaged.add(file.name);
+      else if (versionOf(file.name) > this.checkpointVersion) this.#apply(actions);
+      if (actions !== null && versionOf(file.name) === next) next++;
+    }
+    if (next <= this.version) this.damaged.add(commitName(next));
+    this.isComplete = next > this.version && !!this.protocol && !!this.metaData;
+    await this.#findOwn(commits);
+    return this;
+  }
+
+  async #applyCheckpoint(newestFirst: readonly StoredFile[]): Promise<void> {
+    for (const [version, parts] of Map.groupBy(newestFirst, ({ name }) => versionOf(name))) {
+      if (parts.length < Number(CHECKPOINT.exec(parts[0]?.name ?? '')?.[1] ?? 1)) continue;
+      const contents = [];
+      for (const part of parts) contents.push(await this.#actionsOf(part));
+      if (contents.every((actions) => actions !== null)) {
+        this.#apply(contents.flat());
+        this.checkpointVersion = version;
+        return;
+      }
+      for (const { name } of parts) this.damaged.add(name);
+    }
+  }
+
+  async #findOwn(newestFirst: readonly StoredFile[]): Promise<void> {
+    for (const file of newestFirst) {
+      const actions = (await this.#actionsOf(file)) ?? [];
+      this.lastOwn = ownInfo.safeParse(actions[0]?.commitInfo).data;
+      if (this.lastOwn !== undefined) return;
+      this.isChangedByOthers ||= actions.some(({ add, remove }) => add?.dataChange || remove?.dataChange);
+    }
+  }
+
+  async #actionsOf({ name, stamp }: StoredFile): Promise<readonly Action[] | null> {
+    let known = this.#decoded.get(name) ?? decoded.get(this.#store.location)?.get(name);
+    if (known?.stamp !== stamp) {
+      const bytes = await this.#store.read(name);
+      // Another program is cleaning up the log.
+      if (bytes === null) throw new StaleTable();
+      known = { stamp, actions: COMMIT.test(name) ? decodeCommit(bytes) : await decodeCheckpoint(bytes) };
+    }
+    this.#decoded.set(name, known);
+    return known.actions;
+  }
+
+  #apply(actions: readonly Action[]): void {
+    for (const { protocol, metaData, txn, add, remove } of actions) {
+      this.protocol = protocol ?? this.protocol;
+      this.metaData = metaData ?? this.metaData;
+      if (txn) this.#transactions.set(txn.appId, { txn });
+      if (remove) {
+        this.files.delete(remove.path);
+        this.tombstones.set(remove.path, remove.deletionTimestamp ?? 0);
+      }
+      if (add) {
+        this.files.set(add.path, add);
+        this.tombstones.delete(add.path);
+      }
+    }
+  }
 }
-
-async function addsOfCheckpoint(folder: string, version: number): Promise<z.output<typeof addShape>[]> {
-  const file = new Uint8Array(await readFile(checkpointPath(folder, version))).buffer;
-  return (await parquetReadObjects({ file, columns: ['add'] })).flatMap(({ add }) => (add ? [addShape.parse(add)] : []));
-}
-
-type Elements = readonly SchemaElement[];
-
-function group(name: string, children: readonly Elements[], more: Partial<SchemaElement> = {}): SchemaElement[] {
-  return [{ name, repetition_type: 'OPTIONAL', num_children: children.length, ...more }, ...children.flat()];
-}
-
-function leaf(name: string, type: 'INT32' | 'INT64' | 'BOOLEAN'): Elements {
-  return [{ name, type, repetition_type: 'REQUIRED' }];
-}
-
-function text(name: string): Elements {
-  return [{ name, type: 'BYTE_ARRAY', converted_type: 'UTF8', repetition_type: 'REQUIRED' }];
-}
-
-const required = { repetition_type: 'REQUIRED' } as const;
-const repeated = { repetition_type: 'REPEATED' } as const;
-const map = (name: string) =>
-  group(name, [group('key_value', [text('key'), text('value')], repeated)], { ...required, converted_type: 'MAP' });
-const list = (name: string) => group(name, [group('list', [text('element')], repeated)], { ...required, converted_type: 'LIST' });
-
-const checkpointSchema: SchemaElement[] = [
-  { name: 'checkpoint', num_children: 3 },
-  ...group('protocol', [leaf('minReaderVersion', 'INT32'), leaf('minWriterVersion', 'INT32')]),
-  ...group('metaData', [
-    text('id'),
-    group('format', [text('provider'), map('options')], required),
-    text('schemaString'),
-    list('partitionColumns'),
-    map('configuration'),
-    leaf('createdTime', 'INT64'),
-  ]),
-  ...group('add', [
-    text('path'),
-    map('partitionValues'),
-    leaf('size', 'INT64'),
-    leaf('modificationTime', 'INT64'),
-    leaf('dataChange', 'BOOLEAN'),
-    text('stats'),
-  ]),
-];

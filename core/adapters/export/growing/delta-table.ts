@@ -1,126 +1,226 @@
 /**
- * Keeps deliveries in a Delta table: one Parquet file and one commit for each period.
- * A delivery takes three steps: its commit is staged, its file gets its name, and the commit moves into the log.
- * Opening the table finishes or drops a staged commit. After that, a period's file exists only if it is in the log.
+ * Adds deliveries to a Delta table, repairs it and compacts it (docs/spec/deliveries.md).
+ * Invariants: a file is complete before its commit. A file is deleted only if the table has all its periods in other files.
  */
 import { randomUUID } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { mkdir, readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { z } from 'zod';
+import { isDeepStrictEqual } from 'node:util';
 import { utf8 } from '../../../base/bytes.ts';
-import { uniqueNames } from '../../../dataset/table/exported.ts';
-import { ceilDivide, floorDivide, powerOfTen } from '../../../dataset/table/integers.ts';
 import type { Table } from '../../../dataset/table/table.ts';
-import { renameDurably } from '../../system/atomic-file.ts';
 import { systemClock } from '../../system/system-clock.ts';
-import { parquetOf } from '../parquet.ts';
-import { fitted, type HeldColumn, heldColumn, TIME_NAME, widened } from './columns.ts';
-import { actionIn, checkpointIfDue, commitPath, lastVersion, logOf, protocol } from './delta-log.ts';
-import { jsonLines, partialIn, writeFlushed, writeWhole } from './files.ts';
-import { changedByOthers, holdsOtherData } from './refusals.ts';
-import type { GrowingTable, GrowingTarget, PaidDelivery } from './shapes.ts';
+import { valuesOf } from '../parquet.ts';
+import { fitted, type HeldColumn, widened } from './columns.ts';
+import { filesToMerge } from './compaction.ts';
+import {
+  type Block,
+  DamagedFile,
+  type DataFile,
+  hashOf,
+  hasWholePeriods,
+  isMerged,
+  mergedFileName,
+  periodFinder,
+  periodInName,
+  readBlocks,
+  writeDataFile,
+} from './data-files.ts';
+import type { Action } from './delta-actions.ts';
+import { NOTE, type Note, runsOf } from './delta-note.ts';
+import { acceptsFiles, emptyMetaData, PROTOCOL, totalRows, withColumns } from './delta-schema.ts';
+import type { FoundTable, Inventory } from './inventory.ts';
+import { changedByOthers, StaleTable } from './refusals.ts';
+import { type CompactChoice, type GrowingTable, type PaidDelivery, periodFileName, type WithReceived } from './shapes.ts';
 
-/** Each commit tells all that the next one needs, so the writer reads only the last. */
-const stateShape = z.object({ version: z.int(), tableId: z.string(), createdTime: z.int(), columns: z.array(heldColumn) });
-type State = z.infer<typeof stateShape>;
-const infoShape = z.object({ listing: z.string(), period: z.int(), vouchsafe: stateShape });
+/** A reader opens the last checkpoint, and the commits after it. */
+const CHECKPOINT_COMMITS = 100;
+/** How long the files that were merged stay for readers that have opened the table before. */
+export const REPLACED_MS = 3_600_000;
 
-const fileOf = (period: number) => `period-${String(period).padStart(10, '0')}.parquet`;
-const stagedIn = (folder: string) => join(folder, '.vouchsafe-commit');
-const infoIn = async (path: string) => actionIn(await jsonLines(path), 'commitInfo', infoShape);
-/** File managers put such files into a folder that the user sees as empty. */
-const isIncidental = (name: string) => /^(\.DS_Store|\.directory|\.vouchsafe.*|desktop\.ini|Thumbs\.db)$/.test(name);
+export class DeltaTable implements GrowingTable {
+  compact: boolean;
+  readonly #found: FoundTable;
+  readonly #inventory: Inventory;
+  readonly #signal: AbortSignal | undefined;
+  #columns: readonly HeldColumn[];
+  #savedNote: Note | undefined;
 
-export async function openDeltaTable(target: GrowingTarget): Promise<GrowingTable> {
-  const folder = target.path;
-  await finishStaged(folder);
-  let state = await stateOf(target);
-  return {
-    held: state.version + 1,
-    has: (period) => existsSync(join(folder, fileOf(period))),
-    async add(deliveries, withReceived) {
-      for (const delivery of deliveries) state = await withReceived(delivery.offerId, (table) => commit(target, state, delivery, table));
-      await checkpointIfDue(folder, state.version, metaDataOf(state));
-    },
-  };
-}
-
-async function finishStaged(folder: string): Promise<void> {
-  const staged = stagedIn(folder);
-  const info = await infoIn(staged);
-  if (info === undefined) return;
-  const path = commitPath(folder, info.vouchsafe.version);
-  if (!existsSync(join(folder, fileOf(info.period))) || existsSync(path)) return rm(staged);
-  await mkdir(logOf(folder), { recursive: true });
-  await renameDurably(staged, path);
-}
-
-async function stateOf({ path: folder, listingId }: GrowingTarget): Promise<State> {
-  const version = await lastVersion(folder);
-  if (version < 0) {
-    if (!(await readdir(folder)).every(isIncidental)) throw holdsOtherData(folder);
-    return { version, tableId: randomUUID(), createdTime: systemClock.nowMs(), columns: [] };
+  constructor(found: FoundTable, inventory: Inventory, signal?: AbortSignal) {
+    this.compact = found.note?.compact ?? found.target.compact;
+    this.#found = found;
+    this.#inventory = inventory;
+    this.#signal = signal;
+    this.#columns = found.columns;
+    this.#savedNote = found.note;
   }
-  const last = await infoIn(commitPath(folder, version));
-  if (last?.listing === listingId && last.vouchsafe.version === version) return last.vouchsafe;
-  throw (await infoIn(commitPath(folder, 0)))?.listing === listingId ? changedByOthers(folder) : holdsOtherData(folder);
-}
 
-async function commit(target: GrowingTarget, before: State, delivery: PaidDelivery, table: Table): Promise<State> {
-  const { path: folder, listingId: listing } = target;
-  const { offerId: offer, period, root, terms } = delivery;
-  const state = { ...before, version: before.version + 1, columns: await widened(before.columns, target.columns, table) };
-  const partial = partialIn(folder, 'vouchsafe-data');
-  try {
-    const file = parquetOf({ ...fitted(table, state.columns), names: namesOf(state.columns), long: [] }, { doubles: true });
-    const size = await writeFlushed(partial, 'w', file);
+  get periods(): ReadonlySet<number> {
+    return this.#inventory.periods;
+  }
+
+  get damaged(): string[] {
+    return [...this.#inventory.damaged, ...this.#found.log.damaged];
+  }
+
+  async choose(compact: CompactChoice): Promise<void> {
+    const isNew = this.#found.log.version < 0 && this.periods.size === 0;
+    if (typeof compact === 'boolean') this.compact = compact;
+    else if (compact === 'if-new' && isNew) this.compact = true;
+    if (!isNew || this.#savedNote !== undefined) {
+      await this.#repair();
+      await this.#saveNote();
+    }
+  }
+
+  async add(deliveries: readonly PaidDelivery[], withReceived: WithReceived): Promise<void> {
+    const { log } = this.#found;
+    await this.#repair();
+    for (const delivery of deliveries) await withReceived(delivery.offerId, (table) => this.#append(delivery, table));
+    await this.#saveNote();
+    if (log.version - log.checkpointVersion >= CHECKPOINT_COMMITS) await this.#checkpoint();
+  }
+
+  async needsUpkeep(): Promise<boolean> {
+    if (this.damaged.length > 0) return true;
+    if (this.#found.log.version < 0) return false;
+    return this.#filesToMerge().length > 0 || !isDeepStrictEqual(this.#note(), this.#savedNote) || (await this.#expired()).length > 0;
+  }
+
+  async maintain(): Promise<void> {
+    const { store, listing, log } = this.#found;
+    await this.#repair();
+    if (log.version < 0) return;
+    const expired = await this.#expired();
+    for (const name of expired) {
+      await store.remove(name);
+      listing.delete(name);
+    }
+    const sources = this.#filesToMerge();
+    if (sources.length > 0) await this.#merge(sources);
+    await this.#saveNote();
+    if (sources.length > 0 && this.#filesToMerge().length === 0) await this.#checkpoint();
+  }
+
+  async #append({ offerId: offer, period, root, terms }: PaidDelivery, table: Table): Promise<void> {
+    const { store, target, log } = this.#found;
+    this.#columns = await widened(this.#columns, target.columns, table);
+    if (!acceptsFiles(log, this.#columns)) throw changedByOthers(store.location);
+    // The note must describe every file, in case the log is lost.
+    if (this.#columns.length !== this.#savedNote?.columns.length) await this.#saveNote();
+    const blocks = valuesOf({ ...fitted(table, this.#columns), long: [] }, { doubles: true });
+    const file = await writeDataFile(store, { name: periodFileName(period), periods: [period] }, this.#columns, blocks);
+    const info = { operation: 'WRITE', operationParameters: { mode: 'Append' }, isBlindAppend: true, period, offer, root, terms };
+    await this.#commit(info, [], [file]);
+  }
+
+  /** Takes the damaged files out of the table, with all other rows of their periods. Those periods can then be added again. */
+  async #repair(): Promise<void> {
+    const { store, listing, log } = this.#found;
+    const { files, damaged } = this.#inventory;
+    if (this.damaged.length === 0) return;
+    const added = [...files.values()].filter(({ add }) => !log.files.has(add.path));
+    const removed = [...log.files.keys()].filter((name) => !files.has(name));
+    for (const file of files.values()) {
+      const kept = file.periods.filter((period) => this.periods.has(period));
+      if (kept.length === file.periods.length) continue;
+      removed.push(file.add.path);
+      if (kept.length > 0) added.push(await this.#rewrite([file], `part-${randomUUID()}.parquet`, kept));
+    }
+    // A damaged file may be all that is left of its rows, so it is only hidden.
+    for (const name of damaged) if (listing.delete(name)) await store.rename(name, `.vouchsafe-${name}.damaged`);
+    await this.#commit({ operation: 'FSCK' }, removed, added);
+    damaged.clear();
+    if (log.damaged.size > 0) await this.#checkpoint();
+  }
+
+  #filesToMerge(): DataFile[] {
+    return this.compact ? filesToMerge(this.#inventory.files.values(), this.#columns.length + 1) : [];
+  }
+
+  async #merge(sources: readonly DataFile[]): Promise<void> {
+    const periods = sources.flatMap((file) => file.periods).sort((left, right) => left - right);
+    const merged = await this.#rewrite(sources, mergedFileName(periods), periods);
+    const removed = sources.map(({ add }) => add.path);
+    await this.#commit({ operation: 'OPTIMIZE' }, removed, [merged]);
+  }
+
+  /** Copies the rows of `periods` into a new file. */
+  async #rewrite(sources: readonly DataFile[], name: string, periods: readonly number[]): Promise<DataFile> {
+    try {
+      return await writeDataFile(this.#found.store, { name, periods }, this.#columns, this.#rowsOf(sources, new Set(periods)));
+    } catch (error) {
+      if (!(error instanceof DamagedFile)) throw error;
+      this.#inventory.markDamaged(error.file);
+      throw new StaleTable();
+    }
+  }
+
+  async *#rowsOf(sources: readonly DataFile[], wanted: ReadonlySet<number>): AsyncGenerator<Block> {
+    const { store, target } = this.#found;
+    const periodOf = periodFinder(target.cadence);
+    for (const { stored, sha256, periods } of sources) {
+      if (sha256 !== null && sha256 !== (await hashOf(store, stored))) throw new DamagedFile(stored);
+      const isWhole = periods.every((period) => wanted.has(period));
+      for await (const block of readBlocks(store, stored, this.#columns)) {
+        this.#signal?.throwIfAborted();
+        yield isWhole ? block : block.map((values) => values.filter((_, row) => wanted.has(periodOf(block[0]?.[row]))));
+      }
+    }
+  }
+
+  /** Returns the files that compaction has replaced long enough ago, or that a crash has left. */
+  async #expired(): Promise<string[]> {
+    const { listing, log } = this.#found;
+    // What only another program has replaced is left to its VACUUM.
+    if (!this.compact && ![...listing.keys()].some(isMerged)) return [];
+    const expired: string[] = [];
+    for (const [name, stored] of listing) {
+      if (log.files.has(name) || !hasWholePeriods(name)) continue;
+      const isOld = Math.abs(systemClock.nowMs() - (log.tombstones.get(name) ?? 0)) >= REPLACED_MS;
+      if (isOld && (await this.#inventory.covers(stored))) expired.push(name);
+    }
+    return expired;
+  }
+
+  async #commit(info: { readonly operation: string }, removed: readonly string[], added: readonly DataFile[]): Promise<void> {
+    const { log, target, listing } = this.#found;
     const timestamp = systemClock.nowMs();
-    const info = { timestamp, operation: 'WRITE', operationParameters: { mode: 'Append' }, isBlindAppend: true, engineInfo: 'Vouchsafe' };
-    const add = { path: fileOf(period), partitionValues: {}, size, modificationTime: timestamp, dataChange: true };
-    const actions = [
-      { commitInfo: { ...info, listing, period, offer, root, terms, vouchsafe: state } },
-      ...(state.version === 0 ? [{ protocol }] : []),
-      ...(state.version === 0 || state.columns.length > before.columns.length ? [{ metaData: metaDataOf(state) }] : []),
-      { add: { ...add, stats: await statisticsOf(table) } },
-    ];
-    await writeWhole(stagedIn(folder), utf8(actions.map((action) => `${JSON.stringify(action)}\n`).join('')));
-    await renameDurably(partial, join(folder, add.path));
-  } finally {
-    await rm(partial, { force: true });
+    const dataChange = info.operation !== 'OPTIMIZE';
+    const metaData = withColumns(log.metaData ?? emptyMetaData(timestamp), this.#columns);
+    const vouchsafe = { version: log.version + 1, tableId: metaData.id, createdTime: metaData.createdTime, columns: this.#columns };
+    const actions: Action[] = [{ commitInfo: { timestamp, ...info, engineInfo: 'Vouchsafe', listing: target.listingId, vouchsafe } }];
+    if (!log.protocol) actions.push({ protocol: PROTOCOL });
+    if (metaData !== log.metaData) actions.push({ metaData });
+    // In this order, a commit that has lost its last lines doubles no rows.
+    for (const path of removed) actions.push({ remove: { path, deletionTimestamp: timestamp, dataChange } });
+    for (const { add } of added) actions.push({ add: { ...add, dataChange } });
+    await log.commit(actions);
+    for (const name of removed) this.#inventory.files.delete(name);
+    for (const file of added) {
+      this.#inventory.include(file);
+      listing.set(file.stored.name, file.stored);
+    }
   }
-  await finishStaged(folder);
-  return state;
-}
 
-/** Spark refuses spaces and most punctuation in names, and it ignores case. A name depends only on the columns before it. */
-function namesOf(columns: readonly HeldColumn[]): string[] {
-  const names = columns.map(({ title }) => title.replaceAll(/[^\p{L}\p{M}\p{N}]+/gu, '_').replaceAll(/^_|_$/g, '') || 'column');
-  return uniqueNames([TIME_NAME, ...names], '_', (name) => name.toLowerCase());
-}
-
-function metaDataOf({ tableId, createdTime, columns }: State) {
-  const names = namesOf(columns);
-  const fields = [
-    { type: 'timestamp', metadata: {} },
-    ...columns.map(({ kind, title, unit }) => ({ type: kind === 'text' ? 'string' : 'double', metadata: { title, unit } })),
-  ].map((field, position) => ({ name: names[position], nullable: true, ...field }));
-  const schemaString = JSON.stringify({ type: 'struct', fields });
-  // Only the time has statistics. Unless the table says so, `deltalake` finds no rows for a filter on another column.
-  const configuration = { 'delta.dataSkippingNumIndexedCols': '1' };
-  return { id: tableId, format: { provider: 'parquet', options: {} }, schemaString, partitionColumns: [], configuration, createdTime };
-}
-
-/** With the range of its times, a reader skips the files that a query does not need. The range is in whole milliseconds. */
-async function statisticsOf(table: Table): Promise<string> {
-  let first: bigint | undefined;
-  let last: bigint | undefined;
-  for await (const times of table.integers(0)) {
-    first = first ?? times[0];
-    last = times.at(-1);
+  #checkpoint(): Promise<void> {
+    return this.#found.log.checkpoint((name) => this.#found.listing.has(name));
   }
-  const second = powerOfTen(table.columns[0]?.decimals ?? 0);
-  const bound = (round: typeof floorDivide, time = 0n) => ({ [TIME_NAME]: new Date(Number(round(time * 1000n, second))).toISOString() });
-  const range = { minValues: bound(floorDivide, first), maxValues: bound(ceilDivide, last), nullCount: { [TIME_NAME]: 0 } };
-  return JSON.stringify({ numRecords: table.rows, ...range });
+
+  #note(): Note {
+    const { target, log } = this.#found;
+    const files = [...this.#inventory.files].filter(([name]) => periodInName(name) === null);
+    return {
+      version: 1,
+      listing: target.listingId,
+      compact: this.compact,
+      columns: [...this.#columns],
+      rows: totalRows(log.files.values()),
+      checkedMs: this.#inventory.checkedMs,
+      files: Object.fromEntries(files.map(([name, { sha256, periods }]) => [name, { sha256, runs: runsOf(periods) }])),
+    };
+  }
+
+  async #saveNote(): Promise<void> {
+    const note = this.#note();
+    if (!isDeepStrictEqual(note, this.#savedNote)) await this.#found.store.write(NOTE, [utf8(JSON.stringify(note))]);
+    this.#savedNote = note;
+  }
 }

@@ -1,7 +1,6 @@
 /** Reads and writes the files of a growing table. */
-import { open, readFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { renameDurably } from '../../system/atomic-file.ts';
+import { open } from 'node:fs/promises';
+import { join } from 'node:path';
 
 export type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
@@ -23,18 +22,13 @@ export async function writeFlushed(path: string, flags: 'w' | 'a', pieces: Piece
  */
 export const partialIn = (folder: string, name = 'vouchsafe') => join(folder, `.${name}.partial`);
 
-export async function writeWhole(path: string, bytes: Uint8Array, partial = partialIn(dirname(path))): Promise<void> {
-  await writeFlushed(partial, 'w', [bytes]);
-  await renameDurably(partial, path);
-}
-
-/** Parses a file with one JSON value on each line. Returns no values if the file is missing or holds something else. */
-export async function jsonLines(path: string): Promise<unknown[]> {
+/** Parses a text with one JSON value on each line. Returns no values if it is missing or holds something else. */
+export function jsonLines(content: Uint8Array | string | null | undefined): unknown[] {
+  const text = content instanceof Uint8Array ? new TextDecoder().decode(content) : (content ?? '');
   try {
-    const lines = (await readFile(path, 'utf8')).split('\n');
-    return lines.filter((line) => line !== '').map((line): unknown => JSON.parse(line));
+    return text.split('\n').flatMap((line): unknown[] => (line.trim() === '' ? [] : [JSON.parse(line)]));
   } catch (error) {
-    if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    if (error instanceof SyntaxError) return [];
     throw error;
   }
 }

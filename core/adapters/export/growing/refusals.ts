@@ -1,7 +1,10 @@
 /** The errors of a subscription's growing table. */
 import { AppError } from '../../../base/app-error.ts';
-import { say } from '../../../base/sentence.ts';
+import { say, verbatim } from '../../../base/sentence.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
+
+/** The table is not as it was read, usually because another program has committed first. The caller reads it again. */
+export class StaleTable extends Error {}
 
 export function holdsOtherData(path: string): AppError {
   return new AppError('FOLDER_HOLDS_OTHER_DATA', {
@@ -16,6 +19,41 @@ export function changedByOthers(path: string): AppError {
     what: say`Another program has changed ${path}.`,
     consequence: 'Nothing was written there. The deliveries are kept in Vouchsafe.',
     remedy: 'Move it away or delete it. Vouchsafe then writes all deliveries again.',
+  });
+}
+
+export function keepsChanging(path: string): AppError {
+  return new AppError('FOLDER_CHANGED', {
+    what: say`${path} keeps changing while Vouchsafe writes to it.`,
+    consequence: 'The table may lack deliveries. They are kept in Vouchsafe, and are written later.',
+    remedy: 'Stop other programs that write or delete files there.',
+  });
+}
+
+export function fileLocked(path: string, reason: string): AppError {
+  const text = {
+    what: say`${path} cannot be replaced. Another program probably has it open.`,
+    consequence: 'The table may lack deliveries. They are kept in Vouchsafe, and are written later.',
+    remedy: 'Close the file in that program, and check that it is not read-only.',
+  };
+  return new AppError('DISK_NOT_WRITABLE', text, { data: { path, reason } });
+}
+
+export function bucketFailed(address: string, reason: string): AppError {
+  return new AppError('TABLE_BUCKET_FAILED', {
+    what: say`The bucket of ${address} cannot be used (${verbatim(reason)}).`,
+    consequence: 'The deliveries are kept in Vouchsafe. A subscription that uses this bucket tries again by itself.',
+    remedy: /^HTTP [34]/.test(reason)
+      ? say`Check the name of the bucket, its region and the keys. The keys must allow listing, reading, writing and deleting.`
+      : say`Check the endpoint and the connection, and that the service is running and has room.`,
+  });
+}
+
+export function noConditionalWrites(address: string): AppError {
+  return new AppError('TABLE_BUCKET_FAILED', {
+    what: say`The service of ${address} has no conditional writes, so two programs could overwrite each other's changes.`,
+    consequence: 'Nothing was written there. The deliveries are kept in Vouchsafe.',
+    remedy: 'Update the service, or choose a folder.',
   });
 }
 

@@ -2,15 +2,31 @@
 import { z } from 'zod';
 import { COLUMNS_MAX, KINDS } from '../../../dataset/table/constants.ts';
 import type { Table } from '../../../dataset/table/table.ts';
+import { bucketAccess, destinationFields } from '../../../operations/destination.ts';
 import { offerIdText, path } from '../../../operations/shapes.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { cadenceSchema } from '../../../sharing/listings/periods.ts';
 
 export const seriesShape = z.object({ title: z.string().max(300), unit: z.string().max(100), kind: z.enum(KINDS) });
 export type Series = z.infer<typeof seriesShape>;
 
-/** A folder or CSV file, and the feed whose deliveries it holds. `columns` are those of the subscribed version. */
-export const growingTarget = z.object({ path, listingId: hexOfLength(32), columns: z.array(seriesShape).max(COLUMNS_MAX) });
+/** A folder, CSV file or bucket, and the feed whose deliveries it holds. */
+export const growingTarget = z.object({
+  path,
+  bucket: bucketAccess.nullable(),
+  listingId: hexOfLength(32),
+  /** Those of the subscribed version. */
+  columns: z.array(seriesShape).max(COLUMNS_MAX),
+  cadence: cadenceSchema,
+  /** Applies unless the table has a setting of its own. */
+  compact: z.boolean(),
+});
 export type GrowingTarget = z.infer<typeof growingTarget>;
+
+export const compactChoice = destinationFields.compact.unwrap().nullable();
+export type CompactChoice = z.infer<typeof compactChoice>;
+
+export const periodFileName = (period: number) => `period-${String(period).padStart(10, '0')}.parquet`;
 
 export const periodList = z.array(z.int().min(0));
 
@@ -24,14 +40,23 @@ export interface Holdings {
   readonly held: number;
   /** Those of the asked periods that the table lacks. */
   readonly missing: readonly number[];
+  /** The names of the table's files that are missing or damaged. */
+  readonly damaged: readonly string[];
+  readonly compact: boolean;
+  /** Whether `maintainTable` has work to do. */
+  readonly needsUpkeep: boolean;
 }
 
 /** Opens the received table of an offer for as long as `work` runs. */
 export type WithReceived = <Result>(offerId: string, work: (table: Table) => Promise<Result>) => Promise<Result>;
 
-/** A table as it was found on the disk. Open it again after `add`. */
+/** A table as it was found. Open it again after a change. */
 export interface GrowingTable {
-  readonly held: number;
-  has(period: number): boolean;
+  readonly periods: ReadonlySet<number>;
+  readonly damaged: readonly string[];
+  readonly compact: boolean;
+  choose(compact: CompactChoice): Promise<void>;
+  needsUpkeep(): Promise<boolean>;
+  maintain(): Promise<void>;
   add(deliveries: readonly PaidDelivery[], withReceived: WithReceived): Promise<void>;
 }

@@ -43,7 +43,7 @@ function adapted(decompress: (input: Uint8Array, length: number) => Uint8Array) 
   return (input: Uint8Array, length: number) => new Uint8Array(length === 0 ? [] : decompress(input, length));
 }
 
-const compressors: Compressors = {
+export const compressors: Compressors = {
   GZIP: adapted((input, maxOutputLength) => gunzipSync(input, { maxOutputLength })),
   BROTLI: adapted((input, maxOutputLength) => brotliDecompressSync(input, { maxOutputLength })),
   ZSTD: adapted((input, maxOutputLength) => zstdDecompressSync(input, { maxOutputLength })),

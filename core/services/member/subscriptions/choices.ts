@@ -1,5 +1,4 @@
 /** Checks the periods, the budget and the folder that a user chooses for a subscription. */
-import { isAbsolute } from 'node:path';
 import { formatCoins } from '../../../base/coins.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { BUDGET_MAX } from '../../../sharing/listings/limits.ts';
@@ -8,7 +7,7 @@ import { chainPrice } from '../../../sharing/listings/order.ts';
 import { type Cadence, periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import type { Member } from '../member.ts';
 import { cannotBuy } from '../orders/accepted.ts';
-import { writeDeliveries } from '../trade/delivery-folder.ts';
+import { chooseDestination } from './destination.ts';
 
 const invalid = (what: Sentence) => cannotBuy('SUBSCRIPTION_INVALID', what);
 /** Every period before this time has a number that fits into a request. */
@@ -42,7 +41,6 @@ export function budgetOf({ price }: Listing, budget: string | undefined): string
 }
 
 /** @throws AppError if the deliveries cannot go to `path` */
-export async function requireUsable({ participant }: Member, { listingId, columns }: Listing, path: string): Promise<void> {
-  if (!isAbsolute(path)) throw invalid(say`The folder needs its complete path.`);
-  await writeDeliveries(participant, path, { listingId, columns, paid: [] });
+export async function requireUsable(member: Member, listing: Listing, path: string): Promise<void> {
+  await chooseDestination(member, listing, { path });
 }

@@ -2,10 +2,13 @@
  * Brings each paid period of a subscription into the home, and from there into the buyer's table (docs/spec/deliveries.md).
  * Invariant: a paid period that has been compared with the table is either in the table, or in `gaps`.
  */
-import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { keepsChanging } from '../../../adapters/export/growing/refusals.ts';
+import { type GrowingTarget, type Holdings, periodFileName } from '../../../adapters/export/growing/shapes.ts';
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
-import { type LocalizedText, say, sentenceOf } from '../../../base/sentence.ts';
+import { english, type LocalizedText, say, sentenceOf } from '../../../base/sentence.ts';
+import { isCsvPath } from '../../../operations/destination.ts';
 import { paymentsCovered, refusalOfPaid, type Standing } from '../../../sharing/listings/buyer-rules.ts';
 import type { FeedBooks, PaidPeriod } from '../../../sharing/listings/feed-books.ts';
 import { linkOf } from '../../../sharing/listings/link.ts';
@@ -16,9 +19,23 @@ import { readListing } from '../listings/reading.ts';
 import { type Member, progressOf } from '../member.ts';
 import { collect, whyAbsent } from '../orders/by-rule.ts';
 import type { Caller } from '../progress.ts';
-import { heldDeliveries, writeDeliveries } from '../trade/delivery-folder.ts';
+import type { Task } from '../scheduler/task.ts';
+import { withTableLock, writeDeliveries } from '../trade/delivery-folder.ts';
 import { feedOffer } from './bookkeeper.ts';
+import { type Destination, targetOf } from './destination.ts';
 import type { SubscriptionRecord } from './record.ts';
+
+const CHECK_MS = 40_000;
+/** The limits of one fill. The next check takes up the remaining steps of a compaction. */
+const WRITES_MAX = 4;
+const STEPS_MAX = 100;
+
+export interface WrittenDelivery {
+  readonly offerId: string;
+  readonly period: number;
+  /** Full paths, or addresses in a bucket. */
+  readonly files: string[];
+}
 
 export class Collector {
   /** Why the data of a paid offer could not be fetched. */
@@ -32,13 +49,45 @@ export class Collector {
   readonly #fetched = new Set<string>();
   /** The other versions of the listing under which periods were bought, or why they cannot be read. */
   readonly #versions = new Map<number, Listing | AppError>();
-  /** The table that was compared last, and how many deliveries it had then. */
-  #table = { path: '', count: 0 };
+  /** The offers that are being written, by period. A write that fails may have added some of them. */
+  readonly #writing = new Map<number, string>();
+  readonly #onWritten: ((delivery: WrittenDelivery) => void) | undefined;
+  /** The table that was compared last, and its own setting. */
+  #table: { readonly target: GrowingTarget; readonly compact: boolean } | undefined;
+  /** Whether the next fill must compare the table, even if nothing new is paid. */
+  #isStale = true;
+  /** Whether the user knows of the damage that is being repaired. */
+  #hasNotified = false;
+  #watcher: Task | undefined;
   /** How many payments the books had when the table was last filled. */
   #filled = 0;
 
-  constructor(member: Member) {
+  constructor(member: Member, onWritten?: (delivery: WrittenDelivery) => void) {
     this.#member = member;
+    this.#onWritten = onWritten;
+  }
+
+  /** From now on, checks the table regularly, and wakes `filling` if it needs a {@link fill}. */
+  watch(filling: Task): void {
+    const run = async (signal: AbortSignal) => {
+      if (await this.#needsFill(signal)) {
+        this.#isStale = true;
+        filling.wake();
+      }
+      return CHECK_MS;
+    };
+    this.#watcher ??= this.#member.scheduler.add({ name: `table of ${filling.options.name}`, run }).start(CHECK_MS);
+  }
+
+  async close(): Promise<void> {
+    await this.#watcher?.stop();
+  }
+
+  destinationView({ into, compact = false, bucket }: Destination) {
+    return {
+      compact: this.#table?.target.path === into ? this.#table.compact : compact,
+      bucket: bucket ? { endpoint: bucket.endpoint, region: bucket.region } : null,
+    };
   }
 
   isBehind(books: FeedBooks): boolean {
@@ -64,25 +113,75 @@ export class Collector {
     const count = standing.books.payments.length;
     const payments = paymentsCovered(standing);
     for (const payment of payments) if (!this.#fetched.has(payment.offerId)) await this.#fetch(payment, caller);
-    await this.#compare(payments, standing, record);
-    const paid = payments.filter(({ period }) => this.gaps.get(period) === null);
-    if (record.into !== null && paid.length > 0) {
-      const options = { signal: caller.signal, onProgress: progressOf('copy', caller.onProgress) };
-      const expected = this.#table.count + paid.length;
-      this.#table.count = await writeDeliveries(this.#member.participant, record.into, { ...record.listing, paid }, options);
-      // The table was deleted after the comparison.
-      if (this.#table.count < expected) {
-        this.#forgetTable();
-        return this.fill(standing, record, caller);
-      }
-      for (const { period } of paid) this.#noteHeld(period);
-    }
+    const target = targetOf(record.listing, record);
+    if (target?.path !== this.#table?.target.path) this.#forgetTable();
+    const fresh = payments.filter(({ period }) => !this.#held.has(period) && !this.gaps.get(period));
+    // They count as lacking even if the table cannot be reached.
+    if (this.#table !== undefined) for (const { period } of fresh) this.gaps.set(period, null);
+    if (target !== null && (this.#isStale || fresh.length > 0)) await this.#reconcile(target, payments, standing, record, caller);
     this.#filled = count;
   }
 
   /** Finds the gaps without fetching or writing data, for a command that runs no background work. */
-  inspect(standing: Standing, record: SubscriptionRecord): Promise<void> {
-    return this.#compare(paymentsCovered(standing), standing, record);
+  async inspect(standing: Standing, record: SubscriptionRecord): Promise<void> {
+    const target = targetOf(record.listing, record);
+    const payments = paymentsCovered(standing);
+    if (target !== null && payments.some(({ period }) => this.isInTable(period) === null))
+      await this.#compare(target, payments, standing, record);
+  }
+
+  /** Deliveries come before upkeep, so a compaction that finds no room holds up none of them. */
+  async #reconcile(
+    target: GrowingTarget,
+    payments: readonly PaidPeriod[],
+    standing: Standing,
+    record: SubscriptionRecord,
+    caller: Caller,
+  ): Promise<void> {
+    const { participant } = this.#member;
+    const { signal } = caller;
+    let writes = 0;
+    this.#isStale = true;
+    for (let step = 0; step < STEPS_MAX; step++) {
+      signal.throwIfAborted();
+      const { damaged, needsUpkeep, hasLost } = await this.#compare(target, payments, standing, record, signal);
+      if (hasLost || damaged.length > 0) this.#notifyOfDamage(record, target.path, damaged);
+      const paid = payments.filter(({ period }) => this.gaps.get(period) === null);
+      if (paid.length > 0 || damaged.length > 0) writes++;
+      if (writes > WRITES_MAX) throw keepsChanging(target.path);
+      for (const { period, offerId } of paid) this.#writing.set(period, offerId);
+      if (paid.length > 0) await writeDeliveries(participant, target, paid, { signal, onProgress: progressOf('copy', caller.onProgress) });
+      else if (needsUpkeep) await withTableLock(participant, target, (tables) => tables.maintainTable(target, { signal }));
+      else break;
+    }
+    this.#isStale = false;
+    this.#hasNotified = false;
+    this.#member.changed('subscriptions');
+  }
+
+  async #needsFill(signal: AbortSignal): Promise<boolean> {
+    if (this.#table === undefined || this.#isStale) return false;
+    try {
+      const { missing, needsUpkeep } = await this.#holdings(this.#table.target, [...this.#held], signal);
+      return missing.length > 0 || needsUpkeep;
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      // The fill meets the same error, and shows it on the subscription.
+      return true;
+    }
+  }
+
+  #holdings(target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
+    return withTableLock(this.#member.participant, target, (tables) => tables.deliveriesHeld(target, periods, signal ? { signal } : {}));
+  }
+
+  #notifyOfDamage({ subscriptionId: id, listing }: SubscriptionRecord, path: string, damaged: readonly string[]): void {
+    if (this.#hasNotified) return;
+    this.#hasNotified = true;
+    const { host } = this.#member;
+    const body = damageText(path, damaged);
+    host.log(english(body));
+    host.notify('notice', { about: { kind: 'subscription', id, side: 'consumer' }, title: say`Subscription "${listing.title}"`, body });
   }
 
   async #fetch({ offerId, period }: PaidPeriod, caller: Caller): Promise<void> {
@@ -99,43 +198,47 @@ export class Collector {
     this.gaps.delete(period);
   }
 
-  /** Sorts the payments that are new, or that wait to be written, into those that the table has and the gaps. */
-  async #compare(payments: readonly PaidPeriod[], standing: Standing, record: SubscriptionRecord): Promise<void> {
-    const { into: path, listing } = record;
-    if (path === null) return;
-    if (path !== this.#table.path || (this.#table.count > 0 && !existsSync(path))) this.#forgetTable();
-    const paid = payments.filter(({ period }) => !this.#held.has(period) && !this.gaps.get(period));
-    if (paid.length === 0) return;
-    const { held: count, missing } = await heldDeliveries(this.#member.participant, path, { ...listing, paid });
-    // A table that has lost deliveries was emptied or replaced.
-    if (count < this.#table.count) {
-      this.#forgetTable();
-      return this.#compare(payments, standing, record);
-    }
-    this.#table = { path, count };
+  /** Sorts the payments into those that the table has and the gaps. `hasLost` says that it lacks a period that it had. */
+  async #compare(
+    target: GrowingTarget,
+    payments: readonly PaidPeriod[],
+    standing: Standing,
+    record: SubscriptionRecord,
+    signal?: AbortSignal,
+  ) {
+    const periods = payments.map(({ period }) => period);
+    const { missing, damaged, needsUpkeep, compact } = await this.#holdings(target, periods, signal);
+    const hasLost = missing.some((period) => this.#held.has(period));
     const lacking = new Set(missing);
-    for (const payment of paid)
-      if (lacking.has(payment.period)) this.gaps.set(payment.period, await this.#whyLeftOut(payment, standing, record));
-      else this.#noteHeld(payment.period);
+    this.#table = { target, compact };
+    for (const payment of payments) {
+      const { period } = payment;
+      if (lacking.has(period)) {
+        this.gaps.set(period, this.gaps.get(period) ?? (await this.whyLeftOut(payment, standing, record)));
+        this.#held.delete(period);
+      } else if (!this.#held.has(period)) this.#noteHeld(target, period);
+    }
+    return { damaged, needsUpkeep, hasLost };
   }
 
-  #noteHeld(period: number): void {
+  #noteHeld(target: GrowingTarget, period: number): void {
+    const offerId = this.#writing.get(period);
+    if (offerId !== undefined) this.#onWritten?.({ offerId, period, files: [fileOf(target, period)] });
+    this.#writing.delete(period);
     this.#held.add(period);
     this.gaps.delete(period);
   }
 
   #forgetTable(): void {
     this.#held.clear();
+    this.#writing.clear();
     this.gaps.clear();
-    this.#table = { path: '', count: 0 };
+    this.#table = undefined;
+    this.#isStale = true;
   }
 
   /** Leaves out absent data, and offers that the user has bought by hand against the rules. */
-  async #whyLeftOut(
-    { offerId, subscriptionId }: PaidPeriod,
-    standing: Standing,
-    record: SubscriptionRecord,
-  ): Promise<LocalizedText | null> {
+  async whyLeftOut({ offerId, subscriptionId }: PaidPeriod, standing: Standing, record: SubscriptionRecord): Promise<LocalizedText | null> {
     const { participant } = this.#member;
     const absence = await whyAbsent(participant, offerId);
     if (absence !== null) return this.failures.get(offerId) ?? absence;
@@ -165,4 +268,17 @@ export class Collector {
     this.#versions.set(version, found);
     return found;
   }
+}
+
+function fileOf({ path, bucket }: GrowingTarget, period: number): string {
+  if (bucket !== null) return `${path}/${periodFileName(period)}`;
+  return isCsvPath(path) ? path : join(path, periodFileName(period));
+}
+
+function damageText(path: string, damaged: readonly string[]): LocalizedText {
+  const [first] = damaged;
+  if (first === undefined) return say`Deliveries have disappeared from ${path}. Vouchsafe writes them again.`;
+  if (isCsvPath(path))
+    return say`${path} was changed or damaged. Vouchsafe writes it again, and keeps the other file with ".changed" in its name.`;
+  return say`Vouchsafe repairs ${path}. Missing or damaged files: ${damaged.length}, beginning with ${first}.`;
 }

@@ -1,13 +1,16 @@
 /** Tests a subscription's Delta table and growing CSV file. deliveries.long.test.ts reads them with other programs. */
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { rename } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parquetReadObjects } from 'hyparquet';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, test, vi } from 'vitest';
 import { commitPath } from '../../../../../core/adapters/export/growing/delta-log.ts';
-import { deliveriesHeld } from '../../../../../core/adapters/export/growing/growing-table.ts';
+import { chooseTable, deliveriesHeld } from '../../../../../core/adapters/export/growing/growing-table.ts';
 import { deliver, deliverChanging, FIRST, hourOf, id, targetAt } from '../../../../kit/delivered-tables.ts';
 import { exportedCells } from '../../../../kit/exported-cells.ts';
+
+vi.mock('node:fs/promises', { spy: true });
 
 const root = mkdtempSync(join(tmpdir(), 'growing-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -26,19 +29,19 @@ const actionsOf = (folder: string, version: number) =>
 describe.each(['table', 'table.csv'])('%s', (name) => {
   test('takes each period once, in any order', async () => {
     const target = fresh(name);
-    expect(await deliveriesHeld(target, hours)).toEqual({ held: 0, missing: hours });
+    expect(await deliveriesHeld(target, hours)).toMatchObject({ held: 0, missing: hours });
     await deliver(target, [FIRST + 2, FIRST + 2]);
     await deliver(target, [FIRST, FIRST + 2]);
-    expect(await deliveriesHeld(target, hours)).toEqual({ held: 2, missing: [FIRST + 1] });
+    expect(await deliveriesHeld(target, hours)).toMatchObject({ held: 2, missing: [FIRST + 1] });
   });
 
   test('is written again after it was deleted', async () => {
     const target = fresh(name);
     await deliver(target, hours);
     rmSync(target.path, { recursive: true });
-    expect(await deliveriesHeld(target, hours)).toEqual({ held: 0, missing: hours });
+    expect(await deliveriesHeld(target, hours)).toMatchObject({ held: 0, missing: hours });
     await deliver(target, hours);
-    expect(await deliveriesHeld(target, hours)).toEqual({ held: 3, missing: [] });
+    expect(await deliveriesHeld(target, hours)).toMatchObject({ held: 3, missing: [] });
   });
 
   test('keeps nothing of a delivery that cannot be read to its end', async () => {
@@ -46,7 +49,7 @@ describe.each(['table', 'table.csv'])('%s', (name) => {
     await deliver(target, [FIRST]);
     const damaged = (period: number) => ({ ...hourOf(period), integers: () => expect.unreachable('damaged') });
     await expect(deliver(target, [FIRST + 1], damaged)).rejects.toThrow('damaged');
-    expect(await deliveriesHeld(target, hours)).toEqual({ held: 1, missing: hours.slice(1) });
+    expect(await deliveriesHeld(target, hours)).toMatchObject({ held: 1, missing: hours.slice(1) });
     expect(readdirSync(join(target.path, '..'), { recursive: true }).join()).not.toContain('partial');
   });
 
@@ -89,16 +92,16 @@ describe('a Delta table', () => {
       renameSync(commitPath(target.path, version), join(target.path, '.vouchsafe-commit'));
       if (version === 0) rmSync(join(target.path, '_delta_log'), { recursive: true });
       const held = version + Number(hasFile);
-      expect(await deliveriesHeld(target, hours)).toEqual({ held, missing: hours.slice(held) });
+      expect(await deliveriesHeld(target, hours)).toMatchObject({ held, missing: hours.slice(held) });
       await deliver(target, hours);
       expect([0, 1, 2].map((each) => actionsOf(target.path, each).commitInfo.period)).toEqual(hours);
     }
   });
 
-  test('stops after a commit of another program', async () => {
+  test('stops after another program has changed rows', async () => {
     const target = fresh('table');
     await deliver(target, [FIRST]);
-    writeFileSync(commitPath(target.path, 1), '{"commitInfo":{"operation":"DELETE"}}\n');
+    writeFileSync(commitPath(target.path, 1), '{"remove":{"path":"period-0000490896.parquet","dataChange":true}}\n');
     await expect(deliver(target, hours)).rejects.toMatchObject({ code: 'FOLDER_CHANGED' });
   });
 });
@@ -127,12 +130,35 @@ describe('a CSV file', () => {
     expect(readFileSync(target.path)).toEqual(after);
   });
 
-  test('is left alone once the user has changed it', async () => {
+  test.each([
+    ['longer', (text: string) => `${text}sum\n`],
+    ['shorter', (text: string) => text.slice(0, -9)],
+    ['as long', (text: string) => text.replace('2026', '2027')],
+  ])('is written again beside a changed file that is %s', async (_, change) => {
+    const target = fresh('table.csv');
+    await deliver(target, hours);
+    const text = readFileSync(target.path, 'utf8');
+    writeFileSync(target.path, change(text));
+    utimesSync(target.path, 1, 1);
+    await expect(chooseTable(target, null)).rejects.toMatchObject({ code: 'FOLDER_CHANGED' });
+    expect(await deliveriesHeld(target, hours)).toMatchObject({ missing: hours, damaged: ['table.csv'] });
+    await deliver(target, hours);
+    expect(readFileSync(target.path, 'utf8')).toBe(text);
+    expect(readFileSync(`${target.path}.changed-1`, 'utf8')).toBe(change(text));
+  });
+
+  test('says that another program has it open, and catches up afterwards', async () => {
     const target = fresh('table.csv');
     await deliver(target, [FIRST]);
-    appendFileSync(target.path, 'sum\n');
-    const { size } = statSync(target.path);
-    await expect(deliver(target, hours)).rejects.toMatchObject({ code: 'FOLDER_CHANGED' });
-    expect(statSync(target.path).size).toBe(size);
+    // Only Windows locks an open file.
+    vi.mocked(rename).mockImplementation(async (from, to) => {
+      if (to === target.path) throw Object.assign(new Error('locked'), { code: 'EBUSY', syscall: 'rename' });
+      renameSync(from, to);
+    });
+    await expect(deliver(target, hours)).rejects.toThrow('Close the file');
+    vi.mocked(rename).mockReset();
+    expect(await deliveriesHeld(target, hours)).toMatchObject({ missing: hours.slice(1), damaged: [] });
+    await deliver(target, hours);
+    expect(await exportedCells(target.path, 'csv')).toHaveLength(7);
   });
 });

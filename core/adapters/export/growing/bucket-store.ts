@@ -1,0 +1,132 @@
+/** Keeps the files of a Delta table in an S3-compatible bucket. Import this file only where a bucket is used. */
+import { randomUUID } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import {
+  CopyObjectCommand,
+  DeleteObjectCommand,
+  GetObjectCommand,
+  PutObjectCommand,
+  paginateListObjectsV2,
+  type S3Client,
+  S3ServiceException,
+} from '@aws-sdk/client-s3';
+import { Upload } from '@aws-sdk/lib-storage';
+import { type BucketAccess, parseBucketAddress } from '../../../operations/destination.ts';
+import { failureReason, isMissingObject, newBucketClient, PART_BYTES } from '../../blobs/bucket-client.ts';
+import type { Pieces } from './files.ts';
+import { bucketFailed, noConditionalWrites } from './refusals.ts';
+import type { StoredFile, TableStore } from './store.ts';
+
+/** A subscription buys nothing while it waits for a silent bucket. The client tries three times. */
+const SILENCE_MS = 15_000;
+
+/** On failure, every method throws AppError `TABLE_BUCKET_FAILED`. */
+export class BucketStore implements TableStore {
+  readonly location: string;
+  readonly #client: S3Client;
+  readonly #bucket: string;
+  readonly #prefix: string;
+  readonly #options: { readonly abortSignal?: AbortSignal };
+
+  constructor(address: string, access: BucketAccess, signal?: AbortSignal) {
+    const { name, prefix } = parseBucketAddress(address);
+    this.location = address;
+    this.#client = newBucketClient({ ...access, virtualHosted: access.virtualHosted ?? false }, SILENCE_MS);
+    this.#bucket = name;
+    this.#prefix = prefix;
+    this.#options = signal === undefined ? {} : { abortSignal: signal };
+  }
+
+  async list(start: string, after?: string): Promise<Map<string, StoredFile>> {
+    const files = new Map<string, StoredFile>();
+    const request = { Bucket: this.#bucket, Prefix: this.#prefix + start, Delimiter: '/', StartAfter: after && this.#prefix + after };
+    try {
+      for await (const page of paginateListObjectsV2({ client: this.#client }, request, this.#options)) {
+        const objects = page.Contents ?? [];
+        for (const { Prefix } of page.CommonPrefixes ?? []) objects.push({ Key: Prefix?.slice(0, -1) });
+        for (const { Key = '', Size: size = 0, LastModified, ETag } of objects) {
+          const name = Key.slice(this.#prefix.length);
+          // A web console marks an empty folder with an object of the folder's name.
+          if (name !== '') files.set(name, { name, size, modifiedMs: LastModified?.getTime() ?? 0, stamp: `${size} ${ETag}` });
+        }
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+    return files;
+  }
+
+  read(name: string): Promise<Uint8Array | null> {
+    return this.#get(name).catch(this.#failUnlessMissing);
+  }
+
+  readRange(name: string, start: number, end: number): Promise<Uint8Array> {
+    return this.#get(name, `bytes=${start}-${end - 1}`).catch(this.#fail);
+  }
+
+  async write(name: string, pieces: Pieces): Promise<StoredFile> {
+    const body = Readable.from(pieces);
+    const upload = new Upload({ client: this.#client, params: { ...this.#object(name), Body: body }, partSize: PART_BYTES });
+    try {
+      await upload.done();
+    } catch (error) {
+      if (error === body.errored) throw error;
+      this.#fail(error);
+    } finally {
+      body.destroy();
+    }
+    return (await this.list(name)).get(name) ?? this.#fail({ name: 'NoSuchKey' });
+  }
+
+  async create(name: string, bytes: Uint8Array): Promise<boolean> {
+    try {
+      await this.#client.send(new PutObjectCommand({ ...this.#object(name), Body: bytes, IfNoneMatch: '*' }), this.#options);
+      return true;
+    } catch (error) {
+      const status = error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined;
+      if (status === 501) throw noConditionalWrites(this.location);
+      // 409 means that another conditional write of this name is under way.
+      return status === 412 || status === 409 ? false : this.#fail(error);
+    }
+  }
+
+  async rename(name: string, newName: string): Promise<void> {
+    const source = `${this.#bucket}/${this.#prefix}${name}`.split('/').map(encodeURIComponent).join('/');
+    await this.#client.send(new CopyObjectCommand({ ...this.#object(newName), CopySource: source }), this.#options).catch(this.#fail);
+    await this.remove(name);
+  }
+
+  async remove(name: string): Promise<void> {
+    await this.#client.send(new DeleteObjectCommand(this.#object(name)), this.#options).catch(this.#failUnlessMissing);
+  }
+
+  /** Some services accept the condition of a write and ignore it, so only a test can tell. */
+  async requireConditionalWrites(): Promise<void> {
+    const name = `.vouchsafe-test-${randomUUID()}`;
+    await this.create(name, Uint8Array.of(1));
+    const isReplaced = await this.create(name, Uint8Array.of(2));
+    await this.remove(name);
+    if (isReplaced) throw noConditionalWrites(this.location);
+  }
+
+  close(): void {
+    this.#client.destroy();
+  }
+
+  #object(name: string) {
+    return { Bucket: this.#bucket, Key: this.#prefix + name };
+  }
+
+  async #get(name: string, range?: string): Promise<Uint8Array> {
+    const { Body } = await this.#client.send(new GetObjectCommand({ ...this.#object(name), Range: range }), this.#options);
+    return buffer(Body as Readable);
+  }
+
+  readonly #failUnlessMissing = (error: unknown): null => (isMissingObject(error) ? null : this.#fail(error));
+
+  readonly #fail = (error: unknown): never => {
+    this.#options.abortSignal?.throwIfAborted();
+    throw bucketFailed(this.location, failureReason(error));
+  };
+}

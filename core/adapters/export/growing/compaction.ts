@@ -1,0 +1,37 @@
+/** Chooses the files of a Delta table that are merged next. */
+import { type DataFile, hasWholePeriods } from './data-files.ts';
+import { rowsIn } from './delta-schema.ts';
+
+const FILES_MIN = 10;
+/** These limits keep one merge short. A file with that many cells or bytes is not merged again. */
+const FILES_MAX = 1000;
+const FULL_CELLS = 2 ** 22;
+const FULL_BYTES = 2 ** 25;
+
+/**
+ * Returns the files to merge, oldest first, or none. A file takes part only if the smaller ones together have as many periods.
+ * Its size thus doubles with each merge, and a row is rewritten only a few times.
+ */
+export function filesToMerge(files: Iterable<DataFile>, columns: number): DataFile[] {
+  const fullness = ({ add }: DataFile) => Math.max(((rowsIn(add) ?? 0) * columns) / FULL_CELLS, add.size / FULL_BYTES);
+  const small = [...files].filter((file) => hasWholePeriods(file.add.path) && fullness(file) < 1);
+  small.sort((left, right) => left.periods.length - right.periods.length);
+  let count = 0;
+  let smaller = 0;
+  for (const [index, { periods }] of small.entries()) {
+    if (periods.length <= smaller) count = index + 1;
+    smaller += periods.length;
+  }
+  if (count < FILES_MIN) return [];
+  const due = small.slice(0, count);
+  // A backlog of single periods comes first. Otherwise each step would rewrite the result of the step before.
+  const candidates = count > FILES_MAX ? due.filter(({ periods }) => periods.length <= (due[FILES_MAX]?.periods.length ?? 0)) : due;
+  const chosen: DataFile[] = [];
+  let filled = 0;
+  for (const file of candidates.sort((left, right) => (left.periods[0] ?? 0) - (right.periods[0] ?? 0))) {
+    if (filled >= 1 || chosen.length === FILES_MAX) break;
+    chosen.push(file);
+    filled += fullness(file);
+  }
+  return chosen;
+}

@@ -1,0 +1,173 @@
+/** Names, reads and writes the Parquet files of a Delta table. */
+import { createHash, randomUUID } from 'node:crypto';
+import { type AsyncBuffer, type ColumnData, parquetMetadataAsync, parquetRead } from 'hyparquet';
+import { isAppError, isCancelled } from '../../../base/app-error.ts';
+import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
+import { compressors } from '../../import/parquet/pages.ts';
+import { parquetOfValues } from '../parquet.ts';
+import { type HeldColumn, TIME_COLUMN } from './columns.ts';
+import type { Add } from './delta-actions.ts';
+import { namesOf, Statistics } from './delta-schema.ts';
+import type { GrowingTarget } from './shapes.ts';
+import type { StoredFile, TableStore } from './store.ts';
+
+/** Some rows, column by column. The first column has the times in microseconds. */
+export type Block = readonly (readonly unknown[])[];
+
+export interface DataFile {
+  readonly stored: StoredFile;
+  readonly add: Add;
+  readonly sha256: string | null;
+  /** In ascending order. */
+  readonly periods: readonly number[];
+}
+
+export class DamagedFile extends Error {
+  readonly file: StoredFile;
+
+  constructor(file: StoredFile, cause?: unknown) {
+    super(`${file.name} is damaged`, { cause });
+    this.file = file;
+  }
+}
+
+export const mergedFileName = (periods: readonly number[]) => `periods-${periods[0]}-${periods.at(-1)}-${randomUUID().slice(0, 8)}.parquet`;
+export const isMerged = (name: string) => /^periods-\d+-\d+-[\da-f]{8}\.parquet$/.test(name);
+
+export function periodInName(name: string): number | null {
+  const [, period] = /^period-(\d{10})\.parquet$/.exec(name) ?? [];
+  return period === undefined ? null : Number(period);
+}
+
+/** Such a file has all rows of its periods. Other programs may spread a period over several files. */
+export const hasWholePeriods = (name: string) => isMerged(name) || periodInName(name) !== null;
+
+/** A file up to this size is read with one request. */
+const PIECE_BYTES = 8 * 2 ** 20;
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+const parsers = {
+  timestampFromMilliseconds: (time: bigint) => time * 1000n,
+  timestampFromMicroseconds: (time: bigint) => time,
+  timestampFromNanoseconds: (time: bigint) => time / 1000n,
+  stringFromBytes: (bytes: Uint8Array) => bytes && decoder.decode(bytes),
+};
+
+export async function hashOf(store: TableStore, { name, size }: StoredFile): Promise<string> {
+  const hash = createHash('sha256');
+  for (let start = 0; start < size; start += PIECE_BYTES)
+    hash.update(await store.readRange(name, start, Math.min(size, start + PIECE_BYTES)));
+  return hash.digest('hex');
+}
+
+async function bufferOf(store: TableStore, { name, size }: StoredFile): Promise<AsyncBuffer> {
+  const slice = async (start: number, end = size) =>
+    new Uint8Array(start < Math.min(end, size) ? await store.readRange(name, start, end) : []).buffer;
+  return size <= PIECE_BYTES ? slice(0) : { byteLength: size, slice };
+}
+
+/** Yields one block for each row group. A column that the file lacks is null. @throws DamagedFile */
+export async function* readBlocks(store: TableStore, stored: StoredFile, columns: readonly HeldColumn[]): AsyncGenerator<Block> {
+  const names = namesOf(columns);
+  try {
+    const file = await bufferOf(store, stored);
+    const metadata = await parquetMetadataAsync(file);
+    const present = names.filter((name) => metadata.schema.slice(1).some((element) => element.name === name));
+    let rowEnd = 0;
+    for (const group of metadata.row_groups) {
+      const rowStart = rowEnd;
+      rowEnd += Number(group.num_rows);
+      const chunks: ColumnData[] = [];
+      await parquetRead({
+        file,
+        metadata,
+        columns: present,
+        rowStart,
+        rowEnd,
+        compressors,
+        parsers,
+        onChunk: (chunk) => chunks.push(chunk),
+      });
+      const block = names.map((name) => (present.includes(name) ? [] : new Array<unknown>(rowEnd - rowStart).fill(null)));
+      for (const { columnName, columnData } of chunks) {
+        const values = block[names.indexOf(columnName)] ?? [];
+        for (const value of columnData) values.push(value);
+      }
+      if (block.some(({ length }) => length !== rowEnd - rowStart) || block[0]?.some((time) => typeof time !== 'bigint'))
+        throw new Error('the row group lacks values');
+      yield block;
+    }
+  } catch (error) {
+    // A disk or a bucket that fails says nothing about the file.
+    throw isAppError(error) || isCancelled(error) || 'syscall' in Object(error) ? error : new DamagedFile(stored, error);
+  }
+}
+
+/** Returns a function from a time to its period. It is quick for times of one period in a row. */
+export function periodFinder(cadence: GrowingTarget['cadence']): (micros: unknown) => number {
+  let period = 0;
+  let range = { fromMs: 0, toMs: 0 };
+  return (micros) => {
+    const ms = Number((micros as bigint) / 1000n);
+    if (ms < range.fromMs || ms >= range.toMs) {
+      period = periodAt(cadence, ms);
+      range = periodRange(cadence, period);
+    }
+    return period;
+  };
+}
+
+/** Decodes the time and `columns`, and finds the file's periods by its times. Returns null for a damaged file. */
+export async function scanFile(
+  store: TableStore,
+  stored: StoredFile,
+  columns: readonly HeldColumn[],
+  cadence: GrowingTarget['cadence'],
+): Promise<DataFile | null> {
+  const periodOf = periodFinder(cadence);
+  const periods = new Set<number>();
+  const statistics = new Statistics();
+  try {
+    for await (const [times = []] of readBlocks(store, stored, columns)) {
+      statistics.count(times as bigint[]);
+      for (const time of times) periods.add(periodOf(time));
+    }
+    const sorted = [...periods].sort((left, right) => left - right);
+    return dataFile(stored, await hashOf(store, stored), statistics, sorted);
+  } catch (error) {
+    // A damaged time can lie beyond the calendar.
+    if (error instanceof DamagedFile || error instanceof RangeError) return null;
+    throw error;
+  }
+}
+
+export async function writeDataFile(
+  store: TableStore,
+  { name, periods }: { readonly name: string; readonly periods: readonly number[] },
+  columns: readonly HeldColumn[],
+  blocks: AsyncIterable<Block>,
+): Promise<DataFile> {
+  const hash = createHash('sha256');
+  const statistics = new Statistics();
+  const layout = {
+    columns: [TIME_COLUMN, ...columns.map((column) => ({ ...column, decimals: 0, rounded: false }))],
+    names: namesOf(columns),
+    long: [],
+  };
+  const counted = observed(blocks, ([times]) => statistics.count(times as bigint[]));
+  const pieces = observed(parquetOfValues(layout, counted, { doubles: true }), (piece) => hash.update(piece));
+  const stored = await store.write(name, pieces);
+  return dataFile(stored, hash.digest('hex'), statistics, periods);
+}
+
+async function* observed<Item>(items: AsyncIterable<Item>, observe: (item: Item) => void): AsyncGenerator<Item> {
+  for await (const item of items) {
+    observe(item);
+    yield item;
+  }
+}
+
+function dataFile(stored: StoredFile, sha256: string, statistics: Statistics, periods: readonly number[]): DataFile {
+  const { name: path, size, modifiedMs: modificationTime } = stored;
+  const add = { path, partitionValues: {}, size, modificationTime, dataChange: true, stats: String(statistics), tags: { sha256 } };
+  return { stored, add, sha256, periods };
+}

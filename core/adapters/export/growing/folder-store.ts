@@ -1,0 +1,62 @@
+/** Keeps the files of a Delta table in a folder. */
+import { createReadStream, existsSync, type Stats, statSync } from 'node:fs';
+import { link, mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { flushFolder, renameDurably, unlessMissing } from '../../system/atomic-file.ts';
+import { type Pieces, partialIn, writeFlushed } from './files.ts';
+import type { StoredFile, TableStore } from './store.ts';
+
+export function folderStore(location: string): TableStore {
+  const at = (name: string) => join(location, name);
+  const staging = async <Result>(name: string, pieces: Pieces, publish: (partial: string, path: string) => Promise<Result>) => {
+    const partial = partialIn(location);
+    // After a crash, this name can be a second link to a commit.
+    await rm(partial, { force: true });
+    try {
+      await writeFlushed(partial, 'w', pieces);
+      await mkdir(dirname(at(name)), { recursive: true });
+      return await publish(partial, at(name));
+    } finally {
+      await rm(partial, { force: true });
+    }
+  };
+  return {
+    location,
+    async list(folder, after = '') {
+      const files = new Map<string, StoredFile>();
+      for (const entry of (await readdir(at(folder)).catch(unlessMissing)) ?? []) {
+        const name = folder + entry;
+        const found = name > after ? statSync(at(name), { throwIfNoEntry: false }) : undefined;
+        if (found !== undefined) files.set(name, storedFile(name, found));
+      }
+      return files;
+    },
+    read: async (name) => (await readFile(at(name)).catch(unlessMissing)) ?? null,
+    readRange: (name, start, end) => buffer(createReadStream(at(name), { start, end: end - 1, highWaterMark: 2 ** 20 })),
+    async write(name, pieces) {
+      await staging(name, pieces, renameDurably);
+      return storedFile(name, await stat(at(name)));
+    },
+    create: (name, bytes) => staging(name, [bytes], publishIfAbsent),
+    rename: (name, newName) => renameDurably(at(name), at(newName)),
+    remove: (name) => rm(at(name), { force: true }),
+  };
+}
+
+function storedFile(name: string, { size, mtimeMs, ctimeMs }: Stats): StoredFile {
+  return { name, size, modifiedMs: Math.floor(mtimeMs), stamp: `${size} ${mtimeMs} ${ctimeMs}` };
+}
+
+/** A hard link fails if its name exists, whereas a rename would replace another program's commit. */
+async function publishIfAbsent(partial: string, path: string): Promise<boolean> {
+  try {
+    await link(partial, path);
+  } catch {
+    if (existsSync(path)) return false;
+    // FAT and some network shares have no hard links. Any other cause makes the rename fail too.
+    await renameDurably(partial, path);
+  }
+  await flushFolder(dirname(path));
+  return true;
+}

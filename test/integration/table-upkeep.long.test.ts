@@ -1,0 +1,164 @@
+/** Shares a buyer's table with `deltalake`, in a folder and in MinIO, while it is damaged, compacted and killed. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { BucketStore } from '../../core/adapters/export/growing/bucket-store.ts';
+import { commitName, DeltaLog } from '../../core/adapters/export/growing/delta-log.ts';
+import { folderStore } from '../../core/adapters/export/growing/folder-store.ts';
+import { chooseTable, deliveriesHeld } from '../../core/adapters/export/growing/growing-table.ts';
+import { type GrowingTarget, periodFileName } from '../../core/adapters/export/growing/shapes.ts';
+import { startBucketServer } from '../kit/bucket-servers.ts';
+import { deliver, FIRST, firstHours, hourOf, maintain, numbers, targetAt } from '../kit/delivered-tables.ts';
+import { readInPython } from '../kit/table-readers.ts';
+
+vi.setConfig({ testTimeout: 1_800_000 });
+const root = mkdtempSync(join(tmpdir(), 'table-upkeep-'));
+let server: Awaited<ReturnType<typeof startBucketServer>>;
+beforeAll(async () => {
+  server = await startBucketServer('minio');
+});
+afterAll(async () => {
+  await server.stop();
+  rmSync(root, { recursive: true });
+});
+
+const inFolder = (name: string) => targetAt(join(root, name));
+const inBucket = (name: string, change = {}) => ({ ...targetAt(`s3://files/plant/${name}`), bucket: { ...server.bucket, ...change } });
+const VACUUM = 'table().vacuum(retention_hours=0, enforce_retention_duration=False, dry_run=False)';
+
+function storeOf({ path, bucket }: GrowingTarget) {
+  if (bucket === null) return folderStore(path);
+  const store = new BucketStore(path, bucket);
+  onTestFinished(() => store.close());
+  return store;
+}
+
+/** Runs `steps`, and returns the number of hours. It fails unless the table has both rows of each of the first hours once. */
+function hoursAfter({ path, bucket }: GrowingTarget, ...steps: string[]) {
+  const options = bucket && {
+    AWS_ENDPOINT_URL: bucket.endpoint,
+    AWS_REGION: bucket.region,
+    AWS_ACCESS_KEY_ID: bucket.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: bucket.secretAccessKey,
+    AWS_ALLOW_HTTP: 'true',
+  };
+  const start = `os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
+table = lambda: deltalake.DeltaTable(path, storage_options=${JSON.stringify(options ?? {})})
+def hours():
+  frame = table().to_pandas()
+  assert frame.time.is_unique and len(frame) % 2 == 0 and sorted(frame.oil_in_C.dropna()) == list(range(len(frame) // 2)), frame
+  return len(frame) // 2`;
+  return readInPython(path, [start, ...steps, 'result = hours()'].join('\n'));
+}
+
+async function fill(target: GrowingTarget, hours: number): Promise<void> {
+  await deliver(target, firstHours(hours));
+  await maintain(target);
+}
+
+describe.each(Object.entries({ folder: inFolder, bucket: inBucket }))('a table in a %s', (_, at) => {
+  test('goes on after OPTIMIZE, VACUUM, a checkpoint and a cleaned log, but not after DELETE', async () => {
+    const target = { ...at('shared'), compact: true };
+    const cleanLog = ['table().create_checkpoint()', 'table().cleanup_metadata()'];
+    await chooseTable(target, true);
+    await fill(target, 10);
+    await fill(target, 13);
+    const settings = [
+      'table().alter.set_table_properties({"delta.logRetentionDuration": "interval 0 seconds"})',
+      'table().alter.set_table_description("press")',
+      'table().alter.add_columns([deltalake.Field("remark", "string")])',
+    ];
+    expect(await hoursAfter(target, ...settings, 'table().optimize.compact()', VACUUM, ...cleanLog)).toBe(13);
+    expect(await storeOf(target).read(commitName(13))).toBeNull();
+    expect(await deliveriesHeld(target, firstHours(14))).toMatchObject({ missing: [FIRST + 13], damaged: [] });
+    await deliver(target, [FIRST + 13], (period) => hourOf(period, numbers('power', 'kW', 0, 7n, 8n)));
+    await fill(target, 25);
+    const kept = 'assert table().metadata().description == "press" and list(table().to_pandas())[-2:] == ["remark", "power"]';
+    expect(await hoursAfter(target, kept, VACUUM, 'assert table().to_pandas().power.sum() == 15')).toBe(25);
+    await hoursAfter(target, `table().delete("time >= '2026-01-02T00:00:00Z'")`, settings[1] ?? '', ...cleanLog);
+    await expect(fill(target, 26)).rejects.toMatchObject({ code: 'FOLDER_CHANGED' });
+  });
+
+  test('is repaired after damage to its files, its log and the result of OPTIMIZE', async () => {
+    const target = at('damaged');
+    const store = storeOf(target);
+    await fill(target, 5);
+    await store.remove(periodFileName(FIRST));
+    await store.write(periodFileName(FIRST + 1), [(await store.read(periodFileName(FIRST + 1)))?.fill(0, 30, 40) ?? new Uint8Array()]);
+    expect(await deliveriesHeld(target, firstHours(5))).toMatchObject({ missing: firstHours(2) });
+    await fill(target, 5);
+    expect(await hoursAfter(target, VACUUM)).toBe(5);
+    await store.write(commitName(2), [Uint8Array.of(0)]);
+    await maintain(target);
+    expect(await hoursAfter(target, 'hours()', 'table().history()', 'table().optimize.z_order(["Time_2"])', VACUUM)).toBe(5);
+    await maintain(target);
+    const [optimized = ''] = (await DeltaLog.read(store)).files.keys();
+    await store.remove(optimized);
+    await fill(target, 6);
+    expect(await hoursAfter(target)).toBe(6);
+  });
+});
+
+test('keeps the other periods of a file that shares one with a lost file', async () => {
+  const target = inFolder('split');
+  await fill(target, 5);
+  const split = `import pyarrow.parquet
+rows = table().to_pyarrow_table().sort_by("time")
+actions = [{"remove": {"path": os.path.basename(uri), "dataChange": False}} for uri in table().file_uris()]
+for name, part in [("a.parquet", rows[:3]), ("b.parquet", rows[3:])]:
+  pyarrow.parquet.write_table(part, f"{path}/{name}", use_deprecated_int96_timestamps=True)  # as Spark does
+  size = os.path.getsize(f"{path}/{name}")
+  actions.append({"add": {"path": name, "size": size, "partitionValues": {}, "modificationTime": 0, "dataChange": False}})
+with open(path + "/${commitName(5)}", "w") as commit: commit.write("\\n".join(map(json.dumps, actions)))`;
+  await hoursAfter(target, split);
+  await maintain(target);
+  rmSync(join(target.path, 'a.parquet'));
+  await maintain(target);
+  expect(await deliveriesHeld(target, firstHours(5))).toMatchObject({ missing: firstHours(2) });
+  await fill(target, 5);
+  expect(await hoursAfter(target)).toBe(5);
+});
+
+test('a reader finds each row once while the writer is killed in its compactions', async () => {
+  const target = { ...inFolder('killed'), compact: true };
+  const script = fileURLToPath(new URL('../kit/delivery-writer.ts', import.meta.url));
+  await fill(target, 1);
+  const reading = hoursAfter(target, 'import time', 'while not os.path.exists(path + ".end"): hours(); time.sleep(0.1)');
+  let hours = 0;
+  try {
+    for (let round = 0; round < 12; round++) {
+      hours = (await deliveriesHeld(target, [])).held + 10;
+      await deliver(target, firstHours(hours));
+      const writer = spawn(process.execPath, [script, target.path, 'compact'], { stdio: ['ignore', 'pipe', 'inherit'] });
+      const ended = once(writer, 'exit');
+      await Promise.race([once(writer.stdout, 'data'), ended]);
+      await delay(20 * round);
+      writer.kill('SIGKILL');
+      expect(await ended).toEqual([null, 'SIGKILL']);
+    }
+    hours = (await deliveriesHeld(target, [])).held + 1;
+    await fill(target, hours);
+  } finally {
+    writeFileSync(`${target.path}.end`, '');
+  }
+  expect(await reading).toBe(hours);
+});
+
+test('refuses wrong keys, a missing bucket, other data, and a service that ignores conditions or is away', async () => {
+  const choose = (target: GrowingTarget) => chooseTable(target, null);
+  await expect(choose(inBucket('new', { secretAccessKey: 'wrong' }))).rejects.toThrow(/^(?!.*of-a-test).*HTTP 403/);
+  await expect(choose({ ...inBucket('new'), path: 's3://absent/new' })).rejects.toThrow('NoSuchBucket');
+  await expect(choose({ ...inBucket('new'), path: 's3://files' })).rejects.toMatchObject({ code: 'FOLDER_HOLDS_OTHER_DATA' });
+  const careless = createServer((request, response) => request.resume().on('end', () => response.end())).listen(0, '127.0.0.1');
+  await once(careless, 'listening');
+  const target = inBucket('new', { endpoint: `http://127.0.0.1:${(careless.address() as AddressInfo).port}` });
+  await expect(choose(target).finally(() => careless.close())).rejects.toThrow('no conditional writes');
+  await expect(deliveriesHeld(target, [FIRST])).rejects.toThrow('ECONNREFUSED');
+});

@@ -1,0 +1,141 @@
+/** Tests the repair and the compaction of a Delta table. table-upkeep.long.test.ts does so beside `deltalake`, and in a bucket. */
+import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { commitName, commitPath } from '../../../../../core/adapters/export/growing/delta-log.ts';
+import { REPLACED_MS } from '../../../../../core/adapters/export/growing/delta-table.ts';
+import { writeFlushed } from '../../../../../core/adapters/export/growing/files.ts';
+import { chooseTable, deliveriesHeld } from '../../../../../core/adapters/export/growing/growing-table.ts';
+import { type GrowingTarget, periodFileName } from '../../../../../core/adapters/export/growing/shapes.ts';
+import { deliver, deliverChanging, FIRST, firstHours, hourOf, maintain, targetAt } from '../../../../kit/delivered-tables.ts';
+import { readTable } from '../../../../simulator/members/tables.ts';
+
+vi.mock('../../../../../core/adapters/export/growing/files.ts', { spy: true });
+
+const root = mkdtempSync(join(tmpdir(), 'upkeep-'));
+const fresh = () => targetAt(mkdtempSync(join(root, 'case-')));
+const hours = firstHours(12);
+const dataFiles = ({ path }: GrowingTarget) => readdirSync(path).filter((name) => name.endsWith('.parquet'));
+const rowsOf = async ({ path }: GrowingTarget) => (await readTable(path)).sort((left, right) => left.ms - right.ms);
+const plain = fresh();
+/** Ten hours in one file, a checkpoint at version 10, and two more hours. */
+const compacted = { ...fresh(), compact: true };
+
+function copyOf({ path }: GrowingTarget): GrowingTarget {
+  const copy = fresh();
+  cpSync(path, copy.path, { recursive: true });
+  return copy;
+}
+
+function flipBit(path: string, modified = new Date(Date.now() + 5000)): void {
+  const bytes = readFileSync(path);
+  bytes.writeUInt8(bytes.readUInt8(30) ^ 1, 30);
+  writeFileSync(path, bytes);
+  utimesSync(path, modified, modified);
+}
+
+async function expectWhole(target: GrowingTarget): Promise<void> {
+  await deliver(target, hours);
+  await maintain(target);
+  expect(await deliveriesHeld(target, hours)).toMatchObject({ held: 12, damaged: [] });
+  expect(await rowsOf(target)).toEqual(await rowsOf(plain));
+}
+
+beforeAll(async () => {
+  await deliver(plain, hours);
+  await deliver(compacted, hours.slice(0, 10));
+  await maintain(compacted);
+  await deliver(compacted, hours);
+});
+afterEach(() => vi.useRealTimers());
+afterAll(() => rmSync(root, { recursive: true }));
+
+const harms = { deleted: (path: string) => rmSync(path), 'cut short': (path: string) => truncateSync(path, 20) };
+
+test.each(Object.entries({ ...harms, changed: flipBit }))('writes the periods of a file again that is %s', async (_, harm) => {
+  for (const [model, lost] of [
+    [plain, hours.slice(11)],
+    [compacted, hours.slice(0, 10)],
+  ] as const) {
+    const target = copyOf(model);
+    const name = dataFiles(target).at(-1) ?? '';
+    harm(join(target.path, name));
+    expect(await deliveriesHeld(target, hours)).toMatchObject({ missing: lost, damaged: [name] });
+    // The rest can be read, even if the home cannot supply the lost periods.
+    await maintain(target);
+    expect(await rowsOf(target)).toHaveLength(2 * (12 - lost.length));
+    await expectWhole(target);
+  }
+});
+
+const logFiles = [commitName(11), '_delta_log/00000000000000000010.checkpoint.parquet', '_delta_log/_last_checkpoint', '.vouchsafe-table'];
+
+test.each(logFiles)('needs no delivery to recover from the loss of %s', async (name) => {
+  for (const harm of Object.values(harms)) {
+    const target = copyOf(compacted);
+    harm(join(target.path, name));
+    await maintain(target);
+    expect(await rowsOf(target)).toEqual(await rowsOf(plain));
+  }
+});
+
+test.each(['_delta_log', commitName(12)])('doubles no row after %s was deleted', async (name) => {
+  const target = copyOf(compacted);
+  rmSync(join(target.path, name), { recursive: true });
+  await expectWhole(target);
+});
+
+test('lets another program commit first, and follows the rows that it has moved', async () => {
+  const target = fresh();
+  await deliver(target, [FIRST]);
+  const { add } = JSON.parse(readFileSync(commitPath(target.path, 0), 'utf8').trim().split('\n').at(-1) ?? '');
+  const actions = [{ remove: { path: add.path, dataChange: false } }, { add: { ...add, path: 'part-1.parquet', dataChange: false } }];
+  const tableAt = vi.fn(hourOf).mockImplementationOnce((period) => {
+    renameSync(join(target.path, add.path), join(target.path, 'part-1.parquet'));
+    writeFileSync(commitPath(target.path, 1), actions.map((action) => JSON.stringify(action)).join('\n'));
+    return hourOf(period);
+  });
+  await deliver(target, hours, tableAt);
+  expect(dataFiles(target)).toHaveLength(12);
+  await expectWhole(target);
+});
+
+test('compacts only on request, keeps every cell, and deletes the replaced files an hour later', async () => {
+  const target = fresh();
+  await deliverChanging(target);
+  await deliver(target, hours.toSpliced(5, 1));
+  const rows = await rowsOf(target);
+  expect([await chooseTable(fresh(), 'if-new'), await chooseTable(target, 'if-new')]).toEqual([true, false]);
+  await maintain(target);
+  expect(dataFiles(target)).toHaveLength(11);
+  await chooseTable(target, true);
+  await maintain(target);
+  expect(dataFiles(target)).toHaveLength(12);
+  vi.setSystemTime(Date.now() + REPLACED_MS);
+  await maintain(target);
+  expect(dataFiles(target)).toHaveLength(1);
+  expect(await rowsOf(target)).toEqual(rows);
+  expect(await deliveriesHeld(target, hours)).toMatchObject({ missing: [FIRST + 5] });
+});
+
+test('merges no file that has decayed without a new time', async () => {
+  const target = copyOf(plain);
+  flipBit(join(target.path, periodFileName(FIRST)), new Date(0));
+  await chooseTable(target, true);
+  await maintain(target);
+  expect(await deliveriesHeld(target, hours)).toMatchObject({ missing: [FIRST] });
+  await expectWhole(target);
+});
+
+test.each([0, 1, 2, 3, 4])('stays whole if the disk is full at write %i of a compaction', async (writes) => {
+  const target = copyOf(plain);
+  await chooseTable(target, true);
+  const real = await vi.importActual<{ writeFlushed: typeof writeFlushed }>('../../../../../core/adapters/export/growing/files.ts');
+  for (let write = 0; write < writes; write++) vi.mocked(writeFlushed).mockImplementationOnce(real.writeFlushed);
+  vi.mocked(writeFlushed).mockRejectedValueOnce(Object.assign(new Error('full'), { code: 'ENOSPC', syscall: 'write' }));
+  await expect(maintain(target)).rejects.toMatchObject({ code: 'DISK_FULL' });
+  expect(await rowsOf(target)).toEqual(await rowsOf(plain));
+  await expectWhole(target);
+  expect(dataFiles(target)).toHaveLength(13);
+});
