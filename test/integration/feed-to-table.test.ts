@@ -67,6 +67,16 @@ test('a subscription buys each period of a feed once, and writes its readings in
   await expect.poll(() => owner.types('feed', 'show', 'Press'), patiently).toMatchObject({ earned: '1' });
 });
 
+test('status shows the same health as the source, the feed and the subscription', async () => {
+  const { health } = await buyer.types('subscription', 'show', subscriptionId);
+  expect(health).toMatchObject({ state: 'stopped', cause: 'used-up', needsAttention: true });
+  expect((await buyer.types('status')).health).toEqual([{ kind: 'subscription', id: subscriptionId, name: 'Press', ...health }]);
+  expect((await owner.types('status')).health).toMatchObject([
+    { ...(await owner.types('source', 'show', 'press')).health, kind: 'source', state: 'working' },
+    { ...(await owner.types('feed', 'show', 'Press')).health, kind: 'feed', state: 'working' },
+  ]);
+});
+
 test('an order waits while a delivery beyond the budget is on offer, and buys its dataset once the subscription stops', async () => {
   await sendLines(source, `press heat=22 ${startOf(2).getTime() / 1000}`);
   await expect.poll(() => owner.types('feed', 'show', 'Press'), patiently).toMatchObject({ subscribers: [{ openOffers: 1 }] });

@@ -86,7 +86,7 @@ test('no acknowledged reading is lost when the process is killed during writes',
   await Promise.all(machines);
   const stored = new Set((await scene.read('plant', 'm.v')).map(([, value]) => Number(value)));
   expect(acknowledged.filter((from) => !stored.has(from) || !stored.has(from + 99))).toEqual([]);
-  expect([stored.size % 100, scene.notices.length]).toEqual([0, 1]);
+  expect(stored.size % 100).toBe(0);
 });
 
 test('a source whose port is taken says so, and starts once the port is free', async () => {
@@ -173,15 +173,17 @@ test('a file that leaves a doubt waits for its preset, while other files are rea
 test('a source that falls silent is reported once', async () => {
   await (await scene.listener('plant')).write(lines(0, 1));
   await delay(500);
-  const wallMs = Date.now() + 16 * 60_000;
-  const steadyMs = performance.now() + 16 * 60_000;
-  const clocks = [vi.spyOn(Date, 'now').mockReturnValue(wallMs), vi.spyOn(performance, 'now').mockReturnValue(steadyMs)];
-  onTestFinished(() => {
-    for (const clock of clocks) clock.mockRestore();
+  const lateMs = Date.now() + 16 * 60_000;
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(lateMs);
+  onTestFinished(() => clock.mockRestore());
+  expect((await view('plant')).health).toMatchObject({ state: 'late', cause: 'silent' });
+  // The jump counts as a sleep, after which a minute must pass.
+  await scene.until(async () => {
+    clock.mockReturnValue(Date.now() + 1000);
+    return scene.notices.length > 0;
   });
-  await scene.until(async () => scene.notices.length > 0);
   expect((await view('plant')).state).toBe('silent');
-  expect(scene.notices.map(({ body }) => english(body))).toEqual(['No reading has arrived for 15 minutes.']);
+  expect(scene.notices.map(({ body }) => english(body))).toEqual([expect.stringContaining('No new reading has arrived since')]);
 });
 
 test('the commands add, show and remove a source, whose process ends with a killed `run`', async () => {

@@ -191,7 +191,8 @@ test('a false delivery costs nothing, and pauses the subscription until the buye
   const { offerId } = (await shown('buyer')).recent[3] ?? {};
   await net.withOperator((operator) => operator.judge(BigInt(offerId ?? 0), true));
   await expect.poll(paidOnChain, patiently).toBe(3);
-  expect(await shown('buyer')).toMatchObject({ state: 'paused', paid: 3 });
+  expect(await shown('buyer')).toMatchObject({ state: 'paused', paid: 3, health: { state: 'stopped', cause: 'failed-check' } });
+  await expect.poll(() => notices.some(({ body }) => english(body).includes('failed its check')), patiently).toBe(true);
   await home('buyer').call('subscription.resume', { subscriptionId });
   await expect.poll(() => shown('buyer'), patiently).toMatchObject({ state: 'running', paid: 4, spent: String(4n * PRICE) });
   expect(notices.filter(({ body }) => english(body).includes('failed its check'))).toHaveLength(1);
@@ -318,6 +319,9 @@ describe('a free feed with terms of use', () => {
 
 test('no program has logged a fault', () => {
   expect(
-    faults.filter((line) => !/: (The budget is|A delivery failed|The owner has ended|Your table lacks 4 of the paid periods)/.test(line)),
+    faults.filter(
+      (line) =>
+        !/: (The budget is|subscription 0x\w+: (working|late|stopped) \((?!error)|Your table lacks 4 of the paid periods)/.test(line),
+    ),
   ).toEqual([]);
 });

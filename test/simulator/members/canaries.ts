@@ -31,6 +31,16 @@ export const canaries: readonly Canary[] = [
     options: '--days 3 --seed 101 --events new-column,subscribe-again',
     caughtAs: /"paid periods are in the table" is violated: the table of \S+ for \S+ lacks day/,
   },
+  {
+    name: 'a subscription without deliveries counts as working',
+    edit: {
+      file: 'core/services/member/health/rules.ts',
+      find: '{ late: 2, stopped: 6 }',
+      replace: '{ late: 20, stopped: 60 }',
+    },
+    options: '--days 1 --seed 1 --events dead-machine',
+    caughtAs: /"the health says when data does not flow" is violated: the subscription of \S+ gets no data/,
+  },
 ];
 
 const urlOf = ({ file }: Edit) => new URL(`../../../${file}`, import.meta.url);

@@ -5,6 +5,7 @@ import { english } from '../../../core/base/sentence.ts';
 import { depositOf, KEPT_SECONDS } from '../../../core/sharing/trade/market.ts';
 import { STARTING_WEI } from './computer.ts';
 import { growthOf, type Sample } from './growth.ts';
+import { falseAlarms, hiddenStalls } from './health.ts';
 import { type Buyer, KEEP_DAYS, type Owner, readingTimes, SERIES } from './people.ts';
 import type { Snapshot, Trade } from './snapshot.ts';
 import { type Row, readTable } from './tables.ts';
@@ -25,8 +26,10 @@ export const checks: readonly Check[] = [
   { name: 'no budget is passed', when: 'daily', violations: passedBudgets },
   { name: 'coins add up', when: 'daily', violations: wrongBalances },
   { name: 'no program has a fault', when: 'daily', violations: ({ story }) => story.faults },
+  { name: 'the health says when data does not flow', when: 'daily', violations: hiddenStalls },
   { name: 'paid periods are in the table', when: 'calm', violations: wrongTables },
   { name: 'all work finishes', when: 'calm', violations: unfinishedWork },
+  { name: 'the health says when data flows again', when: 'calm', violations: falseAlarms },
   { name: 'growth stops', when: 'end', violations: growth },
 ];
 

@@ -9,11 +9,13 @@ import { createProver } from '../../../core/adapters/proving/prover.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { createPhrase } from '../../../core/crypto/key-derivation.ts';
+import type { HealthView } from '../../../core/operations/health.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import type { ParticipantConfig } from '../../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
 import type { Call, Member, MemberEvents, MemberHost } from '../../../core/services/member/member.ts';
 import { KeptProgram, restored } from '../../../core/services/member/running/kept-program.ts';
+import { runEnded } from '../../../core/services/member/running/messages.ts';
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
 import type { Network } from '../../../core/sharing/network-file.ts';
 import { proveByTrapdoor } from '../../bench/trapdoor.ts';
@@ -73,6 +75,9 @@ export class Computer {
   delegate: { readonly number: number; readonly address: Hex; wei: bigint } | undefined;
   /** Whether the home has lost purchases that may have left the storage nodes since. */
   hasLostData = false;
+  isFromBackup = false;
+  /** The health that this home has last announced, by kind and id. */
+  readonly announced = new Map<string, HealthView>();
   readonly #environment: Environment;
   readonly #config: ParticipantConfig;
   readonly #phrase: string;
@@ -129,6 +134,10 @@ export class Computer {
     const host: MemberHost = {
       translate: (text) => english(text),
       log: (line) => (line.includes('fault: ') ? story.addFault(`${this.name} logs ${line}`) : story.add(`${this.name} logs ${line}`)),
+      logHealth: ({ about, health }) => {
+        this.announced.set(`${about.kind} ${about.id}`, health);
+        story.add(`${this.name} hears that its ${about.kind} is ${health.state}: ${english(health.why)}`);
+      },
       notify: (event, value) => {
         if (event !== 'notice') return;
         const { title, body } = value as MemberEvents['notice'];
@@ -151,6 +160,7 @@ export class Computer {
   async restoreBackup(): Promise<void> {
     await this.#loseHome();
     await restoreBackup(`${this.home}.backup`, lock.passphrase, this.home, lock);
+    this.isFromBackup = true;
     await this.start();
   }
 
@@ -165,6 +175,7 @@ export class Computer {
   async #loseHome(): Promise<void> {
     await this.stop();
     await rm(this.home, { recursive: true });
+    this.announced.clear();
   }
 
   async #createHome() {
@@ -173,7 +184,7 @@ export class Computer {
   }
 
   #running(): KeptProgram {
-    if (this.#program === undefined) throw new Error(`${this.name} is switched off`);
+    if (this.#program === undefined) throw runEnded();
     return this.#program;
   }
 }

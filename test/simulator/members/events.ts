@@ -147,6 +147,14 @@ export const events: Readonly<Record<string, Event>> = {
     yield* command(context, () => change(AMPLE_BUDGET));
   }),
 
+  'dead-machine': event(owners, async function* (owner, { note }) {
+    note('has a dead machine');
+    owner.isMachineDead = true;
+    yield 8;
+    owner.isMachineDead = false;
+    note('has repaired its machine');
+  }),
+
   'new-column': event(owners, async function* (owner, context) {
     context.note('adds a column to its feed');
     yield* command(context, () => owner.addColumn());

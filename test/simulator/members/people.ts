@@ -21,6 +21,10 @@ export class Owner extends Computer {
   readonly backlog: number[] = [];
   /** The sent days that every subscriber must get. A wider feed or a lost journal ends that duty for earlier days. */
   owedDays: number[] = [];
+  isMachineDead = false;
+  /** When the machine last sent readings, and the pauses before. */
+  sentMs = Date.now();
+  readonly pausesMs: number[] = [];
   #source: InfluxSource = { port: 0, token: '' };
 
   /** No two readings of a run have the same value. */
@@ -77,6 +81,8 @@ export class Owner extends Computer {
   #send(day: number): Promise<void> {
     const fieldsAt = (ms: number) => SERIES.map((series) => `${series}=${this.reading(ms, series)}`).join();
     const lines = readingTimes(day).map((ms) => `${NAME} ${fieldsAt(ms)} ${ms / 1000}\n`);
+    this.pausesMs.push(Date.now() - this.sentMs);
+    this.sentMs = Date.now();
     return sendLines(this.#source, lines.join(''));
   }
 }
@@ -84,6 +90,7 @@ export class Owner extends Computer {
 export interface Subscription {
   readonly subscriptionId: Hex;
   readonly table: string;
+  readonly sinceMs: number;
 }
 
 export class Buyer extends Computer {
@@ -102,7 +109,7 @@ export class Buyer extends Computer {
       path: table,
       pseudonymIndex: 0,
     });
-    this.subscriptions.set(owner, { subscriptionId: subscriptionId as Hex, table });
+    this.subscriptions.set(owner, { subscriptionId: subscriptionId as Hex, table, sinceMs: Date.now() });
     this.budgets.set(subscriptionId, AMPLE_BUDGET);
   }
 

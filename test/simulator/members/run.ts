@@ -3,6 +3,7 @@ import { Seeded } from '../seeded.ts';
 import { type Check, checks, type Observed } from './checks.ts';
 import { type Actor, type Event, events, type Steps } from './events.ts';
 import { costSoFar, growthOf, type Sample, sampleOfDay } from './growth.ts';
+import { awaitAnnouncements } from './health.ts';
 import { type Trade, takeSnapshot } from './snapshot.ts';
 import { HOUR_MS, MINUTE_MS, startOfDay } from './time.ts';
 import { awaitVerdicts, idle, settle, type World } from './world.ts';
@@ -59,7 +60,8 @@ async function playEvents(world: World, plan: Set<Planned>, day: number): Promis
 
 /** Returns whether a machine has sent readings. */
 async function runMachines({ owners }: World, day: number): Promise<boolean> {
-  for (const [place, owner] of owners.entries()) if ((day - 1) % MACHINE_DAYS === 2 * place) owner.backlog.push(day - 1);
+  for (const [place, owner] of owners.entries())
+    if ((day - 1) % MACHINE_DAYS === 2 * place && !owner.isMachineDead) owner.backlog.push(day - 1);
   const receiving = owners.filter(({ isRunning, backlog }) => isRunning && backlog.length > 0);
   for (const owner of receiving) await owner.sendBacklog();
   return receiving.length > 0;
@@ -98,6 +100,7 @@ export async function play(world: World, days: number, eventNames: readonly stri
     const isLast = day >= days && plan.size === 0 && day >= lastEventDay + MACHINE_DAYS;
     const isCalm = isLast || day === lastEventDay + 1;
     if (isCalm) await settle(world, RETRY_TICK_MS, 3);
+    await awaitAnnouncements(world);
 
     const observed = { ...world, ...(await takeSnapshot(world)), samples };
     const payments = observed.trades.filter(({ state }) => state === 'paid');
