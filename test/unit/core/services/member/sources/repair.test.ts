@@ -75,6 +75,10 @@ test('a source asks about two values for one time, and moves to another broker w
     state: 'receiving',
     machine: { rules, clientId: 'only' },
   });
+
+  await second.close();
+  const health = async () => (await scene.call('source.get', { name })).health;
+  await expect.poll(health, { timeout: 60_000 }).toMatchObject({ state: 'stopped', cause: 'error' });
 }, 120_000);
 
 test('a full list is kept for all series, but split only for those that it shows', () => {
