@@ -24,7 +24,7 @@ import { matchView, requirementView } from '../operations/requests.ts';
 import { wei } from '../operations/shapes.ts';
 import { sourceSeriesView, sourceView } from '../operations/sources.ts';
 import { settledMonthView, statementOperations } from '../operations/statements.ts';
-import { deliveryView, subscriptionView } from '../operations/subscriptions.ts';
+import { deliveryView, foundSubscriptionView, newVersionView, subscriptionView } from '../operations/subscriptions.ts';
 import { scheduleView } from '../operations/unattended.ts';
 
 type Shape = z.ZodRawShape;
@@ -175,11 +175,21 @@ const periods = list({ start: time, end: time, ...omit(feedPeriodView, 'startMs'
 const withLink = 'The `link` of an unlisted feed is **secret**.';
 const subscriptionAsIs = omit(subscriptionView, 'fromMs', 'untilMs', 'cadence', 'conditions', 'terms', 'recent');
 const spending = { price: coins, budget: coins, spent: coins, months: list({ month: text, paid: int, cost: coins }) };
-const summary = { ...subscriptionAsIs, ...spending, from: time, until: time, warnings: texts, obstacle: blockingError, health };
+const newVersion = object({ ...newVersionView.shape, price: coins, terms: textOrNull }).nullable();
+const summary = { ...subscriptionAsIs, newVersion, ...spending, from: time, until: time, warnings: texts, obstacle: blockingError, health };
 const withTable = '`notInTable` counts the paid periods that the table lacks.';
 const subscription = object(
-  { ...summary, periods: list({ start: time, end: time, ...omit(deliveryView, 'startMs', 'endMs'), reason }) },
-  `${withTable} \`periods\` has the latest 10,000 that have ended, oldest first. \`inTable\` is null unless a paid period has been compared with the table.`,
+  {
+    ...summary,
+    periods: list({
+      start: time,
+      end: time,
+      ...omit(deliveryView, 'startMs', 'endMs'),
+      reason,
+      rounding: texts,
+    }),
+  },
+  `${withTable} \`periods\` has the latest 10,000 that have ended, oldest first. \`inTable\` is null unless a paid period has been compared with the table. Coverage, gaps and rounding are given for the latest 50 paid periods, and \`columns\` only by \`show\`.`,
 );
 const funds = { balance: coins, workingBalance: coins, toppedUp: coins, topUpsLeft: coins, earned: coins, spent: coins };
 const delegate = { ...omit(delegateView, 'locked'), ...funds, expires, obstacle: error.omit({ consequence: true }).nullable() };
@@ -490,6 +500,22 @@ export const jsonFields = {
   'subscription list': list(summary, withTable),
   'subscription show': subscription,
   'subscription change': subscription,
+  'subscription accept': subscription,
+  'subscription export': object({ file: text, periods: int, rows: int, warnings: texts }),
+  'subscription found': list(
+    {
+      ...omit(foundSubscriptionView, 'nextMs', 'untilMs'),
+      price: coins,
+      budget: coins,
+      spent: coins,
+      budgetLeft: coins,
+      problem: reason,
+      next: time.nullable(),
+      until: time.nullable(),
+    },
+    '`next` is the start of the first period after those that you have bought. `problem` says why the listing cannot be read.',
+  ),
+  'subscription continue': subscription,
   'subscription resume': subscription,
   'subscription stop': subscription,
 

@@ -1,18 +1,22 @@
 /** A member's operations on subscriptions: standing orders for a feed (docs/spec/feeds.md). */
 
 import { z } from 'zod';
+import { exportFormats } from '../dataset/table/exported.ts';
 import { termsOfUseView } from './catalogue.ts';
+import { destinationFields, destinationView, windowBucket } from './destination.ts';
 import { healthView } from './health.ts';
 import { acceptedListing, cadenceView } from './listings.ts';
-import { delegate } from './operation.ts';
+import { delegate, noWindow, vault } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
 import { requirementWordsView } from './requests.ts';
 import { address, errorView, id32, line, localizedText, nothing, offerIdText, path, wei } from './shapes.ts';
 
 /** A command may give the beginning of the id. */
 const subscriptionRef = z.strictObject({ subscriptionId: z.string().max(66) });
-/** Selects the dialog for the deliveries: a folder with a Delta table, or one growing CSV file. */
-const deliveredInto = z.enum(['table', 'csv']);
+const destination = { path: path.optional(), ...destinationFields };
+/** `into` selects the dialog: for a folder with a Delta table, for one growing CSV file, or for a bucket's secret key. */
+const windowDestination = { into: z.enum(['table', 'csv', 'bucket']).optional(), bucket: windowBucket.optional() };
+const listingRef = acceptedListing.pick({ listing: true });
 
 export const deliveryView = z.strictObject({
   startMs: z.int(),
@@ -26,27 +30,43 @@ export const deliveryView = z.strictObject({
   rows: z.int().nullable(),
   /** How long after its end the period was recorded. The data existed at that time. */
   recordedAfterSeconds: z.int().nullable(),
+  /** Only `subscription.periods` fills this. */
+  rounding: z.array(localizedText),
 });
 export type DeliveryView = z.infer<typeof deliveryView>;
+
+const versionFields = {
+  version: z.int(),
+  title: line(120),
+  price: wei,
+  conditions: requirementWordsView,
+  everyReading: z.boolean(),
+  terms: termsOfUseView,
+};
+export const versionChanges = ['price', 'terms', 'conditions', 'columns', 'title'] as const;
+export const newVersionView = z.strictObject({
+  ...versionFields,
+  addedColumns: z.array(z.string()),
+  changes: z.array(z.enum(versionChanges)),
+});
 
 export const subscriptionView = z.strictObject({
   subscriptionId: line(66),
   listingId: id32,
-  version: z.int(),
-  title: line(120),
+  ...versionFields,
+  /** A later version that the buyer can accept. */
+  newVersion: newVersionView.nullable(),
   owner: address,
   /** `paused`: a delivery failed its check, and the buyer must look at it. `used-up`: the budget allows no further period. */
   state: z.enum(['running', 'paused', 'used-up', 'stopped', 'ended']),
-  price: wei,
   budget: wei,
   spent: wei,
   fromMs: z.int(),
   untilMs: z.int(),
   cadence: cadenceView,
-  conditions: requirementWordsView,
-  terms: termsOfUseView,
   /** The folder or CSV file that the deliveries go into. */
   into: line(4096).nullable(),
+  ...destinationView,
   paid: z.int(),
   /** How many paid periods the table lacks, including those that earlier subscriptions paid for. */
   notInTable: z.int(),
@@ -60,31 +80,93 @@ export const subscriptionView = z.strictObject({
 });
 export type SubscriptionView = z.infer<typeof subscriptionView>;
 
+export const foundSubscriptionView = z.strictObject({
+  subscriptionId: line(66),
+  listingId: id32,
+  buyer: address,
+  /** Null if a pseudonym of this home has subscribed. */
+  delegate: z.strictObject({ number: z.int(), isEnded: z.boolean() }).nullable(),
+  price: wei,
+  budget: wei,
+  spent: wei,
+  budgetLeft: wei,
+  paid: z.int(),
+  /** Why the listing cannot be read. The fields below are then null. */
+  problem: localizedText.nullable(),
+  title: line(120).nullable(),
+  /** The start of the first period after those that the member has bought. */
+  nextMs: z.int().nullable(),
+  untilMs: z.int().nullable(),
+});
+export type FoundSubscriptionView = z.infer<typeof foundSubscriptionView>;
+
 export const subscriptionOperations = {
   /** `fromMs` defaults to the start of the current period. A free feed needs no budget. */
   'subscription.add': delegate.task(
-    acceptedListing.extend({ budget: wei.optional(), untilMs: z.int(), fromMs: z.int().optional(), path: path.optional() }),
+    acceptedListing.extend({
+      budget: wei.optional(),
+      untilMs: z.int(),
+      fromMs: z.int().optional(),
+      ...destination,
+      /** The answer to `subscription.buyers`, for a delegate. A period that one of them has bought is refused without `payAgain`. */
+      otherBuyers: z.array(address).max(10_000).optional(),
+      payAgain: z.boolean().optional(),
+    }),
     subscriptionView,
     {
       cancellable: false,
       withoutDelegate: 'create',
       funds: 'subscription',
-      windowRequest: (request) => request.omit({ path: true, pseudonymIndex: true }).extend({ into: deliveredInto.optional() }),
+      windowRequest: (request) => request.omit({ path: true, pseudonymIndex: true, otherBuyers: true }).extend(windowDestination),
       windowResponse: (response) => response.nullable(),
     },
   ),
   'subscription.list': delegate.query(nothing, z.array(subscriptionView), { withoutDelegate: 'empty' }),
-  'subscription.get': delegate.query(subscriptionRef, subscriptionView),
-  /** The periods that have ended, newest first. */
-  'subscription.periods': delegate.query(pageRequest.extend(subscriptionRef.shape), pageView(deliveryView)),
+  /** `refresh` first asks the storage nodes for a new version. */
+  'subscription.get': delegate.query(subscriptionRef.extend({ refresh: z.boolean().optional() }), subscriptionView),
+  /** The periods that have ended, newest first, or only the one that holds `atMs`. The first 50 paid ones of a page are measured. */
+  'subscription.periods': delegate.query(
+    pageRequest.extend({ ...subscriptionRef.shape, withColumns: z.boolean().optional(), atMs: z.int().optional() }),
+    pageView(deliveryView),
+  ),
+  /** Goes on under the newest version. `budget` includes what was spent, and is needed only if the feed was free. */
+  'subscription.accept': delegate.task(
+    subscriptionRef.extend({ version: z.int(), price: wei, terms: id32.optional(), budget: wei.optional() }),
+    subscriptionView,
+    { cancellable: false, funds: 'subscription' },
+  ),
+  /** Writes the paid rows from `fromMs` to just before `untilMs` into one file. It replaces an existing file unless `replaces` is false. */
+  'subscription.export': delegate.task(
+    subscriptionRef.extend({
+      fromMs: z.int().optional(),
+      untilMs: z.int().optional(),
+      format: z.enum(exportFormats),
+      path,
+      replaces: z.boolean().optional(),
+    }),
+    z.strictObject({ path, periods: z.int(), rows: z.int(), warnings: z.array(localizedText) }),
+    {
+      saveAs: 'export',
+      windowRequest: (request) => request.omit({ path: true, replaces: true }),
+      windowResponse: (response) => response.nullable(),
+    },
+  ),
+  /** The unfinished subscriptions on the chain that this home does not run. `listing` is the link of an unlisted feed among them. */
+  'subscription.found': vault.query(listingRef.partial(), z.array(foundSubscriptionView)),
+  /** Runs a found subscription of one of this home's pseudonyms again. */
+  'subscription.continue': noWindow.task(listingRef.partial().extend({ ...subscriptionRef.shape, ...destination }), subscriptionView, {
+    cancellable: false,
+  }),
+  /** The member's pseudonyms and delegates that have ever subscribed to a feed. */
+  'subscription.buyers': noWindow.query(listingRef, z.array(address)),
   'subscription.change': delegate.action(
     subscriptionRef.extend({ budget: wei.optional(), untilMs: z.int().optional() }),
     subscriptionView,
     { funds: 'subscription' },
   ),
-  /** Chooses where the deliveries go, and writes all of them there that are missing. */
-  'subscription.into': delegate.task(subscriptionRef.extend({ path }), subscriptionView, {
-    windowRequest: (request) => request.omit({ path: true }).extend({ into: deliveredInto }),
+  /** Chooses where the deliveries go, and writes all of them there that are missing. Without `path`, the table stays. */
+  'subscription.into': delegate.task(subscriptionRef.extend(destination), subscriptionView, {
+    windowRequest: (request) => request.omit({ path: true }).extend(windowDestination),
     windowResponse: (response) => response.nullable(),
   }),
   /** Acknowledges the deliveries that failed their check, and goes on buying. */

@@ -7,7 +7,7 @@ import { type Invariant, invariants } from './subscriptions/scene.ts';
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 
-/** B9, B10, O4 and O5 are no entries of a table of rules. The players leave them out themselves. */
+/** B9, B10, O4, O5 and O9 are no entries of a table of rules. The players leave them out themselves. */
 const needed: readonly [rule: string, invariant: Invariant][] = [
   ['B1', 'outside'],
   ['B2', 'outside'],
@@ -22,6 +22,7 @@ const needed: readonly [rule: string, invariant: Invariant][] = [
   ['B10', 'twice'],
   ['B11', 'outside'],
   ['B13', 'stopped'],
+  ['B15', 'version'],
   ['O1', 'deposits'],
   ['O2', 'leak'],
   ['O3', 'leak'],
@@ -29,6 +30,7 @@ const needed: readonly [rule: string, invariant: Invariant][] = [
   ['O5', 'stuck'],
   ['O6', 'leak'],
   ['O7', 'pinned'],
+  ['O9', 'unprovable'],
 ];
 
 test('no invariant breaks with all rules', { timeout: 120_000 }, () => {

@@ -36,6 +36,7 @@ import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.
 import type { Lineage } from '../../sharing/lineage.ts';
 import { type Delivery, matchesDelivery } from '../../sharing/listings/delivery.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
+import { exportDeliveries, type FeedStretch } from '../export/deliveries.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from '../export/export-table.ts';
 import { addDeliveries, chooseTable, deliveriesHeld, maintainTable } from '../export/growing/growing-table.ts';
 import type { CompactChoice, GrowingTarget, Holdings, PaidDelivery } from '../export/growing/shapes.ts';
@@ -473,6 +474,11 @@ export class TableDatasets extends HomeFolders {
       purchases.push({ ...offer, columns, rows, open: () => openCells(folder, { columns, rows }) });
     }
     return exportJoined(requirement, purchases, target, options);
+  }
+
+  exportDeliveries(offerIds: readonly string[], stretch: FeedStretch, target: ExportFile, options: TransferOptions) {
+    const open = async (offerId: string) => openCells(this.receivedFiles(offerId), await this.received(offerId));
+    return exportDeliveries(offerIds, stretch, target, open, options);
   }
 
   /**

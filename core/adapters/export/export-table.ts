@@ -86,12 +86,12 @@ export async function exportJoined(
 }
 
 /** Refuses before the cells are read, which can take minutes. */
-function requirePossible({ path, format, replaces }: ExportFile, rows: number): void {
+export function requirePossible({ path, format, replaces }: ExportFile, rows: number): void {
   if (!replaces && existsSync(path)) throw notWritten(path, 'EEXIST');
   if (format === 'xlsx') requireSheetRows(rows);
 }
 
-async function writePlanned(
+export async function writePlanned(
   plan: ExportPlan,
   { path, format, replaces }: ExportFile,
   sources: readonly string[],

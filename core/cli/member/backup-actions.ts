@@ -75,6 +75,8 @@ export async function restoreIdentity(options: HomeOptions): Promise<void> {
   addResult<'identity restore'>({ restored: report.restored, missing: report.missing });
   for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);
   for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
+  if (report.restored.some(({ kind }) => kind === 'subscription'))
+    print(`To continue your subscriptions, see: ${commandLine('subscription found', options.home)}`);
   if (!hasPseudonyms) print(`This recovery phrase has no pseudonyms. Enrol some with: ${commandLine('identity enrol', options.home)}`);
 }
 

@@ -1,39 +1,49 @@
 /** Implements `vouchsafe subscription ...`. */
+
 import { resolve } from 'node:path';
+import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
+import { requireLocalPath } from '../../operations/destination.ts';
 import type { DeliveryView, SubscriptionView } from '../../operations/subscriptions.ts';
 import type { Call } from '../../services/member/member.ts';
-import { argumentInvalid, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
+import { argumentInvalid, hexArgument, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
 import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
-import { addEntries, addResult, print, printFields, warn } from '../output.ts';
+import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { printProgress } from '../progress.ts';
 import { printBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { type AcceptingOptions, accepted, explainTerms } from './accepting.ts';
+import { type DestinationOptions, destinationIn } from './destination.ts';
+import { newVersionLines, priceWords } from './version-output.ts';
 
-interface LimitOptions {
+interface LimitOptions extends DestinationOptions {
   readonly budget?: string;
   readonly until?: string;
-  readonly into?: string;
 }
 
 const budgetIn = ({ budget }: LimitOptions) => budget !== undefined && { budget: String(parseCoins(budget, '--budget')) };
 const untilMsOf = (until: string) => timeArgument(until, '--until', 'end').atMs;
 
-export function add(listing: string, options: AcceptingOptions & LimitOptions & { until: string; from?: string }): Promise<void> {
-  const { from, into, home } = options;
+export function add(
+  listing: string,
+  options: AcceptingOptions & LimitOptions & { until: string; from?: string; payAgain?: boolean },
+): Promise<void> {
+  const { from, payAgain, home } = options;
   const chosen = {
     ...budgetIn(options),
     untilMs: untilMsOf(options.until),
     ...(from !== undefined && { fromMs: timeArgument(from, '--from', 'start').atMs }),
-    ...(into !== undefined && { path: resolve(into) }),
+    payAgain,
   };
   return withMember(options, async (call) => {
-    const asked = { ...(await accepted(call, listing, options)), ...chosen };
+    const asked = { ...(await destinationIn(options)), ...(await accepted(call, listing, options)), ...chosen };
     await printBeforeFirstTrade(call);
-    const view = await call('subscription.add', asked, { onProgress: printProgress }).catch((error: unknown) => explainTerms(error, home));
+    const view = await call('subscription.add', asked, { onProgress: printProgress }).catch((error: unknown) => {
+      if (isAppError(error, 'PERIODS_BOUGHT_BEFORE')) printMessage('Choose a later start with --from, or add --pay-again.');
+      return explainTerms(error, home);
+    });
     await report(call, view);
   });
 }
@@ -45,71 +55,147 @@ export function list(options: HomeOptions): Promise<void> {
     for (const view of views) {
       print(`${view.subscriptionId}  ${view.state}  ${costWords(view)}  ${view.title}`);
       if (view.health.cause !== 'ended') print(`  ${healthWords(view.health)}`);
+      if (view.newVersion !== null) print(`  See its new version: ${command(`subscription show ${view.subscriptionId}`, options.home)}`);
       for (const message of [...view.warnings, ...(view.obstacle === null ? [] : [view.obstacle.what])]) print(`  ${english(message)}`);
     }
     addEntries<'subscription list'>(views.map(summaryJson));
   });
 }
 
-export function show(subscriptionId: string, options: HomeOptions): Promise<void> {
+export function continueFound(subscriptionId: string, options: HomeOptions & DestinationOptions & { link?: string }): Promise<void> {
   return withMember(options, async (call) => {
-    const view = await call('subscription.get', { subscriptionId });
-    await report(call, view);
+    const asked = { subscriptionId, listing: options.link, ...(await destinationIn(options)) };
+    await report(call, await call('subscription.continue', asked, { onProgress: printProgress }));
+  });
+}
+
+export function show(subscriptionId: string, options: HomeOptions & { period?: string }): Promise<void> {
+  const atMs = options.period === undefined ? undefined : timeArgument(options.period, '--period', 'start').atMs;
+  return withMember(options, async (call) => {
+    const view = await call('subscription.get', { subscriptionId, refresh: true });
+    const periods = await report(call, view, { atMs, withColumns: true });
     for (const { month, paid, cost } of view.months) print(`${month}  ${paid} paid, ${coins(cost)} coins`);
-    for (const period of view.recent) print(periodLine(period));
+    for (const period of periods.slice(-view.recent.length)) print(periodLine(period));
+    if (atMs !== undefined && periods.length === 0) print('No ended period of this subscription holds that time.');
+    const latest = periods.findLast(({ rounding }) => rounding.length > 0);
+    if (latest)
+      print(`The delivery for ${iso(latest.startMs)}:`, ...latest.rounding.map(english));
+    for (const line of newVersionLines(view, options.home)) print(line);
   });
 }
 
 export function change(subscriptionId: string, options: HomeOptions & LimitOptions): Promise<void> {
-  const { until, into } = options;
+  const { until } = options;
   const limits = { ...budgetIn(options), ...(until !== undefined && { untilMs: untilMsOf(until) }) };
   const changesLimits = Object.keys(limits).length > 0;
-  if (!changesLimits && into === undefined) throw argumentInvalid('give --budget, --until or --into');
   return withMember(options, async (call) => {
+    const destination = await destinationIn(options);
+    const changesTable = Object.keys(destination).length > 0;
+    if (!changesLimits && !changesTable) throw argumentInvalid('give --budget, --until, --into or --compact');
     const watch = { onProgress: printProgress };
     if (changesLimits) await call('subscription.change', { subscriptionId, ...limits }, watch);
-    if (into !== undefined) await call('subscription.into', { subscriptionId, path: resolve(into) }, watch);
+    if (changesTable) await call('subscription.into', { subscriptionId, ...destination }, watch);
     await report(call, await call('subscription.get', { subscriptionId }));
   });
 }
 
-export function act(step: 'resume' | 'stop', subscriptionId: string, options: HomeOptions): Promise<void> {
-  return withMember(options, async (call) => report(call, await call(`subscription.${step}`, { subscriptionId })));
+export function accept(
+  subscriptionId: string,
+  version: string,
+  options: Omit<AcceptingOptions, 'pseudonym'> & LimitOptions,
+): Promise<void> {
+  if (!/^\d{1,4}$/.test(version)) throw argumentInvalid(`"${version}" is not the number of a version`);
+  const price = options.price === undefined ? undefined : String(parseCoins(options.price, '--price'));
+  const terms = options.terms === undefined ? undefined : hexArgument(options.terms, 32, 'the hash of terms of use');
+  const asked = { subscriptionId, version: Number(version), terms, ...budgetIn(options) };
+  return withMember(options, async (call) => {
+    const view = await call('subscription.get', { subscriptionId, refresh: true });
+    for (const line of newVersionLines(view, options.home)) printMessage(line);
+    await report(call, await call('subscription.accept', { ...asked, price: price ?? view.price }, { onProgress: printProgress }));
+  });
 }
 
-function periodLine({ startMs, state, inTable, rows, reason }: DeliveryView): string {
+export async function exportStretch(
+  subscriptionId: string,
+  file: string,
+  options: HomeOptions & { from?: string; until?: string; decimalComma?: boolean },
+): Promise<void> {
+  const { from, until, decimalComma = false } = options;
+  const { exportFormatOf } = await import('../../adapters/export/export-table.ts');
+  requireLocalPath(file);
+  const asked = {
+    subscriptionId,
+    path: resolve(file),
+    format: exportFormatOf(file, decimalComma),
+    replaces: false,
+    ...(from !== undefined && { fromMs: timeArgument(from, '--from', 'start').atMs }),
+    ...(until !== undefined && { untilMs: exclusiveEnd(until) }),
+  };
+  return withMember(options, async (call) => {
+    const { periods, rows, warnings } = await call('subscription.export', asked, { onProgress: printProgress });
+    addResult<'subscription export'>({ file, periods, rows, warnings: warnings.map(english) });
+    printFields({ file, periods, rows });
+    warn(...warnings.map(english));
+  });
+}
+
+/** A date alone is read as its last millisecond, which belongs to the stretch. */
+function exclusiveEnd(until: string): number {
+  const atMs = untilMsOf(until);
+  return atMs === timeArgument(until, '--until', 'start').atMs ? atMs : atMs + 1;
+}
+
+export function act(step: 'resume' | 'stop', subscriptionId: string, options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    await report(call, await call(`subscription.${step}`, { subscriptionId }));
+  });
+}
+
+function periodLine({ startMs, state, inTable, rows, rounding, reason }: DeliveryView): string {
   const words = [iso(startMs), inTable === false ? 'paid, not in the table' : state];
   if (rows !== null) words.push(`${rows} rows`);
+  if (rounding.length > 0) words.push('rounded');
   if (reason !== null) words.push(english(reason));
   return words.join('  ');
 }
 
 function costWords({ price, spent, budget }: SubscriptionView): string {
-  return price === '0' ? 'free' : `${coins(spent)} of ${coins(budget)} coins`;
+  if (price !== '0') return `${coins(spent)} of ${coins(budget)} coins`;
+  return spent === '0' ? 'free' : `${coins(spent)} coins, now free`;
 }
 
-async function report(call: Call, view: SubscriptionView): Promise<void> {
+/** Prints a subscription, and returns its periods, oldest first. */
+async function report(
+  call: Call,
+  view: SubscriptionView,
+  detail: { atMs?: number | undefined; withColumns?: boolean } = {},
+): Promise<DeliveryView[]> {
   const { subscriptionId, title, state, price, paid, fromMs, untilMs, into, warnings, obstacle } = view;
   addResult<'subscription show'>(summaryJson(view));
-  addResult<'subscription show'>({ periods: (await call('subscription.periods', { subscriptionId })).items.reverse().map(periodJson) });
+  const periods = (await call('subscription.periods', { subscriptionId, ...detail })).items.reverse();
+  addResult<'subscription show'>({ periods: periods.map(periodJson) });
   printFields({
     subscription: subscriptionId,
     feed: title,
     state,
     health: healthWords(view.health),
-    price: price === '0' ? 'free' : `${coins(price)} coins for each period`,
+    price: priceWords(price),
+    version: view.version,
     spent: costWords(view),
     'paid periods': paid,
     from: timeInWords(fromMs),
     until: timeInWords(untilMs),
     ...(into !== null && { into }),
+    ...(view.bucket !== null && { endpoint: view.bucket.endpoint }),
+    ...(view.compact && { compact: 'yes' }),
     ...(view.notInTable > 0 && { 'paid, not in the table': view.notInTable }),
   });
   warn(...warnings.map(english), ...(obstacle === null ? [] : [english(obstacle.what), english(obstacle.remedy)]));
+  return periods;
 }
 
 function summaryJson(view: SubscriptionView) {
-  const { subscriptionId, listingId, version, title, owner, state, paid, into } = view;
+  const { subscriptionId, listingId, version, title, owner, state, paid, into, newVersion: next } = view;
   return {
     subscriptionId,
     listingId,
@@ -124,6 +210,10 @@ function summaryJson(view: SubscriptionView) {
     from: iso(view.fromMs),
     until: iso(view.untilMs),
     into,
+    compact: view.compact,
+    bucket: view.bucket,
+    everyReading: view.everyReading,
+    newVersion: next && { ...next, price: coins(next.price), terms: next.terms?.hash ?? null },
     notInTable: view.notInTable,
     months: view.months.map((month) => ({ ...month, cost: coins(month.cost) })),
     warnings: view.warnings.map(english),
@@ -132,6 +222,12 @@ function summaryJson(view: SubscriptionView) {
   };
 }
 
-function periodJson({ startMs, endMs, reason, ...period }: DeliveryView) {
-  return { start: iso(startMs), end: iso(endMs), ...period, reason: reason && english(reason) };
+function periodJson({ startMs, endMs, reason, rounding, ...period }: DeliveryView) {
+  return {
+    start: iso(startMs),
+    end: iso(endMs),
+    ...period,
+    reason: reason && english(reason),
+    rounding: rounding.map(english),
+  };
 }

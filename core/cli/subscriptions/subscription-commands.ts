@@ -1,9 +1,15 @@
 /** Defines `vouchsafe subscription ...` and `vouchsafe catalogue buy|orders|cancel`. */
+
 import { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
+import { destinationOptions } from './destination-options.ts';
 
 const actions = () => import('./subscription-actions.ts');
 const orderActions = () => import('./order-actions.ts');
+const into = [
+  '--into <folder>',
+  'keep all deliveries in a Delta table, also at s3://bucket/path, or in one CSV file if the name ends in .csv',
+] as const;
 
 /** Adds the argument and the options by which a buyer names and accepts a listing. */
 function accepting(command: Command): Command {
@@ -18,19 +24,42 @@ export function subscriptionCommand(): Command {
   const subscription = new Command('subscription').description('buy each period of a feed automatically, within a budget');
   const about = (name: string, description: string) =>
     homeCommand(subscription, name, description).argument('<id>', 'id of the subscription, or its beginning');
-  accepting(homeCommand(subscription, 'add', 'subscribe to a feed; `vouchsafe run` then buys, checks and pays each period'))
+  const add = accepting(homeCommand(subscription, 'add', 'subscribe to a feed; `vouchsafe run` then buys, checks and pays each period'))
     .option('--budget <coins>', 'the most that all periods together may cost; a free feed needs none')
     .requiredOption('--until <time>', 'buy the periods that have ended by this date or time')
     .option('--from <time>', 'begin with the period that holds this time (default: the current period)')
-    .option('--into <folder>', 'keep all deliveries in one Delta table, or in one CSV file if the name ends in .csv')
+    .option('--pay-again', 'also buy the periods that a lost or ended delegate of yours has bought')
+    .option(...into)
     .action(async (listing, options) => (await actions()).add(listing, options));
   homeCommand(subscription, 'list', 'list your subscriptions').action(async (options) => (await actions()).list(options));
-  about('show', 'show the cost and the periods of a subscription').action(async (id, options) => (await actions()).show(id, options));
-  about('change', 'change the budget, the end or the folder of a subscription')
+  about('show', 'show the cost and the periods of a subscription, and a new version of its feed')
+    .option('--period <time>', 'show only the period that holds this time, with the coverage and gaps of each column')
+    .action(async (id, options) => (await actions()).show(id, options));
+  const change = about('change', 'change the budget, the end or the folder of a subscription')
     .option('--budget <coins>', 'the most that all periods together may cost, those that are paid included')
     .option('--until <time>', 'buy the periods that have ended by this date or time')
     .option('--into <folder>', 'write all deliveries there that are missing, and all later ones')
     .action(async (id, options) => (await actions()).change(id, options));
+  about('accept', 'go on under the new version of the feed that `show` describes; what was spent still counts')
+    .argument('<version>', 'number of the new version')
+    .option('--price <coins>', 'agree to this price for each period; needed if the price changes')
+    .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the terms change')
+    .option('--budget <coins>', 'the most that all periods together may cost; needed if the feed was free')
+    .action(async (id, version, options) => (await actions()).accept(id, version, options));
+  about('export', 'write paid deliveries to one file; the table of the subscription stays as it is')
+    .argument('<file>', 'a new file that ends in .csv, .xlsx or .parquet')
+    .option('--from <time>', 'only rows from this date or time on')
+    .option('--until <time>', 'only rows before this time, or up to the end of this date')
+    .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
+    .action(async (id, file, options) => (await actions()).exportStretch(id, file, options));
+  homeCommand(subscription, 'found', 'after a restore, list your unfinished subscriptions on the chain, and how to continue them')
+    .option('--link <link>', 'the link of the feed, if it is unlisted')
+    .action(async (options) => (await import('./found-actions.ts')).found(options));
+  const continueFound = about('continue', 'run a found subscription in this home, with its price, budget and end')
+    .option('--link <link>', 'the link of the feed, if it is unlisted')
+    .option(...into)
+    .action(async (id, options) => (await actions()).continueFound(id, options));
+  for (const command of [add, change, continueFound]) destinationOptions(command);
   about('resume', 'go on buying after a delivery has failed its check').action(async (id, options) =>
     (await actions()).act('resume', id, options),
   );

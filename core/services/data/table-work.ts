@@ -55,6 +55,8 @@ export const madeTable = z.object({
 const exportFile = z.object({ path, format: z.enum(exportFormats), replaces: z.boolean() });
 /** An argument with this schema names the folder of each offer. */
 const joinedOffers = z.array(z.object({ offerId: offerIdText, seller: z.string().max(200), positions: z.array(position).max(8) })).min(1);
+const offerIds = z.array(offerIdText).min(1);
+const feedStretch = growingTarget.pick({ listingId: true, columns: true }).extend({ fromMs: z.int(), untilMs: z.int() });
 
 type Methods = {
   [Name in keyof TableDatasets as ReturnType<TableDatasets[Name]> extends Promise<unknown> ? Name : never]: TableDatasets[Name];
@@ -114,6 +116,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
     ],
   },
   exportJoined: { takes: [requirement, joinedOffers, exportFile] },
+  exportDeliveries: { takes: [offerIds, feedStretch, exportFile] },
 };
 
 /** The schema of a vault's call to one method in `tableWork`. {@link givenToTable} validates the method's arguments. */
@@ -133,6 +136,7 @@ export function givenToTable(name: TableWorkName, given: readonly unknown[]): un
 export function tableFoldersOf(name: TableWorkName, given: readonly unknown[]): string[] {
   return (tableWork[name].takes as readonly z.ZodType[]).flatMap((shape, place) => {
     if (shape === offerIdText) return [folderName.received(given[place] as string)];
+    if (shape === offerIds) return offerIds.parse(given[place]).map((offerId) => folderName.received(offerId));
     if (shape === joinedOffers) return joinedOffers.parse(given[place]).map(({ offerId }) => folderName.received(offerId));
     if (shape === paidDeliveries) return paidDeliveries.parse(given[place]).map(({ offerId }) => folderName.received(offerId));
     if (shape === facts) return [folderName.own((given[place] as z.infer<typeof facts>).datasetId)];

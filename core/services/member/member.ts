@@ -27,6 +27,20 @@ export interface MemberEvents {
   readonly changed: { readonly topics: readonly Topic[] };
   readonly notice: Notice;
   readonly work: Omit<TaskView, 'startedAtMs' | 'endedAtMs'>;
+  /** A paid period has reached a subscription's table, or its home if it has no table. Times are in ISO 8601. */
+  readonly delivery: {
+    readonly subscriptionId: Hex;
+    readonly listingId: Hex;
+    readonly title: string;
+    readonly offerId: string;
+    readonly period: number;
+    readonly start: string;
+    readonly end: string;
+    readonly rows: number;
+    readonly rounding: readonly string[];
+    readonly into: string | null;
+    readonly files: readonly string[];
+  };
   /** Whether the member watches a folder. */
   readonly watching: boolean;
   /** The network has a newer file. The host must close the program and open it again. */

@@ -1,5 +1,5 @@
 /**
- * The rules B1 to B14, by which a buyer's program buys without asking (docs/spec/subscriptions.md). Times are in Unix seconds.
+ * The rules B1 to B15, by which a buyer's program buys without asking (docs/spec/subscriptions.md). Times are in Unix seconds.
  * B9 is the outbox's guard, B10 is feed-books.ts, and B14 is the check in delivery.ts.
  * The functions take the rules as a parameter, so that a test can show what happens without one of them.
  */
@@ -10,7 +10,7 @@ import { claimIn } from '../trade/preview-claim.ts';
 import { statedIn } from '../trade/terms-of-use.ts';
 import { isProvedAsListed, type Promised, provedIn } from './as-listed.ts';
 import { columnsHash } from './delivery.ts';
-import type { FeedBooks, FeedOffer, FeedRequest, Limits, PaidPeriod } from './feed-books.ts';
+import { type FeedBooks, type FeedOffer, type FeedRequest, FREE_WEI, type Limits, type PaidPeriod } from './feed-books.ts';
 import type { ListedFeed, Listing } from './listing.ts';
 import { ORDER_SECONDS_MAX } from './order.ts';
 import { periodRange } from './periods.ts';
@@ -24,6 +24,8 @@ export interface Subscribed extends Pick<ListedFeed, 'cadence' | 'columns'> {
   readonly promised: Promised;
   /** The price of a period on the chain. */
   readonly price: bigint;
+  readonly isFree: boolean;
+  readonly version: number;
   readonly first: number;
   readonly limits: Limits;
   readonly isStopped: boolean;
@@ -52,8 +54,25 @@ export interface Purchase {
 
 /** Returns the limits with the highest revision. The chain wins a tie, so that all computers agree. */
 export function limitsOf({ subscribed, books }: Pick<Standing, 'subscribed' | 'books'>): Limits {
-  const published = books.requestsOf(subscribed.subscriptionId).flatMap(({ limits }) => limits ?? []);
-  return published.reduce((best, limits) => (limits.revision >= best.revision ? limits : best), subscribed.limits);
+  return latestLimits(books.requestsOf(subscribed.subscriptionId), subscribed.limits);
+}
+
+export function latestLimits(requests: readonly FeedRequest[], known: Limits): Limits {
+  return requests.flatMap(({ limits }) => limits ?? []).reduce((best, limits) => (limits.revision >= best.revision ? limits : best), known);
+}
+
+export function requestOfNewestVersion(requests: readonly FeedRequest[]): FeedRequest | undefined {
+  return requests.toSorted((left, right) => right.version - left.version)[0];
+}
+
+/** B15: returns a request by which the buyer has accepted a later version than this home knows. */
+export function acceptedElsewhere({ subscribed, books }: Standing): FeedRequest | undefined {
+  return requestOfNewestVersion(books.requestsOf(subscribed.subscriptionId).filter(({ version }) => version > subscribed.version));
+}
+
+/** Returns what free periods have cost. It counts against no budget, unless the listed price is just as low. */
+export function uncountedWei({ subscribed, books }: Standing): bigint {
+  return subscribed.isFree || subscribed.price > FREE_WEI ? books.freeWei(subscribed.subscriptionId) : 0n;
 }
 
 /** B13: whether the chain says that a subscription has stopped. A later subscription of the same feed stops it too. */
@@ -69,9 +88,11 @@ export function doubtsOf({ subscribed, books, cleared }: Standing): FeedOffer[] 
 
 /** Returns how many more periods the budget pays for. */
 export function periodsLeft(standing: Standing): number {
-  const { subscriptionId, price } = standing.subscribed;
-  const { budget } = limitsOf(standing);
-  return budget === null ? Number.POSITIVE_INFINITY : Math.max(0, Number((budget - standing.books.chargedWei(subscriptionId)) / price));
+  const { subscriptionId, price, isFree } = standing.subscribed;
+  if (isFree) return Number.POSITIVE_INFINITY;
+  // Limits from a time when the feed was free have no budget, and allow no purchase at a price.
+  const budget = limitsOf(standing).budget ?? 0n;
+  return Math.max(0, Number((budget - standing.books.chargedWei(subscriptionId) + uncountedWei(standing)) / price));
 }
 
 /** A rule returns its refusal, or null. */
@@ -87,6 +108,11 @@ export const purchaseRules = {
   B1: ({ offer }, { subscribed }) =>
     unless(offer.owner === subscribed.owner, otherOwner) ??
     unless(offer.delivery?.listing === subscribed.listingId, say`The offer is not a delivery of this feed.`),
+  B15: ({ offer }, standing) => {
+    const { version, price } = standing.subscribed;
+    const isAccepted = standing.books.versionOf(offer) === version && offer.price === price && acceptedElsewhere(standing) === undefined;
+    return unless(isAccepted, say`The offer is for another version of the feed than the one that you accepted.`);
+  },
   B4: ({ offer: { delivery, proved } }, { subscribed }) => {
     const range = delivery && periodRange(subscribed.cadence, delivery.period);
     const holds = delivery?.columns === subscribed.columns && delivery.from === range?.fromMs && delivery.to === range.toMs;
@@ -104,11 +130,7 @@ export const purchaseRules = {
   },
   B3: ({ offer }, { books }) => unless(!books.isCharged(offer.delivery?.period ?? -1), say`You have bought this period already.`),
   B13: (_, standing) => unless(!standing.subscribed.isStopped && !isStoppedOnChain(standing), say`The subscription has stopped.`),
-  B6: ({ offer }, standing) => {
-    const { budget } = limitsOf(standing);
-    const charged = standing.books.chargedWei(standing.subscribed.subscriptionId);
-    return unless(budget === null || charged + offer.price <= budget, say`The budget is used up.`);
-  },
+  B6: (_, standing) => unless(periodsLeft(standing) > 0, say`The budget is used up.`),
   B7: (_, standing) => unless(doubtsOf(standing).length === 0, say`An earlier delivery has not passed its check.`),
   B8: ({ offer, described }) => unless(offer.described === described, offerReplaced),
   B11: ({ judgesKnow }) => unless(judgesKnow, say`Too few judges answer and can check deliveries. Ask the operator to update the network.`),
@@ -208,7 +230,8 @@ export function requestStep(standing: Standing, times: RequestTimes = requestTim
     // A request that has lapsed cannot be closed. Without a closed one, a backup would not know of the stop.
     return publishIf(newest !== undefined && !isStoppedOnChain(standing) && !isOver(standing, times));
   }
-  if (newest === undefined) return { kind: 'publish' };
+  if (acceptedElsewhere(standing) !== undefined) return null;
+  if (newest?.version !== subscribed.version) return { kind: 'publish' };
   if (newest.limits?.revision !== limitsOf(standing).revision) return { kind: 'publish' };
   if (isOver(standing, times) || periodsLeft(standing) === 0) return null;
   const isLast = newest.deadline >= endSeconds(standing) + times.late;

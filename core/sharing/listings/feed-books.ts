@@ -2,10 +2,15 @@
  * What the chain says about one buyer's subscriptions of one feed (docs/spec/subscriptions.md). The buyer's rules read nothing else about
  * money, so a restored backup and a second computer decide alike (B10). Noting an offer costs the same after any number of deliveries.
  */
+import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { SaleState } from '../trade/market.ts';
 import type { Proved } from './as-listed.ts';
 import type { Delivery } from './delivery.ts';
+import { chainPrice } from './order.ts';
+
+/** What the market takes for a free period. */
+export const FREE_WEI = chainPrice(0n);
 
 /** What a buyer can change in a subscription. Each change raises `revision`. */
 export interface Limits {
@@ -21,6 +26,9 @@ export interface FeedRequest {
   readonly requestId: Hex;
   readonly subscriptionId: Hex;
   readonly market: Hex;
+  /** The version of the listing that the request names. */
+  readonly version: number;
+  readonly price: bigint;
   readonly publishedAt: number;
   readonly deadline: number;
   readonly isClosed: boolean;
@@ -30,6 +38,7 @@ export interface FeedRequest {
 
 export interface FeedOffer {
   readonly offerId: string;
+  readonly requestId: Hex;
   readonly subscriptionId: Hex;
   readonly market: Hex;
   readonly state: SaleState;
@@ -43,7 +52,7 @@ export interface FeedOffer {
   readonly proved: Proved;
 }
 
-export interface PaidPeriod {
+export interface PaidPeriod extends Pick<FeedRequest, 'version' | 'price'> {
   readonly offerId: string;
   readonly subscriptionId: Hex;
   readonly period: number;
@@ -59,6 +68,7 @@ export class FeedBooks {
   readonly #byPeriod = new Map<number, PaidPeriod>();
   readonly #paidOffers = new Set<string>();
   readonly #paidWei = new Map<Hex, bigint>();
+  readonly #freeWei = new Map<Hex, bigint>();
 
   noteRequest(request: FeedRequest): void {
     this.requests.set(request.requestId, request);
@@ -72,10 +82,18 @@ export class FeedBooks {
     if (state !== 'paid' || this.#paidOffers.has(offerId)) return;
     this.#paidOffers.add(offerId);
     this.#paidWei.set(subscriptionId, this.paidWei(subscriptionId) + price);
+    if (price === FREE_WEI) this.#freeWei.set(subscriptionId, this.freeWei(subscriptionId) + price);
     if (delivery === null || this.#byPeriod.has(delivery.period)) return;
-    const paid = { offerId, subscriptionId, period: delivery.period };
+    const paid = { offerId, subscriptionId, period: delivery.period, price, version: this.versionOf(offer) };
     this.#byPeriod.set(paid.period, paid);
     this.payments.push(paid);
+  }
+
+  /** Returns the version of the listing that an offer's request names. */
+  versionOf({ requestId }: FeedOffer): number {
+    const request = this.requests.get(requestId);
+    assert(request !== undefined, 'a request is noted before its offers');
+    return request.version;
   }
 
   requestsOf(subscriptionId: Hex): FeedRequest[] {
@@ -92,6 +110,11 @@ export class FeedBooks {
 
   paidWei(subscriptionId: Hex): bigint {
     return this.#paidWei.get(subscriptionId) ?? 0n;
+  }
+
+  /** The part of {@link paidWei} that free periods have cost. */
+  freeWei(subscriptionId: Hex): bigint {
+    return this.#freeWei.get(subscriptionId) ?? 0n;
   }
 
   /** Whether an offer for this period is sold or paid, under any subscription. */

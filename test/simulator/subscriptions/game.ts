@@ -4,7 +4,7 @@
  */
 import { hex, type Offer, PERIOD, passes, WINDOW, wasBought } from './market.ts';
 import { cheat, HonestOwner, swapTerms } from './owners.ts';
-import { ADA, CALM, CARL, COLUMNS, EVE, FIRST, firstVersion, type Invariant, LAST, LISTING, OPEN_MAX, Scene } from './scene.ts';
+import { ADA, CALM, CARL, COLUMNS, EVE, FIRST, type Invariant, LAST, LISTING, OPEN_MAX, PRICE_MAX, Scene } from './scene.ts';
 import { Subscriber } from './subscriber.ts';
 
 const JUDGE_AFTER = 6;
@@ -36,7 +36,7 @@ export function play(seed: number, without?: string): { readonly broken: Invaria
     inspectRunning(scene, subscriber.attempts);
   }
   const paid = [...market.offers.values()].filter(({ request, state }) => request.buyer === CARL && state === 'paid');
-  inspectPaid(scene, paid, subscriber.wantsAll);
+  inspectPaid(scene, paid, subscriber);
   return { broken: [...scene.broken], paid: paid.length };
 }
 
@@ -58,19 +58,22 @@ function inspectRunning({ market, broken, isHonest }: Scene, attempts: number): 
     if (isHonest && offer.owner === ADA && offer.state === 'open') deposits.set(buyer, (deposits.get(buyer) ?? 0n) + price / 10n);
   }
   if (bad > 1 + attempts) broken.add('locked');
-  if ([...deposits.values()].some((sum) => sum > (BigInt(OPEN_MAX) * firstVersion.price) / 10n)) broken.add('deposits');
+  if ([...deposits.values()].some((sum) => sum > (BigInt(OPEN_MAX) * PRICE_MAX) / 10n)) broken.add('deposits');
 }
 
-function inspectPaid({ broken, isHonest, meets }: Scene, paid: readonly Offer[], wantsAll: boolean): void {
+function inspectPaid(scene: Scene, paid: readonly Offer[], { wantsAll, version }: Subscriber): void {
+  const { broken, isHonest } = scene;
   const periods = new Set(paid.map(({ table }) => table.period));
   if (periods.size < paid.length) broken.add('twice');
   for (const offer of paid) {
     const { owner, words, table, boughtAt } = offer;
     const { period, columns } = table;
     const isInTime = period === words.delivery?.period && period >= FIRST && period <= LAST && (period + 1) * PERIOD <= boughtAt;
-    const isListed = owner === ADA && words.delivery?.listing === LISTING && words.terms === firstVersion.terms && columns === COLUMNS;
+    const { terms } = scene.listed(offer.request.order.version);
+    const isListed = owner === ADA && words.delivery?.listing === LISTING && words.terms === terms && columns === COLUMNS;
     if (!isInTime || !isListed || words.hasDecoy || !passes(offer)) broken.add('outside');
   }
-  const isMissed = meets.some((isGood, period) => isGood && period >= FIRST && period <= LAST && !periods.has(period));
+  const wanted = Array.from({ length: LAST - FIRST + 1 }, (_, place) => FIRST + place);
+  const isMissed = wanted.some((period) => scene.meets(version, period) && !periods.has(period));
   if (isHonest && wantsAll && isMissed) broken.add('stuck');
 }

@@ -9,7 +9,7 @@ import {
   staleOffers,
 } from '../../../core/sharing/listings/owner-rules.ts';
 import { hex, type Offer, PERIOD, type Request, type Table, TICK_SECONDS, type Words, wasBought } from './market.ts';
-import { ADA, CARL, deliveryFor, FIRST, firstVersion, LAST, LIFE, OPEN_MAX, PERIODS, type Scene, SECRET, secondVersion } from './scene.ts';
+import { ADA, CARL, deliveryFor, FIRST, firstVersion, LAST, LIFE, OPEN_MAX, OTHER_TERMS, PERIODS, type Scene, SECRET } from './scene.ts';
 
 const limits = { requestSeconds: LIFE * TICK_SECONDS, open: OPEN_MAX, openUnpaid: 1 };
 const SLEEPER = hex('51');
@@ -22,8 +22,6 @@ const periodsOf = (offers: readonly Offer[]) => new Set(offers.map(({ table }) =
 /** Its home holds the closed periods. It trusts the chain for everything else. */
 export class HonestOwner {
   readonly #scene: Scene;
-  /** When the listing gets its second version. */
-  readonly #changeAt: number;
   readonly #verdicts = new Map<Request, boolean>();
   #closed = new Map<number, Table>();
   #backup = new Map<number, Table>();
@@ -31,7 +29,6 @@ export class HonestOwner {
 
   constructor(scene: Scene) {
     this.#scene = scene;
-    this.#changeAt = scene.sometime(0.4);
   }
 
   act(): void {
@@ -63,13 +60,13 @@ export class HonestOwner {
   #keepsRules(request: Request, firstAskedAt: number): boolean {
     const { deadline, publishedAt } = request;
     const asking = { ...request, deadline: BigInt(deadline * TICK_SECONDS), atSeconds: publishedAt * TICK_SECONDS };
+    const { market, changeAt } = this.#scene;
     const promised = {
-      price: firstVersion.price,
+      ...this.#scene.listed(request.order.version),
       everyReading: true,
-      requirementHash: 1n,
       isFeed: true,
       secret: SECRET,
-      replacedAtSeconds: this.#scene.market.now < this.#changeAt ? null : this.#changeAt * TICK_SECONDS,
+      replacedAtSeconds: market.now < changeAt || request.order.version === 2 ? null : changeAt * TICK_SECONDS,
       firstAskedAtSeconds: firstAskedAt * TICK_SECONDS,
     };
     const rules = this.#scene.rulesOf(requestRules);
@@ -80,7 +77,8 @@ export class HonestOwner {
   }
 
   #respond(buyer: Hex, requests: readonly Request[]): void {
-    const { market, without, meets, broken } = this.#scene;
+    const scene = this.#scene;
+    const { market, without, broken } = scene;
     const keepsRules = (one: { request: Request }) => this.#keepsRules(one.request, requests[0]?.publishedAt ?? 0);
     const timed = requests.map((request) => ({ request, deadline: BigInt(request.deadline) }));
     const request = answeredRequest(timed, BigInt(market.now), keepsRules)?.request;
@@ -96,13 +94,16 @@ export class HonestOwner {
     const hasPaid = own.some(({ state }) => state === 'paid');
     const offered = periodsOf(open);
     const bought = periodsOf(own.filter((one) => wasBought(one) && (without !== 'O5' || one.request === request)));
+    const { version, terms } = scene.listed(request.order.version);
+    const judgedBy = without === 'O9' && market.now >= scene.changeAt ? 2 : version;
     const due = [...this.#closed.values()]
-      .filter(({ period }) => meets[period] && isPeriodDue(period, { first: FIRST, last: LAST }, offered, bought))
+      .filter(({ period }) => scene.meets(judgedBy, period) && isPeriodDue(period, { first: FIRST, last: LAST }, offered, bought))
       .sort((left, right) => left.period - right.period);
     for (const table of without === 'O4' ? due : due.slice(0, roomForOffers(open.length, hasPaid, limits))) {
       if ([COPIER, PROBER, LATECOMER].includes(buyer)) broken.add('leak');
       if (request.deadline > market.now + LIFE) broken.add('pinned');
-      this.#pending.push(() => market.offer(request, table, { terms: firstVersion.terms, delivery: deliveryFor(table.period) }));
+      if (!scene.meets(version, table.period)) broken.add('unprovable');
+      this.#pending.push(() => market.offer(request, table, { terms, delivery: deliveryFor(table.period) }));
     }
   }
 
@@ -115,7 +116,7 @@ export class HonestOwner {
       () => scene.asking(BIDDER, { price: 1_000_000n }),
       () => scene.asking(PROBER, { requirementHash: 2n }),
       () => scene.asking(COPIER, {}, false),
-      () => (market.now > this.#changeAt ? scene.asking(LATECOMER) : undefined),
+      () => (market.now > scene.changeAt ? scene.asking(LATECOMER) : undefined),
     ])?.();
     if (asked !== undefined) market.publish(asked);
   }
@@ -124,7 +125,7 @@ export class HonestOwner {
 /** Replaces an open offer under the same id, with the other terms. */
 export function swapTerms({ market }: Scene, offer: Offer): void {
   market.takeBack(offer);
-  const terms = offer.words.terms === firstVersion.terms ? secondVersion.terms : firstVersion.terms;
+  const terms = offer.words.terms === firstVersion.terms ? OTHER_TERMS : firstVersion.terms;
   market.offer(offer.request, offer.table, { ...offer.words, terms });
 }
 
@@ -139,7 +140,11 @@ export function cheat(scene: Scene, owner: Hex): void {
   const old = scene.pick([...market.records.values()].filter((held) => held.owner === owner)) ?? fresh();
   const send = (table: Table, more: Partial<Words> = {}) => {
     market.record(table);
-    market.offer(request, table, { terms: firstVersion.terms, delivery: deliveryFor(table.period, table.columns), ...more });
+    market.offer(request, table, {
+      terms: scene.listed(request.order.version).terms,
+      delivery: deliveryFor(table.period, table.columns),
+      ...more,
+    });
   };
   const tricks: Record<string, () => unknown> = {
     'a good period': () => send(fresh()),
@@ -153,7 +158,7 @@ export function cheat(scene: Scene, owner: Hex): void {
     'other words': () =>
       send(
         fresh(),
-        scene.pick([{ terms: secondVersion.terms }, { delivery: { ...deliveryFor(ended), listing: hex('other') } }, { delivery: null }]),
+        scene.pick([{ terms: OTHER_TERMS }, { delivery: { ...deliveryFor(ended), listing: hex('other') } }, { delivery: null }]),
       ),
     'data that differs from its record': () => send(fresh({ isSound: false })),
     'a swap under the same id': () => open && swapTerms(scene, open),

@@ -20,14 +20,18 @@ export const SECRET = hex('5ec2');
 export const SUBSCRIPTION = hex('subscription');
 export const COLUMNS = hex('columns');
 export const cadence = { periodSeconds: PERIOD * TICK_SECONDS, zone: null, every: null };
-export const firstVersion = { price: 10n, terms: hex('first') };
-export const secondVersion = { price: 20n, terms: hex('second') };
+export const firstVersion = { version: 1, price: 100n, terms: hex('first'), requirementHash: 1n };
+export type Version = typeof firstVersion;
+export const OTHER_TERMS = hex('second');
+export const PRICE_MAX = 200n;
 const carlsMac = orderMac(SECRET, LISTING, CARL);
 
 export const invariants = {
   twice: 'a period is paid twice',
   budget: 'spending passes the budget',
   outside: 'data outside the rule is paid',
+  version: 'a period is bought at a price or under conditions that the buyer has replaced, or never accepted',
+  unprovable: "the owner tries to prove a period that misses the subscriber's conditions",
   stuck: 'an honest pair never trades a good period',
   deposits: "the owner's deposits pass their bound",
   locked: 'a second bad delivery is bought unseen',
@@ -48,10 +52,13 @@ export class Scene {
   /** The rule that this game leaves out. */
   readonly without: string | undefined;
   readonly isHonest: boolean;
-  /** Whether each period meets the conditions. */
-  readonly meets: readonly boolean[];
+  /** The listing's second version has other conditions, and perhaps another price and other terms. */
+  readonly secondVersion: Version;
+  readonly changeAt: number;
   /** Whether each judge checks deliveries. */
   readonly judges: boolean[];
+  /** For each version, whether each period meets its conditions. */
+  readonly #meets: readonly (readonly boolean[])[];
   #state: number;
   #tables = 0;
 
@@ -59,8 +66,19 @@ export class Scene {
     this.#state = Math.imul(seed, 0x9e3779b1);
     this.without = without;
     this.isHonest = this.chance(0.4);
-    this.meets = Array.from({ length: PERIODS }, () => this.chance(0.85));
+    this.#meets = [1, 2].map(() => Array.from({ length: PERIODS }, () => this.chance(0.85)));
+    const price = this.pick([50n, firstVersion.price, PRICE_MAX]) as bigint;
+    this.secondVersion = { version: 2, price, terms: this.chance(0.5) ? OTHER_TERMS : firstVersion.terms, requirementHash: 3n };
+    this.changeAt = this.sometime(0.6);
     this.judges = [0, 1, 2].map(() => this.chance(0.75));
+  }
+
+  listed(version: number): Version {
+    return version === 1 ? firstVersion : this.secondVersion;
+  }
+
+  meets(version: number, period: number): boolean {
+    return this.#meets[version - 1]?.[period] === true;
   }
 
   /** The generator is Mulberry32. */
@@ -97,9 +115,10 @@ export class Scene {
     return { id: String(this.#tables++), owner, period, columns: COLUMNS, isSound: true, ...more };
   }
 
-  asking(buyer: Hex, more: Partial<Asked> = {}, hasLink = true): Asked {
+  asking(buyer: Hex, { version = 1, ...more }: Partial<Asked> & { version?: number } = {}, hasLink = true): Asked {
+    const { price, requirementHash } = this.listed(version);
     const mac = buyer === CARL || !hasLink ? carlsMac : orderMac(SECRET, LISTING, buyer);
-    const order = { listing: LISTING, version: 1, mac, subscription: { id: SUBSCRIPTION, first: FIRST, last: LAST } };
-    return { buyer, price: firstVersion.price, requirementHash: 1n, order, limits: null, deadline: this.market.now + LIFE, ...more };
+    const order = { listing: LISTING, version, mac, subscription: { id: SUBSCRIPTION, first: FIRST, last: LAST } };
+    return { buyer, price, requirementHash, order, limits: null, deadline: this.market.now + LIFE, ...more };
   }
 }

@@ -2,6 +2,7 @@
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { Promised } from '../../../core/sharing/listings/as-listed.ts';
 import {
+  acceptedElsewhere,
   doubtsOf,
   limitsOf,
   nextDeadline,
@@ -15,7 +16,7 @@ import {
 } from '../../../core/sharing/listings/buyer-rules.ts';
 import { FeedBooks, type Limits } from '../../../core/sharing/listings/feed-books.ts';
 import { isCharged, type Offer, passes, type Request, TICK_SECONDS } from './market.ts';
-import { ADA, CARL, COLUMNS, cadence, FIRST, firstVersion, LAST, LIFE, LISTING, type Scene, SUBSCRIPTION } from './scene.ts';
+import { ADA, CARL, COLUMNS, cadence, FIRST, LAST, LIFE, LISTING, type Scene, SUBSCRIPTION } from './scene.ts';
 
 const times = { life: LIFE * TICK_SECONDS, longest: LIFE * TICK_SECONDS, ahead: 10 * TICK_SECONDS, late: 1000 * TICK_SECONDS };
 
@@ -38,6 +39,7 @@ interface Home {
   readonly checked: Set<string>;
   readonly cleared: Set<string>;
   limits: Limits;
+  version: number;
   isStopped: boolean;
   outbox: Transaction | null;
 }
@@ -62,6 +64,8 @@ const copyOf = (home: Home): Home => ({
 export class Subscriber {
   /** How many failed deliveries the buyer has acknowledged. */
   attempts = 0;
+  /** The latest accepted version that has reached the chain. */
+  version = 1;
   /** Whether the budget and the buyer's patience allow every period. */
   readonly wantsAll: boolean;
   readonly #scene: Scene;
@@ -69,6 +73,7 @@ export class Subscriber {
   readonly #computers: Computer[];
   readonly #stopAt: number;
   readonly #lowerAt: number;
+  readonly #acceptAt: number;
   /** The limits of the latest change that has reached the chain. */
   #limits: Limits;
   #hasStopped = false;
@@ -78,13 +83,14 @@ export class Subscriber {
   constructor(scene: Scene) {
     this.#scene = scene;
     this.#rules = scene.rulesOf(purchaseRules);
-    const limits = { revision: 1, last: LAST, budget: scene.chance(0.6) ? 1000n : BigInt(10 * (2 + scene.below(5))) };
+    const limits = { revision: 1, last: LAST, budget: scene.chance(0.6) ? 10_000n : BigInt(100 * (2 + scene.below(5))) };
     this.#limits = limits;
     this.#stopAt = scene.sometime(0.15);
     this.#lowerAt = scene.sometime(0.15);
-    this.wantsAll = limits.budget === 1000n && Math.min(this.#stopAt, this.#lowerAt) === Number.POSITIVE_INFINITY;
+    this.#acceptAt = scene.chance(0.7) ? scene.changeAt + scene.below(20) : Number.POSITIVE_INFINITY;
+    this.wantsAll = limits.budget === 10_000n && Math.min(this.#stopAt, this.#lowerAt) === Number.POSITIVE_INFINITY;
     const requests = [scene.market.publish(scene.asking(CARL, { limits }))];
-    const home = { requests, checked: new Set<string>(), cleared: new Set<string>(), limits, isStopped: false, outbox: null };
+    const home = { requests, checked: new Set<string>(), cleared: new Set<string>(), limits, version: 1, isStopped: false, outbox: null };
     this.#computers = Array.from({ length: 1 + scene.below(2) }, () => ({
       home: copyOf(home),
       backup: copyOf(home),
@@ -100,7 +106,8 @@ export class Subscriber {
     const user = this.#computers[0] as Computer;
     const { now } = scene.market;
     if (now === this.#stopAt) user.home.isStopped = true;
-    if (now === this.#lowerAt) user.home.limits = { revision: 2, last: LAST, budget: BigInt(10 * (2 + scene.below(8))) };
+    if (now === this.#acceptAt) user.home.version = 2;
+    if (now === this.#lowerAt) user.home.limits = { revision: 2, last: LAST, budget: BigInt(100 * (2 + scene.below(8))) };
     for (const computer of this.#computers) {
       if (scene.fault(0.04)) computer.backup = copyOf(computer.home);
       if (scene.fault(0.02)) Object.assign(computer, { home: copyOf(computer.backup), plan: null, books: new FeedBooks(), eventsRead: 0 });
@@ -136,7 +143,7 @@ export class Subscriber {
     for (const subject of market.events.slice(computer.eventsRead)) {
       const request = 'request' in subject ? subject.request : subject;
       if (request.buyer !== CARL || (without === 'B10' && !home.requests.includes(request))) continue;
-      const common = { subscriptionId: SUBSCRIPTION, market: request.market };
+      const common = { subscriptionId: SUBSCRIPTION, requestId: request.requestId, market: request.market, version: request.order.version };
       if ('request' in subject) {
         const { offerId, state, owner, described, words } = subject;
         books.noteOffer({
@@ -157,7 +164,15 @@ export class Subscriber {
       }
     }
     computer.eventsRead = market.events.length;
-    const listed = { listingId: LISTING, owner: ADA, ...firstVersion, cadence, columns: COLUMNS, promised };
+    const listed = {
+      listingId: LISTING,
+      owner: ADA,
+      ...this.#scene.listed(home.version),
+      isFree: false,
+      cadence,
+      columns: COLUMNS,
+      promised,
+    };
     const subscribed = { ...listed, subscriptionId: SUBSCRIPTION, first: FIRST, limits: home.limits, isStopped: home.isStopped };
     const nowSeconds = market.now * TICK_SECONDS;
     return { subscribed, books, cleared: home.cleared, market: market.address, blockSeconds: nowSeconds, nowSeconds };
@@ -178,11 +193,17 @@ export class Subscriber {
     }
     const passed = sold.find((offer) => market.isIn(offer, 'sold') && home.cleared.has(offer.offerId) && passes(offer));
     if (!scene.isHonest && scene.chance(0.1)) for (const { offerId } of doubtsOf(standing)) this.#acknowledge(home, offerId);
+    // Adopting a version needs the storage nodes, which may be away.
+    if (!scene.fault(0.7)) home.version = acceptedElsewhere(standing)?.version ?? home.version;
     const step = requestStep(standing, times);
     if (passed !== undefined) this.#send(computer, () => market.end(passed, 'paid'));
     else if (step?.kind === 'close') this.#send(computer, () => this.#close(step.request.requestId));
     else if (step?.kind === 'publish') {
-      const asked = scene.asking(CARL, { limits: limitsOf(standing), deadline: nextDeadline(standing, times) / TICK_SECONDS });
+      const asked = scene.asking(CARL, {
+        version: standing.subscribed.version,
+        limits: limitsOf(standing),
+        deadline: nextDeadline(standing, times) / TICK_SECONDS,
+      });
       this.#send(computer, () => this.#notePublished(home, market.publish(asked)));
     } else {
       // Any offer that the rules allow must be safe, and not only the oldest.
@@ -199,6 +220,7 @@ export class Subscriber {
 
   #notePublished(home: Home, request: Request): void {
     home.requests.push(request);
+    this.version = Math.max(this.version, request.order.version);
     if (request.limits !== null && request.limits.revision > this.#limits.revision) this.#limits = request.limits;
   }
 
@@ -226,6 +248,8 @@ export class Subscriber {
     if (!market.buy(offer, described)) return;
     const charged = [...market.offers.values()].filter((one) => one.request.buyer === CARL && isCharged(one));
     if (charged.reduce((sum, { request }) => sum + request.price, 0n) > (this.#limits.budget ?? 0n)) broken.add('budget');
+    const accepted = this.#scene.listed(this.version);
+    if (offer.request.price !== accepted.price || offer.request.requirementHash !== accepted.requirementHash) broken.add('version');
     if (this.#hasStopped) broken.add('stopped');
   }
 }

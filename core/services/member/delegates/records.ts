@@ -41,6 +41,11 @@ export async function ownAddresses({ pseudonyms, documents }: LocalHome): Promis
   return [...pseudonyms, ...(await delegatesIn(documents))].map(({ address }) => address);
 }
 
+/** Returns the delegates that were ended, and those that a restore has found and the user has not funded since. */
+export async function lostDelegates(documents: Documents): Promise<DelegateRecord[]> {
+  return (await delegatesIn(documents)).filter(({ state, topUpsMax }) => state === 'ending' || state === 'ended' || topUpsMax === '0');
+}
+
 /** @throws AppError `DELEGATE_UNKNOWN` */
 export async function delegateNumbered(documents: Documents, number: number): Promise<DelegateRecord> {
   const record = (await delegatesIn(documents)).find((known) => known.number === number);

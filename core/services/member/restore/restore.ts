@@ -29,6 +29,7 @@ import { deletionFinder } from '../deletion/nodes.ts';
 import type { Participant, ParticipantConfig } from '../home/participant.ts';
 import { openParticipant } from '../home/participant-home.ts';
 import { restoreListings } from '../listings/own.ts';
+import { foundViews } from '../subscriptions/found.ts';
 import { restoreTerms } from './terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
 
@@ -37,7 +38,7 @@ const PSEUDONYM_GAP = 20;
 
 /** The steps of a restore. */
 type RestoreStep = 'pseudonyms' | 'requirements' | 'datasets' | 'offers' | 'purchases';
-type RestoredKind = 'pseudonym' | 'requirement' | 'dataset' | 'offer' | 'purchase' | 'delegate';
+type RestoredKind = 'pseudonym' | 'requirement' | 'dataset' | 'offer' | 'purchase' | 'delegate' | 'subscription';
 
 /** An item that is now in the home, with its state. */
 interface RestoredItem {
@@ -109,6 +110,8 @@ export async function restoreParticipant(participant: Participant, options: Rest
       report.missing.push({ kind: 'dataset', id: 'listings', what: 'Your listings', why: error.text.what });
     });
   await index.reading(() => restoreTerms(participant, (kind, id, what, why) => report.missing.push({ kind, id, what, why })));
+  for (const { subscriptionId } of await foundViews(participant))
+    report.restored.push({ kind: 'subscription', id: subscriptionId, state: 'found', known: false });
   return report;
 }
 

@@ -10,6 +10,7 @@ export function loggingHost(log: Log, warn: (line: string) => void): MemberHost 
   const logged = new Map<string, string>();
   const listeners: { readonly [Name in keyof MemberEvents]?: (value: MemberEvents[Name]) => void } = {
     notice: ({ about, title }) => log('notice', { kind: about.kind, id: about.id, text: english(title) }),
+    delivery: (delivery) => log('delivery', delivery),
     renewed: () => log('network-renewed', {}),
     work: ({ id, kind, subject, state, progress, error }) => {
       const data = { kind, subject, state, step: progress?.step, error: error?.code, text: error ? english(error.what) : undefined };

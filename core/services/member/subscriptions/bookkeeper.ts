@@ -18,6 +18,7 @@ export function feedOffer(offer: IndexedOffer, subscriptionId: Hex): FeedOffer {
   const { offerId, market, state, owner, price, dueAt, answer, words } = offer;
   return {
     offerId: String(offerId),
+    requestId: offer.requestId,
     subscriptionId,
     market,
     state,
@@ -87,6 +88,8 @@ export class Bookkeeper {
       requestId,
       subscriptionId: order.subscription.id,
       market,
+      version: order.version,
+      price: request.price,
       publishedAt: atSeconds,
       deadline: Number(deadline),
       isClosed: tables.named('Closed', requestId).length > 0,

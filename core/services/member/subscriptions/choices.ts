@@ -1,13 +1,11 @@
-/** Checks the periods, the budget and the folder that a user chooses for a subscription. */
+/** Checks the periods and the budget that a user chooses for a subscription. */
 import { formatCoins } from '../../../base/coins.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { BUDGET_MAX } from '../../../sharing/listings/limits.ts';
 import type { ListedFeed, Listing } from '../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../sharing/listings/order.ts';
 import { type Cadence, periodAt, periodRange } from '../../../sharing/listings/periods.ts';
-import type { Member } from '../member.ts';
 import { cannotBuy } from '../orders/accepted.ts';
-import { chooseDestination } from './destination.ts';
 
 const invalid = (what: Sentence) => cannotBuy('SUBSCRIPTION_INVALID', what);
 /** Every period before this time has a number that fits into a request. */
@@ -38,9 +36,4 @@ export function budgetOf({ price }: Listing, budget: string | undefined): string
     throw invalid(say`This feed needs a budget of at least ${{ decimal: formatCoins(chainPrice(price)) }} coins, the price of one period.`);
   if (BigInt(budget) > BUDGET_MAX) throw invalid(say`This budget is too high.`);
   return budget;
-}
-
-/** @throws AppError if the deliveries cannot go to `path` */
-export async function requireUsable(member: Member, listing: Listing, path: string): Promise<void> {
-  await chooseDestination(member, listing, { path });
 }

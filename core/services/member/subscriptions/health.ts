@@ -25,7 +25,7 @@ async function factsOf({ participant: { index } }: Member, subscription: Subscri
   return {
     state: stateOf(snapshot),
     isFeedEnded: snapshot.isFeedEnded,
-    hasNewVersion: false,
+    hasNewVersion: subscription.newVersion(snapshot) !== null,
     isOffline: index.status().trouble !== null,
     error: subscription.task.blockingError,
     periodMs: 1000 * cadence.periodSeconds,

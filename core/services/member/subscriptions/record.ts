@@ -1,7 +1,9 @@
 /** A subscription as its home stores it. What was bought and paid is not in it, because the chain says that. */
+
 import { z } from 'zod';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { storedDestination } from '../../../operations/destination.ts';
 import { wei } from '../../../operations/shapes.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { Subscribed } from '../../../sharing/listings/buyer-rules.ts';
@@ -18,6 +20,9 @@ export const recordSchema = z.strictObject({
   limits: z.strictObject({ revision: z.int().min(1), last: periodNumber, budget: wei.nullable() }),
   isStopped: z.boolean(),
   into: z.string().nullable(),
+  ...storedDestination,
+  /** The member's other accounts, whose purchases of this feed must not be repeated. */
+  otherBuyers: z.array(hexOfLength(20)).optional(),
   /** The offers whose failed deliveries the buyer has looked at. */
   acknowledged: z.array(z.string()),
   /** The latest warnings of which the user has had a notice. */
@@ -39,6 +44,8 @@ export function subscribedIn({ subscriptionId, listing, owner, first, limits, is
     isStopped,
     promised: listing,
     price: chainPrice(price),
+    isFree: price === '0',
+    version: listing.version,
     cadence: feed.cadence,
     columns: feed.columns,
     limits: { ...limits, budget: limits.budget === null ? null : BigInt(limits.budget) },

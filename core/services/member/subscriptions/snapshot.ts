@@ -73,7 +73,7 @@ function gapWarnings({ gaps }: Snapshot): Map<string, Sentence> {
 /** Returns the warnings by a key that stays the same until the user has changed something. */
 export function warningsOf(snapshot: Snapshot): Map<string, Sentence> {
   const { subscribed, books, nowSeconds } = snapshot;
-  const { revision, last, budget } = limitsOf(snapshot);
+  const { revision, last } = limitsOf(snapshot);
   const state = stateOf(snapshot);
   const left = periodsLeft(snapshot);
   const end = endSeconds(snapshot);
@@ -88,8 +88,10 @@ export function warningsOf(snapshot: Snapshot): Map<string, Sentence> {
   const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
   if (newest !== undefined && isRefused(newest))
     warnings.set(`clock ${revision}`, say`The clock of this computer was days ahead, so the owner makes no offers. Set the clock right.`);
-  const toCome = last - subscribed.first + 1 - Number(books.chargedWei(subscribed.subscriptionId) / subscribed.price);
-  const affordable = Number((budget ?? 0n) / subscribed.price);
+  const sold = books.unpaidOf(subscribed.subscriptionId).filter((offer) => offer.state === 'sold');
+  const bought = sold.length + books.payments.filter(({ subscriptionId }) => subscriptionId === subscribed.subscriptionId).length;
+  const toCome = last - subscribed.first + 1 - bought;
+  const affordable = bought + left;
   if (left > 0 && left < Math.min(toCome, affordable) && left <= Math.ceil(WARNING_SHARE * affordable))
     warnings.set(`budget ${revision}`, say`The budget is almost used up. Periods that it still pays for: ${left}.`);
   const length = end - periodRange(subscribed.cadence, subscribed.first).fromMs / 1000;

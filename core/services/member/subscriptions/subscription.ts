@@ -4,10 +4,12 @@
  */
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { english, type LocalizedText, say } from '../../../base/sentence.ts';
+import { english, type LocalizedText, type Sentence, say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import {
+  acceptedElsewhere,
+  isStoppedOnChain,
   limitsOf,
   nextDeadline,
   offerReplaced,
@@ -18,13 +20,13 @@ import {
 } from '../../../sharing/listings/buyer-rules.ts';
 import type { FeedOffer } from '../../../sharing/listings/feed-books.ts';
 import { limitsField } from '../../../sharing/listings/limits.ts';
-import { linkOf } from '../../../sharing/listings/link.ts';
+import type { Listing } from '../../../sharing/listings/listing.ts';
 import { orderWords } from '../../../sharing/listings/order.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { transientErrors } from '../../../sharing/service-ports.ts';
 import { draftRequest } from '../../../sharing/trade/request-workflow.ts';
+import { agreeToTerms } from '../catalogue/terms-of-use.ts';
 import { tradeTools } from '../home/trade-tools.ts';
-import { readListing } from '../listings/reading.ts';
 import type { Member } from '../member.ts';
 import { renewFirst } from '../membership-upkeep.ts';
 import { isRevoked, termsFor } from '../orders/accepted.ts';
@@ -35,34 +37,42 @@ import { boughtNamed, publishDraft } from '../trade/buying.ts';
 import { judgesKnowDeliveries } from '../trade/deliveries.ts';
 import { Bookkeeper } from './bookkeeper.ts';
 import { Collector } from './collector.ts';
+import { Contents } from './contents.ts';
+import { DeliveryEvents } from './delivery-events.ts';
 import { recordDocument, recordSchema, type SubscriptionRecord, subscribedIn } from './record.ts';
-import { lastEnded, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
+import { holdsFeed, lastEnded, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
+import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
 
 /** The pauses between two rounds: at rest, and while an offer waits for something that no event announces. */
 const PAUSE_MS = { rest: 10 * 60_000, waiting: 15_000 };
-/** How often the listing is read while a delivery is overdue. */
-const LISTING_MS = 3_600_000;
 const NOTIFIED_MAX = 20;
 /** The keys of the warnings that the health monitor announces. */
 const HEALTH_WARNINGS = /^(ended|paused|used-up)\b/;
 
 export class Subscription {
+  readonly subscriptionId: Hex;
   record: SubscriptionRecord;
   readonly task: Task;
   readonly collector: Collector;
+  readonly versions: Versions;
+  readonly contents: Contents;
   /** The open offers whose purchase failed through their own fault. They wait, so that they do not hold up the others. */
   readonly setAside = new Map<string, { readonly reason: LocalizedText; readonly atMs: number }>();
   readonly #member: Member;
   readonly #account: ChainAccount;
   readonly #bookkeeper: Bookkeeper;
   readonly #saving = createQueue();
-  #listing = { isEnded: false, readAtMs: 0 };
+  readonly #events: DeliveryEvents;
 
   constructor(member: Member, record: SubscriptionRecord) {
     this.#member = member;
+    this.subscriptionId = record.subscriptionId;
     this.record = record;
     this.#account = member.participant.keysOf(record.pseudonymIndex).account;
-    this.collector = new Collector(member);
+    this.versions = new Versions(member.participant, record);
+    this.contents = new Contents(member.participant);
+    this.#events = new DeliveryEvents(member, this.contents);
+    this.collector = new Collector(member, (written) => this.#events.add(written));
     this.task = member.scheduler.add({
       name: `subscription ${record.subscriptionId}`,
       run: (signal) => this.#round({ signal, onProgress: () => undefined }),
@@ -77,6 +87,8 @@ export class Subscription {
   save(change: Partial<SubscriptionRecord>): Promise<void> {
     return this.#saving(async () => {
       const record = { ...this.record, ...change };
+      // The user may accept a version while an earlier one is being adopted.
+      if (record.listing.version < this.record.listing.version) return;
       await this.#member.participant.documents.save(recordDocument(record.subscriptionId), recordSchema, record);
       this.record = record;
       this.#member.changed('subscriptions');
@@ -85,6 +97,7 @@ export class Subscription {
 
   async close(): Promise<void> {
     await this.task.stop();
+    await this.collector.close();
     this.#bookkeeper.close();
   }
 
@@ -110,17 +123,51 @@ export class Subscription {
         isOwnerRevoked,
         market: participant.network.contracts.tradeMarket as Hex,
         nowSeconds: Math.max(blockSeconds, Math.floor(participant.clock.nowMs() / 1000)),
-        isFeedEnded: this.#listing.isEnded,
+        isFeedEnded: this.versions.newest.ended,
         gaps: this.collector.gaps,
       };
     });
+  }
+
+  /** Like {@link snapshot}, but first adopts a version that the buyer has accepted on another computer, or after this home's backup. */
+  async adoptVersion(): Promise<Snapshot> {
+    const { participant } = this.#member;
+    const snapshot = await this.snapshot();
+    const request = acceptedElsewhere(snapshot);
+    if (request === undefined || this.record.isStopped || isStoppedOnChain(snapshot)) return snapshot;
+    const { listing } = await readRequested(participant, this.versions.link, request);
+    if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
+    await this.save({ listing });
+    return this.snapshot();
+  }
+
+  /** Returns the newest version, if accepting it would change something for the buyer. */
+  newVersion(snapshot: Snapshot): Listing | null {
+    const { newest } = this.versions;
+    const { listing } = this.record;
+    if (!isSuccessor(listing, newest) || !holdsFeed(snapshot) || acceptedElsewhere(snapshot)?.version === newest.version) return null;
+    return changesBetween(listing, newest).length > 0 || isOvertaken(snapshot, newest) ? newest : null;
+  }
+
+  /** Adds the news of the listing and of the latest delivery to {@link warningsOf}. */
+  warnings(snapshot: Snapshot): Map<string, Sentence> {
+    const warnings = warningsOf({ ...snapshot, isFeedEnded: this.versions.newest.ended });
+    const next = this.newVersion(snapshot);
+    if (next !== null && isOvertaken(snapshot, next))
+      warnings.set(
+        `version ${next.version}`,
+        say`The owner replaced your version before your request arrived. Accept the new version to get deliveries.`,
+      );
+    if (this.#events.isLatestRounded)
+      warnings.set('rounded', say`The latest delivery has rounded values. Its period names the columns and steps.`);
+    return warnings;
   }
 
   /** Publishes the next request if it is due, and closes those of a stopped subscription. Run it under the task's mutex. */
   async reconcileRequests(caller: Caller): Promise<void> {
     const { participant } = this.#member;
     for (let hasPublished = false; ; ) {
-      const snapshot = await this.snapshot();
+      const snapshot = await this.adoptVersion();
       const step = requestStep(snapshot);
       if (step === null || (step.kind === 'publish' && (hasPublished || snapshot.isOwnerRevoked))) return;
       hasPublished ||= step.kind === 'publish';
@@ -135,31 +182,33 @@ export class Subscription {
 
   /** Fetches the paid periods that the home lacks, and writes them into the folder. Run it under the task's mutex. */
   async fillFolder(caller: Caller): Promise<void> {
-    await this.collector.fill(await this.snapshot(), this.record, caller);
+    const snapshot = await this.snapshot();
+    await this.collector.fill(snapshot, this.record, caller).finally(() => this.#events.send(snapshot, this.record));
   }
 
   async #publish(snapshot: Snapshot, caller: Caller): Promise<void> {
     const { participant } = this.#member;
-    const { subscriptionId: id, first, listing, pseudonymIndex } = this.record;
+    const { subscriptionId: id, first, listing, secret, pseudonymIndex } = this.record;
     const { address, privateKey } = this.#account;
     const { signal, onProgress } = caller;
     const limits = limitsOf(snapshot);
     await renewFirst(this.#member, signal);
     await participant.membership.requireLive(pseudonymIndex, 'consumer');
-    const order = orderWords(this.record, address, { id, first, last: limits.last });
+    const order = orderWords({ listing, secret }, address, { id, first, last: limits.last });
     const words = { ...order, limits: limitsField(participant.random, privateKey, limits) };
     const terms = termsFor(listing, nextDeadline(snapshot));
     const draft = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), words, terms);
     const guard = guardOf(this.#member, address, signal, async () => {
       const now = await this.snapshot();
       const isDue = requestStep(now)?.kind === 'publish' && limitsOf(now).revision === limits.revision;
-      return isDue ? null : say`The subscription has changed.`;
+      return isDue && now.subscribed.version === listing.version ? null : say`The subscription has changed.`;
     });
     await publishDraft(participant, draft, { signal, onState: (step) => onProgress({ step, fraction: null }) }, guard);
   }
 
   /** Each step runs even if another fails: a folder that cannot be written must not let a request lapse. */
   async #round(caller: Caller): Promise<number | null> {
+    this.collector.watch(this.task);
     const failures: unknown[] = [];
     const attempt = <Result>(step: Promise<Result>) => step.catch((error: unknown) => void failures.push(error));
     await attempt(this.reconcileRequests(caller));
@@ -174,6 +223,7 @@ export class Subscription {
   async #buyNext(caller: Caller): Promise<boolean> {
     const { participant } = this.#member;
     let snapshot = await this.snapshot();
+    this.#events.begin(snapshot);
     for (const { offerId, state } of snapshot.books.unpaidOf(this.record.subscriptionId))
       if (state === 'sold' && !snapshot.refused.has(offerId)) {
         await runPurchase(this.#member, offerId, caller);
@@ -220,9 +270,18 @@ export class Subscription {
     const period = lastEnded(snapshot);
     const nowMs = participant.clock.nowMs();
     const isOverdue = state === 'running' && period >= subscribed.first && books.paidFor(period) === undefined;
-    agenda.expect(subscribed.subscriptionId, isOverdue && !this.#listing.isEnded);
-    if (isOverdue && Math.abs(nowMs - this.#listing.readAtMs) >= LISTING_MS) await this.#readListing(nowMs);
-    const warnings = warningsOf({ ...snapshot, isFeedEnded: this.#listing.isEnded });
+    agenda.expect(subscribed.subscriptionId, isOverdue && !snapshot.isFeedEnded);
+    const { version } = this.versions.newest;
+    if (holdsFeed(snapshot)) await this.versions.refresh(PAUSE_MS.rest);
+    if (this.versions.newest.version !== version) this.#member.changed('subscriptions');
+    const warnings = this.warnings(snapshot);
+    // A new version gets a notice. The view has no warning for it, because the buyer may keep its own for good.
+    const next = this.newVersion(snapshot);
+    if (next !== null && !isOvertaken(snapshot, next))
+      warnings.set(
+        `version ${next.version}`,
+        say`The owner has changed this feed. You keep your price and conditions until you accept the new version.`,
+      );
     const fresh = [...warnings].filter(([key]) => !this.record.told.includes(key) && !HEALTH_WARNINGS.test(key));
     if (fresh.length > 0) await this.save({ told: [...new Set([...this.record.told, ...warnings.keys()])].slice(-NOTIFIED_MAX) });
     for (const [, warning] of fresh) {
@@ -235,18 +294,6 @@ export class Subscription {
     if (openOffers(snapshot).some(isEarly)) return PAUSE_MS.waiting;
     const { toMs } = periodRange(subscribed.cadence, periodAt(subscribed.cadence, nowMs));
     return Math.min(PAUSE_MS.rest, toMs - nowMs + 1000);
-  }
-
-  async #readListing(nowMs: number): Promise<void> {
-    const { listing, secret } = this.record;
-    this.#listing = { ...this.#listing, readAtMs: nowMs };
-    try {
-      const known = await readListing(this.#member.participant, linkOf({ listingId: listing.listingId, secret }));
-      this.#listing = { isEnded: known.listing.ended, readAtMs: nowMs };
-    } catch (error) {
-      // The listing serves only a warning. Deliveries do not depend on it.
-      if (!isAppError(error)) throw error;
-    }
   }
 
   get #notice() {

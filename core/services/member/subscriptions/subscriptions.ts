@@ -1,21 +1,29 @@
 /** Handles the operations on subscriptions, and keeps the subscriptions going (docs/spec/subscriptions.md). */
-import { toHex } from '../../../base/bytes.ts';
+
+import { type Hex, toHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { RequestOf } from '../../../operations/table.ts';
-import { isStoppedOnChain, limitsOf } from '../../../sharing/listings/buyer-rules.ts';
+import { limitsOf } from '../../../sharing/listings/buyer-rules.ts';
+import { listingNameIn } from '../../../sharing/listings/link.ts';
 import { agreeToTerms } from '../catalogue/terms-of-use.ts';
+import { lostDelegates } from '../delegates/records.ts';
 import type { Member } from '../member.ts';
 import { cannotBuy, readAccepted } from '../orders/accepted.ts';
 import type { Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
 import { requirementProblem } from '../trade/buying.ts';
-import { budgetOf, firstPeriodOf, lastPeriodOf, requireUsable } from './choices.ts';
+import { acceptVersion, changeLimits, requireNotStopped } from './changes.ts';
+import { budgetOf, firstPeriodOf, lastPeriodOf } from './choices.ts';
+import { chooseDestination } from './destination.ts';
+import { buyersOf, requireUnbought } from './earlier-buyers.ts';
+import { exportStretch, requireOutsideTables } from './exporting.ts';
+import { findSubscriptions, foundViews, recordOfFound } from './found.ts';
 import { subscriptionSubject } from './health.ts';
 import { recordDocument, recordSchema, type SubscriptionRecord } from './record.ts';
-import { failedDeliveries, holdsFeed, type Snapshot } from './snapshot.ts';
+import { failedDeliveries, holdsFeed } from './snapshot.ts';
 import { Subscription } from './subscription.ts';
-import { periodsOf, viewOf } from './views.ts';
+import { periodsOf, refreshedView, viewOf } from './views.ts';
 
 export async function openSubscriptions(member: Member): Promise<Part<'subscription.'>> {
   const records = await member.participant.records(recordDocument('0x'), recordSchema);
@@ -29,21 +37,32 @@ export async function openSubscriptions(member: Member): Promise<Part<'subscript
     await work(subscription).finally(() => subscription.task.wake());
     return viewOf(member, subscription);
   };
+  const start = async (make: () => Promise<Subscription>) => {
+    const subscription = await changing(make);
+    if (hasBegun) subscription.task.start();
+    return viewOf(member, subscription);
+  };
   return {
     handlers: {
-      'subscription.add': async (asked, caller) => {
-        const subscription = await changing(() => add(member, asked, all, caller));
-        if (hasBegun) subscription.task.start();
-        return viewOf(member, subscription);
-      },
+      'subscription.add': (asked, caller) => start(() => add(member, asked, all, caller)),
+      'subscription.continue': (asked, caller) => start(() => continueFound(member, asked, all, caller)),
+      'subscription.found': ({ listing }) => foundViews(member.participant, listing),
+      'subscription.buyers': ({ listing }) => buyersOf(member.participant, listingNameIn(listing)?.listingId),
       'subscription.list': () => Promise.all(all.map((subscription) => viewOf(member, subscription))),
-      'subscription.get': ({ subscriptionId }) => viewOf(member, named(all, subscriptionId)),
+      'subscription.get': ({ subscriptionId, refresh }) => (refresh ? refreshedView : viewOf)(member, named(all, subscriptionId)),
       'subscription.periods': ({ subscriptionId, ...page }) => periodsOf(member, named(all, subscriptionId), page),
-      'subscription.change': (asked, caller) => change(asked.subscriptionId, (one) => changing(() => changeLimits(one, asked, caller))),
-      'subscription.into': ({ subscriptionId, path }, caller) =>
+      'subscription.change': (asked, caller) =>
+        change(asked.subscriptionId, (one) => changing(() => changeLimits(member, one, asked, caller))),
+      'subscription.accept': (asked, caller) =>
+        change(asked.subscriptionId, (one) => changing(() => acceptVersion(member, one, asked, caller))),
+      'subscription.export': (asked, caller) => {
+        requireOutsideTables(all, asked.path);
+        return exportStretch(member, named(all, asked.subscriptionId), asked, caller);
+      },
+      'subscription.into': ({ subscriptionId, ...asked }, caller) =>
         change(subscriptionId, async (subscription) => {
-          await requireUsable(member, subscription.record.listing, path);
-          await subscription.save({ into: path });
+          const { record } = subscription;
+          await subscription.save(await chooseDestination(member, record.listing, asked, record));
           await subscription.task.mutex(() => {
             subscription.collector.reset();
             return subscription.fillFolder(caller);
@@ -69,20 +88,15 @@ export async function openSubscriptions(member: Member): Promise<Part<'subscript
   };
 }
 
-function named(all: readonly Subscription[], typed: string): Subscription {
+function named<One extends { readonly subscriptionId: Hex }>(all: readonly One[], typed: string): One {
   const start = `0x${typed.toLowerCase().replace(/^0x/, '')}`;
-  const [found, other] = start === '0x' ? [] : all.filter(({ record }) => record.subscriptionId.startsWith(start));
+  const [found, other] = start === '0x' ? [] : all.filter(({ subscriptionId }) => subscriptionId.startsWith(start));
   if (found !== undefined && other === undefined) return found;
   const what = found === undefined ? say`You have no such subscription.` : say`The ids of several subscriptions begin like this.`;
   throw cannotBuy('SUBSCRIPTION_UNKNOWN', what, say`Look up the id in the list, and try again.`);
 }
 
-function requireNotStopped(snapshot: Snapshot): Snapshot {
-  if (!snapshot.subscribed.isStopped && !isStoppedOnChain(snapshot)) return snapshot;
-  throw cannotBuy('SUBSCRIPTION_STOPPED', say`The subscription has stopped.`, say`Subscribe again.`);
-}
-
-/** Stores a subscription and publishes its first request. A repeated command gets the subscription that it has made. */
+/** A repeated command gets the subscription that it has made. */
 async function add(member: Member, asked: RequestOf<'subscription.add'>, all: Subscription[], caller: Caller): Promise<Subscription> {
   const { participant } = member;
   const record = await newRecord(member, asked, caller);
@@ -93,14 +107,34 @@ async function add(member: Member, asked: RequestOf<'subscription.add'>, all: Su
     const { last, budget } = limitsOf(snapshot);
     const isSameTime = last === record.limits.last && (asked.fromMs === undefined || known.record.first === record.first);
     if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || known.record.into !== record.into)
-      throw cannotBuy(
-        'SUBSCRIPTION_EXISTS',
-        say`You have subscribed to this feed already: ${known.record.subscriptionId}.`,
-        say`Change that subscription, or stop it first.`,
-      );
+      throw subscribedAlready(known);
+    await known.save({ compact: record.compact, bucket: record.bucket });
     await known.task.mutex(() => known.reconcileRequests(caller));
     return known;
   }
+  await requireUnbought(participant, record);
+  return store(member, record, all, caller);
+}
+
+async function continueFound(
+  member: Member,
+  asked: RequestOf<'subscription.continue'>,
+  all: Subscription[],
+  caller: Caller,
+): Promise<Subscription> {
+  const found = named([...all, ...(await findSubscriptions(member.participant))], asked.subscriptionId);
+  if (found instanceof Subscription) {
+    if (asked.path === undefined || asked.path === found.record.into) return found;
+    throw subscribedAlready(found);
+  }
+  const record = await recordOfFound(member.participant, found, asked.listing);
+  return store(member, { ...record, ...(await chooseDestination(member, record.listing, asked)) }, all, caller);
+}
+
+/** Stores a subscription, and publishes its request if one is due. */
+async function store(member: Member, record: SubscriptionRecord, all: Subscription[], caller: Caller): Promise<Subscription> {
+  const { participant } = member;
+  const { listing } = record;
   if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
   await participant.documents.save(recordDocument(record.subscriptionId), recordSchema, record);
   const subscription = new Subscription(member, record);
@@ -127,7 +161,9 @@ async function newRecord(member: Member, asked: RequestOf<'subscription.add'>, {
   const limits = { revision: 1, last: lastPeriodOf(listing.feed.cadence, first, asked.untilMs), budget: budgetOf(listing, asked.budget) };
   const problem = await requirementProblem(participant, listing.conditions);
   if (problem !== null) throw problem;
-  if (asked.path !== undefined) await requireUsable(member, listing, asked.path);
+  const lost = (await lostDelegates(participant.documents)).map(({ address }) => address);
+  const own = participant.keysOf(asked.pseudonymIndex).account.address;
+  const otherBuyers = [...lost, ...((asked.otherBuyers ?? []) as Hex[])].filter((address) => address !== own);
   return {
     version: 1,
     subscriptionId: toHex(participant.random.bytes(32)),
@@ -137,20 +173,17 @@ async function newRecord(member: Member, asked: RequestOf<'subscription.add'>, {
     first,
     limits,
     isStopped: false,
-    into: asked.path ?? null,
+    ...(await chooseDestination(member, listing, asked)),
+    ...(otherBuyers.length > 0 && !asked.payAgain && { otherBuyers }),
     acknowledged: [],
     told: [],
   };
 }
 
-/** The new limits bind this home at once, and other computers as soon as the next request is on the chain. */
-async function changeLimits(subscription: Subscription, asked: RequestOf<'subscription.change'>, caller: Caller): Promise<void> {
-  const snapshot = requireNotStopped(await subscription.snapshot());
-  const { cadence, first } = snapshot.subscribed;
-  const old = limitsOf(snapshot);
-  const oldBudget = old.budget === null ? null : String(old.budget);
-  const budget = asked.budget === undefined ? oldBudget : budgetOf(subscription.record.listing, asked.budget);
-  const last = asked.untilMs === undefined ? old.last : lastPeriodOf(cadence, first, asked.untilMs);
-  if (budget !== oldBudget || last !== old.last) await subscription.save({ limits: { revision: old.revision + 1, last, budget } });
-  await subscription.task.mutex(() => subscription.reconcileRequests(caller));
+function subscribedAlready({ subscriptionId }: Subscription) {
+  return cannotBuy(
+    'SUBSCRIPTION_EXISTS',
+    say`You have subscribed to this feed already: ${subscriptionId}.`,
+    say`Change that subscription, or stop it first.`,
+  );
 }

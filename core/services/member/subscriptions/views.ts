@@ -1,12 +1,15 @@
 /** Builds the views of a subscription and of its periods. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { isAppError } from '../../../base/app-error.ts';
-import { say } from '../../../base/sentence.ts';
-import type { Page, PageRequest } from '../../../operations/page.ts';
+import { say, sentenceOf } from '../../../base/sentence.ts';
+import type { Page } from '../../../operations/page.ts';
 import type { ErrorView } from '../../../operations/shapes.ts';
 import type { DeliveryView, SubscriptionView } from '../../../operations/subscriptions.ts';
-import { laterSubscriptions, limitsOf, openOffers, purchaseRules, refusalOf } from '../../../sharing/listings/buyer-rules.ts';
-import type { FeedOffer, PaidPeriod } from '../../../sharing/listings/feed-books.ts';
+import type { RequestOf } from '../../../operations/table.ts';
+import { laterSubscriptions, limitsOf, openOffers, purchaseRules, refusalOf, uncountedWei } from '../../../sharing/listings/buyer-rules.ts';
+import { type FeedOffer, FREE_WEI, type PaidPeriod } from '../../../sharing/listings/feed-books.ts';
+import type { Listing } from '../../../sharing/listings/listing.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { licenceOf, statedIn } from '../../../sharing/trade/terms-of-use.ts';
 import { viewOfError } from '../../hosting/link.ts';
@@ -14,10 +17,14 @@ import type { Member } from '../member.ts';
 import { whyAbsent } from '../orders/by-rule.ts';
 import { failedCheck } from '../orders/order.ts';
 import { subscriptionSubject } from './health.ts';
-import { failedDeliveries, lastEnded, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
+import { failedDeliveries, lastEnded, type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
+import { changesBetween } from './versions.ts';
+
+type PageRequest = Omit<RequestOf<'subscription.periods'>, 'subscriptionId'>;
 
 const RECENT = 48;
+const MEASURED_MAX = 50;
 const PAGE_MAX = 10_000;
 const WRITING_MS = 3000;
 
@@ -45,7 +52,10 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
     const { subscribed, books } = snapshot;
     const { subscriptionId, cadence, first } = subscribed;
     const { listing, owner, into } = subscription.record;
-    const { listingId, version, title, price, conditions, terms, feed } = listing;
+    const { listingId, feed } = listing;
+    const next = subscription.newVersion(snapshot);
+    const uncounted = uncountedWei(snapshot);
+    const costOf = (some: PaidPeriod[]) => some.reduce((sum, { price }) => (uncounted > 0n && price === FREE_WEI ? sum : sum + price), 0n);
     const { budget, last } = limitsOf(snapshot);
     const state = stateOf(snapshot);
     const payments = books.payments.filter((paid) => paid.subscriptionId === subscriptionId);
@@ -55,30 +65,49 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
     return {
       subscriptionId,
       listingId,
-      version,
-      title,
+      ...versionView(listing),
+      newVersion: next && {
+        ...versionView(next),
+        addedColumns: next.columns.slice(listing.columns.length).map(({ title }) => title),
+        changes: changesBetween(listing, next),
+      },
       owner,
       state,
-      price,
-      conditions,
       into,
-      budget: String(budget ?? 0n),
-      spent: price === '0' ? '0' : String(books.paidWei(subscriptionId)),
+      ...subscription.collector.destinationView(subscription.record),
+      budget: subscribed.isFree ? '0' : String(budget ?? 0n),
+      spent: String(books.paidWei(subscriptionId) - uncounted),
       fromMs: periodRange(cadence, first).fromMs,
       untilMs: periodRange(cadence, last).toMs,
       cadence: { ...cadence, firstMs: periodRange(cadence, feed?.firstPeriod ?? first).fromMs },
-      terms: terms && { hash: terms, licence: licenceOf(terms) },
       paid: payments.length,
       notInTable: snapshot.gaps.size,
       months: [...months]
-        .map(([month, { length }]) => ({ month, paid: length, cost: String(BigInt(length) * BigInt(price)) }))
+        .map(([month, some]) => ({ month, paid: some.length, cost: String(costOf(some)) }))
         .sort((left, right) => left.month.localeCompare(right.month)),
-      warnings: [...warningsOf(snapshot).values(), ...(needsRun ? [say`Deliveries arrive only while "vouchsafe run" is running.`] : [])],
+      warnings: [
+        ...subscription.warnings(snapshot).values(),
+        ...(needsRun ? [say`Deliveries arrive only while "vouchsafe run" is running.`] : []),
+      ],
       obstacle,
       health: await member.health.of(subscriptionSubject(member, subscription)),
       recent: (await pageIn(member, subscription, snapshot, { limit: RECENT })).items.reverse(),
     };
   });
+}
+
+/** Like {@link viewOf}, but first asks the storage nodes for the newest version. */
+export async function refreshedView(member: Member, subscription: Subscription): Promise<SubscriptionView> {
+  const failure = await subscription.versions.refresh(0);
+  const view = await viewOf(member, subscription);
+  if (failure === null) return view;
+  return { ...view, warnings: [...view.warnings, say`The feed may have a new version. ${sentenceOf(failure.sentences.what)}`] };
+}
+
+function versionView(listing: Listing) {
+  const { version, title, price, conditions, everyReading } = listing;
+  const terms = listing.terms && { hash: listing.terms, licence: licenceOf(listing.terms) };
+  return { version, title, price, conditions, everyReading, terms };
 }
 
 /** An offer that was bought by hand can name a period beyond the calendar. */
@@ -88,14 +117,37 @@ function monthOf(ms: number): string {
 
 /** Returns the periods that have ended, newest first. */
 export function periodsOf(member: Member, subscription: Subscription, page: PageRequest): Promise<Page<DeliveryView>> {
-  return member.participant.index.reading(async () => pageIn(member, subscription, (await settled(subscription)).snapshot, page));
+  return member.participant.index.reading(async () => {
+    const { snapshot } = await settled(subscription);
+    const periods = await pageIn(member, subscription, snapshot, page);
+    await measure(subscription, snapshot, periods.items);
+    return periods;
+  });
+}
+
+/** Adds coverage and rounding to the paid periods whose data is in the home. A failure becomes the period's reason. */
+async function measure({ collector, contents, record }: Subscription, snapshot: Snapshot, views: DeliveryView[]) {
+  const { cadence } = snapshot.subscribed;
+  for (const view of views.filter(({ state }) => state === 'paid').slice(0, MEASURED_MAX)) {
+    const paid = snapshot.books.paidFor(periodAt(cadence, view.startMs)) as PaidPeriod;
+    try {
+      if ((await collector.whyLeftOut(paid, snapshot, record)) !== null) continue;
+      Object.assign(view, await contents.outline(paid.offerId));
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      view.reason ??= say`Its coverage is unknown. ${sentenceOf(error.sentences.what)}`;
+      // Each further period would wait for the storage nodes again.
+      if (error.code === 'CATALOGUE_UNREACHABLE') return;
+    }
+  }
 }
 
 async function pageIn(member: Member, subscription: Subscription, snapshot: Snapshot, page: PageRequest): Promise<Page<DeliveryView>> {
   const { offset = 0, limit = PAGE_MAX } = page;
   const { subscribed, books } = snapshot;
-  const newest = Math.min(lastEnded(snapshot), stoppedIn(snapshot));
-  const total = Math.max(0, newest - subscribed.first + 1);
+  const only = page.atMs === undefined ? undefined : periodAt(subscribed.cadence, page.atMs);
+  const newest = Math.min(lastEnded(snapshot), stoppedIn(snapshot), only ?? Number.POSITIVE_INFINITY);
+  const total = Math.max(0, newest - Math.max(subscribed.first, only ?? 0) + 1);
   const bought = books.unpaidOf(subscribed.subscriptionId).filter(({ state }) => state !== 'open');
   // Of several offers for one period, the view shows the last in this list.
   const offers = [...openOffers(snapshot).filter(({ owner }) => owner === subscribed.owner), ...bought];
@@ -111,7 +163,8 @@ async function pageIn(member: Member, subscription: Subscription, snapshot: Snap
     const outcome =
       paid === undefined ? unpaidOutcome(subscription, snapshot, offer) : await paidOutcome(member, subscription, paid, later);
     const inTable = subscription.collector.isInTable(period);
-    items.push({ startMs, endMs, offerId, ...outcome, inTable, ...(await factsOf(member, offerId, endMs)) });
+    const facts = await factsOf(member, offerId, endMs);
+    items.push({ startMs, endMs, offerId, ...outcome, inTable, ...facts, rounding: [] });
   }
   return { items, total };
 }
@@ -139,8 +192,8 @@ function unpaidOutcome({ setAside }: Subscription, snapshot: Snapshot, offer: Fe
   if (offer.state === 'no-verdict') return { state: 'refused', reason: say`Nobody checked the data in time. You have the price back.` };
   if (offer.state === 'sold')
     return snapshot.refused.has(offer.offerId) ? { state: 'refused', reason: failedCheck } : { state: 'waiting', reason: null };
-  const { B1, B4, B5, B13 } = purchaseRules;
-  const lasting = refusalOf(offer, snapshot, { B1, B4, B5, B13 }) ?? setAside.get(offer.offerId)?.reason ?? null;
+  const { B1, B15, B4, B5, B13 } = purchaseRules;
+  const lasting = refusalOf(offer, snapshot, { B1, B15, B4, B5, B13 }) ?? setAside.get(offer.offerId)?.reason ?? null;
   if (lasting !== null) return { state: 'missing', reason: lasting };
   // While another period is being bought, B7 objects without anything being wrong.
   const { B7: _, ...others } = purchaseRules;

@@ -10,6 +10,7 @@ import {
   nextDeadline,
   offersAgain,
   paymentsCovered,
+  periodsLeft,
   refusalOf,
   refusalOfOrdered,
   requestStep,
@@ -41,6 +42,8 @@ const subscribed = {
   promised,
   cadence: { periodSeconds: DAY, zone: null, every: null },
   price: 10n,
+  isFree: false,
+  version: 1,
   first: 0,
   limits,
   isStopped: false,
@@ -50,7 +53,17 @@ function on(day: number, ...requests: [from: number, to: number, more?: Partial<
   const books = new FeedBooks();
   for (const [from, to, more] of requests) {
     const times = { publishedAt: from * DAY, deadline: to * DAY };
-    books.noteRequest({ requestId: `0x${from}`, subscriptionId: id('01'), market: id('05'), ...times, isClosed: false, limits, ...more });
+    books.noteRequest({
+      requestId: `0x${from}`,
+      subscriptionId: id('01'),
+      market: id('05'),
+      version: 1,
+      price: 10n,
+      ...times,
+      isClosed: false,
+      limits,
+      ...more,
+    });
   }
   return { subscribed, books, cleared: new Set(), market: id('05'), blockSeconds: day * DAY, nowSeconds: day * DAY };
 }
@@ -136,6 +149,7 @@ test("an order buys only the listing's rows and period", () => {
 
 const open: FeedOffer = {
   offerId: '1',
+  requestId: '0x0',
   subscriptionId: id('01'),
   market: id('05'),
   state: 'open',
@@ -209,4 +223,18 @@ test('even a stopped subscription warns once for each reason that keeps periods 
     'Your table lacks 2 of the paid periods. Deleted.',
     'Your table lacks 1 of the paid periods. Expired.',
   ]);
+});
+
+test('publishes an accepted version at once, and waits while another computer is ahead', () => {
+  expect(requestStep({ ...on(1, [0, 28]), subscribed: { ...subscribed, version: 2 } })).toEqual(publish);
+  expect(requestStep(on(40, [0, 28], [1, 29, { version: 2 }]))).toBeNull();
+  expect(requestStep(stopped(on(2, [0, 28], [1, 29, { version: 2 }])))).toMatchObject({ kind: 'close' });
+});
+
+test('a feed that gets a price needs a budget, which its free periods do not use', () => {
+  const standing = on(1, [0, 28]);
+  standing.books.noteOffer({ ...open, state: 'paid' });
+  const priced = { ...subscribed, price: 500n };
+  expect(periodsLeft({ ...standing, subscribed: priced })).toBe(2);
+  expect(periodsLeft({ ...standing, subscribed: { ...priced, limits: { ...limits, revision: 2, budget: null } } })).toBe(0);
 });

@@ -1,0 +1,56 @@
+/** Implements `vouchsafe subscription found`. */
+import { english } from '../../base/sentence.ts';
+import type { FoundSubscriptionView } from '../../operations/subscriptions.ts';
+import { timeInWords } from '../arguments.ts';
+import { coins, iso } from '../json-views.ts';
+import { addEntries, print } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+
+type FoundOptions = HomeOptions & { readonly link?: string };
+
+export function found(options: FoundOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    const views = await call('subscription.found', { listing: options.link });
+    if (views.length === 0) print('The chain has no unfinished subscription of yours that this home lacks.');
+    for (const view of views) {
+      const cost = view.price === '0' ? 'free' : `${coins(view.spent)} of ${coins(view.budget)} coins`;
+      print(`${view.subscriptionId}  ${cost}  ${view.title ?? view.listingId}`, ...steps(view, options).map((line) => `  ${line}`));
+    }
+    addEntries<'subscription found'>(views.map(foundJson));
+  });
+}
+
+/** The lines do not repeat a link, because it holds a secret. */
+function steps(view: FoundSubscriptionView, { home, link }: FoundOptions): string[] {
+  const { subscriptionId, listingId, delegate, problem, price, nextMs, untilMs } = view;
+  if (nextMs === null || untilMs === null) return [english(problem ?? ''), 'If the feed is unlisted, add: --link LINK'];
+  const hasLink = link?.toLowerCase().includes(listingId.slice(2));
+  const terms = `It pays ${coins(price)} coins for each period until ${timeInWords(untilMs)}.`;
+  if (delegate === null)
+    return [
+      terms,
+      `Continue it: ${command(`subscription continue ${subscriptionId}${hasLink ? ' --link LINK' : ''} --into FOLDER`, home)}`,
+    ];
+  const limits = `--price ${coins(price)} --budget ${coins(view.budgetLeft)} --from ${iso(nextMs)} --until ${iso(untilMs)}`;
+  return [
+    terms,
+    ...(delegate.isEnded
+      ? []
+      : [`A delegate runs it. If its computer is lost, end it first: ${command(`delegate end ${delegate.number}`, home)}`]),
+    `Buy the remaining periods: ${command(`subscription add ${hasLink ? 'LINK' : listingId} ${limits} --into FOLDER`, home)}`,
+  ];
+}
+
+function foundJson({ nextMs, untilMs, ...view }: FoundSubscriptionView) {
+  return {
+    ...view,
+    price: coins(view.price),
+    budget: coins(view.budget),
+    spent: coins(view.spent),
+    budgetLeft: coins(view.budgetLeft),
+    problem: view.problem && english(view.problem),
+    next: nextMs === null ? null : iso(nextMs),
+    until: untilMs === null ? null : iso(untilMs),
+  };
+}

@@ -1,0 +1,78 @@
+/** The versions of a subscribed listing: the newest, and those under which periods were bought (docs/spec/subscriptions.md). */
+
+import { isDeepStrictEqual } from 'node:util';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { say } from '../../../base/sentence.ts';
+import { versionChanges } from '../../../operations/subscriptions.ts';
+import type { Standing } from '../../../sharing/listings/buyer-rules.ts';
+import type { FeedRequest } from '../../../sharing/listings/feed-books.ts';
+import { linkOf } from '../../../sharing/listings/link.ts';
+import type { Listing } from '../../../sharing/listings/listing.ts';
+import { chainPrice } from '../../../sharing/listings/order.ts';
+import type { TradingHome } from '../home/ports.ts';
+import { type KnownListing, readListing } from '../listings/reading.ts';
+
+export class Versions {
+  readonly link: string;
+  newest: Listing;
+  readonly #participant: TradingHome;
+  readonly #known = new Map<number, Listing>();
+  #readAtMs = 0;
+
+  constructor(participant: TradingHome, { listing, secret }: KnownListing) {
+    this.#participant = participant;
+    this.link = linkOf({ listingId: listing.listingId, secret });
+    this.newest = listing;
+    this.#known.set(listing.version, listing);
+  }
+
+  /** Reads the newest version, unless the last attempt is more recent than `ageMs`. Returns a failure, because no delivery depends on it. */
+  async refresh(ageMs: number): Promise<AppError | null> {
+    const nowMs = this.#participant.clock.nowMs();
+    if (Math.abs(nowMs - this.#readAtMs) < ageMs) return null;
+    this.#readAtMs = nowMs;
+    try {
+      this.newest = (await readListing(this.#participant, this.link)).listing;
+      return null;
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      return error;
+    }
+  }
+
+  /** @throws the errors of {@link readListing} */
+  async read(version: number): Promise<Listing> {
+    const listing = this.#known.get(version) ?? (await readListing(this.#participant, this.link, version)).listing;
+    this.#known.set(version, listing);
+    return listing;
+  }
+}
+
+/** Reads the version that the buyer has accepted with a request, perhaps on another computer. */
+export async function readRequested(participant: TradingHome, link: string, { version, price }: FeedRequest): Promise<KnownListing> {
+  const known = await readListing(participant, link, version);
+  if (known.listing.feed !== null && chainPrice(known.listing.price) === price) return known;
+  throw new AppError('LISTING_CHANGED', {
+    what: say`Version ${version} of the listing differs from the one that you accepted.`,
+    consequence: 'Nothing was paid.',
+    remedy: 'Subscribe again.',
+  });
+}
+
+/** Whether a subscription can go on under `next`. With other periods, the same readings could be paid again under other numbers. */
+export function isSuccessor(current: Listing, next: Listing): boolean {
+  const keepsColumns = current.columns.every(({ title, unit }, at) => next.columns[at]?.title === title && next.columns[at].unit === unit);
+  return next.version > current.version && !next.ended && keepsColumns && isDeepStrictEqual(next.feed?.cadence, current.feed?.cadence);
+}
+
+export function changesBetween(current: Listing, next: Listing): (typeof versionChanges)[number][] {
+  return versionChanges.filter(
+    (field) => !isDeepStrictEqual(current[field], next[field]) || (field === 'conditions' && current.everyReading !== next.everyReading),
+  );
+}
+
+/** Whether the owner had replaced the accepted version before the first request for it. That request gets no offers (O6). */
+export function isOvertaken({ subscribed, books }: Standing, next: Listing): boolean {
+  const first = books.requestsOf(subscribed.subscriptionId).find(({ version }) => version === subscribed.version);
+  return first !== undefined && first.publishedAt > next.sinceSeconds;
+}
