@@ -12,7 +12,7 @@ import { feedPeriodView, feedPlanView, feedView } from '../operations/feeds.ts';
 import { healthEntryView, healthView } from '../operations/health.ts';
 import { activityView, outboxView, personView } from '../operations/history.ts';
 import { identityOperations } from '../operations/identity.ts';
-import { cadenceView, entryView, listingBuyerView, orderView, pricedView } from '../operations/listings.ts';
+import { cadenceView, columnCoverageView, entryView, listingBuyerView, orderView, pricedView } from '../operations/listings.ts';
 import { certificateView, machineItemView, machineView, rule } from '../operations/machines.ts';
 import { ceremonyView, freshnessView, networkStatusView } from '../operations/network.ts';
 import { statedView } from '../operations/offers.ts';
@@ -171,7 +171,9 @@ const feed = {
   obstacle: blockingError,
   health,
 };
-const periods = list({ start: time, end: time, ...omit(feedPeriodView, 'startMs', 'endMs'), reason });
+const columnCoverage = list({ ...omit(columnCoverageView, 'longestGapFromMs'), longestGapFrom: time });
+const periods = list({ start: time, end: time, ...omit(feedPeriodView, 'startMs', 'endMs'), reason, columns: columnCoverage.nullable() });
+const suggestedEvery = feedPlanView.shape.suggestedEvery.unwrap().extend({ why: text }).nullable();
 const withLink = 'The `link` of an unlisted feed is **secret**.';
 const subscriptionAsIs = omit(subscriptionView, 'fromMs', 'untilMs', 'cadence', 'conditions', 'terms', 'recent');
 const spending = { price: coins, budget: coins, spent: coins, months: list({ month: text, paid: int, cost: coins }) };
@@ -485,12 +487,22 @@ export const jsonFields = {
   'source import': object({ ...table, name }),
 
   'feed add': object(
-    { ...feed, periods, ...pick(feedPlanView, 'suggested', 'proofs', 'proofSeconds'), becomesPublic: texts },
+    {
+      ...feed,
+      periods,
+      ...pick(feedPlanView, 'suggested', 'suggestedPromise', 'proofs', 'proofSeconds'),
+      suggestedEvery,
+      warnings: texts,
+      becomesPublic: texts,
+    },
     `${withLink} With \`--dry-run\`, the command prints only \`conditions\` and the fields from \`periods\` on.`,
   ),
   'feed change': object(feed),
   'feed list': list(feed, withLink),
-  'feed show': object({ ...feed, periods }, 'A period is `outside` if it misses the conditions, and `waiting` if it is for sale.'),
+  'feed show': object(
+    { ...feed, periods },
+    'A period is `outside` if it misses the conditions, and `waiting` if it is for sale. Its `columns` need `--coverage`.',
+  ),
   'feed pause': object(feed),
   'feed resume': object(feed),
   'feed end': object(feed),

@@ -7,7 +7,7 @@ import { depositOf } from '../sharing/trade/market.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { datasetView } from './datasets.ts';
 import { healthView } from './health.ts';
-import { admitted, cadenceView, listingBuyerView } from './listings.ts';
+import { admitted, cadenceView, columnCoverageView, listingBuyerView, promiseView } from './listings.ts';
 import { delegate } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
 import { requirementWordsView } from './requests.ts';
@@ -33,6 +33,11 @@ const promises = z.strictObject({
   keywords: z.array(z.string()).optional(),
   /** The text of the terms of use. */
   terms: z.string().nullable().optional(),
+  between: z.array(z.strictObject({ title: z.string(), low: z.string().max(100), high: z.string().max(100) })),
+  minRows: z.int().min(1).optional(),
+  /** The percentage of the values that the sampling rate gives. */
+  coverage: z.number().min(1).max(100).nullable().optional(),
+  maxGapSeconds: z.int().min(1).max(WAIT_SECONDS_MAX).nullable().optional(),
 });
 
 /**
@@ -51,8 +56,6 @@ export const feedChoice = feedRef.extend({
   every: z.strictObject({ ms: z.int().min(1), take: z.enum(takes) }).optional(),
   /** A time in the first period. The default is the first whole period in the journal. */
   fromMs: z.int().optional(),
-  between: z.array(z.strictObject({ title: z.string(), low: z.string().max(100), high: z.string().max(100) })),
-  minRows: z.int().min(1).optional(),
   checkOnDelivery: z.boolean(),
   /** Whether the listing shows a chart of a past period. The default is true. */
   chart: z.boolean().optional(),
@@ -64,16 +67,30 @@ export const feedChoice = feedRef.extend({
 });
 export type FeedChoice = z.infer<typeof feedChoice>;
 
+/** `between` sets the ranges that it names, and keeps the others. `coverage` measures the sampling rates again. */
+const feedChange = feedRef.extend({
+  ...promises.partial().shape,
+  dropRanges: z.array(z.string().max(300)).optional(),
+  addColumns: z.array(columnChoice).optional(),
+  newName: shortName.optional(),
+  keepDays: feedSettings.shape.keepDays.unwrap().optional(),
+});
+
 export const feedPeriodView = z.strictObject({
   startMs: z.int(),
   endMs: z.int(),
-  /** `open`: not closed yet. `waiting`: closed, and not paid by anybody. `outside`: it misses the conditions. */
+  /** `open`: not closed yet. `waiting`: closed, and not paid by anybody. `outside`: it misses the newest conditions. */
   state: z.enum(['open', 'no-data', 'outside', 'waiting', 'sold']),
   rows: z.int(),
   sales: z.int(),
   /** Readings that arrived after the period had closed. */
   late: z.int(),
   reason: localizedText.nullable(),
+  /** The lowest coverage of a column in percent, and the longest gap of the rows. */
+  coverage: z.number().nullable(),
+  longestGapMs: z.int().nullable(),
+  /** Only with `withColumns`, and for a period that has a table. The first entry describes the rows. */
+  columns: z.array(columnCoverageView).optional(),
 });
 export type FeedPeriodView = z.infer<typeof feedPeriodView>;
 
@@ -90,6 +107,7 @@ export const feedView = z.strictObject({
   description: line(2000),
   terms: termsOfUseView,
   conditions: requirementWordsView,
+  promise: promiseView,
   cadence: cadenceView,
   columns: z.array(z.strictObject({ series: line(300), title: line(300), unit: line(100), kind: z.enum(['number', 'text']) })),
   ...feedSettings.shape,
@@ -111,6 +129,11 @@ export const feedPlanView = z.strictObject({
   periods: z.array(feedPeriodView),
   /** For each column, a range in round numbers that the past periods meet. */
   suggested: feedChoice.shape.between,
+  /** The completeness that most past periods meet. */
+  suggestedPromise: promiseView.pick({ coverage: true, maxGapSeconds: true }),
+  /** Set if rows are split, a period has too many cells, or a series reports only changes. */
+  suggestedEvery: feedChoice.shape.every.unwrap().extend({ why: localizedText }).nullable(),
+  warnings: z.array(localizedText),
   /** The proofs of readings for one period, and the processor time that they take. */
   proofs: z.int(),
   proofSeconds: z.number(),
@@ -119,21 +142,23 @@ export const feedPlanView = z.strictObject({
 export type FeedPlanView = z.infer<typeof feedPlanView>;
 
 export const feedOperations = {
-  /** Checks a choice, and tells what the feed would do. It changes nothing. */
-  'feed.plan': delegate.query(feedChoice, feedPlanView, { windowRequest: (request) => request.omit({ pseudonymIndex: true }) }),
+  /** Checks a choice, and tells what the feed would do. It changes nothing. With `isChange`, the feed may exist. */
+  'feed.plan': delegate.query(feedChoice.extend({ isChange: z.boolean().optional() }), feedPlanView, {
+    windowRequest: (request) => request.omit({ pseudonymIndex: true }),
+  }),
   'feed.add': delegate.task(feedChoice, feedView, {
     cancellable: false,
     funds: 'feed',
     windowRequest: (request) => request.omit({ pseudonymIndex: true }),
   }),
-  'feed.change': delegate.task(feedRef.extend({ ...promises.partial().shape, addColumns: z.array(columnChoice).optional() }), feedView, {
-    cancellable: false,
-    funds: 'feed',
-  }),
+  'feed.change': delegate.task(feedChange, feedView, { cancellable: false, funds: 'feed' }),
   'feed.list': delegate.query(nothing, z.array(feedView), { withoutDelegate: 'empty' }),
   'feed.get': delegate.query(feedRef, feedView),
-  /** The periods within the retention, newest first. */
-  'feed.periods': delegate.query(pageRequest.extend(feedRef.shape), pageView(feedPeriodView)),
+  /** The periods within the retention, newest first, or only the one that holds `atMs`. `withColumns` reads their tables. */
+  'feed.periods': delegate.query(
+    pageRequest.extend({ ...feedRef.shape, atMs: z.int().optional(), withColumns: z.boolean().optional() }),
+    pageView(feedPeriodView),
+  ),
   /** A paused feed closes no period and makes no offer. */
   'feed.pause': delegate.action(feedRef, feedView),
   'feed.resume': delegate.action(feedRef, feedView),

@@ -28,6 +28,29 @@ export const cadenceView = z.strictObject({
 });
 export type CadenceView = z.infer<typeof cadenceView>;
 
+const proofState = z.enum(['proved', 'on-delivery', 'none']);
+
+/** How complete one column of a period is. core/sharing/listings/coverage.ts explains the fields. */
+export const columnCoverageView = z.strictObject({
+  title: line(300),
+  values: z.int(),
+  expected: z.int().nullable(),
+  coverage: z.number().nullable(),
+  gaps: z.int().nullable(),
+  longestGapMs: z.int(),
+  longestGapFromMs: z.int(),
+  coverageProof: proofState,
+  gapProof: proofState,
+});
+
+/** The choices from which a feed's conditions follow. `coverage` is in percent. */
+export const promiseView = z.strictObject({
+  between: z.array(z.strictObject({ title: line(300), low: line(1024), high: line(1024) })),
+  minRows: z.number(),
+  coverage: z.number().nullable(),
+  maxGapSeconds: z.number().nullable(),
+});
+
 /** One version of a listing's price and promises. The price of a feed is for one period. */
 export const pricedView = z.strictObject({
   listingId: id32,

@@ -34,7 +34,9 @@ import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { Lineage } from '../../sharing/lineage.ts';
+import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise } from '../../sharing/listings/coverage.ts';
 import { type Delivery, matchesDelivery } from '../../sharing/listings/delivery.ts';
+import { checkPeriod, type PeriodCheck } from '../../sharing/listings/period-check.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { exportDeliveries, type FeedStretch } from '../export/deliveries.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from '../export/export-table.ts';
@@ -263,6 +265,14 @@ export class TableDatasets extends HomeFolders {
 
   receivedPreview(offerId: string, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
     return previewOfReceived(this.receivedFiles(offerId), level, signal);
+  }
+
+  checkPeriod(datasetId: Hex, promised: PeriodPromise, period: number): Promise<PeriodCheck> {
+    return withTable(this.ownFiles(datasetId), (table) => checkPeriod(table, promised, period));
+  }
+
+  receivedCoverage(offerId: string, promised: PeriodPromise, period: number): Promise<ColumnCoverage[]> {
+    return withTable(this.receivedFiles(offerId), (table) => coverageOfPeriod(table, promised, period));
   }
 
   matchesDelivery(offerId: string, delivery: Delivery): Promise<boolean> {

@@ -12,6 +12,7 @@ import {
   type JournalReader,
   type MinuteArrivals,
   NS_PER_MS,
+  READINGS_MAX,
   type ReadingValue,
   type SeriesReadings,
   type SeriesSummary,
@@ -33,7 +34,6 @@ import {
 } from './segment.ts';
 import { HOUR_MS, Summary } from './summary.ts';
 
-const READINGS_MAX = 10_000_000;
 const MINUTE_MS = 60_000;
 
 interface Segment {

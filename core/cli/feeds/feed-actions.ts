@@ -3,8 +3,8 @@ import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
-import type { FeedPeriodView, FeedPlanView, FeedView } from '../../operations/feeds.ts';
-import { addressArgument, argumentInvalid, parseCoins, timeArgument, wholeNumber } from '../arguments.ts';
+import type { FeedChoice, FeedPeriodView, FeedPlanView, FeedView } from '../../operations/feeds.ts';
+import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../arguments.ts';
 import { everyOf } from '../datasets/cut-action.ts';
 import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
@@ -13,12 +13,8 @@ import { termsWords } from '../requests/catalogue-actions.ts';
 import { claimWords, slotName } from '../trades/trade-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-import { type AddOptions, choiceOf, columnsOf, type PromiseOptions, promisesOf } from './feed-options.ts';
-
-const nameOf = (text: string) => {
-  if (text.trim() === '' || text.length > 80) throw argumentInvalid('a name must have 1 to 80 characters');
-  return text;
-};
+import { coverageJson, coverageLines } from './coverage-output.ts';
+import { type AddOptions, type ChangeOptions, changeOf, choiceOf, columnsOf, nameOf } from './feed-options.ts';
 
 export async function add(name: string, options: AddOptions): Promise<void> {
   const chosen = await choiceOf(nameOf(name), options);
@@ -26,27 +22,28 @@ export async function add(name: string, options: AddOptions): Promise<void> {
     const choice = { ...chosen, columns: await columnsOf(call, nameOf(options.source), options.columns, options.unit) };
     const plan = await call('feed.plan', choice);
     (options.dryRun ? print : printMessage)(...planLines(plan, chosen.between.length === 0));
-    if (options.dryRun) {
-      const { conditions, suggested, proofs, proofSeconds } = plan;
-      const becomesPublic = plan.becomesPublic.map((message) => english(message));
-      return addResult<'feed add'>({ conditions, periods: plan.periods.map(periodJson), suggested, proofs, proofSeconds, becomesPublic });
-    }
+    for (const line of adviceLines(plan, choice)) warn(line);
+    if (options.dryRun) return addResult<'feed add'>(planJson(plan));
     report(await call('feed.add', choice), options);
   });
 }
 
-export async function change(
-  name: string,
-  options: PromiseOptions & { readonly price?: string; readonly addColumns?: readonly string[]; readonly terms: boolean },
-): Promise<void> {
-  const price = options.price === undefined ? undefined : String(parseCoins(options.price, '--price'));
-  const promises = { ...(await promisesOf(options)), price, ...(options.terms ? {} : { terms: null }) };
-  if ([...Object.values(promises), options.addColumns].every((value) => value === undefined))
+export async function change(name: string, options: ChangeOptions): Promise<void> {
+  const changes = await changeOf(options);
+  if ([...Object.values(changes), options.addColumns].every((value) => value === undefined))
     throw argumentInvalid('say what should change, for example with --price');
   await withMember(options, async (call) => {
-    const { source } = await call('feed.get', { name: nameOf(name) });
+    const { source, keepDays } = await call('feed.get', { name: nameOf(name) });
     const addColumns = await columnsOf(call, source, options.addColumns ?? [], options.unit);
-    report(await call('feed.change', { name, ...promises, addColumns }), options);
+    const feed = await call('feed.change', { name, ...changes, addColumns });
+    report(feed, options);
+    const closed = feed.recent.filter(({ state }) => state !== 'open' && state !== 'no-data');
+    const good = closed.filter(({ reason }) => reason === null).length;
+    print(...conditionLines(feed));
+    if (closed.length > 0) print(`Closed periods that meet them: ${good} of the latest ${closed.length}.`);
+    const behind = feed.subscribers.filter(({ isActive, version }) => isActive && version < feed.version).length;
+    if (behind > 0) print(`Subscribers who keep their earlier price, terms and conditions until they accept: ${behind}.`);
+    if (feed.keepDays < keepDays) warn(`The running feed now deletes periods for good after ${feed.keepDays}d instead of ${keepDays}d.`);
     if (addColumns.length > 0)
       warn('Present subscribers get added columns too, at their old price. To sell a series apart, use a new feed.');
   });
@@ -63,16 +60,19 @@ export async function list(options: HomeOptions): Promise<void> {
   }
 }
 
-export async function show(name: string, options: HomeOptions & { readonly all?: boolean }): Promise<void> {
+export async function show(name: string, options: HomeOptions & { readonly all?: boolean; readonly coverage?: boolean }): Promise<void> {
   await withMember(options, async (call) => {
     const feed = await call('feed.get', { name: nameOf(name) });
-    const periods = options.all ? (await call('feed.periods', { name })).items.toReversed() : feed.recent;
+    const page = { name, withColumns: options.coverage, ...(!options.all && { limit: Math.max(1, feed.recent.length) }) };
+    const periods = options.all || options.coverage ? (await call('feed.periods', page)).items.toReversed() : feed.recent;
     report(feed, options);
     addResult<'feed show'>({ periods: periods.map(periodJson) });
     print(termsWords((feed.terms?.hash ?? null) as Hex | null, options.home), ...conditionLines(feed));
-    for (const { buyer, state, isActive, paid, earned } of feed.subscribers)
-      print(`Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${coins(earned)} coins`);
-    print(...periods.map(periodLine));
+    for (const { buyer, state, isActive, paid, earned, version } of feed.subscribers)
+      print(
+        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${coins(earned)} coins  version: ${version}`,
+      );
+    for (const period of periods) print(periodLine(period), ...coverageLines(period.columns ?? []));
   });
 }
 
@@ -122,6 +122,7 @@ function report(feed: FeedView, options: HomeOptions): void {
     Source: feed.source,
     Columns: feed.columns.map(({ title, unit }) => (unit === '' ? title : `${title} [${unitForPeople(unit)}]`)).join(', '),
     Price: priceWords(feed),
+    Completeness: completenessWords(feed),
     'First period': iso(feed.cadence.firstMs),
     Listing: `${feed.listingId}, version ${feed.version}`,
     Link: feed.link,
@@ -138,6 +139,15 @@ function warnIfIdle({ state, isKeptGoing }: FeedView, { home }: HomeOptions): vo
 
 function priceWords({ price, cadence: { periodSeconds, zone } }: FeedView): string {
   return `${price === '0' ? 'free' : `${coins(price)} coins`} for each ${intervalText(1000 * periodSeconds)}${zone ? ` (${zone})` : ''}`;
+}
+
+function completenessWords({ promise: { coverage, maxGapSeconds, minRows } }: FeedView): string {
+  const promises = [
+    ...(coverage === null ? [] : [`at least ${coverage}% of the values`]),
+    ...(maxGapSeconds === null ? [] : [`no gap above ${intervalText(1000 * maxGapSeconds)}`]),
+    ...(minRows > 1 ? [`at least ${minRows} rows`] : []),
+  ];
+  return promises.join(', ') || 'not promised';
 }
 
 function conditionLines({ conditions }: Pick<FeedView, 'conditions'>): string[] {
@@ -162,13 +172,46 @@ function planLines(plan: FeedPlanView, suggests: boolean): string[] {
   ];
 }
 
-function periodLine({ startMs, state, rows, sales, late, reason }: FeedPeriodView): string {
-  const counts = Object.entries({ rows, sales, late }).flatMap(([name, count]) => (count > 0 ? `${name}: ${count}` : []));
-  return [iso(startMs), state, ...counts, ...(reason === null ? [] : [english(reason)])].join('  ');
+function adviceLines(
+  { warnings, suggestedPromise: { coverage, maxGapSeconds }, suggestedEvery: every }: FeedPlanView,
+  choice: FeedChoice,
+): string[] {
+  const lines = warnings.map((warning) => english(warning));
+  const flags = [
+    ...(coverage === null ? [] : [`--coverage ${coverage}`]),
+    ...(maxGapSeconds === null ? [] : [`--max-gap ${intervalText(1000 * maxGapSeconds)}`]),
+  ];
+  if (!choice.coverage && !choice.maxGapSeconds && !choice.minRows)
+    lines.push(`To promise completeness, use feed add or feed change with ${flags.join(' ') || '--coverage and --max-gap'}`);
+  if (every !== null) lines.push(`${english(every.why)} Add the feed with --every ${intervalText(every.ms)} --take ${every.take} instead.`);
+  return lines;
 }
 
-function periodJson({ startMs, endMs, state, rows, sales, late, reason }: FeedPeriodView) {
-  return { start: iso(startMs), end: iso(endMs), state, rows, sales, late, reason: reason && english(reason) };
+function planJson({ periods, suggestedEvery, warnings, becomesPublic, ...plan }: FeedPlanView) {
+  return {
+    ...plan,
+    periods: periods.map(periodJson),
+    suggestedEvery: suggestedEvery && { ...suggestedEvery, why: english(suggestedEvery.why) },
+    warnings: warnings.map((message) => english(message)),
+    becomesPublic: becomesPublic.map((message) => english(message)),
+  };
+}
+
+function periodLine({ startMs, state, rows, sales, late, reason, coverage, longestGapMs }: FeedPeriodView): string {
+  const figures = Object.entries({ rows, sales, late }).flatMap(([name, count]) => (count > 0 ? `${name}: ${count}` : []));
+  if (coverage !== null) figures.push(`coverage: ${coverage}%`);
+  if (longestGapMs !== null) figures.push(`longest gap: ${longestGapMs / 1000} s`);
+  return [iso(startMs), state, ...figures, ...(reason === null ? [] : [english(reason)])].join('  ');
+}
+
+function periodJson({ startMs, endMs, reason, columns, ...period }: FeedPeriodView) {
+  return {
+    start: iso(startMs),
+    end: iso(endMs),
+    ...period,
+    reason: reason && english(reason),
+    columns: columns?.map(coverageJson) ?? null,
+  };
 }
 
 function feedJson({ everyReading, cadence: { firstMs, ...cadence }, recent: _, isKeptGoing: __, ...feed }: FeedView) {

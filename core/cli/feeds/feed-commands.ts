@@ -13,6 +13,10 @@ const withColumns = (command: Command, flag: string, help: string, isRequired = 
 
 const withPromises = (command: Command) =>
   command
+    .option('--between <title=low..high...>', 'promise that all values of a column lie in a range')
+    .option('--coverage <percent>', 'promise this share of the values that the sampling rate gives, such as 95')
+    .option('--max-gap <length>', 'promise that no time without a row is longer, such as 5min')
+    .option('--min-rows <number>', 'promise this many rows in each period')
     .option('--description <text>', 'what the data is, for the catalogue')
     .option('--keywords <words...>', 'words that help buyers find the feed')
     .addOption(new Option('--licence <name>', 'a standard licence as the terms of use').choices(licenceNames).conflicts('termsFile'))
@@ -30,8 +34,6 @@ export function feedCommand(): Command {
     .option('--every <length>', 'make one row for each interval, such as 10s')
     .option('--take <which>', 'the value of an interval: mean, min, max or last')
     .option('--from <time>', 'a time in the first period (default: the first whole period of the source)')
-    .option('--between <title=low..high...>', 'promise that all values of a column lie in a range')
-    .option('--min-rows <number>', 'promise this many rows in each period')
     .option('--check-on-delivery', 'do not prove every reading; buyers check them after delivery')
     .option('--grace <length>', `close a period only after nothing has arrived for it for this long (default: ${graceSeconds / 60}min)`)
     .option('--wait <length>', `without a later reading, close a period this long after its end (default: ${waitSeconds / 3600}h)`)
@@ -43,7 +45,7 @@ export function feedCommand(): Command {
     .option('--pseudonym <index>', 'the pseudonym that sells', '0')
     .option('--dry-run', 'only show what the feed would do')
     .action(async (name, options) => (await actions()).add(name, options));
-  const change = named('change', 'make a new version of the listing; subscribers keep their price and terms');
+  const change = named('change', 'correct a feed; subscribers keep their price, terms and conditions until they accept');
   withPromises(
     withColumns(
       change.option('--price <coins>', 'the new price of one period'),
@@ -51,11 +53,17 @@ export function feedCommand(): Command {
       'further series, which present subscribers get too',
     ),
   )
+    .option('--drop-range <title...>', 'promise no range for these columns')
+    .option('--no-coverage', 'promise no coverage')
+    .option('--no-max-gap', 'promise no longest gap')
+    .option('--name <name>', 'the new name of the feed')
+    .option('--keep-days <number>', 'delete a period this many days after it has closed; older ones are deleted for good')
     .addOption(new Option('--no-terms', 'remove the terms of use').conflicts(['licence', 'termsFile']))
     .action(async (name, options) => (await actions()).change(name, options));
   homeCommand(feed, 'list', 'list your feeds').action(async (options) => (await actions()).list(options));
   named('show', 'show a feed with its periods, subscribers and earnings')
     .option('--all', 'show all periods that the feed keeps, not only the latest 48')
+    .option('--coverage', 'show the coverage and the gaps of every column, and which of that is proved')
     .action(async (name, options) => (await actions()).show(name, options));
   for (const [step, description] of [
     ['pause', 'stop closing and offering periods; the source keeps the readings'],

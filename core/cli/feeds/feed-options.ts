@@ -15,6 +15,17 @@ export interface PromiseOptions extends HomeOptions {
   readonly licence?: Licence;
   readonly termsFile?: string;
   readonly unit?: readonly string[];
+  readonly between?: readonly string[];
+  readonly minRows?: string;
+  /** False removes the promise. */
+  readonly coverage?: string | false;
+  readonly maxGap?: string | false;
+}
+
+export interface ChangeOptions extends PromiseOptions, Partial<Record<'price' | 'name' | 'keepDays', string>> {
+  readonly addColumns?: readonly string[];
+  readonly dropRange?: string[];
+  readonly terms: boolean;
 }
 
 export interface AddOptions extends PromiseOptions, Partial<Record<TextOption, string>> {
@@ -22,7 +33,6 @@ export interface AddOptions extends PromiseOptions, Partial<Record<TextOption, s
   readonly columns: readonly string[];
   readonly period: string;
   readonly price: string;
-  readonly between?: readonly string[];
   readonly checkOnDelivery?: boolean;
   readonly askMe?: boolean;
   readonly unlisted?: boolean;
@@ -30,24 +40,24 @@ export interface AddOptions extends PromiseOptions, Partial<Record<TextOption, s
   readonly pseudonym: string;
   readonly dryRun?: boolean;
 }
-type TextOption = 'zone' | 'every' | 'take' | 'from' | 'minRows' | 'grace' | 'wait';
+type TextOption = 'zone' | 'every' | 'take' | 'from' | 'grace' | 'wait';
 
 const given = <Value>(text: string | undefined, read: (text: string) => Value) => (text === undefined ? undefined : read(text));
 
 /** Returns the choice without its columns, which need the source's series. */
 export async function choiceOf(name: string, options: AddOptions): Promise<Omit<FeedChoice, 'columns'>> {
   const zone = given(options.zone, (text) => zoneArgument(text, '--zone'));
+  const promises = await promisesOf(options);
   return {
     name,
     source: options.source,
-    ...(await promisesOf(options)),
+    ...promises,
     price: String(parseCoins(options.price, '--price')),
     periodSeconds: secondsOf(options.period, '--period'),
     zone: zone?.name,
     every: everyOf(options),
     fromMs: given(options.from, (text) => timeArgument(text, '--from', 'start', zone).atMs),
-    between: (options.between ?? []).map(rangeOf),
-    minRows: given(options.minRows, (text) => wholeNumber(text, '--min-rows', 1)),
+    between: promises.between ?? [],
     checkOnDelivery: options.checkOnDelivery === true,
     chart: options.chart,
     graceSeconds: given(options.grace, (text) => secondsOf(text, '--grace')),
@@ -56,6 +66,23 @@ export async function choiceOf(name: string, options: AddOptions): Promise<Omit<
     admits: options.unlisted ? 'link' : options.askMe ? 'approved' : 'all',
     pseudonymIndex: wholeNumber(options.pseudonym, '--pseudonym'),
   };
+}
+
+/** Returns the change without its added columns, which need the source's series. */
+export async function changeOf(options: ChangeOptions) {
+  return {
+    ...(await promisesOf(options)),
+    ...(options.terms ? {} : { terms: null }),
+    price: given(options.price, (text) => String(parseCoins(text, '--price'))),
+    dropRanges: options.dropRange,
+    newName: given(options.name, nameOf),
+    keepDays: given(options.keepDays, (text) => wholeNumber(text, '--keep-days', 1)),
+  };
+}
+
+export function nameOf(text: string): string {
+  if (text.trim() === '' || text.length > 80) throw argumentInvalid('a name must have 1 to 80 characters');
+  return text;
 }
 
 /** Reads each setting from the flag of the same name. */
@@ -71,14 +98,35 @@ function settingsOf(options: object) {
   return feedSettings.parse(settings);
 }
 
-export async function promisesOf({ description, keywords, licence, termsFile }: PromiseOptions) {
+async function promisesOf({ description, keywords, licence, termsFile, between, minRows, coverage, maxGap }: PromiseOptions) {
   const terms = licence === undefined ? await given(termsFile, (path) => textFile(path, say`the terms of use`)) : licences[licence];
-  return { description, keywords, terms };
+  return {
+    description,
+    keywords,
+    terms,
+    between: between?.map(rangeOf),
+    minRows: given(minRows, (text) => wholeNumber(text, '--min-rows', 1)),
+    coverage: coverage === false ? null : given(coverage, percentOf),
+    maxGapSeconds: maxGap === false ? null : given(maxGap, gapOf),
+  };
+}
+
+/** Up to 1, a number may be meant as a fraction. */
+function percentOf(text: string): number {
+  const percent = Number(/^(\d{1,3}(?:\.\d{1,4})?) ?%?$/.exec(text.trim())?.[1]);
+  if (percent > 1 && percent <= 100) return percent;
+  throw argumentInvalid(`--coverage takes a percentage above 1 and up to 100, such as 95 or 99.5, not "${text}"`);
+}
+
+function gapOf(text: string): number {
+  const seconds = secondsOf(text, '--max-gap');
+  if (seconds === 0) throw argumentInvalid('--max-gap must be at least 1s');
+  return seconds;
 }
 
 function secondsOf(text: string, option: string): number {
-  const [, count, unit] = /^(\d{1,8}) ?(s|min|h|d)$/.exec(text.trim() === '0' ? '0s' : text.trim()) ?? [];
-  const seconds = (Number(count) * intervalUnits[unit as keyof typeof intervalUnits]) / 1000;
+  const [, count, unit] = /^(\d{1,8}) ?(s|m|min|h|d)$/.exec(text.trim() === '0' ? '0s' : text.trim()) ?? [];
+  const seconds = (Number(count) * intervalUnits[unit === 'm' ? 'min' : (unit as keyof typeof intervalUnits)]) / 1000;
   if (seconds <= WAIT_SECONDS_MAX) return seconds;
   throw argumentInvalid(`${option} takes a length of at most 30d, such as 30s, 15min or 1h, not "${text}"`);
 }

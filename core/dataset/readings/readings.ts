@@ -159,6 +159,8 @@ export interface HoldSink extends ReadingSink {
 }
 
 export const NS_PER_MS = 1_000_000n;
+/** One read of a journal holds at most this many readings in memory. */
+export const READINGS_MAX = 10_000_000;
 
 /** Returns the exact value of a number. */
 export function decimalOfReading(value: number | Decimal): Decimal {

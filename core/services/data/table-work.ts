@@ -17,6 +17,8 @@ import { parseRequirement, type Requirement } from '../../proofs/conditions/word
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import { deliverySchema } from '../../sharing/listings/delivery.ts';
+import { listingSchema, periodNumber } from '../../sharing/listings/listing.ts';
+import { cadenceSchema } from '../../sharing/listings/periods.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
 
@@ -28,6 +30,8 @@ const facts = z.object({ datasetId: id, seed: id });
 const position = z.int().min(0).max(100_000);
 const segment = z.int().min(0).max(100_000);
 const requirement = z.custom<Requirement>((value) => 'requirement' in parseRequirement(value));
+const { columns, conditions, everyReading, sampling } = listingSchema.shape;
+const periodPromise = z.object({ columns, conditions, everyReading, sampling, cadence: cadenceSchema });
 const expected = z.object({
   datasetId: id,
   datasetRoot: z.bigint(),
@@ -92,6 +96,8 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   preview: { takes: [facts, previewLevel] },
   cutPreview: { takes: [id, cutChoice, previewLevel] },
   receivedPreview: { takes: [offerIdText, previewLevel] },
+  checkPeriod: { takes: [id, periodPromise, periodNumber] },
+  receivedCoverage: { takes: [offerIdText, periodPromise, periodNumber] },
   matchesDelivery: { takes: [offerIdText, deliverySchema] },
   deliveriesHeld: { takes: [growingTarget, periodList] },
   chooseTable: { takes: [growingTarget, compactChoice] },

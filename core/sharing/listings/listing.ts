@@ -52,6 +52,10 @@ export const listingSchema = z
     admits: z.enum(['all', 'approved', 'link']),
     everyReading: z.boolean(),
     conditions: requirementWords(text),
+    /** Set if a feed promises a coverage, in percent. It explains the counts in `conditions`, with one interval for each series. */
+    sampling: z
+      .object({ coverage: z.number().min(1).max(100), intervalsMs: z.array(z.number().min(1e-6).nullable()), minRows: z.int().min(1) })
+      .exactOptional(),
     /** The offers of a dataset carry this claim. A feed shows a past period, and its offers carry no preview. */
     preview: z.object({ version: z.literal(PREVIEW_VERSION), level: previewLevel, hash: hexOfLength(32) }).nullable(),
     datasetId: hexOfLength(32).nullable(),

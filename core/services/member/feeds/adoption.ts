@@ -14,7 +14,6 @@ import { deletePeriodDataset } from '../deletion/deleting.ts';
 import { datasetIdsIn } from '../home/person-home.ts';
 import type { Member } from '../member.ts';
 import { type ClosedPeriods, periodName } from './closed-periods.ts';
-import { firstMiss } from './period-table.ts';
 import { periodOfSalt } from './salts.ts';
 import type { ClosedPeriod, StoredFeed } from './stored.ts';
 
@@ -88,10 +87,7 @@ async function adopt({ member, feed, closed }: Adopting, period: number, dataset
   await participant.documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
   const tables = await participant.tables;
   const { columns, rows } = await tables.document(datasetId);
-  const facts = await tables.facts(work);
-  const known = columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
-  const reason = firstMiss(feed.conditions, known);
-  await closed.save({ ...blank(member, period), ...earlier, datasetId, rows, series: columns.length - 1, reason });
+  await closed.save({ ...blank(member, period), ...earlier, datasetId, rows, series: columns.length - 1, reason: null });
 }
 
 function blank({ participant }: Member, period: number): ClosedPeriod {

@@ -1,9 +1,8 @@
-/** Checks what an owner chooses for a feed, and turns it into columns, a cadence and conditions. */
+/** Checks what an owner chooses for a feed, and turns it into columns and a cadence. */
 import { AppError } from '../../../base/app-error.ts';
 import { utf8 } from '../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { visibleLine } from '../../../base/visible-text.ts';
-import { compareDecimals, parseDecimal } from '../../../dataset/decimal.ts';
 import type { SeriesSummary } from '../../../dataset/readings/readings.ts';
 import { TIME_TITLE } from '../../../dataset/readings/table-of-readings.ts';
 import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
@@ -11,8 +10,6 @@ import { recordedUnit } from '../../../dataset/table/conversion.ts';
 import { readZone } from '../../../dataset/typed/zones.ts';
 import { readUnit } from '../../../dataset/units/spelling.ts';
 import type { FeedChoice } from '../../../operations/feeds.ts';
-import { encodeSlots, UnusableClaim } from '../../../proofs/conditions/encoding.ts';
-import { type Requirement, type RequirementSlot, SLOTS_MAX } from '../../../proofs/conditions/words.ts';
 import { type Cadence, DAY_SECONDS, isPeriodLength, isRowLength, periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import type { FeedColumn } from './stored.ts';
 
@@ -24,7 +21,7 @@ export function invalidChoice(what: LocalizedText, remedy: LocalizedText = say`C
   return new AppError('FEED_INVALID', { what, consequence: 'Nothing was changed.', remedy });
 }
 
-const plain = (title: string) => title.normalize('NFC').trim().toLowerCase();
+export const plain = (title: string) => title.normalize('NFC').trim().toLowerCase();
 const isStorable = (text: string, bytesMax: number) =>
   text.isWellFormed() && visibleLine(text) === text && utf8(JSON.stringify(text)).length <= bytesMax;
 
@@ -87,41 +84,4 @@ export function firstPeriodOf(cadence: Cadence, fromMs: number | undefined, chos
   const period = periodAt(cadence, firstMs);
   // Few machines send a reading at the very start of a period, so the first minute counts as its start.
   return firstMs - periodRange(cadence, period).fromMs < 60_000 ? period : period + 1;
-}
-
-export function conditionsOf(
-  { between, minRows = 1 }: Pick<FeedChoice, 'between' | 'minRows'>,
-  columns: readonly FeedColumn[],
-  { periodSeconds, every }: Cadence,
-): Requirement {
-  if (between.length >= SLOTS_MAX) throw invalidChoice(say`A feed can promise a range for at most ${SLOTS_MAX - 1} columns.`);
-  if (every !== null && minRows > (1000 * periodSeconds) / every.ms)
-    throw invalidChoice(say`A period has at most ${(1000 * periodSeconds) / every.ms} rows, so none could be sold.`);
-  const slots: RequirementSlot[] = [{ asks: TIME_TITLE, kind: 'time', claims: [{ fact: 'values', atLeast: String(minRows) }] }];
-  for (const { title, low, high } of between) {
-    const column = columns.find((each) => each.kind === 'number' && plain(each.title) === plain(title));
-    if (column === undefined) throw invalidChoice(say`The feed has no column of numbers with the title "${title}".`);
-    if (slots.some(({ asks }) => asks === column.title)) throw invalidChoice(say`The column "${title}" has two ranges.`);
-    const claims = [
-      { fact: 'least', atLeast: low },
-      { fact: 'greatest', atMost: high },
-    ];
-    const slot: RequirementSlot = { asks: column.title, kind: 'number', unit: column.unit, claims };
-    const least = parseDecimal(low, '.');
-    const greatest = parseDecimal(high, '.');
-    if (least === null || greatest === null || compareDecimals(least, greatest) > 0 || !isProvable(slot))
-      throw invalidChoice(say`The range of "${title}" needs two ordinary numbers, the lower one first.`);
-    slots.push(slot);
-  }
-  return { version: 2, slots, keywords: [] };
-}
-
-function isProvable(slot: RequirementSlot): boolean {
-  try {
-    encodeSlots({ version: 2, slots: [slot], keywords: [] });
-    return true;
-  } catch (error) {
-    if (error instanceof UnusableClaim) return false;
-    throw error;
-  }
 }

@@ -2,6 +2,10 @@
  * Keeps one feed going: closes its periods when they are due, supplies its listing, and deletes old periods.
  * Invariants: a period closes once, and only after the feed has adopted what the chain has. All changes run one at a time.
  */
+
+import { isDeepStrictEqual } from 'node:util';
+import type { PeriodPromise } from '../../../sharing/listings/coverage.ts';
+import type { Listing } from '../../../sharing/listings/listing.ts';
 import { periodRange } from '../../../sharing/listings/periods.ts';
 import { keptListing, newestOf } from '../listings/own.ts';
 import type { Selling } from '../listings/selling.ts';
@@ -9,7 +13,7 @@ import type { Member } from '../member.ts';
 import type { Task } from '../scheduler/task.ts';
 import type { Sources } from '../sources/sources.ts';
 import { adoptPeriods } from './adoption.ts';
-import { ClosedPeriods } from './closed-periods.ts';
+import { ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';
 import { OpenPeriods } from './open-periods.ts';
 import { periodTable } from './period-table.ts';
 import { feedDocument, feedSchema, type StoredFeed } from './stored.ts';
@@ -31,25 +35,29 @@ export class Feed {
   readonly open: OpenPeriods;
   readonly #ports: FeedPorts;
   #stored: StoredFeed;
+  #listing: Listing;
   #begunAtMs: number | undefined;
   #adoption: { readonly atMs: number; readonly isComplete: boolean } | undefined;
   #placeSavedAtMs: number | undefined;
 
-  private constructor(ports: FeedPorts, stored: StoredFeed, closed: ClosedPeriods) {
+  private constructor(ports: FeedPorts, stored: StoredFeed, listing: Listing, closed: ClosedPeriods) {
     this.#ports = ports;
     this.#stored = stored;
+    this.#listing = listing;
     this.closed = closed;
     this.open = new OpenPeriods(closed);
-    const { name } = stored;
+    const taskName = () => `feed ${this.#stored.name}`;
     this.task = ports.member.scheduler.add({
-      name: `feed ${name}`,
+      get name() {
+        return taskName();
+      },
       run: async () => Math.min(await this.#step(), POLL_MS),
       topics: ['feeds'],
     });
   }
 
-  static async load(ports: FeedPorts, stored: StoredFeed): Promise<Feed> {
-    const feed = new Feed(ports, stored, await ClosedPeriods.load(ports.member, stored.listingId));
+  static async load(ports: FeedPorts, stored: StoredFeed, listing: Listing): Promise<Feed> {
+    const feed = new Feed(ports, stored, listing, await ClosedPeriods.load(ports.member, stored.listingId));
     const isSelling = () => feed.#stored.state === 'running' && feed.#adoption !== undefined;
     ports.selling.supply(stored.listingId, { next: (wanted) => (isSelling() ? feed.closed.onSale(feed.#stored, wanted) : []) });
     return feed;
@@ -57,6 +65,11 @@ export class Feed {
 
   get stored(): StoredFeed {
     return this.#stored;
+  }
+
+  /** What the newest version promises. */
+  get promised(): PeriodPromise {
+    return { ...this.#listing, cadence: this.#stored.cadence };
   }
 
   begin(): void {
@@ -74,6 +87,7 @@ export class Feed {
     try {
       await this.task.mutex(async () => {
         await this.#save(await edit(this.#stored));
+        await this.#followListing();
         await this.#savePlace();
       });
     } finally {
@@ -85,15 +99,9 @@ export class Feed {
 
   /** Returns the pause before the next step. */
   async #step(): Promise<number> {
-    const { participant } = this.#ports.member;
-    const { clock } = participant;
+    const { clock } = this.#ports.member.participant;
     await this.#retain();
-    // A crash or a restored backup can leave a running feed whose listing has ended.
-    const kept = this.#stored.state === 'ended' ? undefined : await keptListing(participant, this.#stored.listingId);
-    if (kept !== undefined && newestOf(kept).ended) {
-      await this.#save({ ...this.#stored, state: 'ended' });
-      await this.#savePlace();
-    }
+    if (await this.#followListing()) await this.#savePlace();
     if (this.#stored.state !== 'ended') await this.#poll();
     if (this.#placeSavedAtMs === undefined || Math.abs(clock.nowMs() - this.#placeSavedAtMs) > SLOW_MS) await this.#savePlace();
     await this.#adopt();
@@ -101,6 +109,20 @@ export class Feed {
     if (next === undefined || next.atMs > clock.nowMs()) return (next?.atMs ?? Infinity) - clock.nowMs();
     await this.#closePeriod(next.period);
     return 0;
+  }
+
+  /** After a crash or a restored backup, the listing can be newer than the feed's document. Returns whether the document changed. */
+  async #followListing(): Promise<boolean> {
+    const { member } = this.#ports;
+    const stored = this.#stored;
+    const kept = stored.state === 'ended' ? undefined : await keptListing(member.participant, stored.listingId);
+    if (kept === undefined) return false;
+    this.#listing = newestOf(kept);
+    const { title: name, conditions, ended } = this.#listing;
+    if (!ended && name === stored.name && isDeepStrictEqual(conditions, stored.conditions)) return false;
+    await this.#save({ ...stored, name, conditions, state: ended ? 'ended' : stored.state });
+    member.changed('feeds');
+    return true;
   }
 
   async #poll(): Promise<void> {
@@ -125,12 +147,13 @@ export class Feed {
     const { member, sources, selling } = this.#ports;
     const feed = this.#stored;
     const cursor = this.open.seen;
-    const made = await periodTable(await sources.journalOf(feed.source), feed, period, cursor);
+    const made = await periodTable(await sources.journalOf(feed.source), feed, this.promised, period, cursor);
     if (made !== null) {
-      const { table, reason } = made;
+      const { table, check, reason } = made;
+      const verdicts = check === null ? {} : { [verdictKey(this.promised)]: verdictOf(check) };
       try {
         const datasetId = table && (await this.closed.addDataset(feed, period, table));
-        const facts = { datasetId, rows: table?.rows ?? 0, series: feed.columns.length, reason, late: 0, cursor };
+        const facts = { datasetId, rows: table?.rows ?? 0, series: feed.columns.length, reason, verdicts, late: 0, cursor };
         await this.closed.save({ version: 1, period, closedAtMs: member.participant.clock.nowMs(), ...facts });
       } catch (error) {
         // This attempt may have left a dataset, which the next one removes.
@@ -152,7 +175,8 @@ export class Feed {
   async #recordForAbsent(period: number): Promise<void> {
     const { member, selling } = this.#ports;
     const { listingId, cadence, graceMs, waitMs } = this.#stored;
-    const { datasetId, reason, closedAtMs = 0 } = this.closed.get(period) ?? {};
+    const { datasetId, closedAtMs = 0 } = this.closed.get(period) ?? {};
+    const { reason } = await this.closed.verdict(period, this.promised);
     if (!datasetId || reason !== null || periodRange(cadence, period + 1).toMs + graceMs + waitMs < closedAtMs) return;
     const subscribers = (await selling.buyersOf(listingId)).filter(({ isActive, state }) => isActive && state === 'admitted');
     if (subscribers.length > 0 && subscribers.every(({ openOffers }) => openOffers > 0))

@@ -9,8 +9,7 @@ import type { RequestOf } from '../../../operations/table.ts';
 import { listingIdOf } from '../../../sharing/listings/listing.ts';
 import { keepTerms } from '../catalogue/terms-of-use.ts';
 import { requireUpgraded } from '../home/trade-tools.ts';
-import { keptListing, newestOf } from '../listings/own.ts';
-import { unknownListing } from '../listings/reading.ts';
+import { currentListing, keptListing, newestOf } from '../listings/own.ts';
 import type { Selling } from '../listings/selling.ts';
 import type { Handlers, Member } from '../member.ts';
 import type { Part } from '../part.ts';
@@ -21,6 +20,7 @@ import { feedSubject } from './health.ts';
 import { addStretch, tableOfStretch } from './importing.ts';
 import { lostColumn, publishFeed, removeExample } from './listing.ts';
 import { type Plan, planFeed, requireRoom } from './plan.ts';
+import { revisedConditions } from './revision.ts';
 import { feedDocument, feedSchema, periodsKept, type StoredFeed } from './stored.ts';
 import { feedViewOf, periodViews } from './views.ts';
 
@@ -39,6 +39,7 @@ class Feeds implements Part<Operation> {
   readonly #ports: FeedPorts;
   /** Oldest first. */
   readonly #all: Feed[] = [];
+  /** Feeds share their names and the room at the storage nodes, so they are added and changed one at a time. */
   readonly #adding = createQueue();
   #stopListening: (() => void) | undefined;
 
@@ -48,9 +49,9 @@ class Feeds implements Part<Operation> {
   }
 
   readonly handlers: Handlers<Operation> = {
-    'feed.plan': async (choice) => (await this.#plan(choice)).view,
+    'feed.plan': async ({ isChange, ...choice }) => (await (isChange ? this.#try(choice) : this.#plan(choice))).view,
     'feed.add': async (choice) => feedViewOf(this.#ports, await this.#adding(() => this.#add(choice))),
-    'feed.change': (asked) => this.#change(asked.name, (stored) => this.#revised(stored, asked)),
+    'feed.change': (asked) => this.#adding(() => this.#change(asked.name, (stored) => this.#revised(stored, asked))),
     'feed.list': () => mapConcurrently(this.#all, 1, (feed) => feedViewOf(this.#ports, feed)),
     'feed.get': ({ name }) => feedViewOf(this.#ports, this.#named(name)),
     'feed.periods': ({ name, ...page }) => periodViews(this.#ports, this.#named(name), page),
@@ -89,11 +90,12 @@ class Feeds implements Part<Operation> {
   async resume(stored: StoredFeed): Promise<void> {
     const { member, sources } = this.#ports;
     await removeExample(member.participant, stored);
-    if ((await keptListing(member.participant, stored.listingId)) === undefined) {
+    const kept = await keptListing(member.participant, stored.listingId);
+    if (kept === undefined) {
       await sources.release(stored.source, stored.listingId);
       return member.participant.documents.remove(feedDocument(stored.listingId));
     }
-    const feed = await Feed.load(this.#ports, stored);
+    const feed = await Feed.load(this.#ports, stored, newestOf(kept));
     this.#all.push(feed);
     this.#all.sort((left, right) => left.stored.createdAtMs - right.stored.createdAtMs);
     if (this.#stopListening !== undefined) feed.begin();
@@ -111,22 +113,34 @@ class Feeds implements Part<Operation> {
     });
   }
 
-  async #plan(choice: FeedChoice): Promise<Plan> {
+  async #try(choice: FeedChoice): Promise<Plan> {
     const { member, sources } = this.#ports;
-    const { name, pseudonymIndex } = choice;
+    return planFeed(await sources.journalOf(choice.source), choice, member.participant.clock.nowMs());
+  }
+
+  async #plan(choice: FeedChoice): Promise<Plan> {
+    this.#requireFreeName(choice.name);
+    const plan = await this.#try(choice);
+    this.#requireStorage({ cadence: plan.cadence, pseudonymIndex: choice.pseudonymIndex, ...feedSettings.parse(choice) });
+    return plan;
+  }
+
+  #requireFreeName(name: string): void {
     if (this.#all.some(({ stored }) => stored.name === name && stored.state !== 'ended'))
       throw new AppError('FEED_EXISTS', {
         what: say`A feed with the name "${name}" exists already.`,
         consequence: 'Nothing was changed.',
         remedy: 'Choose another name, or change that feed.',
       });
-    const plan = await planFeed(await sources.journalOf(choice.source), choice, member.participant.clock.nowMs());
+  }
+
+  #requireStorage(feed: Pick<StoredFeed, 'cadence' | 'keepDays' | 'pseudonymIndex'> & { readonly listingId?: Hex }): void {
     const others = this.#all
-      .filter(({ stored }) => stored.pseudonymIndex === pseudonymIndex)
+      .filter(({ stored }) => stored.pseudonymIndex === feed.pseudonymIndex && stored.listingId !== feed.listingId)
       .reduce((sum, { stored, closed }) => sum + (stored.state === 'ended' ? closed.all.length : periodsKept(stored)), 0);
-    const total = others + periodsKept({ ...plan, ...feedSettings.parse(choice) });
-    if (total <= PERIODS_MAX) return plan;
-    const days = Math.floor((PERIODS_MAX - others) / periodsKept({ ...plan, keepDays: 1 }));
+    const total = others + periodsKept(feed);
+    if (total <= PERIODS_MAX) return;
+    const days = Math.floor((PERIODS_MAX - others) / periodsKept({ ...feed, keepDays: 1 }));
     throw new AppError('FEED_TOO_MANY_PERIODS', {
       what: say`Your feeds would keep ${total} periods together, and the storage nodes have room for ${PERIODS_MAX}.`,
       consequence: 'Nothing was changed.',
@@ -148,7 +162,7 @@ class Feeds implements Part<Operation> {
         say`The pseudonym ${pseudonymIndex} is not enrolled.`,
         say`Finish joining the network, or choose another pseudonym.`,
       );
-    const { columns, cadence, conditions, firstPeriod, typicalRows: rows, example } = await this.#plan(choice);
+    const { columns, cadence, promised, firstPeriod, typicalRows: rows, example } = await this.#plan(choice);
     const terms = await keepTerms(participant, choice.terms ?? null);
     const salt = toHex(participant.random.bytes(32));
     const stored: StoredFeed = {
@@ -163,7 +177,7 @@ class Feeds implements Part<Operation> {
       columns,
       cadence,
       firstPeriod,
-      conditions,
+      conditions: promised.conditions,
       graceMs: 1000 * (choice.graceSeconds ?? feedDefaults.graceSeconds),
       waitMs: 1000 * (choice.waitSeconds ?? feedDefaults.waitSeconds),
       ...feedSettings.parse(choice),
@@ -174,8 +188,8 @@ class Feeds implements Part<Operation> {
     await participant.documents.save(feedDocument(stored.listingId), feedSchema, stored);
     try {
       await sources.use(source, stored.listingId, 0, columns);
-      const promised = { price, admits, description, keywords, terms, rows, everyReading: !choice.checkOnDelivery };
-      await publishFeed(participant, selling, stored, promised, choice.chart === false ? null : example);
+      const listed = { ...promised, price, admits, description, keywords, terms, rows };
+      await publishFeed(participant, selling, stored, listed, choice.chart === false ? null : example);
     } finally {
       await this.resume(stored);
       member.changed('feeds', 'sources');
@@ -192,16 +206,28 @@ class Feeds implements Part<Operation> {
   /** Publishes the next version. The feed's document follows, so a change that was interrupted can be repeated. */
   async #revised(stored: StoredFeed, asked: RequestOf<'feed.change'>): Promise<StoredFeed> {
     const { member, sources, selling } = this.#ports;
-    const kept = await keptListing(member.participant, unended(stored).listingId);
-    if (kept === undefined) throw unknownListing();
-    const before = newestOf(kept);
+    const before = await currentListing(member.participant, unended(stored).listingId);
     const { price = before.price, description = before.description, keywords = before.keywords, addColumns = [] } = asked;
-    const known = await (await sources.journalOf(stored.source)).series();
-    const revised = { ...stored, columns: requireRoom(columnsOf(addColumns, known, stored.columns)) };
+    const { newName: name = before.title, keepDays = stored.keepDays } = asked;
+    if (asked.newName !== undefined && name !== stored.name) this.#requireFreeName(name);
+    if (keepDays > stored.keepDays) this.#requireStorage({ ...stored, keepDays });
+    const journal = await sources.journalOf(stored.source);
+    const revised = { ...stored, name, keepDays, columns: requireRoom(columnsOf(addColumns, await journal.series(), stored.columns)) };
     const lost = lostColumn(revised, before);
     if (lost !== null) throw lost;
+    const promised = await revisedConditions(journal, revised, before, asked);
     const terms = asked.terms === undefined ? before.terms : await keepTerms(member.participant, asked.terms);
-    await publishFeed(member.participant, selling, revised, { ...before, price, description, keywords, terms });
+    const { admits, everyReading, rows } = before;
+    await publishFeed(member.participant, selling, revised, {
+      ...promised,
+      price,
+      description,
+      keywords,
+      terms,
+      admits,
+      everyReading,
+      rows,
+    });
     return revised;
   }
 }

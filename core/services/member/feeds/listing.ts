@@ -13,7 +13,14 @@ import { previewSentDocument } from '../trade/previews.ts';
 import { addFeedDataset } from './closed-periods.ts';
 import type { StoredFeed } from './stored.ts';
 
-export type Promised = Pick<Listing, 'price' | 'description' | 'keywords' | 'terms' | 'admits' | 'everyReading' | 'rows'>;
+export type Promised = Pick<
+  Listing,
+  'price' | 'description' | 'keywords' | 'terms' | 'admits' | 'everyReading' | 'rows' | 'conditions' | 'sampling'
+>;
+
+export function listedColumns({ columns }: Pick<StoredFeed, 'columns'>): Listing['columns'] {
+  return [{ kind: 'time', title: TIME_TITLE, unit: 's' }, ...columns.map(({ series: _, ...column }) => column)];
+}
 
 /** The listing shows a chart of `example`. Without one, it keeps the chart that it has. @throws AppError `LISTING_INVALID` */
 export async function publishFeed(
@@ -23,9 +30,9 @@ export async function publishFeed(
   promised: Promised,
   example: MadeTable | null = null,
 ): Promise<void> {
-  const { salt, pseudonymIndex, name: title, cadence, firstPeriod, conditions } = feed;
-  const { price, description, keywords, terms, admits, everyReading, rows } = promised;
-  const columns = [{ kind: 'time' as const, title: TIME_TITLE, unit: 's' }, ...feed.columns.map(({ series: _, ...column }) => column)];
+  const { salt, pseudonymIndex, name: title, cadence, firstPeriod } = feed;
+  const { price, description, keywords, terms, admits, everyReading, rows, conditions, sampling } = promised;
+  const columns = listedColumns(feed);
   try {
     const datasetId = example && (await addFeedDataset(participant, feed, title, salt, example));
     await selling.publish({
@@ -34,6 +41,7 @@ export async function publishFeed(
       title,
       columns,
       conditions,
+      ...(sampling && { sampling }),
       price,
       description,
       keywords,

@@ -8,20 +8,26 @@ import { greater, lesser, powerOfTen } from '../../../dataset/table/integers.ts'
 import type { FeedChoice, FeedPeriodView, FeedPlanView } from '../../../operations/feeds.ts';
 import { provingSeconds } from '../../../proofs/conditions/proving-time.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
+import { type PeriodPromise, summaryOf } from '../../../sharing/listings/coverage.ts';
 import { fitsInOffers } from '../../../sharing/listings/delivery.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { roundRange } from '../../../sharing/listings/suggestion.ts';
-import { cadenceOf, columnsOf, conditionsOf, firstPeriodOf, invalidChoice } from './choice.ts';
+import { planWarnings, suggestedEvery, suggestedPromise } from './advice.ts';
+import { cadenceOf, columnsOf, firstPeriodOf, invalidChoice } from './choice.ts';
+import { conditionsOf } from './conditions.ts';
+import { listedColumns } from './listing.ts';
 import { periodTable } from './period-table.ts';
+import { measureRates } from './rates.ts';
 import type { FeedColumn, StoredFeed } from './stored.ts';
 
 export const PERIODS_SHOWN = 48;
 /** The plan reads no further period after this many cells, so that it answers within seconds. */
 const CELLS_READ = 500_000;
 
-type Shape = Pick<StoredFeed, 'columns' | 'cadence' | 'conditions' | 'firstPeriod'>;
+type Shape = Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod'>;
 
 export interface Plan extends Shape {
+  readonly promised: PeriodPromise;
   readonly view: FeedPlanView;
   readonly typicalRows: number;
   /** The newest past period that meets the conditions. */
@@ -35,10 +41,14 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
   const names = new Set(columns.map(({ series }) => series));
   const chosen = known.filter(({ name }) => names.has(name));
   const cadence = cadenceOf(choice);
-  const conditions = conditionsOf(choice, columns, cadence);
-  const shape = { columns, cadence, conditions, firstPeriod: firstPeriodOf(cadence, choice.fromMs, chosen, nowMs) };
+  const shape = { columns, cadence, firstPeriod: firstPeriodOf(cadence, choice.fromMs, chosen, nowMs) };
+  const layout = { ...shape, rates: await measureRates(journal, columns, known) };
+  const { between, minRows = 1, coverage = null, maxGapSeconds = null } = choice;
+  const promise = { between, minRows, coverage, maxGapSeconds };
+  const promised = { ...conditionsOf(promise, layout), columns: listedColumns(shape), cadence, everyReading: !choice.checkOnDelivery };
+  const { conditions } = promised;
   const newest = Math.min(periodAt(cadence, nowMs) - 1, periodAt(cadence, Math.max(0, ...chosen.map(({ lastMs }) => lastMs))));
-  const { periods, facts, example } = await pastPeriods(journal, shape, newest);
+  const { periods, facts, example } = await pastPeriods(journal, shape, promised, newest);
   const counts = periods.flatMap(({ rows }) => (rows === 0 ? [] : rows)).sort((left, right) => left - right);
   const typicalRows = counts[counts.length >> 1] ?? (cadence.every ? (1000 * cadence.periodSeconds) / cadence.every.ms : 1);
   const proved = choice.checkOnDelivery ? 0 : conditions.slots.length;
@@ -46,11 +56,14 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
     conditions,
     periods,
     suggested: columns.flatMap(({ title }, place) => suggestedRange(title, facts, place + 1)),
+    suggestedPromise: suggestedPromise(promise, layout, facts),
+    suggestedEvery: suggestedEvery(layout),
+    warnings: planWarnings(promise, layout),
     proofs: Math.ceil(typicalRows / SEGMENT_CELLS) * proved,
     proofSeconds: provingSeconds(typicalRows, proved, 1),
     becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false),
   };
-  return { ...shape, view, typicalRows, example };
+  return { ...shape, promised, view, typicalRows, example };
 }
 
 /** @throws AppError `FEED_INVALID` */
@@ -59,19 +72,19 @@ export function requireRoom(columns: FeedColumn[]): FeedColumn[] {
   throw invalidChoice('An offer has no room for the units of so many columns.', say`Choose fewer series.`);
 }
 
-async function pastPeriods(journal: JournalReader, shape: Shape, newest: number) {
+async function pastPeriods(journal: JournalReader, shape: Shape, promised: PeriodPromise, newest: number) {
   const periods: FeedPeriodView[] = [];
   const facts: (readonly KnownColumn[])[] = [];
   let example: MadeTable | null = null;
   for (let period = newest, cells = 0; period >= shape.firstPeriod && periods.length < PERIODS_SHOWN && cells < CELLS_READ; period--) {
-    const made = await periodTable(journal, shape, period);
+    const made = await periodTable(journal, shape, promised, period);
     const { fromMs: startMs, toMs: endMs } = periodRange(shape.cadence, period);
     const rows = made?.table?.rows ?? 0;
-    const reason = made?.reason ?? null;
+    const reason = made?.reason ?? made?.check?.miss ?? null;
     const state = made === null ? 'no-data' : reason === null ? 'waiting' : 'outside';
-    periods.unshift({ startMs, endMs, state, rows, sales: 0, late: 0, reason });
+    periods.unshift({ startMs, endMs, state, rows, sales: 0, late: 0, reason, ...summaryOf(made?.check?.columns ?? []) });
     cells += made?.table === null ? CELLS_READ / 4 : rows * shape.columns.length;
-    if (made?.table) facts.push(made.known);
+    if (made?.table) facts.push(made.check.known);
     if (state === 'waiting') example ??= made?.table ?? null;
   }
   return { periods, facts, example };

@@ -34,6 +34,14 @@ export const feedSchema = z.strictObject({
 export type StoredFeed = z.infer<typeof feedSchema>;
 export type FeedColumn = StoredFeed['columns'][number];
 
+/** How a period fares under one version's conditions. `reason` says why it is not for sale. */
+const verdictSchema = z.strictObject({
+  reason: localizedText.nullable(),
+  coverage: z.number().nullable(),
+  longestGapMs: z.int().nullable(),
+});
+export type Verdict = z.infer<typeof verdictSchema>;
+
 export const periodSchema = z.strictObject({
   version: z.literal(1),
   period: z.int(),
@@ -43,8 +51,10 @@ export const periodSchema = z.strictObject({
   rows: z.int(),
   /** The number of series that the feed had when the period closed. */
   series: z.int(),
-  /** Why the period is not for sale. */
+  /** Why the period is not for sale under any version. */
   reason: localizedText.nullable(),
+  /** By the hash of the conditions. This is a cache, and the table gives a missing entry. */
+  verdicts: z.record(z.string(), verdictSchema).optional(),
   late: z.int(),
   /** The late readings before this position of the journal are counted, for all periods of the feed. */
   cursor: z.int(),

@@ -1,6 +1,10 @@
 /** Describes a feed and its periods for windows and commands. */
+
+import { mapConcurrently } from '../../../base/task-queue.ts';
 import { type FeedPeriodView, type FeedView, feedSettings } from '../../../operations/feeds.ts';
-import type { Page, PageRequest } from '../../../operations/page.ts';
+import type { Page } from '../../../operations/page.ts';
+import type { RequestOf } from '../../../operations/table.ts';
+import { promiseOf } from '../../../sharing/listings/coverage.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { licenceOf } from '../../../sharing/trade/terms-of-use.ts';
 import { viewOfError } from '../../hosting/link.ts';
@@ -13,10 +17,10 @@ import { periodsKept } from './stored.ts';
 
 export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView> {
   const recent = (await periodViews(ports, feed, { limit: PERIODS_SHOWN })).items.toReversed();
-  const { name, source, state, listingId, conditions, cadence, firstPeriod, columns } = feed.stored;
+  const { name, source, state, listingId, cadence, firstPeriod, columns } = feed.stored;
   const own = await ports.selling.own(listingId);
   if (own === undefined) throw unknownListing();
-  const { version, price, admits, everyReading, description, terms } = own.listing;
+  const { version, price, admits, everyReading, description, terms, conditions } = own.listing;
   const subscribers = await ports.selling.buyersOf(listingId);
   const lost = state === 'ended' ? null : lostColumn(feed.stored, own.listing);
   return {
@@ -31,6 +35,7 @@ export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView
     everyReading,
     description,
     conditions,
+    promise: promiseOf(own.listing),
     columns,
     ...feedSettings.parse(feed.stored),
     terms: terms && { hash: terms, licence: licenceOf(terms) },
@@ -46,26 +51,34 @@ export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView
 }
 
 /** Lists the periods within the retention, newest first. Before the retention's span, only those with readings are listed. */
-export async function periodViews({ member, selling }: FeedPorts, feed: Feed, page: PageRequest): Promise<Page<FeedPeriodView>> {
+export async function periodViews(
+  { member, selling }: FeedPorts,
+  feed: Feed,
+  page: Omit<RequestOf<'feed.periods'>, 'name'>,
+): Promise<Page<FeedPeriodView>> {
   await feed.refresh();
-  const { stored, closed, open } = feed;
+  const { stored, closed, open, promised } = feed;
   const { cadence, firstPeriod, goneBefore, state: feedState } = stored;
   const current = periodAt(cadence, member.participant.clock.nowMs());
   const newest = feedState === 'ended' ? (closed.all.at(-1)?.period ?? -1) : current;
   const oldest = Math.max(firstPeriod, goneBefore, newest - periodsKept(stored));
   const recent = Array.from({ length: Math.max(0, newest - oldest + 1) }, (_, place) => newest - place);
   const older = [...closed.all.map(({ period }) => period), ...open.numbers()].filter((period) => period < oldest);
-  const all = [...recent, ...new Set(older.sort((left, right) => right - left))];
+  const kept = [...recent, ...new Set(older.sort((left, right) => right - left))];
+  const only = page.atMs === undefined ? undefined : periodAt(cadence, page.atMs);
+  const all = only === undefined ? kept : kept.filter((period) => period === only);
   const { offset = 0, limit = all.length } = page;
   const sold = await selling.salesOf(stored.listingId);
-  const items = all.slice(offset, offset + limit).map((period): FeedPeriodView => {
+  const items = await mapConcurrently(all.slice(offset, offset + limit), 1, async (period): Promise<FeedPeriodView> => {
     const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
     const known = closed.get(period);
     const sales = sold.get(period) ?? 0;
-    const { rows, late, reason } = known ?? { rows: 0, late: 0, reason: null };
+    const { rows, late } = known ?? { rows: 0, late: 0 };
+    const { reason, coverage, longestGapMs } = await closed.verdict(period, promised);
+    const columns = page.withColumns ? (await closed.check(period, promised)).columns : [];
     const unclosed = open.has(period) || period >= current ? 'open' : 'no-data';
     const state = sales > 0 ? 'sold' : known === undefined ? unclosed : reason === null ? 'waiting' : 'outside';
-    return { startMs, endMs, state, rows, sales, late, reason };
+    return { startMs, endMs, state, rows, sales, late, reason, coverage, longestGapMs, ...(columns.length > 0 && { columns }) };
   });
   return { items, total: all.length };
 }

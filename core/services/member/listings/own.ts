@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say, sentenceOf } from '../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../base/task-queue.ts';
@@ -134,6 +134,11 @@ export function storeDraft(participant: TradingHome, draft: ListingDraft): Promi
   });
 }
 
+/** The longest numbers leave room for all later versions. */
+function isValid(draft: Listing): boolean {
+  return listingIn(JSON.stringify({ ...draft, version: VERSIONS_MAX, sinceSeconds: Number.MAX_SAFE_INTEGER })) !== null;
+}
+
 function checked(draft: Listing, before: Listing | undefined): Listing {
   const refusal = { consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' };
   if (before?.ended || (before?.version ?? 0) >= VERSIONS_MAX - 1)
@@ -142,9 +147,7 @@ function checked(draft: Listing, before: Listing | undefined): Listing {
       consequence: 'Nothing was changed.',
       remedy: 'Make a new listing.',
     });
-  // The longest numbers leave room for all later versions.
-  const isValid = listingIn(JSON.stringify({ ...draft, version: VERSIONS_MAX, sinceSeconds: Number.MAX_SAFE_INTEGER })) !== null;
-  const listing = isValid ? listingIn(JSON.stringify(draft)) : null;
+  const listing = isValid(draft) ? listingIn(JSON.stringify(draft)) : null;
   if (listing === null)
     throw new AppError('LISTING_INVALID', {
       what: say`A listing needs a title of 1 to ${TITLE_LENGTH_MAX} characters, and a price below 10^18 coins. It can have a description of ${DESCRIPTION_LENGTH_MAX} characters, and ${KEYWORDS_MAX} keywords of ${KEYWORD_LENGTH_MAX} characters each. With its columns, it must fit into 16 kB.`,
@@ -175,6 +178,17 @@ export function storeEnd(participant: TradingHome, listingId: Hex): Promise<Kept
 
 export function storeApproval(participant: LocalHome, listingId: Hex, buyer: Hex, approved: boolean): Promise<KeptListing> {
   return change(participant, listingId, async (kept) => ({ ...kept, buyers: { ...kept.buyers, [buyer.toLowerCase()]: approved } }));
+}
+
+/** Returns the version on which a change builds. A home from a backup first adopts the newer ones. @throws AppError `LISTING_UNKNOWN` */
+export async function currentListing(participant: TradingHome, listingId: Hex): Promise<Listing> {
+  const adopted = (kept: KeptListing) =>
+    rebased(participant, kept).catch((error: unknown) => {
+      // Sending the change asks the nodes again, and reports this error.
+      if (isAppError(error)) return kept;
+      throw error;
+    });
+  return newestOf(await change(participant, listingId, adopted));
 }
 
 /** Adopts the versions that only the nodes have, and sends those that they lack. @throws AppError `STORAGE_NODES_TOO_FEW`, `CATALOGUE_*` */
@@ -228,8 +242,26 @@ async function rebased(participant: TradingHome, kept: KeptListing): Promise<Kep
   const found = await versionsUpTo(participant, kept.pseudonymIndex, foreign, sent + 1);
   if (found.at(-1)?.signed !== foreign) return kept;
   const next = { ...kept, versions: [...kept.versions.filter(({ signed }) => signed.version <= sent), ...found] };
-  if (own.version > sent && !newestOf(next).ended) return withVersion(participant, next, foreign.salt, own);
+  const base = kept.versions.find(({ signed }) => signed.version === sent)?.listing;
+  if (own.version > sent && !newestOf(next).ended) return withVersion(participant, next, foreign.salt, merged(base, own, newestOf(next)));
   return { ...next, sent: kept.sent && { ...kept.sent, version: foreign.version } };
+}
+
+/** Applies an unsent change of a feed to a newer version. Otherwise a new price would bring back the conditions of the backup. */
+function merged(base: Listing | undefined, own: Listing, newer: Listing): Listing {
+  if (base === undefined || own.feed === null) return own;
+  const from = (...fields: (keyof Listing)[]) => (fields.every((field) => isDeepStrictEqual(own[field], base[field])) ? newer : own);
+  const listing = {
+    // Conditions name columns, so both come from one version.
+    ...from('columns', 'conditions', 'sampling'),
+    title: from('title').title,
+    price: from('price').price,
+    description: from('description').description,
+    keywords: from('keywords').keywords,
+    terms: from('terms').terms,
+    ended: own.ended,
+  };
+  return isValid(listing) ? listing : own;
 }
 
 async function versionsUpTo(participant: TradingHome, pseudonymIndex: number, newest: SignedListing, first: number): Promise<Version[]> {

@@ -37,9 +37,9 @@ test('tells which past periods would have sold, and why the others would not', a
   expect([firstPeriod, columns[0]?.unit, view.proofs]).toEqual([1, 'Cel', 2]);
   expect(view.periods.map(({ state, reason }) => (reason === null ? state : english(reason)))).toEqual([
     'waiting',
-    '"oven" rises to 95.25, and the feed promises at most 90.',
+    '"oven" rises to 95.25 at 1970-01-01T02:30:00.000Z, and the feed promises at most 90.',
     'no-data',
-    'The number of rows is 1, and the feed promises at least 2.',
+    'The number of rows is 1, and the feed promises at least 2. The longest gap lasts from 1970-01-01T04:00:00.000Z to 1970-01-01T05:00:00.000Z.',
   ]);
 });
 
@@ -62,7 +62,8 @@ test.each([
 ])('the rounded readings %j are for sale: %s', async (values, isForSale) => {
   const timesNs = BigInt64Array.from(values, (_, row) => BigInt(row * 1e9));
   const holding: JournalReader = { ...journal, read: async () => [{ name: 'oven', timesNs, values }] };
-  const made = await periodTable(holding, await plan(values[0] === 0 ? { every: { ms: 3000, take: 'mean' } } : {}), 0);
+  const planned = await plan(values[0] === 0 ? { every: { ms: 3000, take: 'mean' } } : {});
+  const made = await periodTable(holding, planned, planned.promised, 0);
   expect([made?.table?.columns[1]?.rounded, made?.reason === null]).toEqual([true, isForSale]);
 });
 
