@@ -17,17 +17,14 @@ import { headerHash as hashOfHeader } from '../../crypto/scheme-hashes.ts';
 import { allRecords, type RecordAddresses } from '../../sharing/chain.ts';
 import type { ChainEntity } from '../../sharing/chain-reader.ts';
 import { proxyMessagesVersion, type StoredHeader, storedHeaderSchema } from '../../sharing/proxy-messages.ts';
-
-export interface HeaderLimits {
-  /** Maximum number of headers for one pseudonym. */
-  readonly ownerHeadersMax: number;
-}
+import type { StorageUsage } from './usage.ts';
 
 interface HeadersOptions {
   readonly database: DatabaseSync;
   readonly engine: PairingEngine;
   readonly network: RecordAddresses & { readonly chainId: bigint };
-  readonly limits: HeaderLimits;
+  readonly usage: StorageUsage;
+  readonly requireFreeDisk: () => Promise<void>;
   /** Throws if the owner has deleted the dataset. */
   readonly requireKept: (datasetId: Hex) => void;
   /** Returns the signer, who must be an enrolled owner. */
@@ -56,12 +53,11 @@ export class ProxyHeaders {
   }
 
   get count(): number {
-    const { headers } = this.#options.database.prepare('SELECT COUNT(*) AS headers FROM header').get() as { headers: number };
-    return headers;
+    return this.#options.usage.totals().headers;
   }
 
   async #put(request: FastifyRequest, name: string): Promise<void> {
-    const { engine, database, network, limits } = this.#options;
+    const { engine, database, network, usage } = this.#options;
     const owner = await this.#options.authenticateOwner(request);
     const body = readJsonBody(bodyBytes(request), storedHeaderSchema);
     const header = decoded(say`header`, () => decodeHeader(engine, fromHex(body.header)));
@@ -78,17 +74,12 @@ export class ProxyHeaders {
         consequence: 'The header was not stored.',
         remedy: "Send it with the owner's pseudonym, to a storage node of the dataset's network.",
       });
+    // A full node still accepts a header that it has, so an owner can repeat an upload.
+    const isNew = () => database.prepare('SELECT 1 FROM header WHERE header_hash = ?').get(name) === undefined;
+    if (isNew()) await this.#options.requireFreeDisk();
     inTransaction(database, () => {
       this.#options.requireKept(context.datasetId);
-      const count = database
-        .prepare('SELECT COUNT(*) AS value FROM header WHERE owner = ? AND header_hash <> ?')
-        .get(owner.pseudonym, name);
-      if (Number((count as { value: number }).value) >= limits.ownerHeadersMax)
-        throw new AppError('PROXY_QUOTA_EXCEEDED', {
-          what: say`You have reached the limit of ${limits.ownerHeadersMax} headers at this storage node.`,
-          consequence: 'The header was not stored. Earlier headers are kept.',
-          remedy: 'Delete datasets that you no longer need.',
-        });
+      if (isNew()) usage.requireRoomForHeader(owner.pseudonym);
       database
         .prepare('INSERT INTO header (header_hash, owner, header, context) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING')
         .run(name, owner.pseudonym, fromHex(body.header), fromHex(body.context));

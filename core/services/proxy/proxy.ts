@@ -35,13 +35,13 @@ import { type ChainReader, entityRoles } from '../../sharing/chain-reader.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { type ProxyInfo, proxyMessagesVersion, uploadChunkBytesMax } from '../../sharing/proxy-messages.ts';
 import { ENTRIES_MAX } from '../../sharing/trade/catalogue.ts';
-import { tradeMessagesVersion } from '../../sharing/trade/messages.ts';
+import { type NodeLimits, tradeMessagesVersion } from '../../sharing/trade/messages.ts';
 import { type EntityTerms, RequestAuthentication } from '../hosting/request-authentication.ts';
 import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './catalogue.ts';
 import { DeletionOrders, deletionSchema } from './deletion-orders.ts';
 import { ProxyDeletions } from './deletions.ts';
 import { type GrantStorage, ProxyGrants } from './grants.ts';
-import { type HeaderLimits, ProxyHeaders } from './headers.ts';
+import { ProxyHeaders } from './headers.ts';
 import { addListingRoutes, listingTables } from './listings.ts';
 import { type PreviewLimits, previewSchema } from './previews.ts';
 import { quotaWatch } from './quota-watch.ts';
@@ -50,8 +50,9 @@ import { ProxyShares } from './shares.ts';
 import { openProxyKeys, proxySchema } from './state.ts';
 import { bucketOf, openBlobs } from './storage.ts';
 import { ProxyUploads, type UploadLimits, type UploadStorage } from './uploads.ts';
+import { StorageUsage, type UsageLimits } from './usage.ts';
 
-interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits, PreviewLimits {
+interface ProxyLimits extends UploadLimits, UsageLimits, CatalogueLimits, PreviewLimits {
   readonly signerRate: RateLimit;
   /**
    * Limits the rate at which each signer may send grants and ask for fragments. Each such request blocks the event loop for about 40 ms.
@@ -66,7 +67,7 @@ const defaultProxyLimits: ProxyLimits = {
   freeBytesMin: 256 * 2 ** 20,
   uploadLifetimeMs: 7 * 24 * 3600 * 1000,
   uploadStartMs: 3600 * 1000,
-  ownerHeadersMax: 10_000,
+  overheadBytes: 8 * 2 ** 10,
   ownerEntriesMax: 250,
   totalEntriesMax: ENTRIES_MAX,
   ownerPreviewBytesMax: 64 * 2 ** 20,
@@ -227,7 +228,8 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const authenticateParty = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined });
   const orders = new DeletionOrders(database);
   const { requireKept, requireFileKept } = orders;
-  const common = { database, clock, limits, log, authenticateOwner, requireKept, requireFileKept };
+  const usage = new StorageUsage(database, limits);
+  const common = { database, clock, limits, usage, log, authenticateOwner, requireKept, requireFileKept };
   let sales: ProxySales | undefined;
   const uploads = await ProxyUploads.open({
     ...common,
@@ -237,7 +239,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
     authenticateReader: authenticateParty,
     requireFree: async (sha256) => sales?.requireFree(sha256),
   });
-  const headers = new ProxyHeaders({ ...common, engine, network, authenticateParty });
+  const headers = new ProxyHeaders({ ...common, engine, network, authenticateParty, requireFreeDisk: () => uploads.requireFreeDisk(0) });
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
   const kept = { database, log, engine, headers, shares, chain, network, keys, requireKept };
   const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
@@ -276,6 +278,17 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
     messageKey: toHex(keys.message.publicKey),
   }));
   app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: config.networkFile?.() ?? null }));
+  app.get('/v2/limits', async (request): Promise<NodeLimits> => {
+    const { pseudonym } = await authenticateParty(request);
+    const usedBytes = usage.bytesOf(pseudonym);
+    return {
+      version: tradeMessagesVersion,
+      quotaBytes: limits.ownerBytesMax,
+      usedBytes,
+      freeBytes: Math.max(0, Math.min(limits.ownerBytesMax - usedBytes, limits.totalBytesMax - usage.totals().bytes)),
+      datasetOverheadBytes: 2 * limits.overheadBytes,
+    };
+  });
   uploads.addRoutes(app);
   headers.addRoutes(app);
   grants.addRoutes(app);

@@ -21,18 +21,15 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { type Hex, isHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
-import { type Sentence, say } from '../../base/sentence.ts';
+import { say } from '../../base/sentence.ts';
 import type { ChainDataRecord, ChainEntity } from '../../sharing/chain-reader.ts';
 import { uploadChunkBytesMax, uploadIdOf } from '../../sharing/proxy-messages.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
+import type { StorageUsage } from './usage.ts';
 
 export interface UploadLimits {
   /** The maximum size of one ciphertext. */
   readonly ciphertextBytesMax: number;
-  /** The storage quota of one pseudonym. An unfinished upload counts with the size of the complete file. */
-  readonly ownerBytesMax: number;
-  /** The quota of all pseudonyms together. */
-  readonly totalBytesMax: number;
   /** The maximum number of unfinished uploads per pseudonym. */
   readonly ownerUploadsMax: number;
   /** The disk space that must stay free. */
@@ -49,6 +46,7 @@ interface UploadsOptions {
   readonly blobs: BlobStore;
   readonly clock: Clock;
   readonly limits: UploadLimits;
+  readonly usage: StorageUsage;
   readonly log: ServiceLog;
   /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
@@ -155,7 +153,7 @@ export class ProxyUploads {
       requireSignedBody(request);
       const upload = announced.get(request.raw);
       assert(upload !== undefined, 'the upload must be looked up before its chunk is read');
-      await this.#requireFreeDisk(bodyBytes(request).length);
+      await this.requireFreeDisk(bodyBytes(request).length);
       this.#writing.add(upload);
       try {
         const response = await this.#askTus(request, upload.id);
@@ -189,18 +187,14 @@ export class ProxyUploads {
 
   /** Returns storage statistics. An unfinished upload counts with the size of the complete file, as it does for an owner's quota. */
   async storage(): Promise<UploadStorage> {
-    const { database, folder } = this.#options;
-    const read = (sql: string) => database.prepare(sql).get() as { count: number; bytes: number };
-    // Count each file once. Two owners may have uploaded the same file, and the proxy then stores only one copy.
-    const kept = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM (SELECT DISTINCT sha256, size FROM ciphertext)');
-    const coming = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM upload');
-    const owners =
-      'SELECT SUM(size) AS bytes FROM (SELECT owner, size FROM ciphertext UNION ALL SELECT owner, size FROM upload) GROUP BY owner';
-    const largest = read(`SELECT COALESCE(MAX(bytes), 0) AS bytes FROM (${owners})`);
+    const { database, folder, usage } = this.#options;
+    const kept = usage.totals();
+    const largestOwnerBytes = usage.largestOwnerBytes();
+    const coming = database.prepare('SELECT COUNT(*) AS count, TOTAL(size) AS bytes FROM upload').get() as { count: number; bytes: number };
     const disk = await statfs(folder);
     return {
-      largestOwnerBytes: largest.bytes,
-      ciphertexts: kept.count,
+      largestOwnerBytes,
+      ciphertexts: kept.files,
       ciphertextBytes: kept.bytes,
       uploads: coming.count,
       uploadBytes: coming.bytes,
@@ -263,7 +257,7 @@ export class ProxyUploads {
   }
 
   async #create(request: FastifyRequest, reply: FastifyReply, owner: ChainEntity): Promise<FastifyReply> {
-    const { database, clock, limits, blobs, requireFileKept } = this.#options;
+    const { database, clock, limits, blobs, usage, requireFileKept } = this.#options;
     await this.dropExpired();
     const size = announcedSize(request.headers['upload-length'], limits.ciphertextBytesMax);
     const sha256 = announcedHash(request.headers['upload-metadata']);
@@ -284,8 +278,8 @@ export class ProxyUploads {
         remedy: 'Continue with the next step.',
       });
     }
-    await this.#requireFreeDisk(size);
-    this.#requireRoom(size);
+    await this.requireFreeDisk(size);
+    usage.requireRoom(size);
     inTransaction(database, () => {
       requireFileKept(owner.pseudonym, sha256);
       this.#requireQuota(owner.pseudonym, id, size);
@@ -297,41 +291,19 @@ export class ProxyUploads {
   }
 
   #requireQuota(owner: Hex, id: string, size: number): void {
-    const { database, limits } = this.#options;
-    const sum = (sql: string, ...values: string[]): number =>
-      Number((database.prepare(sql).get(...values) as { value: number | null }).value ?? 0);
-    const ofOwner =
-      sum('SELECT SUM(size) AS value FROM ciphertext WHERE owner = ?', owner) +
-      sum('SELECT SUM(size) AS value FROM upload WHERE owner = ? AND id <> ?', owner, id);
-    const uploads = sum('SELECT COUNT(*) AS value FROM upload WHERE owner = ? AND id <> ?', owner, id);
-    const refuse = (what: Sentence, remedy: Sentence): never => {
-      throw new AppError('PROXY_QUOTA_EXCEEDED', { what, consequence: 'Nothing was uploaded. Your stored files are kept.', remedy });
-    };
-    if (ofOwner + size > limits.ownerBytesMax)
-      refuse(
-        say`The file has ${size} bytes. Your quota at this storage node is ${limits.ownerBytesMax} bytes, and ${limits.ownerBytesMax - ofOwner} are free.`,
-        say`Delete datasets that you no longer need, or import the data again under another of your pseudonyms.`,
-      );
-    if (uploads >= limits.ownerUploadsMax)
-      refuse(say`You have reached the limit of ${uploads} unfinished uploads at this storage node.`, say`Finish or cancel one of them.`);
-  }
-
-  /**
-   * Checks that `size` more bytes fit into the proxy's total quota. Unfinished uploads do not count towards this quota.
-   * Otherwise one owner could block all other owners just by starting uploads.
-   */
-  #requireRoom(size: number): void {
-    const { database, limits } = this.#options;
-    const kept = database.prepare('SELECT SUM(size) AS value FROM (SELECT DISTINCT sha256, size FROM ciphertext)').get();
-    if (Number((kept as { value: number | null }).value ?? 0) + size <= limits.totalBytesMax) return;
+    const { database, limits, usage } = this.#options;
+    usage.requireQuota(owner, size, id);
+    const uploads = Number(database.prepare('SELECT COUNT(*) AS count FROM upload WHERE owner = ? AND id <> ?').get(owner, id)?.count);
+    if (uploads < limits.ownerUploadsMax) return;
     throw new AppError('PROXY_QUOTA_EXCEEDED', {
-      what: 'The storage node is full.',
+      what: say`You have reached the limit of ${uploads} unfinished uploads at this storage node.`,
       consequence: 'Nothing was uploaded. Your stored files are kept.',
-      remedy: 'Use another storage node, or ask the operator of this one for more room.',
+      remedy: 'Finish or cancel one of them.',
     });
   }
 
-  async #requireFreeDisk(bytes: number): Promise<void> {
+  /** @throws AppError `PROXY_STORAGE_FULL` */
+  async requireFreeDisk(bytes: number): Promise<void> {
     const { folder, limits } = this.#options;
     const disk = await statfs(folder);
     if (disk.bavail * disk.bsize - bytes < limits.freeBytesMin) throw storageFull();
@@ -384,7 +356,7 @@ export class ProxyUploads {
   }
 
   async #checkAndStore(upload: UploadRow): Promise<void> {
-    const { folder, blobs, log } = this.#options;
+    const { folder, blobs, usage, log } = this.#options;
     const path = join(folder, upload.id);
     const hash = createHash('sha256');
     await pipeline(createReadStream(path), hash);
@@ -399,7 +371,7 @@ export class ProxyUploads {
     const isNew = (await blobs.size(upload.sha256)) === null;
     try {
       // Check the total quota again, because another upload may have used the remaining space.
-      if (isNew) this.#requireRoom(upload.size);
+      if (isNew) usage.requireRoom(upload.size);
     } catch (error) {
       await this.#drop(upload.id);
       throw error;

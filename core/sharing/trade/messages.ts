@@ -130,3 +130,15 @@ function receiptDigest({ chainId, market }: MarketPlace, offer: bigint, grantHas
 export function describedHash(mappingHash: bigint, words: string): Hex {
   return toHex(keccak_256(concatBytes(toBigEndian(mappingHash, 32), utf8(words))));
 }
+
+/** The response to `GET /v2/limits`: the room that a storage node has for the caller. */
+export const nodeLimitsSchema = z.object({
+  version: z.literal(tradeMessagesVersion),
+  quotaBytes: z.int().min(0),
+  usedBytes: z.int().min(0),
+  /** What the caller may still store. The node's total quota can make it less than the rest of the caller's. */
+  freeBytes: z.int().min(0),
+  /** What a dataset costs besides the size of its file. */
+  datasetOverheadBytes: z.int().min(0),
+});
+export type NodeLimits = z.infer<typeof nodeLimitsSchema>;

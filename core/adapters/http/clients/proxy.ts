@@ -24,7 +24,13 @@ import {
 } from '../../../sharing/proxy-messages.ts';
 import { type CataloguePage, type Entry, pageSchema } from '../../../sharing/trade/catalogue.ts';
 import { type DeletionOrder, deletionMarkSchema, deletionResponseSchema } from '../../../sharing/trade/deletion.ts';
-import { receiptSchema, tradeMessagesVersion, tradeProxyInfoSchema } from '../../../sharing/trade/messages.ts';
+import {
+  type NodeLimits,
+  nodeLimitsSchema,
+  receiptSchema,
+  tradeMessagesVersion,
+  tradeProxyInfoSchema,
+} from '../../../sharing/trade/messages.ts';
 import { previewBoxSchema } from '../../../sharing/trade/preview-claim.ts';
 import { termsSchema } from '../../../sharing/trade/terms-of-use.ts';
 import type { Destination } from '../connection/outgoing.ts';
@@ -57,7 +63,7 @@ interface FileRequest {
 /** Few commands read listings, and their format would slow the start of all. */
 const listingFormat = () => import('../../../sharing/listings/listing.ts');
 
-/** A released proxy lacks the routes of listings. */
+/** A released proxy lacks the routes of listings and limits. */
 function nullIfAbsent(error: unknown): null {
   if (error instanceof AppError && (error.code === 'NOT_FOUND' || error.code === 'PROXY_LISTING_UNKNOWN')) return null;
   throw error;
@@ -301,6 +307,12 @@ export class ProxyClient {
 
   rules(signal?: AbortSignal): Promise<readonly string[]> {
     return rulesOf(this.#connection, signal);
+  }
+
+  /** Returns null for a node of an earlier release, which announces no limits. */
+  async limits(signal?: AbortSignal): Promise<NodeLimits | null> {
+    const request = { method: 'GET', path: '/v2/limits', signer: this.#signer(), signal } as const;
+    return this.#connection.requestJson(request, nodeLimitsSchema).catch(nullIfAbsent);
   }
 
   async putEntry(entry: Entry): Promise<void> {

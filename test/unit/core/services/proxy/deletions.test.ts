@@ -35,7 +35,7 @@ let client: ProxyClient;
 
 /** The owner has room for one dataset. */
 async function start(): Promise<void> {
-  const limits = { ownerHeadersMax: 1, ownerBytesMax: dataset.file.bytes };
+  const limits = { overheadBytes: 100, ownerBytesMax: dataset.file.bytes + 200 };
   service = await world.startProxy({ sales: { trade: trade.readerOf(market), index: { reading: async (work) => work() } }, limits });
   client = await world.proxyClient(service.url, dataset.owner);
 }
@@ -184,4 +184,18 @@ test('does not confirm an order that it could not finish, and finishes it at its
   renameSync(dataset.file.path, path);
   await start();
   await expect.poll(held).toEqual([0, 0, 0]);
+});
+
+test('a node announces what an owner uses, also after a restart, and a deletion frees all of it', async () => {
+  const quotaBytes = dataset.file.bytes + 200;
+  const full = { version: 2, quotaBytes, usedBytes: quotaBytes, freeBytes: 0, datasetOverheadBytes: 200 };
+  await upload(dataset);
+  expect(await client.limits()).toEqual(full);
+  const { record, encoded } = recordDataset(world, world.publicParameters, { owner: dataset.owner });
+  expect(await codeOf(client.putHeader(record.headerHash, encoded.header, encoded.context))).toBe('PROXY_QUOTA_EXCEEDED');
+  await service.stop();
+  await start();
+  expect(await client.limits()).toEqual(full);
+  await remove();
+  expect(await client.limits()).toEqual({ ...full, usedBytes: 0, freeBytes: quotaBytes });
 });

@@ -210,13 +210,15 @@ describe('ciphertext transfers', () => {
   });
 
   it("the proxy enforces the owner's quota and the total quota, and counts unfinished uploads", async () => {
-    const { url } = await world.startProxy({ limits: { ownerBytesMax: 1000, totalBytesMax: 1500, ownerUploadsMax: 2 } });
+    const { url } = await world.startProxy({ limits: { overheadBytes: 0, ownerBytesMax: 1000, totalBytesMax: 1500, ownerUploadsMax: 2 } });
     const client = await world.proxyClient(url, owner);
     const first = sourceFile(700);
     await client.uploadCiphertext(first);
     await expect(client.uploadCiphertext(sourceFile(400))).rejects.toMatchObject({
       code: 'PROXY_QUOTA_EXCEEDED',
-      text: { what: 'The storage node 1 says: The file has 400 bytes. Your quota at this storage node is 1000 bytes, and 300 are free.' },
+      text: {
+        what: 'The storage node 1 says: The upload needs 400 bytes. Your quota at this storage node is 1000 bytes, and 300 are free.',
+      },
     });
     const other = freshPseudonym();
     world.enrolOnChain(other, entityRoles.owner);
@@ -243,9 +245,16 @@ describe('ciphertext transfers', () => {
     expect((await create(url, sourceFile(200))).code).toBe('PROXY_QUOTA_EXCEEDED');
   });
 
+  it('the proxy charges tiny files for the room that they take', async () => {
+    const { url } = await world.startProxy({ limits: { ownerBytesMax: 20_000 } });
+    const client = await world.proxyClient(url, owner);
+    for (const bytes of [1, 2]) await client.uploadCiphertext(sourceFile(bytes));
+    expect(await codeOf(client.uploadCiphertext(sourceFile(3)))).toBe('PROXY_QUOTA_EXCEEDED');
+  });
+
   it('the proxy applies a changed quota while it runs, and reports how much of it is used', async () => {
     let quotas = { ownerBytesMax: 1000 };
-    const proxy = await world.startProxy({ quotas: async () => quotas });
+    const proxy = await world.startProxy({ limits: { overheadBytes: 0 }, quotas: async () => quotas });
     expect((await create(proxy.url, sourceFile(800))).status).toBe(201);
     expect((await create(proxy.url, sourceFile(300))).code).toBe('PROXY_QUOTA_EXCEEDED');
     quotas = { ownerBytesMax: 1100 };
@@ -254,7 +263,7 @@ describe('ciphertext transfers', () => {
   });
 
   it('the proxy drops an announced upload after an hour if no data has arrived', async () => {
-    const { url } = await world.startProxy({ limits: { ownerBytesMax: 1000 } });
+    const { url } = await world.startProxy({ limits: { overheadBytes: 0, ownerBytesMax: 1000 } });
     const begun = sourceFile(300);
     const announced = sourceFile(700);
     const wanted = sourceFile(600);

@@ -1,0 +1,107 @@
+/**
+ * Counts what a proxy stores, so that checking a quota takes the same time however many files there are.
+ * Each start counts again, and triggers keep the counts in temporary tables. The database's file holds none of this.
+ */
+import type { DatabaseSync } from 'node:sqlite';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+
+export interface UsageLimits {
+  /** The storage quota of one pseudonym. An unfinished upload counts with the size of the complete file. */
+  readonly ownerBytesMax: number;
+  /** The quota of all pseudonyms together. */
+  readonly totalBytesMax: number;
+  /** What each file and each header costs of a pseudonym's quota, besides the file's size. It covers disk blocks, rows and key shares. */
+  readonly overheadBytes: number;
+}
+
+/** Two owners may have uploaded the same file. Each pays for it, but the total counts it once. */
+const counters = `
+PRAGMA temp_store = MEMORY;
+CREATE TEMP TABLE owner_usage (owner TEXT PRIMARY KEY, items INTEGER, bytes INTEGER);
+INSERT INTO owner_usage SELECT owner, COUNT(*), SUM(size)
+  FROM (SELECT owner, size FROM ciphertext UNION ALL SELECT owner, 0 FROM header) GROUP BY owner;
+CREATE TEMP TABLE total_usage AS SELECT COUNT(*) AS files, IFNULL(SUM(size), 0) AS bytes, (SELECT COUNT(*) FROM header) AS headers
+  FROM (SELECT DISTINCT sha256, size FROM ciphertext);
+CREATE TEMP TRIGGER file_added AFTER INSERT ON main.ciphertext BEGIN
+  INSERT INTO owner_usage VALUES (new.owner, 1, new.size) ON CONFLICT DO UPDATE SET items = items + 1, bytes = bytes + new.size;
+  UPDATE total_usage SET files = files + 1, bytes = bytes + new.size WHERE (SELECT COUNT(*) FROM ciphertext WHERE sha256 = new.sha256) = 1;
+END;
+CREATE TEMP TRIGGER file_removed AFTER DELETE ON main.ciphertext BEGIN
+  UPDATE owner_usage SET items = items - 1, bytes = bytes - old.size WHERE owner = old.owner;
+  UPDATE total_usage SET files = files - 1, bytes = bytes - old.size WHERE NOT EXISTS (SELECT 1 FROM ciphertext WHERE sha256 = old.sha256);
+END;
+CREATE TEMP TRIGGER header_added AFTER INSERT ON main.header BEGIN
+  INSERT INTO owner_usage VALUES (new.owner, 1, 0) ON CONFLICT DO UPDATE SET items = items + 1;
+  UPDATE total_usage SET headers = headers + 1;
+END;
+CREATE TEMP TRIGGER header_removed AFTER DELETE ON main.header BEGIN
+  UPDATE owner_usage SET items = items - 1 WHERE owner = old.owner;
+  UPDATE total_usage SET headers = headers - 1;
+END;
+CREATE TEMP VIEW charge AS SELECT owner, NULL AS upload, items, bytes FROM owner_usage UNION ALL SELECT owner, id, 1, size FROM upload`;
+
+type Totals = Readonly<Record<'files' | 'bytes' | 'headers', number>>;
+
+export class StorageUsage {
+  readonly #database: DatabaseSync;
+  readonly #limits: UsageLimits;
+
+  constructor(database: DatabaseSync, limits: UsageLimits) {
+    this.#database = database;
+    this.#limits = limits;
+    database.exec(counters);
+  }
+
+  totals(): Totals {
+    return this.#database.prepare('SELECT * FROM total_usage').get() as Totals;
+  }
+
+  /** Returns how much of its quota a pseudonym uses. */
+  bytesOf(owner: Hex, exceptUpload = ''): number {
+    const sum = this.#database.prepare('SELECT TOTAL(bytes + items * ?) AS used FROM charge WHERE owner = ? AND upload IS NOT ?');
+    return Number(sum.get(this.#limits.overheadBytes, owner, exceptUpload)?.used);
+  }
+
+  largestOwnerBytes(): number {
+    const largest = this.#database.prepare('SELECT TOTAL(bytes + items * ?) AS used FROM charge GROUP BY owner ORDER BY used DESC LIMIT 1');
+    return Number(largest.get(this.#limits.overheadBytes)?.used ?? 0);
+  }
+
+  /** Checks that the pseudonym's quota has room for one more file. @throws AppError `PROXY_QUOTA_EXCEEDED` */
+  requireQuota(owner: Hex, size: number, exceptUpload?: string): void {
+    const { ownerBytesMax, overheadBytes } = this.#limits;
+    const needed = size + overheadBytes;
+    const free = Math.max(0, ownerBytesMax - this.bytesOf(owner, exceptUpload));
+    if (needed <= free) return;
+    throw new AppError('PROXY_QUOTA_EXCEEDED', {
+      what: say`The upload needs ${needed} bytes. Your quota at this storage node is ${ownerBytesMax} bytes, and ${free} are free.`,
+      consequence: 'Nothing was uploaded. Your stored files are kept.',
+      remedy:
+        'Delete datasets, keep the periods of your feeds for fewer days, or ask the operator of this storage node for a higher quota.',
+    });
+  }
+
+  /**
+   * Checks that `size` more bytes fit into the proxy's total quota. Unfinished uploads do not count towards this quota.
+   * Otherwise one owner could block all other owners just by starting uploads.
+   */
+  requireRoom(size: number): void {
+    if (this.totals().bytes + size > this.#limits.totalBytesMax) throw nodeFull();
+  }
+
+  /** A header needs no file, so the total quota also limits the number of headers. @throws AppError `PROXY_QUOTA_EXCEEDED` */
+  requireRoomForHeader(owner: Hex): void {
+    this.requireQuota(owner, 0);
+    if (this.totals().headers * this.#limits.overheadBytes >= this.#limits.totalBytesMax) throw nodeFull();
+  }
+}
+
+function nodeFull(): AppError {
+  return new AppError('PROXY_QUOTA_EXCEEDED', {
+    what: 'The storage node is full.',
+    consequence: 'Nothing was uploaded. Your stored files are kept.',
+    remedy: 'Use another storage node, or ask the operator of this one for more room.',
+  });
+}
