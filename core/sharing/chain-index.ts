@@ -39,6 +39,8 @@ export interface OfferFilter {
   readonly parties?: readonly Hex[] | undefined;
   readonly requestId?: Hex | undefined;
   readonly datasetId?: Hex | undefined;
+  /** Matches the offers for exclusive requests. */
+  readonly isExclusive?: true | undefined;
   readonly states?: readonly SaleState[] | undefined;
   readonly markets?: readonly Hex[] | undefined;
 }

@@ -34,7 +34,7 @@ export interface PublishedRequest {
 /** Lists a pseudonym's actions in final blocks, oldest first. Every method may throw `CHAIN_UNREACHABLE`. */
 export interface ChainHistory {
   publications(publisher: Hex): Promise<Publication[]>;
-  records(owner: Hex): Promise<RecordedDataset[]>;
+  records(owner: Hex, afterBlock?: number): Promise<RecordedDataset[]>;
   offersMade(owner: Hex): Promise<bigint[]>;
   /** Returns the ids of the version 1 offers that the consumer has accepted. Accepting an offer locks its price. */
   acceptances(consumer: Hex): Promise<bigint[]>;
@@ -51,8 +51,8 @@ export interface ChainHistory {
 
 export function createChainHistory(index: ChainIndex): ChainHistory {
   /** Returns the events in which `field` is the account. The index also links an account to the events of its trading partners. */
-  const own = async <Name extends StoredEvent['event']>(name: Name, field: string, account: Hex) =>
-    (await index.read((tables) => tables.named(name, account))).filter(({ args }) => Reflect.get(args, field) === account);
+  const own = async <Name extends StoredEvent['event']>(name: Name, field: string, account: Hex, afterBlock?: number) =>
+    (await index.read((tables) => tables.named(name, account, afterBlock))).filter(({ args }) => Reflect.get(args, field) === account);
   // An id can occur in several events, because an unsold offer can be made again.
   const offerIds = (events: readonly { args: { offerId: bigint } }[]) => [...new Set(events.map(({ args }) => args.offerId))];
 
@@ -63,8 +63,8 @@ export function createChainHistory(index: ChainIndex): ChainHistory {
         escrow,
         blockNumber: block.number,
       })),
-    records: async (owner) =>
-      (await own('DataRecorded', 'owner', owner)).map(({ args, block, transactionHash }) => ({
+    records: async (owner, afterBlock) =>
+      (await own('DataRecorded', 'owner', owner, afterBlock)).map(({ args, block, transactionHash }) => ({
         datasetId: args.datasetId,
         recordedAt: Number(args.recordedAt),
         blockNumber: block.number,

@@ -79,7 +79,7 @@ export class ChainIndex {
   readonly #chain: FinalEvents;
   readonly #readings = new AsyncLocalStorage<Reading | undefined>();
   readonly #listeners = new Set<(changes: ChainChanges) => void>();
-  readonly #remembered = new Map<string, { readonly events: number; readonly response: Promise<unknown> }>();
+  readonly #remembered = new Map<string, { readonly revision: number; readonly response: Promise<unknown> }>();
   readonly #mutex = createQueue();
   /** The catch-up that has not begun yet. Callers cannot share a running one, because it may have missed their block. */
   #next: Promise<BlockMark> | undefined;
@@ -230,12 +230,12 @@ export class ChainIndex {
    */
   async remembered<Result>(subject: Hex | bigint, question: string, ask: () => Promise<Result>): Promise<Result> {
     if (!this.isReading) return ask();
-    const events = await this.read((tables) => tables.eventCount(subject));
+    const revision = await this.read((tables) => tables.revisionOf(subject));
     const key = `${question} ${subject}`;
     const known = this.#remembered.get(key);
-    if (known?.events === events) return known.response as Promise<Result>;
+    if (known?.revision === revision) return known.response as Promise<Result>;
     const response = ask();
-    this.#remembered.set(key, { events, response });
+    this.#remembered.set(key, { revision, response });
     response.catch(() => this.#remembered.delete(key));
     return response;
   }

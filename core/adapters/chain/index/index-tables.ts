@@ -16,27 +16,30 @@ import type {
   RequestFilter,
 } from '../../../sharing/chain-index.ts';
 import type { ChainDataRecord, ChainEntity } from '../../../sharing/chain-reader.ts';
+import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import type { DatasetUse, SaleState } from '../../../sharing/trade/market.ts';
 import type { BlockMark, StoredEvent } from './final-events.ts';
-import { IndexFile, pack } from './index-file.ts';
+import { IndexDamaged, IndexFile, pack } from './index-file.ts';
 
 /** Raise this number after any change of the tables or of their content. */
-const FORMAT = 2;
+const FORMAT = 3;
 
 /** `body` holds the whole item. The other columns serve lookups, and `seq` orders the items as the chain does. */
 const schema = `
 CREATE TABLE event (seq INTEGER PRIMARY KEY, block INTEGER, body BLOB) STRICT;
 CREATE INDEX event_block ON event (block);
 CREATE TABLE concern (subject TEXT, name TEXT, seq INTEGER, PRIMARY KEY (subject, name, seq)) STRICT, WITHOUT ROWID;
-CREATE TABLE request (seq INTEGER PRIMARY KEY, id TEXT UNIQUE, market TEXT, buyer TEXT, deadline INTEGER, body BLOB) STRICT;
+CREATE TABLE request (seq INTEGER PRIMARY KEY, id TEXT UNIQUE, market TEXT, buyer TEXT, deadline INTEGER, exclusive INTEGER, body BLOB) STRICT;
 CREATE INDEX request_deadline ON request (deadline, market);
 CREATE INDEX request_buyer ON request (buyer, deadline, market);
+CREATE INDEX request_exclusive ON request (exclusive);
 CREATE TABLE offer (
-  seq INTEGER PRIMARY KEY, id TEXT UNIQUE, market TEXT, request TEXT, dataset TEXT, owner TEXT, buyer TEXT, state TEXT, body BLOB
+  seq INTEGER PRIMARY KEY, id TEXT UNIQUE, market TEXT, request TEXT, dataset TEXT, owner TEXT, buyer TEXT, state TEXT,
+  period INTEGER, body BLOB
 ) STRICT;
 CREATE INDEX offer_request ON offer (request, state);
 CREATE INDEX offer_dataset ON offer (dataset, state);
-CREATE INDEX offer_owner ON offer (owner, state);
+CREATE INDEX offer_owner ON offer (owner, state, request, period);
 CREATE INDEX offer_buyer ON offer (buyer, state);
 CREATE INDEX offer_state ON offer (lower(state));
 CREATE TABLE payment (seq INTEGER PRIMARY KEY, payer TEXT, payee TEXT, kind TEXT, seconds INTEGER, body BLOB) STRICT;
@@ -62,12 +65,26 @@ export interface OfferSubjects {
   readonly buyer: Hex;
 }
 
+/** The offers of one owner that were bought under one request, and have the same state. */
+export interface SaleGroup {
+  readonly request: IndexedRequest;
+  readonly state: SaleState;
+  /** One entry for each offer: the period that it delivers, or null. */
+  readonly periods: readonly (number | null)[];
+}
+
+export interface PriceTotal {
+  readonly count: number;
+  readonly wei: bigint;
+}
+
 /** The items that are looked up only by their id. The id of a use or record is the contract's address, followed by the dataset's id. */
 interface Items {
   readonly progress: Progress;
   readonly use: DatasetUse;
   readonly record: ChainDataRecord;
   readonly entity: ChainEntity;
+  readonly prices: PriceTotal;
   readonly wordsMatch: boolean;
   readonly firstPublisher: Hex;
   readonly firstOffer: OfferSubjects;
@@ -87,6 +104,8 @@ export class IndexTables {
   readonly file: IndexFile;
   /** Recent results of `#positionsOf`, and their subjects. Finding a member's events takes longer with every trade. */
   readonly #kept = { positions: new Map<string, readonly number[]>(), subjects: new Set<Hex>() };
+  /** The subjects of {@link revisionOf}. */
+  readonly #revisions = new Map<Hex, number>();
 
   constructor(path: string | null) {
     this.file = new IndexFile(path, FORMAT, schema);
@@ -123,6 +142,22 @@ export class IndexTables {
     return Object.fromEntries(rows.map(({ state, total }) => [state, total]));
   }
 
+  /** Reads no offer's body, because the owner of many feeds sells a million times a year. */
+  *endedSales(owner: Hex): Generator<SaleGroup> {
+    const sql = 'SELECT request, json_group_array(period) AS periods FROM offer WHERE owner = ? AND state = ? GROUP BY request';
+    for (const state of ['paid', 'at-fault', 'no-verdict'] as const)
+      for (const row of this.file.rows(sql, owner, state)) {
+        const request = this.request(row.request as Hex);
+        if (request === undefined) throw new IndexDamaged('an offer has no request');
+        yield { request, state, periods: JSON.parse(row.periods as string) };
+      }
+  }
+
+  /** Returns the number and the sum of the prices that an account has received (`to`) or paid (`from`). */
+  prices(side: 'to' | 'from', account: Hex): PriceTotal {
+    return this.item('prices', side + account) ?? { count: 0, wei: 0n };
+  }
+
   payments({ from, to, kind, sinceSeconds, beforeSeconds }: PaymentFilter, page?: IndexPage): Found<IndexedPayment> {
     const conditions: Condition[] = [
       [`payer ${among}`, from],
@@ -141,9 +176,10 @@ export class IndexTables {
   }
 
   /** Returns the events of one name that concern `subject`, oldest first. */
-  named<Name extends StoredEvent['event']>(name: Name, subject: Hex | bigint): Extract<StoredEvent, { event: Name }>[] {
-    const sql = 'SELECT body FROM concern JOIN event USING (seq) WHERE subject = ? AND name = ? ORDER BY seq';
-    return this.file.bodies(sql, subjectOf(subject), name);
+  named<Name extends StoredEvent['event']>(name: Name, subject: Hex | bigint, afterBlock = -1): Extract<StoredEvent, { event: Name }>[] {
+    const last = 'SELECT seq FROM event WHERE block <= ? ORDER BY block DESC, seq DESC LIMIT 1';
+    const sql = `SELECT body FROM concern JOIN event USING (seq) WHERE subject = ? AND name = ? AND seq > IFNULL((${last}), 0) ORDER BY seq`;
+    return this.file.bodies(sql, subjectOf(subject), name, afterBlock);
   }
 
   /** Returns a dataset's record, a request's publication and an offer's own events, oldest first. */
@@ -171,9 +207,11 @@ export class IndexTables {
     return this.file.bodies<StoredEvent>('SELECT body FROM event WHERE block <= ? ORDER BY block DESC LIMIT 1', block)[0];
   }
 
-  /** Returns a number that grows with each event that concerns `subject`. */
-  eventCount(subject: Hex | bigint): number {
-    return this.#positionsOf({ about: [subject] }).length;
+  /** Returns a number that grows with each new event that concerns `subject`. */
+  revisionOf(subject: Hex | bigint): number {
+    const revision = this.#revisions.get(subjectOf(subject)) ?? 0;
+    this.#revisions.set(subjectOf(subject), revision);
+    return revision;
   }
 
   putItem<Kind extends keyof Items>(kind: Kind, id: string, item: Items[Kind]): void {
@@ -182,20 +220,34 @@ export class IndexTables {
 
   putRequest(request: IndexedRequest): void {
     const sql =
-      'INSERT INTO request VALUES (NULL, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET deadline = excluded.deadline, body = excluded.body';
-    this.file.rows(sql, request.requestId, request.market, request.buyer, request.deadline, pack(request));
+      'INSERT INTO request VALUES (NULL, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET deadline = excluded.deadline, body = excluded.body';
+    this.file.rows(
+      sql,
+      request.requestId,
+      request.market,
+      request.buyer,
+      request.deadline,
+      Number(request.exclusiveUntil !== 0n),
+      pack(request),
+    );
   }
 
   putOffer(offer: IndexedOffer): void {
     const { offerId, market, requestId, datasetId, owner, buyer, state } = offer;
-    const sql =
-      'INSERT INTO offer VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET state = excluded.state, body = excluded.body';
-    this.file.rows(sql, subjectOf(offerId), market, requestId, datasetId, owner, buyer, state, pack(offer));
+    const sql = `INSERT INTO offer VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+      ON CONFLICT (id) DO UPDATE SET state = excluded.state, period = excluded.period, body = excluded.body`;
+    const period = deliveryIn(offer.words)?.period ?? null;
+    this.file.rows(sql, subjectOf(offerId), market, requestId, datasetId, owner, buyer, state, period, pack(offer));
   }
 
   addPayment(payment: IndexedPayment): void {
     const { from, to, kind, atSeconds } = payment;
     this.file.rows('INSERT INTO payment VALUES (NULL, ?, ?, ?, ?, ?)', from, to, kind, atSeconds, pack(payment));
+    if (kind !== 'price') return;
+    for (const side of ['to', 'from'] as const) {
+      const { count, wei } = this.prices(side, payment[side]);
+      this.putItem('prices', side + payment[side], { count: count + 1, wei: wei + payment.wei });
+    }
   }
 
   /** Stores an event and returns its position. */
@@ -204,13 +256,13 @@ export class IndexTables {
   }
 
   addConcern(subject: Hex | bigint, name: string, seq: number): void {
-    if (this.#kept.subjects.has(subjectOf(subject))) this.#forget();
+    this.#noteChange(subjectOf(subject));
     this.file.rows('INSERT OR IGNORE INTO concern VALUES (?, ?, ?)', subjectOf(subject), name, seq);
   }
 
   /** Records that the events of one name that concern `subject` also concern `other`. */
   shareConcern(subject: Hex, name: string, other: Hex): void {
-    if (this.#kept.subjects.has(other)) this.#forget();
+    this.#noteChange(other);
     this.file.rows('INSERT OR IGNORE INTO concern SELECT ?, name, seq FROM concern WHERE subject = ? AND name = ?', other, subject, name);
   }
 
@@ -245,6 +297,11 @@ export class IndexTables {
     return positions;
   }
 
+  #noteChange(subject: Hex): void {
+    if (this.#kept.subjects.has(subject)) this.#forget();
+    if (this.#revisions.has(subject)) this.#revisions.set(subject, this.revisionOf(subject) + 1);
+  }
+
   #forget(): void {
     this.#kept.positions.clear();
     this.#kept.subjects.clear();
@@ -262,7 +319,7 @@ export class IndexTables {
   }
 }
 
-function offerConditions({ owners, buyers, parties, requestId, datasetId, states, markets }: OfferFilter): Condition[] {
+function offerConditions({ owners, buyers, parties, requestId, datasetId, states, markets, isExclusive }: OfferFilter): Condition[] {
   // The index `offer_state` covers the whole network. Its expression keeps SQLite from preferring it to a narrower index.
   const state = (owners ?? buyers ?? parties ?? requestId ?? datasetId) === undefined ? 'lower(state)' : 'state';
   return [
@@ -270,6 +327,7 @@ function offerConditions({ owners, buyers, parties, requestId, datasetId, states
     [`buyer ${among}`, buyers],
     [`(owner ${among} OR buyer ${among})`, parties],
     ['request = ?', requestId && subjectOf(requestId)],
+    ['request IN (SELECT id FROM request WHERE exclusive = ?)', isExclusive && 1],
     ['dataset = ?', datasetId && subjectOf(datasetId)],
     [`${state} ${among}`, states],
     [`market ${among}`, markets],

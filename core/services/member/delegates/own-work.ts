@@ -16,11 +16,7 @@ const FEES_IN_PAYMENT = 20n;
 
 /** Returns the number and the sum of the prices that an account has received (`to`) or paid (`from`). */
 export function pricesOf({ index }: ReadingHome, side: 'to' | 'from', address: Hex): Promise<{ count: number; wei: bigint }> {
-  const sum = async () => {
-    const { items } = await index.payments({ [side]: [address], kind: 'price' });
-    return { count: items.length, wei: items.reduce((total, { wei }) => total + wei, 0n) };
-  };
-  return index.reading(() => index.remembered(address, `prices-${side}`, sum));
+  return index.read((tables) => tables.prices(side, address));
 }
 
 /**

@@ -3,7 +3,7 @@
  * The book reads the index once, and then only what a new block names. So a delivery costs the same however many came before.
  */
 
-import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts';
+import type { IndexTables, SaleGroup } from '../../../adapters/chain/index/index-tables.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
@@ -87,8 +87,10 @@ export class Book {
       // After a failure below, the next call starts again.
       this.#read = undefined;
       const requests = known ? [...this.#requests].map((id) => tables.request(id)) : all((page) => tables.requests({}, page));
-      const offers = known ? [...this.#offers].map((id) => tables.offer(id)) : all((page) => tables.offers({ owners }, page));
+      const notSummarised = { owners, states: ['open', 'sold', 'unsold'] } as const;
+      const offers = known ? [...this.#offers].map((id) => tables.offer(id)) : all((page) => tables.offers(notSummarised, page));
       for (const request of requests) if (request !== undefined) noteRequest(pages, request);
+      for (const owner of known ? [] : owners) for (const sales of tables.endedSales(owner)) noteSales(pages, sales);
       for (const offer of offers) if (offer !== undefined && owners.includes(offer.owner)) noteOffer(pages, tables, offer);
       forgetOld(pages, BigInt(seconds));
       this.#requests.clear();
@@ -131,13 +133,14 @@ function noteRequest(pages: Pages, { words, ...request }: IndexedRequest): void 
 function noteOffer(pages: Pages, tables: IndexTables, offer: IndexedOffer): void {
   const { buyer, requestId, datasetId, state } = offer;
   const request = tables.request(requestId);
-  if (state === 'paid' && offer.price > (pages.highestPaid.get(buyer) ?? 0n)) pages.highestPaid.set(buyer, offer.price);
-  if (state !== 'unsold' && request?.exclusiveUntil !== 0n) pages.hasExclusive = true;
-  const listingId = request && orderIn(request.words)?.listing;
+  if (request === undefined) return;
+  const period = deliveryIn(offer.words)?.period ?? null;
+  if (state === 'open') pages.hasExclusive ||= request.exclusiveUntil !== 0n;
+  else if (state !== 'unsold') noteSales(pages, { request, state, periods: [period] });
+  const listingId = orderIn(request.words)?.listing;
   const account = listingId && accountOf(pages, listingId, buyer);
   if (!listingId || !account) return;
   const offerId = String(offer.offerId);
-  const period = deliveryIn(offer.words)?.period ?? null;
   if (state === 'open' || state === 'sold')
     pages.running.set(offerId, {
       offerId,
@@ -152,13 +155,24 @@ function noteOffer(pages: Pages, tables: IndexTables, offer: IndexedOffer): void
     });
   else pages.running.delete(offerId);
   if (state === 'unsold') pages.unsold.set(buyer, (pages.unsold.get(buyer) ?? new Map()).set(`${offerId} ${offer.dueAt}`, offer.dueAt));
-  if (state === 'open' || state === 'unsold' || account.bought.get(period ?? requestId)) return;
-  account.bought.set(period ?? requestId, state === 'paid');
-  if (state !== 'paid') return;
-  account.paid++;
-  account.earned += offer.price;
+}
+
+function noteSales(pages: Pages, { request, state, periods }: SaleGroup): void {
+  const { buyer, requestId, price } = request;
+  if (state === 'paid' && price > (pages.highestPaid.get(buyer) ?? 0n)) pages.highestPaid.set(buyer, price);
+  pages.hasExclusive ||= request.exclusiveUntil !== 0n;
+  const listingId = orderIn(request.words)?.listing;
+  const account = listingId && accountOf(pages, listingId, buyer);
+  if (!listingId || !account) return;
   const sales = pages.listings.get(listingId)?.sales;
-  if (period !== null) sales?.set(period, (sales.get(period) ?? 0) + 1);
+  for (const period of periods) {
+    if (account.bought.get(period ?? requestId)) continue;
+    account.bought.set(period ?? requestId, state === 'paid');
+    if (state !== 'paid') continue;
+    account.paid++;
+    account.earned += price;
+    if (period !== null) sales?.set(period, (sales.get(period) ?? 0) + 1);
+  }
 }
 
 function forgetOld({ listings, unsold }: Pages, seconds: bigint): void {

@@ -12,7 +12,8 @@ export interface PastTrades {
 
 /** Counts the outcomes of the offers that one pseudonym has made. */
 export async function pastTrades({ index }: Pick<Participant, 'index'>, owner: Hex): Promise<PastTrades> {
-  const { items } = await index.offers({ owners: [owner], states: ['paid', 'at-fault'] });
-  const paid = items.filter(({ state }) => state === 'paid');
-  return { paid: paid.length, buyers: new Set(paid.map(({ buyer }) => buyer)).size, atFault: items.length - paid.length };
+  const sales = await index.read((tables) => [...tables.endedSales(owner)]);
+  const { paid = [], 'at-fault': atFault = [] } = Object.groupBy(sales, ({ state }) => state);
+  const count = (group: typeof sales) => group.reduce((sum, { periods }) => sum + periods.length, 0);
+  return { paid: count(paid), buyers: new Set(paid.map(({ request }) => request.buyer)).size, atFault: count(atFault) };
 }
