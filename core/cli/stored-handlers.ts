@@ -4,8 +4,9 @@ import { HomeFolders } from '../adapters/datasets/home-folders.ts';
 import type { RequestOf, ResponseOf } from '../operations/table.ts';
 import { listDeletions } from '../services/member/datasets/deletion-records.ts';
 import { storedHandlers } from '../services/member/handlers/stored.ts';
+import { otherDatasetDocuments } from '../services/member/home/period-names.ts';
 import { recordsIn } from '../services/member/home/person-home.ts';
-import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
+import { datasetWorkSchema } from '../sharing/dataset-record.ts';
 import { printError } from './output.ts';
 import { type HomeOptions, withDocuments } from './unlock.ts';
 
@@ -16,8 +17,8 @@ type Stored = ReturnType<typeof storedHandlers> & {
 export function withStored<Result>(options: HomeOptions, work: (handlers: Stored) => Promise<Result>): Promise<Result> {
   return withDocuments(options, (documents, keys) =>
     work({
-      ...storedHandlers(new HomeFolders(options.home, keys), documents, () =>
-        recordsIn(documents, datasetDocument('0x'), datasetWorkSchema, printError),
+      ...storedHandlers(new HomeFolders(options.home, keys), documents, async () =>
+        recordsIn(documents, await otherDatasetDocuments(documents), datasetWorkSchema, printError),
       ),
       'deletion.list': (asked) => listDeletions({ records: (prefix, schema) => recordsIn(documents, prefix, schema, printError) }, asked),
     }),

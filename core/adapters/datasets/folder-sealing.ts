@@ -8,11 +8,11 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppError, isAppError } from '../../base/app-error.ts';
-import { toHex } from '../../base/bytes.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { clearPartialFiles, replacing, writeFailure } from '../system/atomic-file.ts';
 import { damaged, KeyedFile, sha256OfKeyed } from '../system/keyed-file.ts';
-import type { FolderKeys } from './home-folders.ts';
+import { type FolderKeys, folderName } from './home-folders.ts';
 import { fileIn, type KeyedFolder, plainDescription, storedFile, writeDescription } from './keyed-folder.ts';
 
 /** The files of earlier releases that tell about readings. Proofs are public, and stay as they are. */
@@ -25,8 +25,16 @@ export interface SealingWatch {
   readonly onNotSealed?: ((error: AppError) => void) | undefined;
 }
 
-/** The caller must hold the home's lock, and nothing may read the folders during this call. */
-export async function sealFolders(home: string, keys: FolderKeys, { onSealing, onNotSealed }: SealingWatch): Promise<void> {
+/**
+ * The caller must hold the home's lock, and nothing may read the folders during this call.
+ * `datasetIds` limits the search among the home's own datasets.
+ */
+export async function sealFolders(
+  home: string,
+  keys: FolderKeys,
+  { onSealing, onNotSealed }: SealingWatch,
+  datasetIds?: readonly Hex[],
+): Promise<void> {
   let failure: AppError | undefined;
   /** One folder that fails must not keep the home from opening, or the other folders from being encrypted. */
   const fail = (path: string, cause: unknown) => {
@@ -35,7 +43,7 @@ export async function sealFolders(home: string, keys: FolderKeys, { onSealing, o
     failure ??= error;
   };
   const waiting: { readonly folder: KeyedFolder; readonly files: readonly string[]; readonly bytes: number }[] = [];
-  for (const name of folderNames(home)) {
+  for (const name of [...(datasetIds?.map(folderName.own) ?? folderNames(home, 'datasets')), ...folderNames(home, 'received')]) {
     const path = join(home, name);
     try {
       if (plainDescription(path) === undefined) continue;
@@ -61,9 +69,9 @@ export async function sealFolders(home: string, keys: FolderKeys, { onSealing, o
 }
 
 /** Only temporary folders have a dot in their name. */
-function folderNames(home: string): string[] {
-  const kinds = ['datasets', 'received'].filter((kind) => existsSync(join(home, kind)));
-  return kinds.flatMap((kind) => readdirSync(join(home, kind)).flatMap((name) => (name.includes('.') ? [] : [`${kind}/${name}`])));
+function folderNames(home: string, kind: string): string[] {
+  if (!existsSync(join(home, kind))) return [];
+  return readdirSync(join(home, kind)).flatMap((name) => (name.includes('.') ? [] : [`${kind}/${name}`]));
 }
 
 async function sealFolder(folder: KeyedFolder, files: readonly string[], onBytes: (count: number) => void): Promise<void> {

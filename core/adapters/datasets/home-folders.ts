@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, parse } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
 import type { TablePlace } from '../../operations/tables.ts';
 import { clearPartialFiles, ifWritable, renameDurably, writing } from '../system/atomic-file.ts';
@@ -75,11 +75,14 @@ export class HomeFolders {
 export async function settleFolders(home: string, datasetIds: readonly Hex[]): Promise<void> {
   await ifWritable(async () => {
     for (const folder of ['datasets', 'ciphertexts', 'received']) await mkdir(join(home, folder), { recursive: true, mode: 0o700 });
-    for (const datasetId of datasetIds) if (existsSync(datasetPaths.imported(home, datasetId))) await finishImport(home, datasetId);
     // Only temporary entries have a dot in their name. A final name is a hexadecimal dataset id or a decimal offer id.
     for (const folder of ['datasets', 'received'])
-      for (const name of await readdir(join(home, folder)))
-        if (name.includes('.')) await rm(join(home, folder, name), { recursive: true, force: true });
+      for (const name of (await readdir(join(home, folder))).filter((each) => each.includes('.'))) {
+        const path = join(home, folder, name);
+        const datasetId: Hex = `0x${parse(name).name}`;
+        if (path === datasetPaths.imported(home, datasetId) && datasetIds.includes(datasetId)) await finishImport(home, datasetId);
+        else await rm(path, { recursive: true, force: true });
+      }
     await clearPartialFiles(join(home, 'ciphertexts'));
   });
 }

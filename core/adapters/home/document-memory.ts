@@ -6,10 +6,17 @@ interface Known {
   readonly parsed: WeakMap<object, Promise<unknown>>;
 }
 
+/** Feeds add two such documents with each period, so only a limited number of them stay in memory. */
+const NUMEROUS = /^(dataset|period)-/;
+export const NUMEROUS_MAX = 20_000;
+
 export class DocumentMemory {
   readonly #readNames: () => string[];
   readonly #known = new Map<string, Known>();
   readonly #lists = new Map<string, string[]>();
+  readonly #emptyList: string[] = [];
+  /** The known names that match {@link NUMEROUS}, the least recently read first. */
+  readonly #numerous = new Set<string>();
   #names: string[] | undefined;
 
   /** `readNames` must return the names in sorted order. */
@@ -23,6 +30,7 @@ export class DocumentMemory {
     if (this.#names !== undefined && this.#names[placeOf(this.#names, name)] !== name) return Promise.resolve(undefined).then(parse);
     const known = this.#known.get(name) ?? { content: open(), parsed: new WeakMap() };
     this.#known.set(name, known);
+    if (NUMEROUS.test(name)) this.#noteUse(name);
     let parsed = known.parsed.get(schema) as Promise<Value> | undefined;
     if (parsed === undefined) {
       parsed = known.content.then(parse);
@@ -37,6 +45,8 @@ export class DocumentMemory {
     this.#names ??= this.#readNames();
     // The tilde sorts after every character of a name.
     const list = this.#lists.get(prefix) ?? this.#names.slice(placeOf(this.#names, prefix), placeOf(this.#names, `${prefix}~`));
+    // Each offer asks for prefixes of its own, whose empty lists would add up.
+    if (list.length === 0) return this.#emptyList;
     this.#lists.set(prefix, list);
     return list;
   }
@@ -44,10 +54,20 @@ export class DocumentMemory {
   /** Call it after each write or removal. */
   changed(name: string, exists: boolean): void {
     this.#known.delete(name);
+    this.#numerous.delete(name);
     for (let length = 0; length <= name.length; length++) this.#lists.delete(name.slice(0, length));
     if (this.#names === undefined) return;
     const place = placeOf(this.#names, name);
     this.#names.splice(place, this.#names[place] === name ? 1 : 0, ...(exists ? [name] : []));
+  }
+
+  #noteUse(name: string): void {
+    this.#numerous.delete(name);
+    this.#numerous.add(name);
+    if (this.#numerous.size <= NUMEROUS_MAX) return;
+    const [oldest = name] = this.#numerous;
+    this.#numerous.delete(oldest);
+    this.#known.delete(oldest);
   }
 }
 

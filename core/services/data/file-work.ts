@@ -51,7 +51,7 @@ export const fileWork: { readonly [Name in FileWorkName]: FileWork<GivenTo<Name>
 export const artifact = z.strictObject({ path, sha256: id, bytes: z.int().min(0) });
 
 /** The schema of a vault's first request. The request asks the data process to clean up the files that a crash left in the vault's home. */
-export const settleShape = z.strictObject({ home: path, datasetIds: z.array(id).max(100_000) });
+export const settleShape = z.strictObject({ home: path, datasetIds: z.array(id) });
 /** The schema of a vault's call to one method in `fileWork`. {@link givenTo} validates the method's arguments. */
 export const workShape = z.strictObject({
   home: path,

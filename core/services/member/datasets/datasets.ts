@@ -6,6 +6,7 @@ import { say } from '../../../base/sentence.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import { lineageDocument, lineageSchema } from '../../../sharing/lineage.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
+import { otherDatasetDocuments } from '../home/period-names.ts';
 import type { LocalHome, TradingHome } from '../home/ports.ts';
 import { requireUndeleted } from './deletion-records.ts';
 
@@ -16,7 +17,7 @@ const lastListed = new WeakMap<LocalHome, { readonly all: DatasetWork[]; readonl
 
 /** Lists the datasets, without the periods of feeds. Returns the same array until one of these datasets changes. */
 export async function datasets(participant: LocalHome): Promise<DatasetWork[]> {
-  const all = await participant.records(datasetDocument('0x'), datasetWorkSchema);
+  const all = await participant.records(await otherDatasetDocuments(participant.documents), datasetWorkSchema);
   const last = lastListed.get(participant);
   if (last?.all === all) return last.own;
   const found = all.filter(({ ofFeed }) => ofFeed !== true);

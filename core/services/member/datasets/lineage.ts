@@ -3,6 +3,7 @@
 import type { TableDocument } from '../../../adapters/datasets/table-folder.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { mapConcurrently } from '../../../base/task-queue.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import { type Lineage, lineageDocument, lineageSchema, underSources } from '../../../sharing/lineage.ts';
 import type { LocalHome } from '../home/ports.ts';
 import { remembered } from '../remembered.ts';
@@ -31,7 +32,7 @@ export function lineageOfTable(datasetId: Hex, { columns, original }: Pick<Table
   };
 }
 
-/** A table never changes, so each open home reads it only once. */
+/** A table never changes, so each open home reads it only once. The periods of feeds are too many to keep. */
 const derived = new WeakMap<LocalHome, Map<Hex, Lineage>>();
 
 /** @throws AppError if the dataset has neither a stored lineage nor a readable table */
@@ -41,13 +42,9 @@ export async function lineageOf(participant: LocalHome, datasetId: Hex): Promise
   const stored = (await participant.documents.load(lineageDocument(datasetId), lineageSchema)) ?? known.get(datasetId);
   if (stored !== undefined) return stored;
   const lineage = lineageOfTable(datasetId, await (await participant.tables).document(datasetId));
-  known.set(datasetId, lineage);
+  const work = await participant.documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  if (!work?.ofFeed) known.set(datasetId, lineage);
   return lineage;
-}
-
-/** Frees the memory of a deleted dataset whose lineage is not kept. */
-export function forgetLineage(participant: LocalHome, datasetId: Hex): void {
-  derived.get(participant)?.delete(datasetId);
 }
 
 /** Stores the lineage of a dataset that has none yet. Call this function before the dataset's table is deleted. */

@@ -16,7 +16,7 @@ import type { Outcome } from '../agenda/schedule.ts';
 import { withdrawEntry } from '../catalogue/catalogue.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
 import { type Deletion, deletionOf, newDeletion, saveDeletion } from '../datasets/deletion-records.ts';
-import { forgetLineage, keepLineage } from '../datasets/lineage.ts';
+import { keepLineage } from '../datasets/lineage.ts';
 import type { Participant } from '../home/participant.ts';
 import type { LocalHome, TradingHome } from '../home/ports.ts';
 import { tradesByVersion2 } from '../home/trade-tools.ts';
@@ -57,7 +57,6 @@ export async function deletePeriodDataset({ participant, agenda }: Member, datas
   const { name, pseudonymIndex } = work;
   const deletion = newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null });
   await saveDeletion(documents, { ...deletion, isUnlisted: true, ofFeed: true });
-  forgetLineage(participant, datasetId);
   agenda.resume([{ kind: 'deletion', id: datasetId }]);
 }
 

@@ -63,6 +63,7 @@ import { type Delegation, delegateCannot } from './delegation.ts';
 import { feeLimitOf } from './fee-limit.ts';
 import { MemberAuthorities } from './member-authorities.ts';
 import { Membership } from './membership.ts';
+import { otherDatasetIds } from './period-names.ts';
 import { datasetIdsIn, type Identity, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
 import { completeWorld, type World } from './world.ts';
 
@@ -260,7 +261,7 @@ export class Participant {
   /** Cleans up the dataset folders after a crash, and encrypts the data of earlier releases. */
   readonly prepareFolders = once(async () => {
     await this.world.settleFolders(this.home, await datasetIdsIn(this.documents));
-    await sealFolders(this.home, this.#store.folderKey, this.#sealing);
+    await sealFolders(this.home, this.#store.folderKey, this.#sealing, await otherDatasetIds(this.documents));
   });
 
   /** The files of this home's datasets. */
@@ -303,9 +304,9 @@ export class Participant {
     return { applicationId, roles };
   }
 
-  /** Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped. */
-  records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]> {
-    return recordsIn(this.documents, prefix, schema, this.#onUnreadable);
+  /** Loads the records with a prefix, or those in a list of names. Unreadable records are reported and skipped. */
+  records<Record>(chosen: string | readonly string[], schema: z.ZodType<Record>): Promise<Record[]> {
+    return recordsIn(this.documents, chosen, schema, this.#onUnreadable);
   }
 
   removeDocument(name: string): Promise<void> {

@@ -80,16 +80,16 @@ export async function readHome(
 const loaded = new WeakMap<readonly string[], WeakMap<object, unknown[]>>();
 
 /**
- * Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped.
+ * Loads the records with a prefix, or those in a list of names. Unreadable records are reported and skipped.
  * If all are readable, the result is the same array until one of them changes. Do not change it.
  */
 export async function recordsIn<Record>(
   documents: Documents,
-  prefix: string,
+  chosen: string | readonly string[],
   schema: z.ZodType<Record>,
   onUnreadable: (error: AppError) => void,
 ): Promise<Record[]> {
-  const names = await documents.list(prefix);
+  const names = typeof chosen === 'string' ? await documents.list(chosen) : chosen;
   const bySchema = loaded.get(names) ?? new WeakMap();
   loaded.set(names, bySchema);
   if (bySchema.has(schema)) return bySchema.get(schema) as Record[];
