@@ -30,6 +30,7 @@ import type { ChainChanges } from '../../core/sharing/chain-index.ts';
 import { saleStates } from '../../core/sharing/trade/market.ts';
 import { DAY, type MarketChain, startMarketChain } from '../kit/market-chain.ts';
 import { codeOf } from '../kit/services-scene.ts';
+import type { IndexTables } from '../../core/adapters/chain/index/index-tables.ts';
 
 type Fault = (method: string, first: { fromBlock?: string; toBlock?: string } & string) => object | Promise<object | undefined> | undefined;
 
@@ -189,6 +190,23 @@ describe('after any history', () => {
     expect(new Set((await trade.soldOffers()).map(({ offerId }) => offerId))).toEqual(sold);
     const counts = await index.offerCounts({});
     expect((await index.payments({})).total).toBe((counts.paid ?? 0) + (counts['at-fault'] ?? 0));
+    for (const account of chain.members) await index.read((tables) => compareSummaries(tables, account));
+  }
+
+  function compareSummaries(tables: IndexTables, account: Hex): void {
+    const offers = tables.offers({ owners: [account] }).items;
+    const ended = offers.filter(({ state }) => !['open', 'sold', 'unsold'].includes(state));
+    const grouped = [...tables.endedSales(account)].flatMap(({ request, state, periods }) => periods.map(() => request.requestId + state));
+    expect(grouped.sort()).toEqual(ended.map(({ requestId, state }) => requestId + state).sort());
+    const exclusive = offers.filter(({ requestId }) => tables.request(requestId)?.exclusiveUntil !== 0n);
+    expect(tables.offers({ owners: [account], isExclusive: true }).items).toEqual(exclusive);
+    for (const side of ['to', 'from'] as const) {
+      const { items, total } = tables.payments({ [side]: [account], kind: 'price' });
+      expect(tables.prices(side, account)).toEqual({ count: total, wei: items.reduce((sum, { wei }) => sum + wei, 0n) });
+    }
+    const records = tables.named('DataRecorded', account);
+    const first = records[0]?.block.number ?? 0;
+    expect(tables.named('DataRecorded', account, first)).toEqual(records.filter(({ block }) => block.number > first));
   }
 
   test('the index agrees with the contracts', async () => {
