@@ -22,6 +22,7 @@ import { contractReader } from '../../core/adapters/chain/contract-calls.ts';
 import { createEthersChainReader } from '../../core/adapters/chain/ethers-chain-reader.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { ChainIndex, indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
+import type { IndexTables } from '../../core/adapters/chain/index/index-tables.ts';
 import { indexedChainReader } from '../../core/adapters/chain/index/indexed-chain-reader.ts';
 import { indexedMarkets } from '../../core/adapters/chain/index/indexed-trade.ts';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -30,7 +31,6 @@ import type { ChainChanges } from '../../core/sharing/chain-index.ts';
 import { saleStates } from '../../core/sharing/trade/market.ts';
 import { DAY, type MarketChain, startMarketChain } from '../kit/market-chain.ts';
 import { codeOf } from '../kit/services-scene.ts';
-import type { IndexTables } from '../../core/adapters/chain/index/index-tables.ts';
 
 type Fault = (method: string, first: { fromBlock?: string; toBlock?: string } & string) => object | Promise<object | undefined> | undefined;
 
@@ -203,6 +203,7 @@ describe('after any history', () => {
     for (const side of ['to', 'from'] as const) {
       const { items, total } = tables.payments({ [side]: [account], kind: 'price' });
       expect(tables.prices(side, account)).toEqual({ count: total, wei: items.reduce((sum, { wei }) => sum + wei, 0n) });
+      expect(tables.prices(side, account, [0, 2 ** 40])).toEqual(tables.prices(side, account));
     }
     const records = tables.named('DataRecorded', account);
     const first = records[0]?.block.number ?? 0;

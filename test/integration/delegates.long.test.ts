@@ -122,6 +122,9 @@ describe('with one authority', () => {
     expect(inCoins((await payout()) - before)).toBeCloseTo(10, 1);
     expect(await view()).toMatchObject({ sales: 1, earned: String(10n * COIN) });
     expect(await ada.call('offer.earnings', { side: 'owner' })).toMatchObject([{ count: 1, wei: String(10n * COIN) }]);
+    const month = (await ada.call('offer.earnings', { side: 'owner' }))[0]?.period;
+    for (const asked of [{}, { period: month }, { period: month?.slice(0, 4) }, { period: '2020' }, { side: 'consumer' as const }])
+      expect(await ada.call('offer.payments', { ...asked, limit: 0 })).toEqual({ ...(await ada.call('offer.payments', asked)), items: [] });
     const { items } = await ada.call('activity.list', { kind: 'money' });
     expect(items).toContainEqual(expect.objectContaining({ offerId, moved: { how: 'earned', wei: String(10n * COIN) } }));
 

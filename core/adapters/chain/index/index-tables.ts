@@ -42,9 +42,9 @@ CREATE INDEX offer_dataset ON offer (dataset, state);
 CREATE INDEX offer_owner ON offer (owner, state, request, period);
 CREATE INDEX offer_buyer ON offer (buyer, state);
 CREATE INDEX offer_state ON offer (lower(state));
-CREATE TABLE payment (seq INTEGER PRIMARY KEY, payer TEXT, payee TEXT, kind TEXT, seconds INTEGER, body BLOB) STRICT;
-CREATE INDEX payment_payer ON payment (payer, kind, seconds);
-CREATE INDEX payment_payee ON payment (payee, kind, seconds);
+CREATE TABLE payment (seq INTEGER PRIMARY KEY, payer TEXT, payee TEXT, kind TEXT, seconds INTEGER, wei TEXT, body BLOB) STRICT;
+CREATE INDEX payment_payer ON payment (payer, kind, seconds, wei);
+CREATE INDEX payment_payee ON payment (payee, kind, seconds, wei);
 CREATE TABLE item (kind TEXT, id TEXT, body BLOB, PRIMARY KEY (kind, id)) STRICT`;
 
 /** How far the index has got. */
@@ -154,8 +154,16 @@ export class IndexTables {
   }
 
   /** Returns the number and the sum of the prices that an account has received (`to`) or paid (`from`). */
-  prices(side: 'to' | 'from', account: Hex): PriceTotal {
-    return this.item('prices', side + account) ?? { count: 0, wei: 0n };
+  prices(side: 'to' | 'from', account: Hex, within?: readonly [sinceSeconds: number, beforeSeconds: number]): PriceTotal {
+    if (within === undefined) return this.item('prices', side + account) ?? { count: 0, wei: 0n };
+    // SQLite's integers are too small for a sum of wei.
+    const sql = `SELECT wei, COUNT(*) AS count FROM payment
+      WHERE ${side === 'to' ? 'payee' : 'payer'} = ? AND kind = 'price' AND seconds >= ? AND seconds < ? GROUP BY wei`;
+    const rows = this.file.rows(sql, account, ...within) as { wei: string; count: number }[];
+    return {
+      count: rows.reduce((sum, { count }) => sum + count, 0),
+      wei: rows.reduce((sum, { count, wei }) => sum + BigInt(count) * BigInt(wei), 0n),
+    };
   }
 
   payments({ from, to, kind, sinceSeconds, beforeSeconds }: PaymentFilter, page?: IndexPage): Found<IndexedPayment> {
@@ -242,7 +250,7 @@ export class IndexTables {
 
   addPayment(payment: IndexedPayment): void {
     const { from, to, kind, atSeconds } = payment;
-    this.file.rows('INSERT INTO payment VALUES (NULL, ?, ?, ?, ?, ?)', from, to, kind, atSeconds, pack(payment));
+    this.file.rows('INSERT INTO payment VALUES (NULL, ?, ?, ?, ?, ?, ?)', from, to, kind, atSeconds, String(payment.wei), pack(payment));
     if (kind !== 'price') return;
     for (const side of ['to', 'from'] as const) {
       const { count, wei } = this.prices(side, payment[side]);

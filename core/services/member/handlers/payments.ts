@@ -20,12 +20,12 @@ const paidAt = (entry: Listed, atSeconds: number): Payment => ({ ...entry, atSec
 const paidAmong = new WeakMap<readonly Listed[], readonly Payment[]>();
 
 /** Lists the payments, newest first. The home's records alone could omit a payment. @throws AppError `CHAIN_UNREACHABLE` */
-async function payments(member: Member, older: readonly PaymentView[]): Promise<readonly Payment[]> {
+async function payments(member: Member, older: readonly PaymentView[], withDelegates = true): Promise<readonly Payment[]> {
   const { ended } = sortedTrades(member, await ownTrades(member.participant));
   const paid =
     paidAmong.get(ended) ?? ended.flatMap((entry) => (entry.view.sale?.state === 'paid' ? paidAt(entry, entry.view.sale.atSeconds) : []));
   paidAmong.set(ended, paid);
-  const delegated = await delegatedPayments(member);
+  const delegated = withDelegates ? await delegatedPayments(member) : [];
   if (older.length === 0 && delegated.length === 0) return paid;
   return [...paid, ...delegated, ...older.map(({ offer, atSeconds }) => paidAt(olderListed(offer), atSeconds))].sort(
     (left, right) => right.atSeconds - left.atSeconds,
@@ -53,13 +53,38 @@ export async function listPayments(
   older: readonly PaymentView[] = [],
 ): Promise<ResponseOf<'offer.payments'>> {
   const { side, period = '', limit } = asked;
-  const read = () => payments(member, older);
+  const read = () => payments(member, older, limit !== 0);
   // A statement must not come from an old index.
   const paid = await (limit === undefined ? member.participant.index.reading(read, { orOld: false }) : read());
   const all = paid.filter(({ view, month }) => view.side === (side ?? view.side) && month.startsWith(period));
+  if (limit === 0) return totalWithDelegates(member, asked, all);
   const { items, total } = pageOf(all, asked);
   const offers = await completeViews(member, items);
   return { items: offers.map((offer, place) => ({ offer, atSeconds: (items[place] as Payment).atSeconds })), total, wei: sumOf(all) };
+}
+
+/** The home screen asks for this after each sale, so it reads none of the delegates' many trades. */
+async function totalWithDelegates(
+  { participant: { index, documents } }: Member,
+  { side, period }: RequestOf<'offer.payments'>,
+  own: readonly Payment[],
+): Promise<ResponseOf<'offer.payments'>> {
+  const directions = ({ owner: ['to'], consumer: ['from'], both: ['to', 'from'] } as const)[side ?? 'both'];
+  let total = own.length;
+  let wei = BigInt(sumOf(own));
+  for (const { address } of await delegatesIn(documents))
+    for (const direction of directions) {
+      const prices = await index.read((tables) => tables.prices(direction, address, period ? secondsOf(period) : undefined));
+      total += prices.count;
+      wei += prices.wei;
+    }
+  return { items: [], total, wei: String(wei) };
+}
+
+/** Returns the start and the end of a year or month in the local time zone. */
+function secondsOf(period: string): [number, number] {
+  const [year = 0, month] = period.split('-').map(Number);
+  return [new Date(year, (month ?? 1) - 1).getTime() / 1000, new Date(year, month ?? 12).getTime() / 1000];
 }
 
 export async function listEarnings(
