@@ -1,26 +1,30 @@
 /**
  * Measures sources, feeds and subscriptions. Needs Linux's /proc. `--only ROW,ROW` chooses rows.
  * The row `year` plays 400 days in the members' simulator.
+ * In the row `plant`, `--closing` says how many of the 50 feeds deliver an hour.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { HOUR_MS, hourOfLines, ownerWithSource, type Running, running, subscriber, until } from '../kit/feed-scene.ts';
+import { HOUR_MS, hourOfLines, ownerWithSource, running, subscriber, until } from '../kit/feed-scene.ts';
+import { compaction } from './feeds/compaction.ts';
+import { measureHealth } from './feeds/health.ts';
 import { ingest } from './feeds/ingest.ts';
+import { plant } from './feeds/plant.ts';
+import { usageOf } from './feeds/usage.ts';
 import { figure } from './figures.ts';
 import { startMarket } from './trade/market.ts';
-import { descendants } from './trade/meter.ts';
 
-const rows = { ingest, delivery, year };
+const rows = { ingest, delivery, plant: () => plant(Number(values.closing), result), health: measureHealth, compaction, year };
 const { values } = parseArgs({
-  options: { only: { type: 'string', default: Object.keys(rows).join() } },
+  options: { only: { type: 'string', default: Object.keys(rows).join() }, closing: { type: 'string', default: '50' } },
 });
 const only = values.only.split(',');
-if (only.some((name) => !Object.hasOwn(rows, name))) {
-  process.stderr.write(`usage: npm run bench -- feeds [--only ${Object.keys(rows).join()}]\n`);
+if (only.some((name) => !Object.hasOwn(rows, name)) || !/^([1-9]|[1-4]\d|50)$/.test(values.closing)) {
+  process.stderr.write(`usage: npm run bench -- feeds [--only ${Object.keys(rows).join()}] [--closing 1..50]\n`);
   process.exit(2);
 }
 /** The grace that test/kit/feed-scene.ts gives its feed. The period closes after it. */
@@ -82,15 +86,6 @@ async function delivery(): Promise<void> {
 /** Runs in a process of its own, because it replaces the proving keys and the clock. */
 async function year(): Promise<void> {
   execFileSync(process.execPath, [join(import.meta.dirname, '../simulator/members/main.ts'), '--members'], { stdio: 'inherit' });
-}
-
-/** Returns the processor time and the memory of a program with its child processes. Shared pages are divided among their users. */
-function usageOf({ pid }: Running) {
-  const ids = [String(pid), ...descendants(String(pid))];
-  const read = (id: string, file: string) => readFileSync(`/proc/${id}/${file}`, 'utf8');
-  const ticks = ids.flatMap((id) => read(id, 'stat').split(') ')[1]?.split(' ').slice(11, 15) ?? []);
-  const megabytes = ids.map((id) => Math.round((Number(/^Pss:\s+(\d+)/m.exec(read(id, 'smaps_rollup'))?.[1]) * 1024) / 1e6));
-  return { seconds: ticks.reduce((sum, each) => sum + Number(each), 0) / 100, megabytes };
 }
 
 function result(what: string, text: string, goal: string): void {

@@ -78,7 +78,7 @@ test('the commands plan, add and show a feed, and import a stretch', async () =>
   const rules = ['--between', 'heat=-5..100', '--check-on-delivery', '--grace', '0s', '--wait', '1d', '--keep-days', '2'];
   const plan = await types(...add, '--period', '1h', ...rules, '--dry-run');
   expect(plan.periods.map(({ state }: { state: string }) => state)).toEqual(['waiting', 'outside', 'waiting', 'no-data', 'waiting']);
-  expect((await run(...add, '--period', '15min', '--keep-days', '100')).errors).toContain('at most 93');
+  expect((await run(...add, '--period', '15min', '--keep-days', '100', '--dry-run')).code).toBe(0);
   expect((await run(...add, '--period', '1h', '--description', 'x'.repeat(3000))).errors).toContain('description of 2000');
   expect(await types('feed', 'list')).toEqual([]);
   ({ link } = await types(...add, '--period', '1h', ...rules, '--licence', 'CC-BY-4.0'));

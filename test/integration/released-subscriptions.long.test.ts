@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { type Run, type Service, serve } from '../kit/command-line.ts';
+import { type Run, type Service, serve, vouchsafe } from '../kit/command-line.ts';
 import { HOUR_MS } from '../kit/feed-scene.ts';
 import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
 import { releasedCheckout } from '../kit/released-program.ts';
@@ -78,6 +78,12 @@ describe.each([
       table,
     ));
     await deliver(0, ['heat', '20']);
+  });
+
+  test('refuse more periods than the released storage nodes hold', async () => {
+    const add = ['feed', 'add', 'Fast', '--source', 'press', '--columns', 'press.heat', '--period', '15min', '--price', '1'];
+    const { errors } = await vouchsafe([...add, '--home', owner.home], programs[ownerProgram]);
+    expect(errors).toMatch(/FEED_TOO_MANY_PERIODS.*at most 71/s);
   });
 
   test('deliver an added column at the old price, after the operator has updated', async () => {

@@ -124,6 +124,14 @@ export function roomForOffers(open: number, hasPaid: boolean, limits = ownerLimi
   return unsold >= UNSOLD_ROUNDS * most ? 0 : Math.max(0, most - open);
 }
 
+/**
+ * O4: how many of a buyer's open offers count against its next one. `ofFeed` counts those of the feed that it is for.
+ * A paying buyer keeps room for one offer of each feed. Otherwise one subscription without budget would stop all its others.
+ */
+export function countedOffers(open: number, ofFeed: number, limits = ownerLimits): number {
+  return ofFeed === 0 ? Math.min(open, limits.open - 1) : open;
+}
+
 /** How many more offers fit below the owner's limit of deposits. */
 export function roomForDeposits(deposit: bigint, locked: bigint, limit: bigint): number {
   return locked >= limit ? 0 : Number((limit - locked) / deposit);

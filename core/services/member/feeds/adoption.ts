@@ -11,7 +11,7 @@ import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-rec
 import { datasetNamed } from '../datasets/datasets.ts';
 import { deletionOf } from '../datasets/deletion-records.ts';
 import { deletePeriodDataset } from '../deletion/deleting.ts';
-import { datasetIdsIn } from '../home/person-home.ts';
+import { otherDatasetIds } from '../home/period-names.ts';
 import type { Member } from '../member.ts';
 import { type ClosedPeriods, periodName } from './closed-periods.ts';
 import { periodOfSalt } from './salts.ts';
@@ -31,23 +31,22 @@ export async function adoptPeriods(adopting: Adopting): Promise<boolean> {
   const history = createChainHistory(index);
   const load = (datasetId: Hex) => documents.load(datasetDocument(datasetId), datasetWorkSchema);
   let isComplete = true;
-  for (const record of await history.records(owner)) {
-    const { datasetId, blockNumber, transactionHash } = record;
-    if (blockNumber <= feed.checkedBlock || (await deletionOf(documents, datasetId)) !== undefined) continue;
+  for (const record of await history.records(owner, feed.checkedBlock)) {
+    const { datasetId, transactionHash } = record;
+    if ((await deletionOf(documents, datasetId)) !== undefined) continue;
     member.closing.throwIfAborted();
     const work = await load(datasetId);
     if (work?.state === 'ready' || work?.state === 'recorded') continue;
     const salt = work?.salt ?? (await history.saltIn(transactionHash, (words) => datasetIdOf(owner, words) === datasetId));
     const period = salt === null ? null : periodOfSalt(feed.listingId, salt);
-    if (period === null || (closed.get(period) === undefined && period < feed.goneBefore)) continue;
+    if (period === null || (!closed.has(period) && period < feed.goneBefore)) continue;
     if (work && 'headerHash' in work && work.headerHash === (await member.participant.chain.dataRecord(datasetId))?.headerHash) continue;
     if (!(await fetchRecorded(adopting, period, record))) isComplete = false;
   }
-  const named = new Set(closed.all.map(({ datasetId }) => datasetId));
-  for (const datasetId of await datasetIdsIn(documents)) {
-    const work = named.has(datasetId) || (await deletionOf(documents, datasetId)) !== undefined ? undefined : await load(datasetId);
+  for (const datasetId of await otherDatasetIds(documents)) {
+    const work = (await deletionOf(documents, datasetId)) !== undefined ? undefined : await load(datasetId);
     const period = work === undefined ? null : periodOfSalt(feed.listingId, work.salt);
-    if (period === null) continue;
+    if (period === null || (await closed.get(period))?.datasetId === datasetId) continue;
     // A crash has interrupted the closing. The journal still has the readings, and the dataset has never left the home.
     if (work?.state === 'imported') await deletePeriodDataset(member, datasetId);
     else await adopt(adopting, period, datasetId);
@@ -60,7 +59,7 @@ async function fetchRecorded(adopting: Adopting, period: number, record: Recorde
   const { participant, agenda, closing } = member;
   const { datasetId } = record;
   const reason = say`This period was recorded before the home was restored, and its data could not be fetched.`;
-  const earlier = closed.get(period);
+  const earlier = await closed.get(period);
   // The period is off sale until its data is here. An older copy in the home must not be encrypted a second time.
   if ((earlier?.datasetId ?? datasetId) === datasetId) await closed.save({ ...blank(member, period), ...earlier, datasetId, reason });
   await agenda.remove({ kind: 'dataset', id: datasetId });
@@ -81,7 +80,7 @@ async function fetchRecorded(adopting: Adopting, period: number, record: Recorde
 /** Makes a dataset of the home the one of its period. If the period has another one, the dataset is deleted. */
 async function adopt({ member, feed, closed }: Adopting, period: number, datasetId: Hex): Promise<void> {
   const { participant } = member;
-  const earlier = closed.get(period);
+  const earlier = await closed.get(period);
   if ((earlier?.datasetId ?? datasetId) !== datasetId) return deletePeriodDataset(member, datasetId);
   const work = { ...(await datasetNamed(participant, datasetId)), name: periodName(feed, period), ofFeed: true } as const;
   await participant.documents.save(datasetDocument(datasetId), datasetWorkSchema, work);

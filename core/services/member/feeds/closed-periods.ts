@@ -6,7 +6,6 @@ import type { Hex } from '../../../base/bytes.ts';
 import { sentenceOf } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { MadeTable } from '../../../dataset/readings/table-of-readings.ts';
-import { DAY_MS } from '../../../dataset/table/intervals.ts';
 import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import { type PeriodPromise, summaryOf } from '../../../sharing/listings/coverage.ts';
 import { columnsHash, deliveryOf } from '../../../sharing/listings/delivery.ts';
@@ -18,8 +17,9 @@ import { deletePeriodDataset } from '../deletion/deleting.ts';
 import type { LocalHome } from '../home/ports.ts';
 import type { StockItem, Wanted } from '../listings/stock.ts';
 import type { Member } from '../member.ts';
+import { PeriodDocuments } from './period-documents.ts';
 import { periodSalt } from './salts.ts';
-import { type ClosedPeriod, periodDocument, periodSchema, periodsKept, type StoredFeed, type Verdict } from './stored.ts';
+import type { ClosedPeriod, StoredFeed, Verdict } from './stored.ts';
 
 export function periodName({ name, cadence }: StoredFeed, period: number): string {
   return `${name} ${new Date(periodRange(cadence, period).fromMs).toISOString().slice(0, 16)}Z`;
@@ -47,39 +47,23 @@ export function verdictOf({ miss, columns }: Pick<PeriodCheck, 'miss' | 'columns
   return { reason: miss, ...summaryOf(columns) };
 }
 
-export class ClosedPeriods {
+export class ClosedPeriods extends PeriodDocuments {
   readonly #member: Member;
   readonly #listingId: Hex;
-  /** Oldest first. */
-  readonly #all: ClosedPeriod[];
-  readonly #byNumber: Map<number, ClosedPeriod>;
+  /** For each version, the periods that it cannot sell. They stay due, so every round would read them again. */
+  readonly #unfit = new Map<string, Set<number>>();
   /** Views and offers store verdicts while the feed counts late readings and removes periods. */
   readonly #writing = createQueue();
 
-  private constructor(member: Member, listingId: Hex, all: ClosedPeriod[]) {
+  constructor(member: Member, listingId: Hex) {
+    super(member.participant, listingId);
     this.#member = member;
     this.#listingId = listingId;
-    this.#all = all;
-    this.#byNumber = new Map(all.map((closed) => [closed.period, closed]));
-  }
-
-  static async load(member: Member, listingId: Hex): Promise<ClosedPeriods> {
-    const stored = await member.participant.records(periodDocument(listingId, ''), periodSchema);
-    const sorted = stored.toSorted((left, right) => left.period - right.period);
-    return new ClosedPeriods(member, listingId, sorted);
-  }
-
-  get all(): readonly ClosedPeriod[] {
-    return this.#all;
-  }
-
-  get(period: number): ClosedPeriod | undefined {
-    return this.#byNumber.get(period);
   }
 
   /** Reads a period's table. Without a readable one, the result has no columns, and `miss` says why if that is known. */
   async check(period: number, promised: PeriodPromise): Promise<Pick<PeriodCheck, 'miss' | 'columns'>> {
-    const datasetId = this.get(period)?.datasetId;
+    const datasetId = (await this.get(period))?.datasetId;
     if (!datasetId) return { miss: null, columns: [] };
     try {
       return await (await this.#member.participant.tables).checkPeriod(datasetId, promised, period);
@@ -92,7 +76,7 @@ export class ClosedPeriods {
   /** Tells whether a period meets one version's conditions. Its table is read once for each set of conditions. */
   async verdict(period: number, promised: PeriodPromise): Promise<Verdict> {
     const key = verdictKey(promised);
-    const { reason = null, verdicts } = this.get(period) ?? {};
+    const { reason = null, verdicts } = (await this.get(period)) ?? {};
     const known = verdicts?.[key];
     if (reason !== null) return { ...summaryOf([]), ...known, reason };
     if (known !== undefined) return known;
@@ -100,22 +84,18 @@ export class ClosedPeriods {
     const verdict = verdictOf(check);
     if (check.columns.length > 0)
       await this.#writing(async () => {
-        const closed = this.get(period);
-        if (closed !== undefined) await this.#save({ ...closed, verdicts: { ...closed.verdicts, [key]: verdict } });
+        const closed = await this.get(period);
+        if (closed !== undefined) await super.save({ ...closed, verdicts: { ...closed.verdicts, [key]: verdict } });
       });
     return verdict;
   }
 
-  save(closed: ClosedPeriod): Promise<void> {
-    return this.#writing(() => this.#save(closed));
-  }
-
-  async #save(closed: ClosedPeriod): Promise<void> {
-    const { period } = closed;
-    await this.#member.participant.documents.save(periodDocument(this.#listingId, period), periodSchema, closed);
-    const place = this.#all.findLastIndex((each) => each.period < period) + 1;
-    this.#all.splice(place, this.#byNumber.has(period) ? 1 : 0, closed);
-    this.#byNumber.set(period, closed);
+  override save(closed: ClosedPeriod): Promise<void> {
+    return this.#writing(async () => {
+      const earlier = await this.get(closed.period);
+      await super.save(closed);
+      if (earlier?.reason) this.#unfit.clear();
+    });
   }
 
   /** Stores the table of a period as a dataset. The job of its first offer records it. */
@@ -130,12 +110,19 @@ export class ClosedPeriods {
     // After a restored backup, the listing may name a column that this home does not know.
     if (columnsHash(columns.slice(0, series)) !== columnsHash(listing.columns)) return [];
     const items: StockItem[] = [];
-    // A period that closed before a column was added lacks that column, and its offer would lose the deposit.
-    const due = this.#all.filter(
-      (each) => each.period >= first && each.period <= last && each.reason === null && each.series >= series && isDue(each.period),
-    );
-    for (const { period, datasetId } of due) {
-      if (items.length >= count) break;
+    const key = verdictKey({ ...listing, cadence });
+    const unfit = this.#unfit.get(`${series} ${key}`) ?? new Set();
+    this.#unfit.set(`${series} ${key}`, unfit);
+    for (const period of this.numbers) {
+      if (period > last || items.length >= count) break;
+      const closed = period >= first && !unfit.has(period) && isDue(period) ? await this.get(period) : undefined;
+      if (closed === undefined) continue;
+      // A period that closed before a column was added lacks that column, and its offer would lose the deposit.
+      if (closed.reason !== null || closed.series < series || closed.verdicts?.[key]?.reason) {
+        unfit.add(period);
+        continue;
+      }
+      const { datasetId } = closed;
       if (datasetId === null || (await deletionOf(this.#member.participant.documents, datasetId)) !== undefined) continue;
       if ((await this.verdict(period, { ...listing, cadence })).reason !== null) continue;
       items.push({ datasetId, delivery: deliveryOf(this.#listingId, period, periodRange(cadence, period), listing.columns) });
@@ -143,18 +130,10 @@ export class ClosedPeriods {
     return items;
   }
 
-  /** Returns the periods that closed longer ago than the retention, and the oldest ones beyond the feed's number of periods. */
-  expired(feed: StoredFeed, nowMs: number): ClosedPeriod[] {
-    const surplus = this.#all.length - periodsKept(feed);
-    return this.#all.filter(({ closedAtMs }, place) => place < surplus || closedAtMs + feed.keepDays * DAY_MS <= nowMs);
-  }
-
-  async remove({ period, datasetId }: ClosedPeriod): Promise<void> {
-    if (datasetId !== null) await deletePeriodDataset(this.#member, datasetId);
-    await this.#writing(async () => {
-      await this.#member.participant.documents.remove(periodDocument(this.#listingId, period));
-      const place = this.#all.findIndex((each) => each.period === period);
-      if (this.#byNumber.delete(period)) this.#all.splice(place, 1);
-    });
+  override async remove(period: number): Promise<void> {
+    const datasetId = (await this.get(period))?.datasetId;
+    if (datasetId) await deletePeriodDataset(this.#member, datasetId);
+    await this.#writing(() => super.remove(period));
+    for (const unfit of this.#unfit.values()) unfit.delete(period);
   }
 }

@@ -57,7 +57,7 @@ export class Feed {
   }
 
   static async load(ports: FeedPorts, stored: StoredFeed, listing: Listing): Promise<Feed> {
-    const feed = new Feed(ports, stored, listing, await ClosedPeriods.load(ports.member, stored.listingId));
+    const feed = new Feed(ports, stored, listing, await new ClosedPeriods(ports.member, stored.listingId).open());
     const isSelling = () => feed.#stored.state === 'running' && feed.#adoption !== undefined;
     ports.selling.supply(stored.listingId, { next: (wanted) => (isSelling() ? feed.closed.onSale(feed.#stored, wanted) : []) });
     return feed;
@@ -175,7 +175,7 @@ export class Feed {
   async #recordForAbsent(period: number): Promise<void> {
     const { member, selling } = this.#ports;
     const { listingId, cadence, graceMs, waitMs } = this.#stored;
-    const { datasetId, closedAtMs = 0 } = this.closed.get(period) ?? {};
+    const { datasetId, closedAtMs = 0 } = (await this.closed.get(period)) ?? {};
     const { reason } = await this.closed.verdict(period, this.promised);
     if (!datasetId || reason !== null || periodRange(cadence, period + 1).toMs + graceMs + waitMs < closedAtMs) return;
     const subscribers = (await selling.buyersOf(listingId)).filter(({ isActive, state }) => isActive && state === 'admitted');
@@ -187,11 +187,11 @@ export class Feed {
     const { member } = this.#ports;
     const { clock, index } = member.participant;
     // A clock that jumps ahead must not delete anything, so the chain's time has to agree.
-    const expired = this.closed.expired(this.#stored, Math.min(clock.nowMs(), 1000 * (index.status().blockSeconds ?? 0)));
+    const expired = await this.closed.expired(this.#stored, Math.min(clock.nowMs(), 1000 * (index.status().blockSeconds ?? 0)));
     const newest = expired.at(-1);
     if (newest === undefined) return;
-    await this.#save({ ...this.#stored, goneBefore: Math.max(this.#stored.goneBefore, newest.period + 1) });
-    for (const closed of expired) await this.closed.remove(closed);
+    await this.#save({ ...this.#stored, goneBefore: Math.max(this.#stored.goneBefore, newest + 1) });
+    for (const period of expired) await this.closed.remove(period);
     member.changed('feeds');
   }
 
@@ -202,7 +202,7 @@ export class Feed {
     const { source, listingId, state, columns, cursor: before, checkedBlock: checked } = this.#stored;
     const cursor = this.open.needed ?? before;
     const checkedBlock = this.#adoption?.isComplete ? (index.status().block ?? checked) : checked;
-    if (cursor !== before) await this.#save({ ...this.#stored, cursor, checkedBlock });
+    if (cursor !== before || checkedBlock !== checked) await this.#save({ ...this.#stored, cursor, checkedBlock });
     if (state !== 'ended') await sources.use(source, listingId, cursor, columns);
     else await sources.release(source, listingId);
     this.#placeSavedAtMs = clock.nowMs();

@@ -2,7 +2,7 @@
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { feedDefaults } from '../../../base/defaults.ts';
-import { say } from '../../../base/sentence.ts';
+import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../base/task-queue.ts';
 import { type FeedChoice, type FeedView, type feedOperations, feedSettings } from '../../../operations/feeds.ts';
 import type { RequestOf } from '../../../operations/table.ts';
@@ -21,13 +21,14 @@ import { addStretch, tableOfStretch } from './importing.ts';
 import { lostColumn, publishFeed, removeExample } from './listing.ts';
 import { type Plan, planFeed, requireRoom } from './plan.ts';
 import { revisedConditions } from './revision.ts';
-import { feedDocument, feedSchema, periodsKept, type StoredFeed } from './stored.ts';
+import { askForLimits, checkRoom, type FeedSize, type Sized, sizeOf } from './room.ts';
+import { feedDocument, feedSchema, type StoredFeed } from './stored.ts';
 import { feedViewOf, periodViews } from './views.ts';
 
 type Operation = keyof typeof feedOperations;
 
-/** A storage node holds 10,000 datasets for a pseudonym. The rest is for its other datasets, and for deletions under way. */
-const PERIODS_MAX = 9000;
+/** Each feed reads every arrival of its source. So an arrival wakes a feed this much later for each other feed of that source. */
+const SHARED_SOURCE_MS = 200;
 
 export async function openFeeds(member: Member, sources: Sources, selling: Selling): Promise<Part<Operation>> {
   const feeds = new Feeds({ member, sources, selling });
@@ -75,8 +76,9 @@ class Feeds implements Part<Operation> {
 
   begin(): void {
     this.#stopListening = this.#ports.sources.onArrival((source) => {
+      const readers = this.#all.filter(({ stored }) => stored.source === source && stored.state !== 'ended');
       // A feed that is held up tries again by its own timer.
-      for (const feed of this.#all) if (feed.stored.source === source && feed.task.blockingError === null) feed.task.wake();
+      for (const { task } of readers) if (task.blockingError === null) task.wake(SHARED_SOURCE_MS * (readers.length - 1));
     });
     for (const feed of this.#all) feed.begin();
   }
@@ -121,8 +123,11 @@ class Feeds implements Part<Operation> {
   async #plan(choice: FeedChoice): Promise<Plan> {
     this.#requireFreeName(choice.name);
     const plan = await this.#try(choice);
-    this.#requireStorage({ cadence: plan.cadence, pseudonymIndex: choice.pseudonymIndex, ...feedSettings.parse(choice) });
-    return plan;
+    const warnings = await this.#checkRoom(
+      { ...plan, pseudonymIndex: choice.pseudonymIndex, ...feedSettings.parse(choice) },
+      plan.typicalRows,
+    );
+    return { ...plan, view: { ...plan.view, warnings: [...plan.view.warnings, ...warnings] } };
   }
 
   #requireFreeName(name: string): void {
@@ -134,21 +139,15 @@ class Feeds implements Part<Operation> {
       });
   }
 
-  #requireStorage(feed: Pick<StoredFeed, 'cadence' | 'keepDays' | 'pseudonymIndex'> & { readonly listingId?: Hex }): void {
-    const others = this.#all
-      .filter(({ stored }) => stored.pseudonymIndex === feed.pseudonymIndex && stored.listingId !== feed.listingId)
-      .reduce((sum, { stored, closed }) => sum + (stored.state === 'ended' ? closed.all.length : periodsKept(stored)), 0);
-    const total = others + periodsKept(feed);
-    if (total <= PERIODS_MAX) return;
-    const days = Math.floor((PERIODS_MAX - others) / periodsKept({ ...feed, keepDays: 1 }));
-    throw new AppError('FEED_TOO_MANY_PERIODS', {
-      what: say`Your feeds would keep ${total} periods together, and the storage nodes have room for ${PERIODS_MAX}.`,
-      consequence: 'Nothing was changed.',
-      remedy:
-        days > 0
-          ? say`Choose longer periods, or set the days to keep them to at most ${days}.`
-          : say`Choose longer periods, end another feed, or sell this one under another pseudonym.`,
-    });
+  async #checkRoom(feed: Sized & Pick<StoredFeed, 'pseudonymIndex'>, rows: number, replaced?: Hex): Promise<LocalizedText[]> {
+    const { participant } = this.#ports.member;
+    const others: FeedSize[] = [];
+    for (const { stored, closed } of this.#all) {
+      const kept = await keptListing(participant, stored.listingId);
+      if (kept === undefined || stored.pseudonymIndex !== feed.pseudonymIndex || stored.listingId === replaced) continue;
+      others.push({ ...sizeOf(stored, newestOf(kept).rows), closed: closed.numbers.length, hasEnded: stored.state === 'ended' });
+    }
+    return checkRoom(await askForLimits(participant, feed.pseudonymIndex), sizeOf(feed, rows), others);
   }
 
   async #add(choice: FeedChoice): Promise<Feed> {
@@ -210,7 +209,7 @@ class Feeds implements Part<Operation> {
     const { price = before.price, description = before.description, keywords = before.keywords, addColumns = [] } = asked;
     const { newName: name = before.title, keepDays = stored.keepDays } = asked;
     if (asked.newName !== undefined && name !== stored.name) this.#requireFreeName(name);
-    if (keepDays > stored.keepDays) this.#requireStorage({ ...stored, keepDays });
+    if (keepDays > stored.keepDays) await this.#checkRoom({ ...stored, keepDays }, before.rows, stored.listingId);
     const journal = await sources.journalOf(stored.source);
     const revised = { ...stored, name, keepDays, columns: requireRoom(columnsOf(addColumns, await journal.series(), stored.columns)) };
     const lost = lostColumn(revised, before);

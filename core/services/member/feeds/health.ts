@@ -61,7 +61,7 @@ async function cameTooLate({ stored, closed }: Feed, { newestMs, arrivedMs }: Se
 
 async function unsoldReasons(feed: Feed): Promise<LocalizedText[]> {
   const reasons: LocalizedText[] = [];
-  for (const { period } of feed.closed.all.slice(-UNSOLD_MAX).reverse()) {
+  for (const period of feed.closed.numbers.slice(-UNSOLD_MAX).reverse()) {
     const { reason } = await feed.closed.verdict(period, feed.promised);
     if (reason === null) break;
     reasons.push(reason);

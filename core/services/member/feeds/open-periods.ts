@@ -48,7 +48,7 @@ export class OpenPeriods {
     const size = this.#open.size;
     let since = this.#seen;
     if (since === undefined) {
-      since = this.#closed.all.reduce((most, { cursor }) => Math.max(most, cursor), feed.cursor);
+      since = Math.max(this.#closed.cursor, feed.cursor);
       // The late readings among these are counted already.
       if (feed.cursor < since) this.#note(feed, (await arrivals(feed.cursor)).minutes, nowMs);
     }
@@ -57,7 +57,7 @@ export class OpenPeriods {
     if (found.cursor < since) found = await arrivals(0);
     const late = this.#note(feed, found.minutes, nowMs);
     for (const [period, count] of late) {
-      const closed = this.#closed.get(period);
+      const closed = await this.#closed.get(period);
       if (closed !== undefined && closed.cursor < found.cursor)
         await this.#closed.save({ ...closed, late: closed.late + count, cursor: found.cursor });
     }
@@ -67,10 +67,10 @@ export class OpenPeriods {
 
   /** Returns the oldest period that is due. If none is, returns the one that closes next. */
   next(feed: StoredFeed, nowMs: number): { readonly period: number; readonly atMs: number } | undefined {
-    const newest = [...this.#open.keys()].reduce((most, period) => Math.max(most, period), this.#closed.all.at(-1)?.period ?? -1);
+    const newest = [...this.#open.keys()].reduce((most, period) => Math.max(most, period), this.#closed.numbers.at(-1) ?? -1);
     let next: { period: number; atMs: number } | undefined;
     for (const [period, open] of this.#open) {
-      if (period < feed.goneBefore || this.#closed.get(period) !== undefined) {
+      if (period < feed.goneBefore || this.#closed.has(period)) {
         this.#open.delete(period);
         continue;
       }
@@ -98,7 +98,7 @@ export class OpenPeriods {
     for (const { minuteMs, count, hasHeld = false, lastArrivalMs, firstCursor } of minutes) {
       const period = periodAt(cadence, minuteMs);
       const known = this.#open.get(period);
-      if (this.#closed.get(period) !== undefined || period < goneBefore) {
+      if (this.#closed.has(period) || period < goneBefore) {
         if (count > 0) late.set(period, (late.get(period) ?? 0) + count);
       } else
         this.#open.set(period, {

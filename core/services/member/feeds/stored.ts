@@ -62,7 +62,6 @@ export const periodSchema = z.strictObject({
 export type ClosedPeriod = z.infer<typeof periodSchema>;
 
 export const feedDocument = (listingId: Hex): string => `feed-${listingId.slice(2)}`;
-export const periodDocument = (listingId: Hex, period: number | ''): string => `period-${listingId.slice(2)}-${period}`;
 
 /** Returns the number of closed periods that a feed keeps at most. */
 export function periodsKept({ keepDays, cadence }: Pick<StoredFeed, 'keepDays' | 'cadence'>): number {

@@ -42,7 +42,7 @@ export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView
     cadence: { ...cadence, firstMs: periodRange(cadence, firstPeriod).fromMs },
     subscribers,
     earned: String(subscribers.reduce((sum, { earned }) => sum + BigInt(earned), 0n)),
-    late: feed.closed.all.reduce((sum, { late }) => sum + late, 0),
+    late: feed.closed.late,
     recent,
     isKeptGoing: feed.task.isActive,
     health: await ports.member.health.of(feedSubject(ports, feed)),
@@ -60,10 +60,10 @@ export async function periodViews(
   const { stored, closed, open, promised } = feed;
   const { cadence, firstPeriod, goneBefore, state: feedState } = stored;
   const current = periodAt(cadence, member.participant.clock.nowMs());
-  const newest = feedState === 'ended' ? (closed.all.at(-1)?.period ?? -1) : current;
+  const newest = feedState === 'ended' ? (closed.numbers.at(-1) ?? -1) : current;
   const oldest = Math.max(firstPeriod, goneBefore, newest - periodsKept(stored));
   const recent = Array.from({ length: Math.max(0, newest - oldest + 1) }, (_, place) => newest - place);
-  const older = [...closed.all.map(({ period }) => period), ...open.numbers()].filter((period) => period < oldest);
+  const older = [...closed.numbers, ...open.numbers()].filter((period) => period < oldest);
   const kept = [...recent, ...new Set(older.sort((left, right) => right - left))];
   const only = page.atMs === undefined ? undefined : periodAt(cadence, page.atMs);
   const all = only === undefined ? kept : kept.filter((period) => period === only);
@@ -71,7 +71,7 @@ export async function periodViews(
   const sold = await selling.salesOf(stored.listingId);
   const items = await mapConcurrently(all.slice(offset, offset + limit), 1, async (period): Promise<FeedPeriodView> => {
     const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
-    const known = closed.get(period);
+    const known = await closed.get(period);
     const sales = sold.get(period) ?? 0;
     const { rows, late } = known ?? { rows: 0, late: 0 };
     const { reason, coverage, longestGapMs } = await closed.verdict(period, promised);

@@ -6,6 +6,7 @@
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import {
+  countedOffers,
   displacedOffers,
   hasPaidFor,
   isPeriodDue,
@@ -138,7 +139,8 @@ export class Responder {
     for (const offer of own().filter(isAutomatic)) errors.push(await this.#keepGoing(round, offer));
     const { unsold } = round.pages;
     const unsoldToday = [...(unsold.get(buyer.buyer)?.values() ?? [])].filter((at) => at + DAY_SECONDS >= round.now).length;
-    const room = roomForOffers(open().length, hasPaidIn(round, buyer), ownerLimits, unsoldToday);
+    const counted = asks.listing.feed === null ? open().length : countedOffers(open().length, own().length);
+    const room = roomForOffers(counted, hasPaidIn(round, buyer), ownerLimits, unsoldToday);
     const deposit = depositOf(asks.request);
     const nameOf = (period: number | null) => `${asks.request.requestId} ${period}`;
     const isPaused = (period: number | null) => {

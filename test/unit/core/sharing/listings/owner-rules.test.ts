@@ -9,6 +9,7 @@ import {
   type Asking,
   answeredRequest,
   brokenRule,
+  countedOffers,
   displacedOffers,
   firstAskedAt,
   hasPaidFor,
@@ -60,6 +61,11 @@ test('answers no request after the newest was closed', () => {
 test('limits the open offers of a buyer, and those that it leaves unsold', () => {
   expect([roomForOffers(0, false), roomForOffers(1, false), roomForOffers(1, true), roomForOffers(30, true)]).toEqual([1, 0, 23, 0]);
   expect([9, 10].map((unsold) => roomForOffers(0, false, ownerLimits, unsold))).toEqual([1, 0]);
+});
+
+test("a stalled subscription leaves room for one offer of a paying buyer's other feeds", () => {
+  const room = (ofFeed: number, hasPaid: boolean) => roomForOffers(countedOffers(30, ofFeed), hasPaid);
+  expect([room(0, true), room(1, true), room(0, false)]).toEqual([1, 0, 0]);
 });
 
 const time = { kind: 'time', title: 'time', unit: 's' } as const;
