@@ -1,5 +1,7 @@
 /** Sends readings to a source of the kind `influx` on this machine. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { request } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 
 export interface InfluxSource {
@@ -16,4 +18,16 @@ export async function sendLines({ port, token }: InfluxSource, body: string): Pr
     assert(response === undefined || response.status === 503, `the source answered ${response?.status}`);
   }
   assert.fail('Waited in vain until the source takes the readings.');
+}
+
+/** Begins a request, and returns the function that finishes it. That gives the status, or the error if the connection has broken. */
+export async function slowWrite({ port, token }: InfluxSource): Promise<(body: string) => Promise<unknown>> {
+  const headers = { authorization: `Token ${token}`, expect: '100-continue' };
+  const writing = request(`http://127.0.0.1:${port}/api/v2/write?precision=s`, { method: 'POST', headers, agent: false });
+  const status = once(writing, 'response').then(([response]) => response.resume().statusCode, String);
+  await once(writing, 'continue');
+  return (body) => {
+    writing.end(body);
+    return status;
+  };
 }

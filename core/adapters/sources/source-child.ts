@@ -22,7 +22,8 @@ export class SourceChild {
   isRunning = false;
   blockingError: AppError | null = null;
   facts: readonly LocalizedText[] = [];
-  readonly #watch: SourceWatch;
+  isStopped = false;
+  watch: SourceWatch;
   #order: SourceOrder;
   #child: ChildProcess | null = null;
   #isReady = false;
@@ -31,11 +32,10 @@ export class SourceChild {
   #exited = Promise.resolve();
   #restart: NodeJS.Timeout | undefined;
   #pauseMs = PAUSE_MS;
-  #isStopped = false;
 
   constructor(order: SourceOrder, watch: SourceWatch) {
     this.#order = order;
-    this.#watch = watch;
+    this.watch = watch;
     this.#start();
   }
 
@@ -52,7 +52,7 @@ export class SourceChild {
 
   /** Kills the process. That loses nothing, because a source acknowledges only what is on disk. */
   stop(): Promise<void> {
-    this.#isStopped = true;
+    this.isStopped = true;
     clearTimeout(this.#restart);
     this.#child?.kill('SIGKILL');
     return this.#exited;
@@ -70,12 +70,12 @@ export class SourceChild {
     let reported: AppError | null = null;
     let reason: string = '';
     child.on('message', (news: SourceNews) => {
-      if (news === 'arrived') return this.#watch.onArrival();
-      if (news === 'problem') return this.#watch.onProblem?.();
-      if (typeof news === 'object' && 'pinned' in news) return this.#watch.onPinned?.(news.pinned);
+      if (news === 'arrived') return this.watch.onArrival();
+      if (news === 'problem') return this.watch.onProblem?.();
+      if (typeof news === 'object' && 'pinned' in news) return this.watch.onPinned?.(news.pinned);
       if (typeof news === 'object' && 'facts' in news) {
         this.facts = news.facts;
-        return this.#watch.onChange();
+        return this.watch.onChange();
       }
       if (news === 'ready') {
         this.#isReady = true;
@@ -93,7 +93,7 @@ export class SourceChild {
         this.#child = null;
         this.#isReady = false;
         this.facts = [];
-        if (!this.#isStopped) {
+        if (!this.isStopped) {
           this.#show(false, (this.isRunning ? null : reported) ?? errorOf({ fault: reason || String(signal ?? code) }));
           if (performance.now() - sinceMs > PAUSE_MS_MAX) this.#pauseMs = PAUSE_MS;
           this.#restart = setTimeout(() => this.#start(), this.#pauseMs);
@@ -109,6 +109,6 @@ export class SourceChild {
     const isSame = isRunning === this.isRunning && blockingError?.message === this.blockingError?.message;
     this.isRunning = isRunning;
     this.blockingError = blockingError;
-    if (!isSame) this.#watch.onChange();
+    if (!isSame) this.watch.onChange();
   }
 }

@@ -1,5 +1,6 @@
 /** The state that all parts of a member's program share, and the types of the functions that handle its operations. */
 
+import type { KeptSources } from '../../adapters/sources/kept-sources.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { LocalizedText } from '../../base/sentence.ts';
 import type { HealthEntryView } from '../../operations/health.ts';
@@ -55,6 +56,8 @@ export interface MemberHost {
   /** A host whose notifications go to its log gets each changed health here, instead of as a line and a notification. */
   logHealth?(entry: HealthEntryView): void;
   translate(message: LocalizedText, language: Language): string;
+  /** Set if the sources' processes outlive the program. */
+  readonly keptSources?: KeptSources;
 }
 
 /** Calls one operation of a member's program. */

@@ -1,8 +1,10 @@
-/** Keeps a member's program going on an open home, and reopens the program when the network has a newer file. */
+/** Keeps a member's program going on an open home. For a newer network file it reopens the program, and its sources stay connected. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { KeptSources } from '../../../adapters/sources/kept-sources.ts';
+import type { AppError } from '../../../base/app-error.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { ParticipantConfig } from '../home/participant.ts';
-import { type HomeConfig, openParticipant } from '../home/participant-home.ts';
+import { type HomeConfig, isRenewed, openParticipant } from '../home/participant-home.ts';
 import type { Member, MemberHost } from '../member.ts';
 import { type MemberProgram, openProgram } from '../program.ts';
 import { type RestoreReport, restoreHome } from '../restore/restore.ts';
@@ -31,13 +33,14 @@ export class KeptProgram {
   /** A call passes this gate to get the program. A reopening holds the gate shut. */
   readonly #gate = createQueue();
   readonly #calls = createQueue(Number.POSITIVE_INFINITY);
+  readonly #sources = new KeptSources();
   #program: MemberProgram | undefined;
   #isStopping = false;
 
   /** `onFailure` gets the error if the program cannot be opened. */
   constructor(config: HomeConfig, host: MemberHost, warnings: Member['warnings'], onFailure: (error: unknown) => void) {
     this.#config = config;
-    this.#host = host;
+    this.#host = { ...host, keptSources: this.#sources };
     this.#warnings = warnings;
     this.#onFailure = onFailure;
   }
@@ -56,6 +59,12 @@ export class KeptProgram {
     return this.#gate(async () => (this.#program === old ? this.#reopenAfter(async () => undefined) : undefined));
   }
 
+  /** Looks for a newer network file now, and reopens the program if there is one. */
+  async renew(onUnusable: (error: AppError) => void): Promise<void> {
+    const old = await this.use(async (program) => ((await isRenewed(program.member.participant, onUnusable)) ? program : undefined));
+    if (old !== undefined) await this.open(old);
+  }
+
   restore(signal: AbortSignal): Promise<Restored> {
     return this.#gate(() => this.#reopenAfter(() => restored(this.#config, signal)));
   }
@@ -64,7 +73,7 @@ export class KeptProgram {
   async stop(cancelCalls: () => Promise<void>): Promise<void> {
     this.#isStopping = true;
     const jobs = this.#program?.member.agenda.close();
-    await cancelCalls();
+    await Promise.all([cancelCalls(), this.#sources.close()]);
     const ended = Promise.all([jobs, this.#calls.idle(), this.#gate.idle()]);
     await Promise.race([ended, delay(STOP_MS, undefined, { ref: false })]);
     // Some steps cannot be cancelled while they wait for a transaction. Without the chain they fail, and the outbox keeps the transaction.
@@ -74,7 +83,10 @@ export class KeptProgram {
 
   async #reopenAfter<Result>(work: () => Promise<Result>): Promise<Result> {
     await this.#calls.idle();
-    await this.#close();
+    // A job may wait for a transaction at nodes that the new file has replaced.
+    const index = this.#program?.member.participant.index;
+    const cutOff = setTimeout(() => index?.provider.destroy(), STOP_MS);
+    await this.#close().finally(() => clearTimeout(cutOff));
     try {
       return await work();
     } finally {

@@ -12,7 +12,6 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { type OperationName, operations } from '../../../operations/table.ts';
 import { type CallContext, faultText } from '../../hosting/link.ts';
 import { warnOfAuthority } from '../handlers/network.ts';
-import { isRenewed } from '../home/participant-home.ts';
 import type { Call, Member } from '../member.ts';
 import { prepareForCommand } from '../program.ts';
 import { sealingTask } from '../sealing-task.ts';
@@ -82,8 +81,7 @@ type Step = (value: never, context: CallContext) => Promise<unknown>;
 function stepsOf(kept: KeptProgram, store: HomeStore, warn: Warn, log: Log): Record<string, Step> {
   return {
     async prepare() {
-      const old = await kept.use(async (program) => ((await isRenewed(program.member.participant, warn)) ? program : undefined));
-      if (old !== undefined) await kept.open(old);
+      await kept.renew(warn);
       await kept.use(({ member }) => prepareForCommand(member));
     },
     async call({ name, request }: { name: OperationName; request: never }, context) {

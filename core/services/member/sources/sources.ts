@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { Journal, type JournalContents } from '../../../adapters/journal/journal-reader.ts';
 import { loadKind } from '../../../adapters/sources/kinds.ts';
 import { pinnedChoice } from '../../../adapters/sources/pins.ts';
-import { SourceChild } from '../../../adapters/sources/source-child.ts';
+import { SourceChild, type SourceWatch } from '../../../adapters/sources/source-child.ts';
 import type { MachineSettings } from '../../../adapters/sources/source-kind.ts';
 import type { SourceOrder } from '../../../adapters/sources/source-process.ts';
 import { AppError } from '../../../base/app-error.ts';
@@ -64,7 +64,7 @@ interface Running {
 
 export interface SourcePorts extends Pick<Member, 'scheduler' | 'changed' | 'health'> {
   readonly participant: Pick<Participant, 'home' | 'documents' | 'clock'>;
-  readonly host: Pick<Member['host'], 'log' | 'notify'>;
+  readonly host: Pick<Member['host'], 'log' | 'notify' | 'keptSources'>;
 }
 
 export function openSources(member: SourcePorts): Sources {
@@ -168,7 +168,9 @@ class HomeSources implements Sources {
 
   async close(): Promise<void> {
     this.#hasBegun = false;
-    await Promise.all([this.#connections.endAll(), ...[...this.#running.values()].map(({ child }) => child.stop())]);
+    const { keptSources } = this.#member.host;
+    const released = [...this.#running].map(([id, running]) => keptSources?.keep(id, running) ?? running.child.stop());
+    await Promise.all([this.#connections.endAll(), ...released]);
     await this.#watching.stop();
     await this.#mutex.idle();
   }
@@ -322,7 +324,7 @@ class HomeSources implements Sources {
 
   #start(source: StoredSource, order: SourceOrder): Running | undefined {
     if (!this.#hasBegun) return undefined;
-    const child = new SourceChild(order, {
+    const watch: SourceWatch = {
       onArrival: () => {
         this.#member.changed('sources');
         for (const listener of this.#listeners) listener(source.name);
@@ -336,7 +338,8 @@ class HomeSources implements Sources {
         this.#member.changed('sources');
       },
       onChange: () => this.#member.changed('sources'),
-    });
+    };
+    const child = this.#member.host.keptSources?.adopt(source.id, watch) ?? new SourceChild(order, watch);
     const running: Running = {
       child,
       order: '',

@@ -1,0 +1,52 @@
+/** Holds the processes of a home's sources while its program is reopened. They stay connected, and go on writing their journals. */
+import type { SourceChild, SourceWatch } from './source-child.ts';
+
+interface Kept {
+  readonly child: SourceChild;
+  /** What the process wants remembered, if that is not saved yet. */
+  pinned: unknown;
+  hasNewProblems: boolean;
+}
+
+export class KeptSources {
+  readonly #kept = new Map<string, Kept>();
+  #isClosed = false;
+
+  /** Takes a process from a program that closes. After {@link close}, it stops the process. */
+  async keep(id: string, { child, pinned, hasNewProblems = false }: Pick<Kept, 'child'> & Partial<Kept>): Promise<void> {
+    if (this.#isClosed || child.isStopped) return child.stop();
+    const kept: Kept = { child, pinned, hasNewProblems };
+    this.#kept.set(id, kept);
+    // The next program reads arrivals from the journal, and the state from `child`.
+    child.watch = {
+      onArrival: () => undefined,
+      onChange: () => undefined,
+      onProblem: () => {
+        kept.hasNewProblems = true;
+      },
+      onPinned: (choice) => {
+        kept.pinned = choice;
+      },
+    };
+  }
+
+  /** Returns the source's process, if one is kept. `watch` gets the missed events after this call has returned. */
+  adopt(id: string, watch: SourceWatch): SourceChild | undefined {
+    const kept = this.#kept.get(id);
+    if (kept === undefined) return undefined;
+    this.#kept.delete(id);
+    kept.child.watch = watch;
+    queueMicrotask(() => {
+      if (kept.pinned !== undefined) watch.onPinned?.(kept.pinned);
+      if (kept.hasNewProblems) watch.onProblem?.();
+    });
+    return kept.child;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    const all = [...this.#kept.values()];
+    this.#kept.clear();
+    await Promise.all(all.map(({ child }) => child.stop()));
+  }
+}
