@@ -91,6 +91,12 @@ export const settingsView = z.strictObject({
   startAtLogin: z.boolean(),
 });
 export type SettingsView = z.infer<typeof settingsView>;
+/** The numbers of sources, feeds and subscriptions. `troubled` counts those that need attention. */
+const collectingCounts = z.strictObject({ sources: z.int(), feeds: z.int(), subscriptions: z.int(), troubled: z.int() });
+export type CollectingCounts = z.infer<typeof collectingCounts>;
+/** What a delegate tells the main process. */
+export const collectingReport = collectingCounts.extend({ keepsAwake: z.boolean() });
+export type CollectingReport = z.infer<typeof collectingReport>;
 export const appView = z.strictObject({
   version: line(40),
   platform: line(20),
@@ -104,6 +110,8 @@ export const appView = z.strictObject({
   activeProfile: localId.nullable(),
   networks: z.array(ownNetworkView),
   settings: settingsView,
+  /** Sums over all profiles, or null for none. `isUnknown` means that a delegate has not run since the app started. */
+  collecting: z.strictObject({ running: collectingCounts.nullable(), stopped: collectingCounts.nullable(), isUnknown: z.boolean() }),
   /** The time of the active profile's last backup, or null if there is none. */
   lastBackupAtMs: z.int().nullable(),
   /** If the installation file was unreadable at startup, the app moved the file to this path. Null if the file was readable. */

@@ -1,14 +1,15 @@
 /** Creates the parts of the main process and connects them. */
 import { setTimeout } from 'node:timers/promises';
-import { app, dialog, nativeTheme, powerMonitor } from 'electron';
+import { app, dialog, nativeTheme, powerMonitor, powerSaveBlocker } from 'electron';
 import { assert } from '../../core/base/assert.ts';
-import { english, type LocalizedText } from '../../core/base/sentence.ts';
+import { english, type LocalizedText, say } from '../../core/base/sentence.ts';
 import type { AboutView, ErrorView } from '../../core/operations/shapes.ts';
 import { responseOf, viewOfError } from '../../core/services/hosting/link.ts';
 import { chosenLanguage, inLanguage } from '../language.ts';
 import { AutoLock, hasLockedHint } from './auto-lock.ts';
 import { Backups } from './backups.ts';
 import { CallRouting, type RoutingPorts, unhandled } from './call-routing.ts';
+import { Collecting } from './collecting.ts';
 import { readLink } from './deep-links.ts';
 import { askDelegate } from './delegate-calls.ts';
 import { Delegates } from './delegates.ts';
@@ -56,8 +57,8 @@ export interface RunningApp {
 /** Assembles the app and shows it in `frame`, which is a window that is already open. */
 export function startApp(frame: WindowFrame): RunningApp {
   const parts = openParts(frame);
-  const { window, words, installation, lock, log, services, show, delegates } = parts;
-  const quit = () => void quitIfConfirmed(delegates.keepsRunning, words);
+  const { window, words, installation, lock, log, services, show, collecting } = parts;
+  const quit = () => void quitIfConfirmed(collecting.view.running, words);
   const lockNow = () => void lock.lock().catch((error: unknown) => log(`locking failed: ${english(viewOfError(error).what)}`));
   new AutoLock({
     idleSeconds: () => powerMonitor.getSystemIdleTime(),
@@ -81,7 +82,7 @@ export function startApp(frame: WindowFrame): RunningApp {
   parts.tray.update = showTray({
     words,
     isUnlocked: () => lock.state === 'unlocked',
-    keepsRunning: () => delegates.keepsRunning,
+    collecting: () => collecting.view,
     open: () => window.show(),
     lock: lockNow,
     quit,
@@ -124,12 +125,13 @@ function openParts(frame: WindowFrame) {
   const changed = () => {
     window.notify('app.changed', {});
     tray.update();
+    collecting.update();
   };
   const installation = new Installation(store, changed);
   nativeTheme.themeSource = installation.state.settings.theme;
   window.show();
 
-  const { logs, log, services, tasks } = openServices(window, () => tray.update());
+  const { logs, log, services, tasks } = openServices(window, changed);
   const files = new ChosenFiles();
   const networkText = (token: string) => files.text(token, readNetworkText);
   const secretWindow = new SecretWindow(() => window.window, language);
@@ -142,6 +144,17 @@ function openParts(frame: WindowFrame) {
     if (profile !== null && installation.state.activeProfile !== profile) installation.update({ activeProfile: profile });
     show(about, profile);
   };
+  const collecting: Collecting = new Collecting({
+    installation,
+    services,
+    power: powerSaveBlocker,
+    onFailing: (profile) =>
+      showNotice({ words, isWanted: () => installation.state.settings.notifications, open: openNotice }, profile, {
+        about: { kind: 'membership', id: profile, side: 'owner' },
+        title: say`Sources, feeds or subscriptions have stopped`,
+        body: say`Their background service has failed. Open Vouchsafe to start it again.`,
+      }),
+  });
   const onEvent = eventsOfServices({
     installation,
     services,
@@ -150,7 +163,10 @@ function openParts(frame: WindowFrame) {
     words,
     openNotice,
     reopen: (profile) => profiles.reopen(profile),
-    reopenDelegate: (profile) => delegates.reopen(profile),
+    onCollecting: (profile, report) => {
+      collecting.note(profile, report);
+      changed();
+    },
     isLocked: () => lock.state === 'locked',
   });
 
@@ -201,6 +217,7 @@ function openParts(frame: WindowFrame) {
     validators,
     profiles,
     delegates,
+    collecting,
     backups,
     dialogs,
     askSecret: ask,
@@ -236,13 +253,12 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
 }
 
 /** Creates the logs, the task list, and the supervisor that manages the service processes. */
-function openServices(window: MainWindow, updateTray: () => void) {
+function openServices(window: MainWindow, changed: () => void) {
   const logs = new ServiceLogs();
   const services = new Services(utilityProcesses, logs, () => {
     window.notify('services.changed', {});
     // The answer of `app.get` includes the state of each network, and that state depends on the network's services.
-    window.notify('app.changed', {});
-    updateTray();
+    changed();
   });
   const tasks = new Tasks({
     changed: () => window.notify('tasks.changed', {}),

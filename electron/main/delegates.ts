@@ -19,7 +19,7 @@ import type { Services } from './supervisor.ts';
 import { type Entered, feeReserve, workingBalanceFor } from './working-balance.ts';
 
 export interface DelegatePorts {
-  readonly services: Pick<Services, 'start' | 'stop' | 'stopKinds' | 'call' | 'views'>;
+  readonly services: Pick<Services, 'start' | 'stop' | 'stopKinds' | 'call'>;
   readonly installation: Installation;
   readonly profiles: Pick<Profiles, 'startVault'>;
   readonly places: UserPlaces;
@@ -40,13 +40,6 @@ export class Delegates {
     this.#ports = ports;
   }
 
-  /** Whether feeds or subscriptions go on without the user. */
-  get keepsRunning(): boolean {
-    const { installation, services } = this.#ports;
-    const isRunning = services.views().some(({ kind, state }) => kind === 'delegate' && state === 'running');
-    return installation.state.settings.keepRunning && isRunning;
-  }
-
   has(profile: string): boolean {
     return this.#isNoted(profile) || this.#hasHome(profile);
   }
@@ -60,13 +53,6 @@ export class Delegates {
   /** Starts the delegates that exist. Call it after each unlock. */
   async startAll(): Promise<void> {
     for (const { id } of this.#ports.installation.state.profiles) if (this.has(id)) await this.of(id).catch(() => undefined); // the service's state shows the error
-  }
-
-  /** Closes a running delegate's home and opens it again, for a newer network file. This also works while the app is locked. */
-  async reopen(profile: string): Promise<void> {
-    if (!this.#keys.has(profile)) return;
-    await this.#ports.services.stop(delegateId(profile));
-    await this.#start(profile);
   }
 
   async stop(profile: string): Promise<void> {

@@ -16,6 +16,7 @@ import { chosenLanguage } from '../language.ts';
 import type { AppView, SettingsView } from '../views.ts';
 import type { Backups } from './backups.ts';
 import type { MainHandlers } from './call-routing.ts';
+import type { Collecting } from './collecting.ts';
 import type { Delegates } from './delegates.ts';
 import { diagnosticsText, logsText } from './diagnostics.ts';
 import type { Dialogs } from './dialogs.ts';
@@ -52,6 +53,7 @@ interface HandlerParts {
   readonly validators: JoinedValidators;
   readonly profiles: Profiles;
   readonly delegates: Delegates;
+  readonly collecting: Collecting;
   readonly backups: Backups;
   readonly dialogs: Dialogs;
   /** Reads a network file or validator file that the user chose. The window refers to a chosen file by a token instead of its path. */
@@ -272,7 +274,7 @@ function validatorHandlers(parts: HandlerParts): MainHandlers {
 }
 
 /** Builds the response to `app.get`. */
-async function viewOf({ installation, lock, networks, setAside }: HandlerParts): Promise<AppView> {
+async function viewOf({ installation, lock, networks, collecting, setAside }: HandlerParts): Promise<AppView> {
   const { backend, available } = await systemKeychain();
   const { keychain, profiles: known, activeProfile, settings } = installation.state;
   return {
@@ -287,6 +289,7 @@ async function viewOf({ installation, lock, networks, setAside }: HandlerParts):
     activeProfile,
     networks: networks.views(),
     settings,
+    collecting: collecting.view,
     lastBackupAtMs: known.find(({ id }) => id === activeProfile)?.lastBackupAtMs ?? null,
     setAside,
   };

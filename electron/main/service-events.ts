@@ -1,7 +1,7 @@
 /** Handles events from services: task progress, notifications and data changes. */
 import { z } from 'zod';
 import { type LocalizedText, say } from '../../core/base/sentence.ts';
-import { type AboutView, aboutView } from '../../core/operations/shapes.ts';
+import { type AboutView, aboutView, type Topic } from '../../core/operations/shapes.ts';
 import { events } from '../ipc-contract.ts';
 import { delegateId } from './delegate-key.ts';
 import type { Installation } from './installation.ts';
@@ -22,7 +22,7 @@ interface Listeners {
   openNotice(profile: string | null, about: AboutView): void;
   /** Closes a profile's vault and opens it again. */
   reopen(profile: string): Promise<void>;
-  reopenDelegate(profile: string): Promise<void>;
+  onCollecting(profile: string, report: unknown): void;
   isLocked(): boolean;
 }
 
@@ -76,17 +76,18 @@ export function eventsOfServices(listeners: Listeners) {
 
 /** The window can open only these items of a delegate. Its datasets and offers are not among those of the profile. */
 const aboutDelegate = z.looseObject({ about: aboutView.extend({ kind: z.enum(['source', 'feed', 'subscription']) }) });
-const delegateTopics = ['sources', 'feeds', 'subscriptions'];
+const delegateTopics: Topic[] = ['sources', 'feeds', 'subscriptions', 'health'];
 
 function hearDelegate(
-  { installation, services, tasks, window, reopenDelegate, isLocked }: Listeners,
+  { installation, services, tasks, window, onCollecting, isLocked }: Listeners,
   notices: NoticePorts,
   profile: string,
   { event, value }: { readonly event: string; readonly value: unknown },
 ): void {
   const service = delegateId(profile);
   const shown = aboutDelegate.safeParse(value).data;
-  if (event === 'renewed') void reopenDelegate(profile).catch(() => undefined); // the service's state shows the error
+  if (event === 'renewed') tasks.forgetWork(service);
+  if (event === 'collecting') onCollecting(profile, value);
   if (event === 'work' && !isLocked()) {
     const cancel = (id: string) => void services.call(service, 'cancelWork', { id }).catch(() => undefined); // it may have stopped
     tasks.noteWork(service, shown ?? { ...(value as object), about: null }, cancel);
@@ -94,10 +95,13 @@ function hearDelegate(
   if (event === 'notice') {
     const about = shown?.about ?? { kind: 'membership', id: profile, side: 'owner' };
     // A locked app shows no names, prices or reasons.
-    const hidden = { title: say`A feed or subscription needs you`, body: say`Unlock Vouchsafe to see why.` };
+    const hidden = { title: say`The state of a source, feed or subscription has changed`, body: say`Unlock Vouchsafe to see why.` };
     showNotice(notices, profile, { ...(value as object), about, ...(isLocked() && hidden) });
   }
-  if (event !== 'changed' || isLocked() || profile !== installation.state.activeProfile) return;
+  if (isLocked() || profile !== installation.state.activeProfile) return;
+  // The window must not go on showing the health that a dead process reported.
+  if (event === 'ended' && services.stateOf(service) !== 'stopped') window.notify('data.changed', { topics: delegateTopics });
+  if (event !== 'changed') return;
   const topics = topicsEvent.safeParse(value).data?.topics.filter((topic) => delegateTopics.includes(topic)) ?? [];
   if (topics.length > 0) window.notify('data.changed', { topics });
 }

@@ -71,6 +71,7 @@ const eventNames = [
   'notice',
   'renewed',
   'watching',
+  'collecting',
   'failed',
 ] as const;
 

@@ -8,15 +8,13 @@ import { path } from '../../core/operations/shapes.ts';
 import type { OperationName } from '../../core/operations/table.ts';
 import type { CallContext, Handlers } from '../../core/services/hosting/link.ts';
 import { warnOfAuthority } from '../../core/services/member/handlers/network.ts';
-import type { Participant, ParticipantConfig } from '../../core/services/member/home/participant.ts';
-import { withLatestNetwork } from '../../core/services/member/home/participant-home.ts';
 import type { Workers } from '../../core/services/member/home/world.ts';
 import type { Member, MemberHost } from '../../core/services/member/member.ts';
-import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
+import type { MemberProgram } from '../../core/services/member/program.ts';
 import { progressShown } from '../../core/services/member/progress.ts';
 import { sealingTask } from '../../core/services/member/sealing-task.ts';
 import { inLanguage } from '../language.ts';
-import type { StartedService, Surroundings } from './service-process.ts';
+import type { Surroundings } from './service-process.ts';
 
 export const homeConfig = z.strictObject({
   home: path,
@@ -24,18 +22,8 @@ export const homeConfig = z.strictObject({
   artifactFolder: path,
 });
 
-interface MemberService {
-  readonly workers?: Workers;
-  open(place: ParticipantConfig): Promise<Participant>;
-  /** Called once the program's background work has begun. */
-  serve(program: MemberProgram): StartedService;
-}
-
-export async function runProgram(
-  { home, key, artifactFolder }: z.infer<typeof homeConfig>,
-  { main, log }: Surroundings,
-  { workers, open, serve }: MemberService,
-): Promise<StartedService> {
+/** Returns what opening a home and its program takes. */
+export function hostingOf({ home, key, artifactFolder }: z.infer<typeof homeConfig>, { main, log }: Surroundings, workers?: Workers) {
   const host: MemberHost = { notify: (event, value) => main.notify(event, value), log, translate: inLanguage };
   onSlowService((notice) => log(english(notice)));
   const warnings: Member['warnings'] = new Map();
@@ -49,20 +37,12 @@ export async function runProgram(
     onUnreadable: logError,
     ...sealingTask(home, host),
   };
-  const participant = await withLatestNetwork(await open(place), place, logError);
-  try {
-    const program = await openProgram(participant, host, warnings);
-    await program.begin();
-    return serve(program);
-  } catch (error) {
-    await participant.close();
-    throw error;
-  }
+  return { host, warnings, place, logError };
 }
 
 /** Returns the handlers of the operations `names`, and of `cancelWork`. `complete` may add fields to a request. */
 export function operationHandlers(
-  program: MemberProgram,
+  program: Pick<MemberProgram, 'call' | 'cancelTask'>,
   names: readonly OperationName[],
   complete: (name: OperationName, request: object) => object = (_, request) => request,
 ): Handlers {

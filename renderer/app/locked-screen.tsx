@@ -2,6 +2,7 @@
 import { useEffect, useRef, useState } from 'react';
 import { errorViewOf, useAction } from '../api/client.ts';
 import { Button, ErrorPanel } from '../ui/index.ts';
+import { LockedCollecting } from './locked-collecting.tsx';
 import { Mark } from './mark.tsx';
 import { RecoveryDialog } from './recovery-dialog.tsx';
 import styles from './shell.module.css';
@@ -42,6 +43,7 @@ export function LockedScreen() {
           <strong>{t('locked.network')}</strong>
         </p>
       )}
+      <LockedCollecting />
       <Button kind="primary" busy={unlock.running && !hasPassphrase} autoFocus onPress={ask}>
         {t('locked.unlock')}
       </Button>

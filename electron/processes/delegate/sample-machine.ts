@@ -11,7 +11,7 @@ import { english, say } from '../../../core/base/sentence.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
 import type { Call } from '../../../core/services/member/member.ts';
 
-const name = 'Sample machine (replay)';
+export const name = 'Sample machine (replay)';
 const stepMs = 10_000;
 const periodSeconds = 900;
 /** The machine starts with this much history, so that a subscriber has closed periods to buy at once. */

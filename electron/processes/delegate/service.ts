@@ -2,19 +2,22 @@
  * Runs a profile's sources, feeds and subscriptions in a home of their own (docs/spec/delegates.md).
  * Invariant: this process never gets the sealing key, the recovery phrase or a key of the profile.
  * It may outlive the lock, so it works on its tables itself, and starts its own prover.
+ * For a newer network file, it reopens its program itself. Its sources stay connected meanwhile.
  */
 
 import { z } from 'zod';
+import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { wei } from '../../../core/operations/shapes.ts';
 import { type OperationName, operations } from '../../../core/operations/table.ts';
-import type { CallContext } from '../../../core/services/hosting/link.ts';
+import { type CallContext, type Handlers, viewOfError } from '../../../core/services/hosting/link.ts';
 import { savePreset } from '../../../core/services/member/datasets/import-presets.ts';
 import { createDelegateHome, delegateGrantSchema, keepOnly } from '../../../core/services/member/delegates/creation.ts';
-import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
-import type { MemberProgram } from '../../../core/services/member/program.ts';
-import { homeConfig, operationHandlers, runProgram } from '../member-service.ts';
+import type { Call, MemberEvents, MemberHost } from '../../../core/services/member/member.ts';
+import { KeptProgram } from '../../../core/services/member/running/kept-program.ts';
+import { homeConfig, hostingOf, operationHandlers } from '../member-service.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
+import { collectingReporter } from './collecting-report.ts';
 import { SampleMachine } from './sample-machine.ts';
 
 const configShape = homeConfig.extend({
@@ -24,48 +27,73 @@ const configShape = homeConfig.extend({
   sampleFile: z.string().nullable(),
 });
 
-export function startDelegate(config: unknown, surroundings: Surroundings): Promise<StartedService> {
+export async function startDelegate(config: unknown, surroundings: Surroundings): Promise<StartedService> {
   const { grant, sampleFile, ...home } = configShape.parse(config);
-  return runProgram(home, surroundings, {
-    open: async (place) => {
-      if (grant !== undefined) await createDelegateHome(place, grant);
-      return openParticipant(place);
-    },
-    serve: (program) => serve(program, sampleFile === null ? undefined : new SampleMachine(program.call, sampleFile, surroundings.log)),
+  const { main, log } = surroundings;
+  const { host, warnings, place, logError } = hostingOf(home, surroundings);
+  if (grant !== undefined) await createDelegateHome(place, grant);
+  const store = await HomeStore.open(place.home, place.lock);
+  const stopping = new AbortController();
+  const call: Call = (name, request, caller = {}) => {
+    const signal = AbortSignal.any([stopping.signal, caller.signal ?? stopping.signal]);
+    return kept.use((program) => program.call(name, request, { ...caller, signal }));
+  };
+  const report = collectingReporter(call, surroundings, stopping.signal);
+  const notify: MemberHost['notify'] = (event, value) => {
+    host.notify(event, value);
+    if (event === 'changed' && (value as MemberEvents['changed']).topics.includes('health')) report();
+  };
+  let hasStarted = false;
+  const kept = new KeptProgram({ ...place, store }, { ...host, notify }, warnings, (error) => {
+    if (!hasStarted) throw error;
+    // The supervisor starts a new process.
+    main.notify('failed', viewOfError(error));
+    setImmediate(() => process.exit(1));
   });
+  const machine = sampleFile === null ? undefined : new SampleMachine(call, sampleFile, log);
+  const cancelCalls = async () => {
+    stopping.abort();
+    await machine?.close();
+  };
+  const stop = () => kept.stop(cancelCalls).finally(() => store.close());
+  try {
+    await kept.open();
+    hasStarted = true;
+    await kept.renew(logError);
+    machine?.begin();
+    report();
+    return { handlers: await handlersOf(kept, call, machine), stop };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
 }
 
-function serve(program: MemberProgram, machine: SampleMachine | undefined): StartedService {
-  const { participant } = program.member;
-  const { index: pseudonymIndex, address } = participant.pseudonyms[0] as (typeof participant.pseudonyms)[number];
+async function handlersOf(kept: KeptProgram, call: Call, machine: SampleMachine | undefined): Promise<Handlers> {
+  const pseudonyms = await kept.use(async ({ member }) => member.participant.pseudonyms);
+  const { index: pseudonymIndex, address } = pseudonyms[0] as (typeof pseudonyms)[number];
+  const cancelTask = (id: string) => kept.use((program) => program.cancelTask(id));
   const names = Object.entries(operations).flatMap(([name, { runsIn }]) => (runsIn === 'delegate' ? [name as OperationName] : []));
   const takesPseudonym = (name: OperationName) => 'pseudonymIndex' in (operations[name].request as z.ZodObject).shape;
-  machine?.begin();
   return {
-    handlers: {
-      ...operationHandlers(program, names, (name, request) => (takesPseudonym(name) ? { ...request, pseudonymIndex } : request)),
-      address: () => address,
-      keepOnly: async (workingBalance: unknown) => {
-        await keepOnly(program.member, BigInt(wei.parse(workingBalance)));
-        return {};
-      },
-      savePresets: async (presets: readonly Preset[]) => {
-        for (const preset of presets) await savePreset(participant.documents, preset);
-        return {};
-      },
-      tableOfStretch: async (value: unknown) => {
-        const request = operations['source.import'].request.parse(value);
-        const { fitForMessage, tableOfStretch } = await import('../../../core/services/member/feeds/importing.ts');
-        return fitForMessage(await tableOfStretch(await program.journalOf(request.name), request));
-      },
-      setUpSample: async (price: unknown, { signal }: CallContext) => {
-        await machine?.setUp({ price: wei.parse(price), pseudonymIndex }, signal);
-        return {};
-      },
+    ...operationHandlers({ call, cancelTask }, names, (name, request) => (takesPseudonym(name) ? { ...request, pseudonymIndex } : request)),
+    address: () => address,
+    keepOnly: async (workingBalance: unknown) => {
+      await kept.use(({ member }) => keepOnly(member, BigInt(wei.parse(workingBalance))));
+      return {};
     },
-    stop: async () => {
-      await machine?.close();
-      await program.close();
+    savePresets: async (presets: readonly Preset[]) => {
+      for (const preset of presets) await kept.use(({ member }) => savePreset(member.participant.documents, preset));
+      return {};
+    },
+    tableOfStretch: async (value: unknown) => {
+      const request = operations['source.import'].request.parse(value);
+      const { fitForMessage, tableOfStretch } = await import('../../../core/services/member/feeds/importing.ts');
+      return kept.use(async ({ journalOf }) => fitForMessage(await tableOfStretch(await journalOf(request.name), request)));
+    },
+    setUpSample: async (price: unknown, { signal }: CallContext) => {
+      await machine?.setUp({ price: wei.parse(price), pseudonymIndex }, signal);
+      return {};
     },
   };
 }

@@ -17,12 +17,12 @@ import type { Agenda } from '../../../core/services/member/agenda/agenda.ts';
 import { importPresets } from '../../../core/services/member/datasets/import-presets.ts';
 import { roleNames } from '../../../core/services/member/handlers/identity.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createParticipant, openParticipant, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
 import { enrolFirst } from '../../../core/services/member/membership-upkeep.ts';
-import type { MemberProgram } from '../../../core/services/member/program.ts';
+import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
 import { readingsUnderWay } from '../../../core/services/member/trade/readings-needed.ts';
 import { serviceWords } from '../../service-words.ts';
-import { homeConfig, operationHandlers, runProgram } from '../member-service.ts';
+import { homeConfig, hostingOf, operationHandlers } from '../member-service.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { remoteWorkers } from './workers.ts';
 
@@ -36,11 +36,18 @@ const PEER_WAIT_MS = 30_000;
 /** Starts the vault. If `config` has the field `create`, creates the home first. */
 export async function startVault(config: unknown, surroundings: Surroundings): Promise<StartedService> {
   const { create, ...home } = configShape.parse(config);
-  return runProgram(home, surroundings, {
-    workers: remoteWorkers((kind) => connected(surroundings, kind)),
-    open: async (place) => (create === undefined ? openParticipant(place) : (await createParticipant({ ...place, ...create })).participant),
-    serve: (program) => serve(program, surroundings),
-  });
+  const workers = remoteWorkers((kind) => connected(surroundings, kind));
+  const { host, warnings, place, logError } = hostingOf(home, surroundings, workers);
+  const opened = create === undefined ? await openParticipant(place) : (await createParticipant({ ...place, ...create })).participant;
+  const participant = await withLatestNetwork(opened, place, logError);
+  try {
+    const program = await openProgram(participant, host, warnings);
+    await program.begin();
+    return serve(program, surroundings);
+  } catch (error) {
+    await participant.close();
+    throw error;
+  }
 }
 
 function serve(program: MemberProgram, surroundings: Surroundings): StartedService {

@@ -25,8 +25,10 @@ import { useEventTitle } from '../activity/event-title.ts';
 import { FaultyAuthorities } from '../authorities/trust.tsx';
 import { CeremonyCall } from '../ceremony/contribute.tsx';
 import { TrendCard } from '../earnings/monthly-trend.tsx';
+import { useHealth } from '../listings/attention.ts';
 import { TaskRow } from '../tasks/index.tsx';
 import { Checklist, useFirstTrade } from './checklist.tsx';
+import { DataFlow } from './data-flow.tsx';
 import styles from './home.module.css';
 import { KeyFigures } from './key-figures.tsx';
 import { useUnderWay } from './under-way.ts';
@@ -50,6 +52,10 @@ export default function Home() {
   const profile = useProfile();
   const { world, isLoading, error } = useUnderWay();
   const { forMe, forOthers } = waitingItems(world);
+  const health = useHealth(profile);
+  // An old answer must not show green while the delegate is down.
+  const flows = health.error === null ? (health.data ?? []) : [];
+  const isCalm = error === null && health.error === null && !flows.some((entry) => entry.health.needsAttention);
   const trade = useFirstTrade();
   const isNew = trade?.next !== undefined;
   const roles = profile?.roles ?? [];
@@ -68,13 +74,14 @@ export default function Home() {
         }
       />
       <KeyFigures roles={roles} />
-      <ErrorPanel error={error} compact />
+      <ErrorPanel error={error ?? health.error} compact />
       <FaultyAuthorities />
       <CeremonyCall />
+      <DataFlow entries={flows} />
       {isNew && <Checklist trade={trade} />}
       <div className={styles.columns}>
         <div className={styles.side}>
-          {(forMe.length > 0 || (!isNew && error === null)) && (
+          {(forMe.length > 0 || (!isNew && isCalm)) && (
             <Card title={t('for-me')} padded={false}>
               {isLoading ? <Skeleton lines={3} /> : <Waiting items={forMe} isMine leads={!isNew} />}
             </Card>

@@ -1,19 +1,26 @@
-/** Counts the listings, feeds and subscriptions that wait for the user's decision. */
+/** Counts the listings, sources, feeds and subscriptions that need the user. */
 import type { ListingBuyerView } from '../../../core/operations/listings.ts';
 import type { ProfileView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 
 const asking = (buyers: readonly ListingBuyerView[]) => buyers.filter(({ state }) => state === 'asking').length;
 
+/** The health of the profile's sources, feeds and subscriptions. Home and the sidebar share this result. */
+export function useHealth(trader: ProfileView | null) {
+  return useCall('health.list', {}, { enabled: trader !== null && trader.delegate !== null });
+}
+
 /** Returns a count for each screen's name. */
 export function useDecisionsDue(trader: ProfileView | null): Readonly<Record<string, number>> {
   const ofDelegate = { enabled: trader !== null && trader.delegate !== null };
   const listings = useCall('listing.mine', {}, { enabled: trader?.roles.includes('owner') === true }).data?.items ?? [];
   const feeds = useCall('feed.list', {}, ofDelegate).data ?? [];
-  const subscriptions = useCall('subscription.list', {}, ofDelegate).data ?? [];
+  // A feed that only follows its source is no second problem.
+  const troubled = useHealth(trader).data?.filter(({ health }) => health.needsAttention && health.cause !== 'source') ?? [];
+  const subscriptions = troubled.filter(({ about }) => about.kind === 'subscription').length;
   return {
     datasets: asking(listings.flatMap(({ buyers }) => buyers)),
-    feeds: asking(feeds.flatMap(({ state, subscribers }) => (state === 'ended' ? [] : subscribers))),
-    subscriptions: subscriptions.filter(({ state }) => state === 'paused' || state === 'used-up').length,
+    feeds: troubled.length - subscriptions + asking(feeds.flatMap(({ state, subscribers }) => (state === 'ended' ? [] : subscribers))),
+    subscriptions,
   };
 }

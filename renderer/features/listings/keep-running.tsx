@@ -1,18 +1,32 @@
 /** The setting that decides whether feeds and subscriptions go on while the app is locked. */
+import { type ReactNode, useState } from 'react';
 import { call } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Switch, toastError } from '../../ui/index.ts';
 
+export const setKeepRunning = (keepRunning: boolean): void => void call('app.settings', { keepRunning }).catch(toastError);
+
 export function KeepRunning() {
-  const t = useTexts('listings');
-  const { keepRunning } = useApp().settings;
+  return <KeepRunningSwitch isOn={useApp().settings.keepRunning} onChange={setKeepRunning} />;
+}
+
+/** The question of a form that starts a source, feed or subscription. It suggests yes. Call `save` once the start has succeeded. */
+export function useKeepRunningChoice(): { readonly field: ReactNode; save(): void } {
+  const isAsked = !useApp().settings.keepRunning;
+  const [isWanted, setWanted] = useState(true);
+  return {
+    field: isAsked ? <KeepRunningSwitch isOn={isWanted} onChange={setWanted} /> : null,
+    save: () => {
+      if (isAsked && isWanted) setKeepRunning(true);
+    },
+  };
+}
+
+function KeepRunningSwitch({ isOn, onChange }: { readonly isOn: boolean; readonly onChange: (isOn: boolean) => void }) {
+  const t = useTexts('app');
   return (
-    <Switch
-      isSelected={keepRunning}
-      onChange={(isOn) => void call('app.settings', { keepRunning: isOn }).catch(toastError)}
-      help={t(keepRunning ? 'keepRunning.on' : 'keepRunning.off')}
-    >
+    <Switch isSelected={isOn} onChange={onChange} help={t(isOn ? 'keepRunning.on' : 'keepRunning.off')}>
       {t('keepRunning')}
     </Switch>
   );

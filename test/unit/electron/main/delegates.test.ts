@@ -34,7 +34,7 @@ function setUp({ chosen = '/chosen' as string | null, refuses = '' } = {}) {
     return sealingKey.slice();
   };
   const delegates = new Delegates({
-    services: { start, stop: nothing, stopKinds: nothing, views: () => [], call } as DelegatePorts['services'],
+    services: { start, stop: nothing, stopKinds: nothing, call } as DelegatePorts['services'],
     profiles: { startVault: async () => 'vault' },
     installation,
     key,

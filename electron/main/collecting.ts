@@ -1,0 +1,72 @@
+/** Knows how many sources, feeds and subscriptions run, also while the app is locked. Keeps the computer awake while a source runs. */
+import { type AppView, type CollectingCounts, type CollectingReport, collectingReport } from '../views.ts';
+import { delegateId } from './delegate-key.ts';
+import type { Installation } from './installation.ts';
+import type { Services } from './supervisor.ts';
+
+export interface CollectingPorts {
+  readonly installation: Pick<Installation, 'state'>;
+  readonly services: Pick<Services, 'stateOf'>;
+  readonly power: Pick<Electron.PowerSaveBlocker, 'start' | 'stop'>;
+  /** Called once when the supervisor gives up on a profile's delegate. */
+  onFailing(profile: string): void;
+}
+
+export class Collecting {
+  readonly #ports: CollectingPorts;
+  /** The last report of each profile's delegate. It outlives the process, so the lock screen can say what has stopped. */
+  readonly #reports = new Map<string, CollectingReport>();
+  readonly #failing = new Set<string>();
+  #blocker: number | undefined;
+
+  constructor(ports: CollectingPorts) {
+    this.#ports = ports;
+  }
+
+  get view(): AppView['collecting'] {
+    return {
+      running: sumOf(this.#reportsOf('running')),
+      stopped: sumOf(this.#reportsOf('stopped')),
+      isUnknown: this.#profiles.some((profile) => !this.#reports.has(profile)),
+    };
+  }
+
+  note(profile: string, value: unknown): void {
+    const report = collectingReport.safeParse(value).data;
+    if (report !== undefined) this.#reports.set(profile, report);
+  }
+
+  /** Call this after each report, and after each change of a service or a profile. */
+  update(): void {
+    const { power, services, onFailing } = this.#ports;
+    if (this.#reportsOf('running').some(({ keepsAwake }) => keepsAwake)) {
+      // The screen may still turn off and lock.
+      this.#blocker ??= power.start('prevent-app-suspension');
+    } else if (this.#blocker !== undefined) {
+      power.stop(this.#blocker);
+      this.#blocker = undefined;
+    }
+    for (const profile of this.#reports.keys()) {
+      const state = services.stateOf(delegateId(profile));
+      if (state === 'running') this.#failing.delete(profile);
+      if (state !== 'failing' || this.#failing.has(profile)) continue;
+      this.#failing.add(profile);
+      onFailing(profile);
+    }
+  }
+
+  get #profiles(): string[] {
+    return this.#ports.installation.state.profiles.filter(({ delegate }) => delegate !== null).map(({ id }) => id);
+  }
+
+  #reportsOf(wanted: 'running' | 'stopped'): CollectingReport[] {
+    const isDown = (profile: string) => ['stopped', 'failing'].includes(this.#ports.services.stateOf(delegateId(profile)));
+    return this.#profiles.filter((profile) => isDown(profile) === (wanted === 'stopped')).flatMap((id) => this.#reports.get(id) ?? []);
+  }
+}
+
+function sumOf(reports: readonly CollectingCounts[]): CollectingCounts | null {
+  const total = (field: keyof CollectingCounts) => reports.reduce((sum, report) => sum + report[field], 0);
+  const sums = { sources: total('sources'), feeds: total('feeds'), subscriptions: total('subscriptions'), troubled: total('troubled') };
+  return sums.sources + sums.feeds + sums.subscriptions === 0 ? null : sums;
+}
