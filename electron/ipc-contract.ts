@@ -1,7 +1,7 @@
 /**
  * Defines all IPC channels of the app's windows. The preload script, the router, the services and the renderer all use these definitions.
  * In both directions, a message that does not match its schema is refused.
- * Invariant: only `secretContract` may carry a key, a recovery phrase, a passphrase or a machine's password.
+ * Invariant: only `secretContract` may carry a key, a recovery phrase, a passphrase, a machine's password or a bucket's secret key.
  * Only the secret window may use the channels of `secretContract`. That separate window shows such secrets, and asks the user for them.
  */
 
@@ -318,6 +318,8 @@ export const secretPurpose = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('new-passphrase'), reason: z.enum(['no-keychain', 'wanted']) }),
   z.strictObject({ kind: z.literal('backup-passphrase'), fresh: z.boolean() }),
   z.strictObject({ kind: z.literal('machine-password'), user: line(256), address: line(4096) }),
+  /** `user` is the access key's id, and `address` is the endpoint. */
+  z.strictObject({ kind: z.literal('bucket-secret'), user: line(1024), address: line(4096) }),
 ]);
 export type SecretPurpose = z.infer<typeof secretPurpose>;
 

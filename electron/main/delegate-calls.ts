@@ -1,10 +1,13 @@
 /**
  * Answers the window's calls about sources, feeds and subscriptions, which go to the active profile's delegate.
- * This module adds the paths from dialogs, and gives the delegate the coins that a call commits it to.
+ * This module adds the paths from dialogs and a bucket's secret key, and gives the delegate the coins that a call commits it to.
  * It also carries the table of `source.import` from the delegate to the profile's vault, in memory.
  */
 
+import type { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
+import { say } from '../../core/base/sentence.ts';
+import { bucketAccess, windowBucket } from '../../core/operations/destination.ts';
 import type { ConnectionView } from '../../core/operations/machines.ts';
 import type { SourceView } from '../../core/operations/sources.ts';
 import { type ChannelName, contract, type RequestOf } from '../ipc-contract.ts';
@@ -54,6 +57,9 @@ export async function askDelegate(
   // A folder's files are read with the presets that the user has saved in the profile.
   if (name === 'source.add' && request.url === null)
     await ports.ask(delegate, 'savePresets', await ports.ask(await ports.vaultOf(profile), 'presets', {}, context), context);
+  // Only the vault knows the profile's earlier delegates, whose periods must not be paid again.
+  if (name === 'subscription.add')
+    complete.otherBuyers = await ports.ask(await ports.vaultOf(profile), 'subscription.buyers', { listing: request.listing }, context);
   const work = () => ports.ask(delegate, name, complete, context);
   if (funds === undefined) return work();
   return delegates.funded(profile, funds === 'feed' ? priceIn(request) : budgetIn(request), work);
@@ -69,14 +75,36 @@ async function withPaths(ports: DelegateCallPorts, name: ChannelName, request: R
   }
   const { saveAs } = contract[name];
   if (saveAs !== undefined) {
-    const path = await ports.askWhereToSave(saveAs);
+    const ending = typeof request.format === 'string' ? `.${request.format.replace(/-.*/, '')}` : '';
+    const path = await ports.askWhereToSave(saveAs + ending);
     return path === null ? null : { ...request, path };
   }
-  const { into, ...rest } = request;
+  const { into, bucket, ...rest } = request;
+  if ((into === 'bucket') !== (bucket !== undefined)) throw noBucket();
+  if (into === 'bucket') return withBucket(ports, rest, windowBucket.parse(bucket));
   if (into === undefined) return rest;
   const path = into === 'csv' ? await ports.askWhereToSave('deliveries.csv') : await ports.askForFolder();
   // The name's ending selects the format, and some save dialogs do not add it.
   return path === null ? null : { ...rest, path: into === 'csv' && !path.endsWith('.csv') ? `${path}.csv` : path };
+}
+
+async function withBucket(ports: DelegateCallPorts, request: Request, bucket: z.infer<typeof windowBucket>): Promise<Request | null> {
+  const { address, ...access } = bucket;
+  let secretAccessKey = '';
+  const take = (typed: string) => {
+    secretAccessKey = typed.trim();
+    return bucketAccess.shape.secretAccessKey.safeParse(secretAccessKey).success ? null : say`This is not a secret access key.`;
+  };
+  const purpose = { kind: 'bucket-secret', user: access.accessKeyId, address: access.endpoint } as const;
+  return (await ports.askSecret(purpose, take)) ? { ...request, path: address, bucket: { ...access, secretAccessKey } } : null;
+}
+
+function noBucket(): AppError {
+  return new AppError('REQUEST_INVALID', {
+    what: 'The choice of a bucket is incomplete.',
+    consequence: 'Nothing was done.',
+    remedy: 'Correct it and try again.',
+  });
 }
 
 function noneYet(): AppError {

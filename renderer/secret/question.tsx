@@ -1,8 +1,8 @@
 /** Selects the form to show in the secret window, which is the separate window for passphrases and recovery phrases. */
 import type { SecretPurpose } from '../../electron/ipc-contract.ts';
 import { EnterPhrase } from './enter-phrase.tsx';
-import { MachinePassword } from './machine-password.tsx';
 import { NewPassphrase } from './new-passphrase.tsx';
+import { Password } from './password.tsx';
 import { NewPhrase, ShowPhrase } from './show-phrase.tsx';
 import { Unlock } from './unlock.tsx';
 
@@ -23,6 +23,8 @@ export function Question({ purpose }: { readonly purpose: SecretPurpose }) {
     case 'backup-passphrase':
       return purpose.fresh ? <NewPassphrase area="backup.new" /> : <Unlock area="backup.open" />;
     case 'machine-password':
-      return <MachinePassword user={purpose.user} address={purpose.address} />;
+      return <Password area="machine" user={purpose.user} address={purpose.address} />;
+    case 'bucket-secret':
+      return <Password area="bucket" user={purpose.user} address={purpose.address} />;
   }
 }

@@ -25,6 +25,7 @@ function setUp({ chosen = '/chosen' as string | null, refuses = '' } = {}) {
     if (method === refuses) throw new AppError('REFUSED', { what: 'No.', consequence: 'None.', remedy: 'None.' });
     if (method === 'delegate.change') seen.workingBalance = (value as { workingBalance: string }).workingBalance;
     if (method === 'delegate.list') return [{ number: 0, address, state: 'working', workingBalance: seen.workingBalance }];
+    if (method === 'subscription.buyers') return [address];
     return method === 'address' ? address : [];
   };
   const nothing = async () => undefined;
@@ -47,7 +48,10 @@ function setUp({ chosen = '/chosen' as string | null, refuses = '' } = {}) {
     ask: call,
     vaultOf: async () => 'vault',
     askForFolder: async () => chosen,
-    askWhereToSave: async () => chosen,
+    askWhereToSave: async (suggestion: string) => {
+      seen.calls.push(['save dialog', suggestion]);
+      return chosen;
+    },
     askSecret: async (purpose: SecretPurpose, accept: (text: string) => unknown) => {
       seen.calls.push(['secret window', purpose]);
       return chosen !== null && accept('typed') === null;
@@ -66,14 +70,17 @@ test('a list or a cancelled dialog makes no delegate', async () => {
   expect(await ask('source.add', { name: 'a', url: null })).toBeNull();
   expect(await ask('source.certificate', {})).toBeNull();
   await expect(ask('feed.get', { name: 'a' })).rejects.toMatchObject({ code: 'NO_FEEDS_YET' });
-  expect(seen).toMatchObject({ calls: [], plans: [] });
+  expect(seen).toMatchObject({ calls: [['save dialog', 'vouchsafe.der']], plans: [] });
 });
 
 test('two first calls make one delegate, and paths come only from dialogs', async () => {
   const { ask, valuesOf } = setUp();
   await Promise.all([ask('source.add', { name: 'a', url: null }), ask('subscription.add', { into: 'csv' })]);
   expect(valuesOf('grantDelegate')).toHaveLength(1);
-  expect([...valuesOf('source.add'), ...valuesOf('subscription.add')]).toEqual([{ name: 'a', url: '/chosen' }, { path: '/chosen.csv' }]);
+  expect([...valuesOf('source.add'), ...valuesOf('subscription.add')]).toEqual([
+    { name: 'a', url: '/chosen' },
+    { path: '/chosen.csv', otherBuyers: [address] },
+  ]);
   for (const url of ['/etc', 'file:///etc', '../x://y', 'c://data'])
     expect(contract['source.add'].request.safeParse({ name: 'a', url }).success).toBe(false);
 });
@@ -101,6 +108,40 @@ test('a source that moves names its new address in the secret window, and takes 
   await ask('source.change', { name: 'a', tls: { certificate: 'abcdefgh', key: 'ijklmnop' } });
   expect(valuesOf('source.change')).toEqual([{ name: 'a', tls: { certificate: '/files/abcdefgh', key: '/files/ijklmnop' } }]);
   expect(contract['source.change'].request.safeParse({ name: 'a', url: '/a/path' }).success).toBe(false);
+});
+
+test("a bucket's secret key comes only from the secret window, and cancelling moves no coins", async () => {
+  const access = { endpoint: 'https://127.0.0.1:9000', region: 'here', accessKeyId: 'carl' };
+  const bucket = { address: 's3://tables/oven', ...access };
+  const { ask, valuesOf } = setUp();
+  await ask('subscription.add', { into: 'bucket', bucket });
+  expect(valuesOf('secret window')).toEqual([{ kind: 'bucket-secret', user: 'carl', address: access.endpoint }]);
+  expect(valuesOf('subscription.add')).toMatchObject([{ path: bucket.address, bucket: { ...access, secretAccessKey: 'typed' } }]);
+  await expect(ask('subscription.into', { into: 'bucket' })).rejects.toMatchObject({ code: 'REQUEST_INVALID' });
+  const cancelled = setUp({ chosen: null });
+  expect(await cancelled.ask('subscription.add', { into: 'bucket', bucket, budget: '1' })).toBeNull();
+  expect(cancelled.seen.plans).toEqual([]);
+  const request = { subscriptionId: `0x${'11'.repeat(32)}`, into: 'bucket' };
+  const isValid = (more: object) => contract['subscription.into'].request.safeParse({ ...request, bucket: { ...bucket, ...more } }).success;
+  expect([{}, { secretAccessKey: 'typed' }, { address: '/a/path' }].map(isValid)).toEqual([true, false, false]);
+});
+
+test("an export suggests a name with the format's ending, and moves no coins", async () => {
+  const { ask, valuesOf, delegates } = setUp();
+  await delegates.of('profile1');
+  await ask('subscription.export', { format: 'parquet' });
+  expect(valuesOf('save dialog')).toEqual([expect.stringMatching(/^[\w-]+\.parquet$/)]);
+  expect(valuesOf('subscription.export')).toEqual([{ format: 'parquet', path: '/chosen' }]);
+  expect(valuesOf('keepOnly')).toEqual([]);
+});
+
+test('accepting a version raises the working balance only by an entered budget', async () => {
+  const { ask, valuesOf, delegates } = setUp();
+  await delegates.of('profile1');
+  await ask('subscription.accept', { subscriptionId: 'a', price: String(coin) });
+  expect(valuesOf('keepOnly')).toEqual([]);
+  await ask('subscription.accept', { subscriptionId: 'a', price: String(coin), budget: String(5n * coin) });
+  expect(valuesOf('keepOnly')[0]).toBe(String(6n * coin));
 });
 
 test('the lock ends the connections of a delegate that goes on', async () => {

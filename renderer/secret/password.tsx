@@ -1,0 +1,29 @@
+/** Asks for a machine's password or a bucket's secret key. A password may be empty, because some brokers know only names. */
+import { useState } from 'react';
+import { useTexts } from '../app/texts.ts';
+import { TextField } from '../ui/fields.tsx';
+import { Frame, useGiving } from './frame.tsx';
+
+interface PasswordProps {
+  readonly area: 'machine' | 'bucket';
+  readonly user: string;
+  readonly address: string;
+}
+
+export function Password({ area, user, address }: PasswordProps) {
+  const t = useTexts('secret');
+  const [text, setText] = useState('');
+  const giving = useGiving();
+  return (
+    <Frame
+      title={t(`${area}.title`)}
+      lead={t(`${area}.lead`, { user, address })}
+      done={t(`${area}.done`)}
+      busy={giving.busy}
+      problem={giving.problem}
+      onDone={() => giving.give(text)}
+    >
+      <TextField label={t(`${area}.password`)} type="password" value={text} autoFocus onChange={setText} />
+    </Frame>
+  );
+}
