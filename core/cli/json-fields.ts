@@ -189,6 +189,7 @@ const subscription = object(
       ...omit(deliveryView, 'startMs', 'endMs'),
       reason,
       rounding: texts,
+      columns: columnCoverage.nullable(),
     }),
   },
   `${withTable} \`periods\` has the latest 10,000 that have ended, oldest first. \`inTable\` is null unless a paid period has been compared with the table. Coverage, gaps and rounding are given for the latest 50 paid periods, and \`columns\` only by \`show\`.`,

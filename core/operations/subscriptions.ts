@@ -5,7 +5,7 @@ import { exportFormats } from '../dataset/table/exported.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { destinationFields, destinationView, windowBucket } from './destination.ts';
 import { healthView } from './health.ts';
-import { acceptedListing, cadenceView } from './listings.ts';
+import { acceptedListing, cadenceView, columnCoverageView, promiseView } from './listings.ts';
 import { delegate, noWindow, vault } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
 import { requirementWordsView } from './requests.ts';
@@ -30,8 +30,11 @@ export const deliveryView = z.strictObject({
   rows: z.int().nullable(),
   /** How long after its end the period was recorded. The data existed at that time. */
   recordedAfterSeconds: z.int().nullable(),
-  /** Only `subscription.periods` fills this. */
+  /** The lowest coverage of a column, in percent. This field and those below are empty unless `subscription.periods` has measured them. */
+  coverage: z.number().nullable(),
+  longestGapMs: z.int().nullable(),
   rounding: z.array(localizedText),
+  columns: z.array(columnCoverageView).optional(),
 });
 export type DeliveryView = z.infer<typeof deliveryView>;
 
@@ -40,6 +43,7 @@ const versionFields = {
   title: line(120),
   price: wei,
   conditions: requirementWordsView,
+  promise: promiseView,
   everyReading: z.boolean(),
   terms: termsOfUseView,
 };

@@ -83,12 +83,13 @@ afterAll(async () => {
 test('a subscriber keeps its price and conditions, and sees the new version, coverage and rounding', async () => {
   const limits = ['--budget', '3', '--from', at(0), '--until', at(100)];
   id = (await buyer.types('subscription', 'add', link, ...limits, '--into', join(net.folder, 'press'), '--compact')).subscriptionId;
-  await owner.types('feed', 'change', 'Press', '--price', '1', '--licence', 'CC-BY-4.0');
+  await owner.types('feed', 'change', 'Press', '--price', '1', '--between', 'heat=0..200', '--licence', 'CC-BY-4.0');
   await send(0, 20.5);
+  await send(1, 150);
   await send(2, 90);
-  await runUntil(buyer, 3, { paid: 2, spent: '1', compact: true, newVersion: { price: '1', changes: ['price', 'terms'] } });
+  await runUntil(buyer, 3, { paid: 2, spent: '1', compact: true, newVersion: { price: '1', changes: ['price', 'terms', 'conditions'] } });
   expect((await buyer.types('subscription', 'show', id, '--period', at(2.5))).periods).toMatchObject([
-    { rows: 6, rounding: [expect.stringContaining('heat')] },
+    { rows: 6, coverage: 100, rounding: [expect.stringContaining('heat')], columns: [{}, { title: 'heat', values: 6 }] },
   ]);
   expect((await attempt(buyer, 'show', id)).output).toContain(`subscription accept ${id} 2 --price 1 --terms 0x`);
 });
@@ -102,7 +103,6 @@ test('accepting needs the price and the terms, keeps what was spent, and binds a
   const accept = () => buyer.types('subscription', 'accept', id, '2', '--price', '1', '--terms', terms);
   const accepted = { version: 2, spent: '1', budget: '3', newVersion: null };
   expect([await accept(), await accept()]).toMatchObject([accepted, accepted]);
-  await send(1, 50);
   await runUntil(backup, 1, { version: 2, paid: 3, spent: '2', notInTable: 0 });
 });
 

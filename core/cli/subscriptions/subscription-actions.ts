@@ -7,6 +7,7 @@ import { requireLocalPath } from '../../operations/destination.ts';
 import type { DeliveryView, SubscriptionView } from '../../operations/subscriptions.ts';
 import type { Call } from '../../services/member/member.ts';
 import { argumentInvalid, hexArgument, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
+import { coverageJson, coverageLines } from '../feeds/coverage-output.ts';
 import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
@@ -77,9 +78,9 @@ export function show(subscriptionId: string, options: HomeOptions & { period?: s
     for (const { month, paid, cost } of view.months) print(`${month}  ${paid} paid, ${coins(cost)} coins`);
     for (const period of periods.slice(-view.recent.length)) print(periodLine(period));
     if (atMs !== undefined && periods.length === 0) print('No ended period of this subscription holds that time.');
-    const latest = periods.findLast(({ rounding }) => rounding.length > 0);
-    if (latest)
-      print(`The delivery for ${iso(latest.startMs)}:`, ...latest.rounding.map(english));
+    const latest = periods.findLast(({ columns }) => columns !== undefined);
+    if (latest?.columns)
+      print(`The delivery for ${iso(latest.startMs)}:`, ...coverageLines(latest.columns), ...latest.rounding.map(english));
     for (const line of newVersionLines(view, options.home)) print(line);
   });
 }
@@ -151,9 +152,11 @@ export function act(step: 'resume' | 'stop', subscriptionId: string, options: Ho
   });
 }
 
-function periodLine({ startMs, state, inTable, rows, rounding, reason }: DeliveryView): string {
+function periodLine({ startMs, state, inTable, rows, coverage, longestGapMs, rounding, reason }: DeliveryView): string {
   const words = [iso(startMs), inTable === false ? 'paid, not in the table' : state];
   if (rows !== null) words.push(`${rows} rows`);
+  if (coverage !== null) words.push(`${coverage} % coverage`);
+  if (longestGapMs !== null) words.push(`longest gap ${longestGapMs / 1000} s`);
   if (rounding.length > 0) words.push('rounded');
   if (reason !== null) words.push(english(reason));
   return words.join('  ');
@@ -212,6 +215,7 @@ function summaryJson(view: SubscriptionView) {
     into,
     compact: view.compact,
     bucket: view.bucket,
+    promise: view.promise,
     everyReading: view.everyReading,
     newVersion: next && { ...next, price: coins(next.price), terms: next.terms?.hash ?? null },
     notInTable: view.notInTable,
@@ -222,12 +226,13 @@ function summaryJson(view: SubscriptionView) {
   };
 }
 
-function periodJson({ startMs, endMs, reason, rounding, ...period }: DeliveryView) {
+function periodJson({ startMs, endMs, reason, rounding, columns, ...period }: DeliveryView) {
   return {
     start: iso(startMs),
     end: iso(endMs),
     ...period,
     reason: reason && english(reason),
     rounding: rounding.map(english),
+    columns: columns?.map(coverageJson) ?? null,
   };
 }

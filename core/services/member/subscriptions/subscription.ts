@@ -70,7 +70,7 @@ export class Subscription {
     this.record = record;
     this.#account = member.participant.keysOf(record.pseudonymIndex).account;
     this.versions = new Versions(member.participant, record);
-    this.contents = new Contents(member.participant);
+    this.contents = new Contents(member.participant, this.versions);
     this.#events = new DeliveryEvents(member, this.contents);
     this.collector = new Collector(member, (written) => this.#events.add(written));
     this.task = member.scheduler.add({

@@ -8,6 +8,7 @@ import type { ErrorView } from '../../../operations/shapes.ts';
 import type { DeliveryView, SubscriptionView } from '../../../operations/subscriptions.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import { laterSubscriptions, limitsOf, openOffers, purchaseRules, refusalOf, uncountedWei } from '../../../sharing/listings/buyer-rules.ts';
+import { promiseOf, summaryOf } from '../../../sharing/listings/coverage.ts';
 import { type FeedOffer, FREE_WEI, type PaidPeriod } from '../../../sharing/listings/feed-books.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
@@ -107,7 +108,7 @@ export async function refreshedView(member: Member, subscription: Subscription):
 function versionView(listing: Listing) {
   const { version, title, price, conditions, everyReading } = listing;
   const terms = listing.terms && { hash: listing.terms, licence: licenceOf(listing.terms) };
-  return { version, title, price, conditions, everyReading, terms };
+  return { version, title, price, conditions, everyReading, terms, promise: promiseOf(listing) };
 }
 
 /** An offer that was bought by hand can name a period beyond the calendar. */
@@ -120,19 +121,21 @@ export function periodsOf(member: Member, subscription: Subscription, page: Page
   return member.participant.index.reading(async () => {
     const { snapshot } = await settled(subscription);
     const periods = await pageIn(member, subscription, snapshot, page);
-    await measure(subscription, snapshot, periods.items);
+    await measure(subscription, snapshot, periods.items, page.withColumns === true);
     return periods;
   });
 }
 
 /** Adds coverage and rounding to the paid periods whose data is in the home. A failure becomes the period's reason. */
-async function measure({ collector, contents, record }: Subscription, snapshot: Snapshot, views: DeliveryView[]) {
+async function measure({ collector, contents, record }: Subscription, snapshot: Snapshot, views: DeliveryView[], withColumns: boolean) {
   const { cadence } = snapshot.subscribed;
   for (const view of views.filter(({ state }) => state === 'paid').slice(0, MEASURED_MAX)) {
     const paid = snapshot.books.paidFor(periodAt(cadence, view.startMs)) as PaidPeriod;
     try {
       if ((await collector.whyLeftOut(paid, snapshot, record)) !== null) continue;
       Object.assign(view, await contents.outline(paid.offerId));
+      const columns = await contents.coverage(paid, cadence);
+      Object.assign(view, summaryOf(columns), withColumns && { columns });
     } catch (error) {
       if (!isAppError(error)) throw error;
       view.reason ??= say`Its coverage is unknown. ${sentenceOf(error.sentences.what)}`;
@@ -164,7 +167,7 @@ async function pageIn(member: Member, subscription: Subscription, snapshot: Snap
       paid === undefined ? unpaidOutcome(subscription, snapshot, offer) : await paidOutcome(member, subscription, paid, later);
     const inTable = subscription.collector.isInTable(period);
     const facts = await factsOf(member, offerId, endMs);
-    items.push({ startMs, endMs, offerId, ...outcome, inTable, ...facts, rounding: [] });
+    items.push({ startMs, endMs, offerId, ...outcome, inTable, ...facts, coverage: null, longestGapMs: null, rounding: [] });
   }
   return { items, total };
 }
