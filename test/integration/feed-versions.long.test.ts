@@ -1,32 +1,26 @@
-/** An owner promises completeness, corrects the feed and is restored. The subscriber and the network are c9ea441, with real proofs. */
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** An owner promises completeness, corrects the feed and is restored. Its subscriber keeps the first version. */
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { keptListings, newestOf, saltOf, storeDraft } from '../../core/services/member/listings/own.ts';
 import { type Service, serve } from '../kit/command-line.ts';
 import { HOUR_MS } from '../kit/feed-scene.ts';
 import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
-import { releasedCheckout } from '../kit/released-program.ts';
-import { freePortsInARow, storyServices } from '../kit/story-network.ts';
-import { admit, type Member, memberAt, typist } from '../kit/typing-member.ts';
+import { freePortsInARow } from '../kit/story-network.ts';
+import { startTradeNetwork, type TradeNetwork } from '../kit/trade-network.ts';
+import { type Member, memberAt } from '../kit/typing-member.ts';
 
-const current = { passphrase: 'a passphrase of a test' };
-const released = { ...current, checkout: await releasedCheckout('c9ea441') };
-const patiently = { timeout: 600_000, interval: 2000 };
+const patiently = { timeout: 600_000, interval: 500 };
 const firstMs = (Math.floor(Date.now() / HOUR_MS) - 10) * HOUR_MS;
 const at = (hour: number, minute = 0) => new Date(firstMs + hour * HOUR_MS + minute * 60_000).toISOString();
-const folder = mkdtempSync(join(tmpdir(), 'feed-versions-'));
-const network = join(folder, 'network');
-const backup = join(folder, 'backup');
-const table = join(folder, 'press.csv');
 
 const running = new Map<string, Service>();
+let net: TradeNetwork;
 let owner: Member;
 let buyer: Member;
 let source: InfluxSource;
 
-const startNetwork = async () => running.set('network', await serve(['network', 'start', '--home', network], storyServices, released));
-const startOwner = async () => running.set('owner', await serve(['run', '--home', owner.home], 1, current));
+const startOwner = async () => running.set('owner', await serve(['run', '--home', owner.home], 1, net.lock));
 async function stop(name: string): Promise<void> {
   await running.get(name)?.stop();
   running.delete(name);
@@ -39,17 +33,18 @@ function send(hour: number, heat: number, minutes = 60) {
 const periods = async (name: string) => (await owner.types('feed', 'show', name, '--coverage')).periods.slice(0, 3);
 
 beforeAll(async () => {
-  await typist(released)('network', 'create', '--home', network, '--first-port', '0');
-  await startNetwork();
-  owner = await admit(network, released, 'Ada', current);
-  buyer = await admit(network, released, 'Carl', released);
+  net = await startTradeNetwork();
+  await Promise.all([net.owner.close(), net.buyer.close()]);
+  owner = memberAt(net.owner.home, net.lock);
+  buyer = memberAt(net.buyer.home, net.lock);
 });
 afterAll(async () => {
-  for (const name of ['owner', 'buyer', 'network']) await stop(name);
-  rmSync(folder, { recursive: true, force: true });
+  for (const name of ['owner', 'buyer']) await stop(name);
+  await net.end();
 });
 
-test('a released subscriber gets only the periods that meet its own version', async () => {
+test('a subscriber gets only the periods that meet its own version', async () => {
+  const table = join(net.folder, 'press.csv');
   await startOwner();
   const port = await freePortsInARow(1);
   source = { port, token: (await owner.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
@@ -65,11 +60,11 @@ test('a released subscriber gets only the periods that meet its own version', as
       { state: 'outside', columns: [{ gapProof: 'proved' }, { values: 60, coverageProof: 'proved' }] },
       { state: 'no-data' },
     ]);
-  running.set('buyer', await serve(['run', '--home', buyer.home], 1, released));
+  running.set('buyer', await serve(['run', '--home', buyer.home], 1, net.lock));
   await buyer.types('subscription', 'add', link, '--budget', '5', '--from', at(0), '--until', at(100), '--into', table);
   await expect.poll(() => owner.types('feed', 'show', 'Pres'), patiently).toMatchObject({ subscribers: [{ version: 1 }] });
   await stop('owner');
-  cpSync(owner.home, backup, { recursive: true });
+  cpSync(owner.home, join(net.folder, 'backup'), { recursive: true });
 
   expect(await owner.types('feed', 'change', 'Pres', '--keep-days', '30')).toMatchObject({ version: 1, keepDays: 30 });
   const correction = ['--name', 'Press', '--between', 'heat=50..150', '--coverage', '60', '--no-max-gap'];
@@ -83,11 +78,13 @@ test('a released subscriber gets only the periods that meet its own version', as
   expect(await owner.types('feed', 'show', 'Press')).toMatchObject({ earned: '0.5', obstacle: null, subscribers: [{ openOffers: 0 }] });
 });
 
-test('a restored owner adopts the newer version, also after it has changed the price offline', async () => {
-  for (const name of ['owner', 'buyer', 'network']) await stop(name);
-  owner = memberAt(backup, current);
-  await owner.types('feed', 'change', 'Pres', '--price', '2');
-  await startNetwork();
+test('a restored owner adopts the newer version, and puts its unsent price on top', async () => {
+  for (const name of ['owner', 'buyer']) await stop(name);
+  const restored = await net.reopen('backup');
+  for (const kept of await keptListings(restored))
+    await storeDraft(restored, { ...newestOf(kept), salt: saltOf(kept), pseudonymIndex: 0, preview: null, price: String(2n * 10n ** 18n) });
+  await restored.close();
+  owner = memberAt(restored.home, net.lock);
   await startOwner();
   const promise = { between: [{ low: '50', high: '150' }], coverage: 60, maxGapSeconds: null };
   await expect.poll(() => owner.types('feed', 'list'), patiently).toMatchObject([{ name: 'Press', version: 3, price: '2', promise }]);
