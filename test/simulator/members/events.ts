@@ -1,4 +1,7 @@
 /** The table of what can happen in a run. */
+
+import { existsSync, readdirSync, rmSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
 import { isAppError } from '../../../core/base/app-error.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { Seeded } from '../seeded.ts';
@@ -34,6 +37,7 @@ const event = <Who extends Actor>(actors: Event<Who>['actors'], play: Event<Who>
 const members = (world: World): readonly Computer[] => world.members;
 const owners = (world: World): readonly Owner[] => world.owners;
 const buyers = (world: World): readonly Buyer[] => world.buyers;
+const buyersOfDelta = (world: World): readonly Buyer[] => [world.buyers[0], world.buyers[2]];
 const authority = (world: World): readonly Service[] => [world.network.authority];
 const chain = [{ name: 'the chain' }];
 const storage = [{ name: 'the storage' }];
@@ -166,6 +170,38 @@ export const events: Readonly<Record<string, Event>> = {
     yield* command(context, () => owner.call('feed.change', { name: owner.feed.name, price: String(owner.feed.price) }));
   }),
 
+  'corrected-feed': event(buyers, async function* (buyer, context) {
+    const [owner, { subscriptionId }] = context.random.pick([...buyer.subscriptions]);
+    const between = [{ title: 's1', low: '0', high: String(10_000_000 + today()) }];
+    context.note(`sees ${owner.name} correct the range of its feed`);
+    yield* command(context, () => owner.call('feed.change', { name: owner.feed.name, between }));
+    yield 1 + context.random.below(5);
+    context.note('accepts the newest version');
+    yield* command(context, async () => {
+      const { version, price } = await owner.call('feed.get', { name: owner.feed.name });
+      await buyer.call('subscription.accept', { subscriptionId, version, price });
+    });
+  }),
+
+  'damaged-table': event(buyers, async function* (buyer, { random, note }) {
+    const { table } = random.pick([...buyer.subscriptions.values()]);
+    for (let days = 0; days < ATTEMPTS_MAX && dataFilesOf(table).length === 0; days++) yield 1;
+    const [file] = random.shuffled(dataFilesOf(table));
+    if (file === undefined) return;
+    const damage = random.pick(['the end of a file', 'a file', 'all'] as const);
+    note(`loses ${damage} of its table`);
+    if (damage === 'the end of a file') truncateSync(file, 20);
+    else rmSync(damage === 'all' ? table : file, { recursive: true });
+  }),
+
+  compaction: event(buyersOfDelta, async function* (buyer, context) {
+    for (const [owner, { subscriptionId, table }] of buyer.subscriptions) {
+      if (table.endsWith('.csv')) continue;
+      context.note(`has its table for ${owner.name} compacted from now on`);
+      yield* command(context, () => buyer.call('subscription.into', { subscriptionId, compact: true }));
+    }
+  }),
+
   'new-market': event(
     () => operator,
     async function* (_, context) {
@@ -185,6 +221,12 @@ export const events: Readonly<Record<string, Event>> = {
     day: 280,
   },
 };
+
+function dataFilesOf(table: string): string[] {
+  if (!existsSync(table)) return [];
+  if (table.endsWith('.csv')) return [table];
+  return readdirSync(table).flatMap((name) => (name.endsWith('.parquet') ? join(table, name) : []));
+}
 
 async function* switchOff(actor: Computer | Service, days: number, { note }: Context): Steps {
   note('stops');
