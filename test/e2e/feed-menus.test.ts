@@ -303,7 +303,7 @@ test('"Start when I log in" writes the autostart file, and removes it again', as
 test('quitting asks first while feeds keep running', async () => {
   const { app, window } = running;
   await openSettings('Lock');
-  await window.getByText('Keep running while locked', { exact: true }).click();
+  // Adding the first source has turned it on.
   await window.getByRole('switch', { name: /^Keep running while locked/, checked: true }).waitFor({ state: 'attached' });
   // A test can click neither the system's menu nor its message box.
   const quit = (response: string) =>

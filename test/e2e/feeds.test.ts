@@ -163,7 +163,7 @@ test('an owner adds a source, and starts a feed', async () => {
   await hands.button('Start the feed').scrollIntoViewIfNeeded();
   await check('new-feed-plan');
   await hands.press('Start the feed');
-  await window.getByText('Keep running while locked', { exact: true }).click(patient);
+  await window.getByRole('heading', { name: 'Oven heat' }).waitFor(patient);
   await waitFor(
     'the setting',
     () => ask(window, 'app.get', {}),

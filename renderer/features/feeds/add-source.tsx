@@ -1,4 +1,5 @@
 /** The dialog that adds a source. */
+
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
@@ -8,6 +9,7 @@ import { machineRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, KeyValueList, RadioCards, Row, Select, TaskProgress, Text, TextField, toastError } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { isLoopback } from './telegraf.ts';
 
 export type AddedSource = NonNullable<ResponseOf<'source.add'>>;
@@ -19,6 +21,7 @@ export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: Add
   const t = useTexts('feeds');
   const [, navigate] = useLocation();
   const adding = useTask('source.add');
+  const keep = useKeepRunningChoice();
   const presets = useCall('preset.list', {}).data ?? [];
   const [name, setName] = useState('');
   const [kind, setKind] = useState<(typeof kinds)[number]>('machine');
@@ -33,7 +36,9 @@ export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: Add
     const where =
       kind === 'folder' ? { url: null, ...(preset !== ANY_PRESET && { preset }) } : { url: `influx://${address}`, ...(tls && { tls }) };
     const added = await adding.run({ name, ...where });
-    if (added !== null) onAdded(added);
+    if (added === null) return;
+    keep.save();
+    onAdded(added);
   };
   const isComplete = name.trim() !== '' && (kind === 'folder' || (address !== '' && tls !== undefined));
   const next = kind === 'machine' ? () => navigate(machineRoute()) : isComplete ? add : null;
@@ -71,6 +76,7 @@ export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: Add
             help={t('preset.help')}
           />
         ))}
+      {kind !== 'machine' && keep.field}
     </DecisionDialog>
   );
 }

@@ -1,6 +1,6 @@
 /** The form of a new feed, and how it becomes a choice for `feed.plan` and `feed.add`. */
 
-import { feedSuggestions, suggestedKeepDays } from '../../../core/base/defaults.ts';
+import { feedSuggestions } from '../../../core/base/defaults.ts';
 import type { Take } from '../../../core/dataset/table/cut-choice.ts';
 import { readCount, readNumber } from '../../../core/dataset/typed/numbers.ts';
 import { type FeedChoice, type FeedSettings, feedSettings } from '../../../core/operations/feeds.ts';
@@ -58,7 +58,7 @@ export function emptyFeed(source: string): FeedDraft {
   };
 }
 
-export const settingsOf = (draft: FeedDraft) => feedSettings.parse({ keepDays: suggestedKeepDays(draft.periodSeconds), ...draft.settings });
+export const settingsOf = (draft: FeedDraft) => feedSettings.parse(draft.settings);
 
 const titleOf = ({ series, title }: ColumnDraft) => title.trim() || series;
 

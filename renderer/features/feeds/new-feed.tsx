@@ -1,8 +1,9 @@
 /** The page that starts a feed. Before the start, it shows which past periods would have sold, and what becomes public. */
+
 import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
-import { useEffect, useState } from 'react';
+import { useState } from 'react';
 import { readCount } from '../../../core/dataset/typed/numbers.ts';
-import { type FeedPlanView, feedDeposits } from '../../../core/operations/feeds.ts';
+import { type FeedPlanView, type FeedView, feedDeposits } from '../../../core/operations/feeds.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { feedRoute } from '../../app/places.ts';
@@ -32,6 +33,7 @@ import {
 } from '../../ui/index.ts';
 import { Lines, useFacts } from '../listings/facts.tsx';
 import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields, useProblem } from '../listings/fields.tsx';
+import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
 import { localZone, weiOf } from '../listings/typed.ts';
 import type { TickedSeries } from '../machines/connect-machine.tsx';
@@ -184,6 +186,7 @@ function Start({ draft, change }: Editing) {
   const openNext = useNextScreen();
   const queries = useQueryClient();
   const adding = useTask('feed.add');
+  const keep = useKeepRunningChoice();
   const choice = plannedChoice(draft, language);
   const settled = useSettled(choice);
   const plan = useQuery({
@@ -204,10 +207,13 @@ function Start({ draft, change }: Editing) {
           : null;
   const deposits = usePriceText()(String(feedDeposits(BigInt(weiOf(draft.price, language) ?? 0))));
   const ranged = withRanges(columns, plan.data?.suggested ?? [], language);
-  const { value: added } = adding;
-  useEffect(() => {
-    if (added !== undefined) void queries.invalidateQueries({ queryKey: ['feed.list'] }).then(() => openNext(feedRoute(added.name)));
-  }, [added, queries, openNext]);
+  const open = async ({ name }: FeedView) => {
+    keep.save();
+    await queries.invalidateQueries({ queryKey: ['feed.list'] });
+    openNext(feedRoute(name));
+  };
+  // The task holds the error, and TaskProgress shows it.
+  const start = () => choice && adding.run({ ...choice, description, terms }).then(open, () => undefined);
   return (
     <Card title={t('plan')}>
       <Stack gap={4}>
@@ -215,6 +221,7 @@ function Start({ draft, change }: Editing) {
         {choice !== null &&
           plan.error === null &&
           (plan.data ? <Plan plan={plan.data} wantsChart={draft.chart} /> : <Skeleton lines={4} />)}
+        {keep.field}
         <TaskProgress task={adding} />
         {plan.error === null && <Text tone="quiet">{t(missing ?? 'plan.consequence', { deposits })}</Text>}
         <Row justify="end" wrap>
@@ -224,8 +231,8 @@ function Start({ draft, change }: Editing) {
           <Button
             kind="primary"
             busy={adding.running}
-            isDisabled={missing !== null || !isPlanned || added !== undefined}
-            onPress={() => choice && adding.start({ ...choice, description, terms })}
+            isDisabled={missing !== null || !isPlanned || adding.value !== undefined}
+            onPress={() => void start()}
           >
             {t('start')}
           </Button>

@@ -1,4 +1,5 @@
 /** The second step: the user ticks values, and the source is stored. */
+
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { Lock, LockOpen } from 'lucide-react';
 import { useState } from 'react';
@@ -9,6 +10,7 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import { Badge, Button, ErrorPanel, ProgressBar, Row, Select, Stack, Text, TextField } from '../../ui/index.ts';
 import { Fields } from '../listings/fields.tsx';
+import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import styles from './machines.module.css';
 import { FOUND, TimeField } from './rule-fields.tsx';
 import type { Connecting } from './use-connection.ts';
@@ -30,6 +32,7 @@ interface StepProps {
 export function ValuesStep({ source, connection, connecting, picks, onPicks, onBack, onStored }: StepProps) {
   const t = useTexts('machines');
   const queries = useQueryClient();
+  const keep = useKeepRunningChoice();
   const { connectionId, address, kind } = connection;
   const [name, setName] = useState(source?.name ?? '');
   const [timeField, setTimeField] = useState(source?.machine?.timeField ?? FOUND);
@@ -49,6 +52,7 @@ export function ValuesStep({ source, connection, connecting, picks, onPicks, onB
       const time = timeField !== FOUND && { timeField };
       if (source !== undefined) await call('source.change', { ...choice, timeField: null, ...time });
       else await call('source.add', { ...choice, ...time, ...(pastMs > 0 && { historyFromMs: Date.now() - pastMs }) });
+      if (source === undefined) keep.save();
       await queries.invalidateQueries({ queryKey: ['source.list'] });
       return choice.name;
     },
@@ -68,6 +72,7 @@ export function ValuesStep({ source, connection, connecting, picks, onPicks, onB
         {kind === 'opcua' && source === undefined && <PastField value={pastMs} onChange={setPastMs} />}
         {(kind === 'mqtt' || source !== undefined) && <TimeField kind={kind} fields={timeFields} value={timeField} onChange={chooseTime} />}
       </Fields>
+      {source === undefined && keep.field}
       <ErrorPanel error={storing.error} compact />
       <Row justify="end" gap={4} wrap>
         {missing !== null && <Text tone="quiet">{t(missing)}</Text>}

@@ -1,4 +1,5 @@
 /** The dialogs that start a subscription and that change its budget or its end. */
+
 import { useState } from 'react';
 import type { CadenceView } from '../../../core/operations/listings.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
@@ -26,6 +27,7 @@ import { acceptedOf, type PricedEntry } from '../listings/accepted.ts';
 import { Agreement } from '../listings/agreement.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
 import { CoinsField, Fields, useProblem } from '../listings/fields.tsx';
+import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { endOf, readEnd, typedCoins, typedDay, weiOf } from '../listings/typed.ts';
 import { periodsBetween, suggestedBudget } from './budget.ts';
 
@@ -50,6 +52,7 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
   const priceOf = usePriceText();
   const facts = useFacts();
   const adding = useTask('subscription.add');
+  const keep = useKeepRunningChoice();
   const balance = useCall('identity.get', {}).data?.pseudonyms[0]?.balance ?? null;
   // A newcomer should not wait for the current period to end.
   const isSample = useProfile()?.networkName === sampleNetworkName;
@@ -69,7 +72,9 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
   const covered = isFree ? periods : Math.min(periods, Number(BigInt(budget ?? 0) / BigInt(price)));
   const subscribe = async (end: number, most: string) => {
     const added = await adding.run({ ...acceptedOf(entry), fromMs, untilMs: end, ...(!isFree && { budget: most }) });
-    if (added !== null) openNext(`/subscriptions/${added.subscriptionId}`);
+    if (added === null) return;
+    keep.save();
+    openNext(`/subscriptions/${added.subscriptionId}`);
   };
   const onConfirm = isAgreed && untilMs !== null && budget !== null && covered > 0 ? () => subscribe(untilMs, budget) : null;
   const paying = { budget: priceText(budget ?? '0'), owner: nameOf(entry.owner, 'owner') };
@@ -111,6 +116,7 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
         {!isFree && <Text>{t('subscribe.consequence')}</Text>}
       </div>
       {admits === 'approved' && <Notice>{ofListings('needsApproval')}</Notice>}
+      {keep.field}
       <BeforeTrade />
       <Agreement terms={entry.terms} isAgreed={isAgreed} onChange={setAgreed} />
     </DecisionDialog>
