@@ -2,11 +2,14 @@
  * Uses the rarer controls of sources, feeds, subscriptions and delegates in the real window, and ends with the question when quitting.
  * feeds.test.ts follows the deliveries.
  */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { request } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
 import { issueCertificate, makeAuthority } from '../../core/adapters/http/certificates/certificate-authority.ts';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
@@ -18,8 +21,9 @@ import { ask, until } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { launchSample } from './sample-app.ts';
 import { enterPhrase, shownPhrase } from './secret-page.ts';
+import { givePassphrase } from './secret-window.ts';
 import { settled } from './settled.ts';
-import { willChoose } from './system-dialogs.ts';
+import { willChoose, willSaveTo } from './system-dialogs.ts';
 import { checkWindow } from './window-checks.ts';
 
 /** The timeout for transactions on a busy machine. */
@@ -146,7 +150,7 @@ test('an owner changes, extends, pauses and resumes a feed', async () => {
   await ask(window, 'feed.add', { ...choice, checkOnDelivery: true, chart: false, admits: 'all' });
   await hands.open('Feeds');
   await hands.choose(/Oven heat/);
-  await hands.pick('More for this feed', 'Change price or terms');
+  await hands.pick('More for this feed', 'Change the feed');
   await hands.type({ 'Price per period': '0.25' });
   await snap('change-feed');
   await confirm('Publish');
@@ -257,11 +261,156 @@ test('a delegate that has used its top-ups is filled up', async () => {
   expect(await delegate()).toMatchObject({ balance: String(coin), obstacle: null });
 });
 
-test('a profile that is restored from its phrase ends the delegate of the lost computer', async () => {
+describe('a feed that promises completeness', () => {
+  const firstMs = (Math.floor(Date.now() / HOUR_MS) - 7) * HOUR_MS;
+  const table = newFolder();
+  const tab = (name: string) => running.window.getByRole('tab', { name }).click();
+  const strip = (name: RegExp) =>
+    running.window
+      .getByRole('img', { name })
+      .last()
+      .waitFor({ timeout: 4 * PATIENCE_MS });
+  const subscription = async () => (await ask(running.window, 'subscription.list', {})).find(({ title }) => title.startsWith('Kiln'));
+
+  /** Two series arrive a millisecond apart, once a minute. The fifth hour lacks 20 minutes. The machine is silent now. */
+  async function addKiln(): Promise<void> {
+    const [port] = await freePorts(1);
+    const source = await ask(running.window, 'source.add', { name: 'Kiln', url: `influx://127.0.0.1:${port}` });
+    const minutes = [...Array(421).keys()].filter((minute) => minute < 250 || minute >= 270);
+    const lines = minutes.map((minute) => firstMs + 60_000 * minute).map((ms) => `kiln heat=900.5 ${ms}\nkiln fan=3 ${ms + 1}`);
+    const write = { method: 'POST', headers: { authorization: `Token ${source?.token}` }, body: lines.join('\n') };
+    const send = () => fetch(`http://127.0.0.1:${port}/api/v2/write?precision=ms`, write).then(({ status }) => status, String);
+    await expect.poll(send, patient).toBe(204);
+  }
+
+  test('the plan suggests the promise and tidy rows, and a period with a gap is not for sale', async () => {
+    const { window } = running;
+    await hands.become('Ada');
+    await addKiln();
+    await openSources();
+    await hands.choose(/Kiln/);
+    await hands.press('New feed');
+    for (const series of ['kiln.heat', 'kiln.fan']) await window.getByText(series, { exact: true }).click();
+    await hands.type({ 'Price per period': '0.5' });
+    await window.getByText('Suggested: 95%').scrollIntoViewIfNeeded();
+    await snap('completeness');
+    await hands.button('Use one row per 1 minute').scrollIntoViewIfNeeded();
+    await check('split-rows');
+    await hands.press('Use one row per 1 minute');
+    await hands.press('Start the feed');
+    await row(/Kiln/).waitFor(patient);
+    await strip(/For sale: 6, Outside the conditions/);
+    await snap('feed');
+    expect(await ask(window, 'feed.get', { name: 'Kiln' })).toMatchObject({
+      promise: { coverage: 95, maxGapSeconds: 300 },
+      cadence: { every: { ms: 60_000 } },
+    });
+    await tab('Periods');
+    const outside = window.getByRole('listitem').filter({ hasText: '66.6% coverage' });
+    await outside.waitFor();
+    await snap('periods');
+    await outside.getByRole('button').click();
+    await row(/kiln.heat.*40 of 60.*21 minutes/).waitFor();
+    await check('coverage');
+    await window.keyboard.press('Escape');
+  });
+
+  test('a subscriber gets a compacted table, and keeps it after an export and a bucket that refuses', async () => {
+    const { app, window } = running;
+    const { link } = await ask(window, 'feed.get', { name: 'Kiln' });
+    await hands.become('Carl');
+    const time = { fromMs: firstMs + 3 * HOUR_MS, untilMs: firstMs + 48 * HOUR_MS };
+    await ask(window, 'subscription.add', { listing: link, budget: String(5n * coin), ...time });
+    await hands.open('Subscriptions');
+    await hands.choose(/Kiln/);
+    await strip(/Paid: 3/);
+    await willChoose(app, table);
+    await hands.press('Save to a folder');
+    await see('Has every paid period');
+    expect(await subscription()).toMatchObject({ compact: true });
+    await window.getByText('Compact the table').click();
+    await expect.poll(subscription, patient).toMatchObject({ compact: false });
+    await snap('table');
+    await willSaveTo(app, join(folder, 'kiln.csv'));
+    await hands.pick('More for this subscription', 'Export once');
+    await snap('export');
+    await confirm('Choose the file');
+    await window.getByText('Saved as kiln.csv').scrollIntoViewIfNeeded();
+    expect(readFileSync(join(folder, 'kiln.csv'), 'utf8').trim().split('\n')).toHaveLength(181);
+    await tab('Periods');
+    await window.getByText('100% coverage').first().waitFor();
+    await snap('exported');
+    await window
+      .getByRole('button', { name: /^Coverage/ })
+      .first()
+      .click();
+    await row(/Rows.*60 of 60.*Gap: checked on delivery/).waitFor();
+    await window.keyboard.press('Escape');
+    const bucket = createServer((_, response) => response.writeHead(403).end()).listen(0, '127.0.0.1');
+    onTestFinished(() => void bucket.close());
+    await hands.pick('More for this subscription', 'Change the destination');
+    await hands.select('Destination', 'S3 bucket');
+    await hands.type({
+      Address: 's3://plant/kiln',
+      Endpoint: `http://127.0.0.1:${(bucket.address() as AddressInfo).port}`,
+      'Access key ID': 'carl',
+    });
+    await check('bucket');
+    await Promise.all([hands.agree('Enter the secret key'), givePassphrase(app, 'a-wrong-secret-key')]);
+    await window.getByText('TABLE_BUCKET_FAILED').waitFor(patient);
+    await snap('bucket-refused');
+    await confirm('Cancel');
+    expect(await subscription()).toMatchObject({ into: table, bucket: null });
+  });
+
+  test('the owner corrects it, and the subscriber gets the period with the gap after accepting', async () => {
+    const { window } = running;
+    await hands.become('Ada');
+    await hands.open('Feeds');
+    await hands.choose(/Kiln/);
+    await hands.pick('More for this feed', 'Change the conditions');
+    await hands.select('Least coverage', '50%');
+    await hands.select('Longest gap', '30 minutes');
+    await window.getByRole('textbox', { name: 'At least' }).first().fill('800');
+    await window.getByRole('textbox', { name: 'At most' }).first().fill('950');
+    await strip(/For sale: 7/);
+    await check('conditions');
+    await confirm('Publish');
+    await hands.pick('More for this feed', 'Change the feed');
+    await hands.type({ Name: 'Kiln 2', 'Price per period': '0.25' });
+    await hands.select('Days to keep a period', '30 days');
+    await snap('rename');
+    await confirm('Publish');
+    await window.getByRole('heading', { name: 'Kiln 2' }).waitFor();
+    await hands.become('Carl');
+    await hands.open('Subscriptions');
+    await hands.choose(/Kiln/);
+    await hands.button('Review the change').waitFor();
+    await snap('new-version');
+    await hands.press('Review the change');
+    await see('So far: 0.5 coins per hour');
+    await check('accept');
+    expect(await subscription()).toMatchObject({ paid: 3 });
+    await confirm('Accept the change');
+    await strip(/Paid: 4/);
+    expect(await subscription()).toMatchObject({ title: 'Kiln 2', spent: String((7n * coin) / 4n), into: table });
+  });
+
+  test('its silent machine shows on the source and on the feed', async () => {
+    await hands.become('Ada');
+    await openSources();
+    await row(/Kiln.*(Late|Stopped)/).click({ timeout: 4 * PATIENCE_MS });
+    await snap('silent-source');
+    await hands.open('Feeds');
+    await hands.choose(/Kiln.*(Late|Stopped)/);
+    await running.window.getByText(/^(Late|Stopped) since/).waitFor();
+    await check('silent-feed');
+  });
+});
+
+test('a profile that is restored from its phrase ends the lost computer’s delegate, and continues its subscription', async () => {
   const { app, window } = running;
   await hands.become('Carl');
-  // A source gives Carl a delegate, if he has none yet.
-  await ask(window, 'source.add', { name: 'Meter', url: 'influx://127.0.0.1:0' });
   const phrase = await shownPhrase(running.app, window);
   const own = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
   const profile = { name: 'Restored', realName: 'Carl', contact: 'another contact', network: { own }, restore: true };
@@ -270,11 +419,21 @@ test('a profile that is restored from its phrase ends the delegate of the lost c
   await openSettings('Identity and coins');
   await hands.button('End for good').scrollIntoViewIfNeeded();
   await snap('elsewhere');
-  await hands.press('End for good');
+  await hands.open('Subscriptions');
+  await hands.choose(/Kiln.*Not here/);
+  await snap('found');
+  await hands.press('Continue');
+  await hands.button('End for good').waitFor();
   await snap('end-delegate');
-  await confirm('End for good');
-  await window.getByText(/^On another computer/).waitFor({ state: 'detached', ...patient });
+  await hands.agree('End for good');
+  await hands.button('Subscribe').waitFor(patient);
   expect(await ask(window, 'delegate.list', {})).toMatchObject([{ state: 'ended' }]);
+  const found = (await ask(window, 'subscription.found', {})).find(({ title }) => title === 'Kiln 2');
+  await check('continue');
+  await confirm('Subscribe');
+  await hands.button('Save to a folder').waitFor(patient);
+  await row(/Kiln.*Not here/).waitFor({ state: 'detached' });
+  expect(await ask(window, 'subscription.list', {})).toMatchObject([{ fromMs: found?.nextMs, budget: String((13n * coin) / 4n), paid: 0 }]);
   await hands.become('Carl');
   await openSettings('Identity and coins');
   await window

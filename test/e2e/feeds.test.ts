@@ -111,7 +111,9 @@ test('a paid period that the table lacks is marked, with its reason', async () =
   const offerId = subscription?.recent.find(({ state }) => state === 'paid')?.offerId ?? '';
   rmSync(datasetPaths.received(home, offerId), { recursive: true });
   await willSaveTo(app, join(folder, 'sample.csv'));
-  await hands.pick('More for this subscription', 'Save as a CSV file');
+  await hands.pick('More for this subscription', 'Change the destination');
+  await hands.select('Destination', 'CSV file');
+  await hands.agree('Choose the file');
   await window.getByText('Your table lacks 1 of the paid periods. The data of this purchase is deleted').first().waitFor();
   await window.getByText('Paid, not in the table', { exact: true }).scrollIntoViewIfNeeded();
   await check('gap-periods');
@@ -260,7 +262,7 @@ test("a profile's backup brings back its subscriptions", async () => {
   expect(after).not.toEqual([]);
 });
 
-test('a profile from the recovery phrase is warned before it pays for past periods again', async () => {
+test('a profile from the recovery phrase is asked before it pays for past periods again', async () => {
   const { app, window } = running;
   const phrase = await shownPhrase(app, window);
   const own = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
@@ -270,7 +272,8 @@ test('a profile from the recovery phrase is warned before it pays for past perio
   await hands.open('Catalogue');
   await hands.choose(/Sample machine/);
   await hands.press('Subscribe');
-  await window.getByText(/before a restore are paid again/).scrollIntoViewIfNeeded();
+  await hands.agree('Subscribe');
+  await window.getByText('Pay for these periods again').waitFor(patient);
   await check('subscribe-restored');
   await window.keyboard.press('Escape');
 });

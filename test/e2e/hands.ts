@@ -21,6 +21,11 @@ export function handsAt(window: Page) {
       await button(menu).first().click();
       await window.getByRole('menuitem', { name: new RegExp(`^${entry}`) }).click();
     },
+    /** Chooses an option of the dropdown with this label. */
+    async select(label: string, option: string): Promise<void> {
+      await window.getByRole('button', { name: new RegExp(` ${label}$`) }).click();
+      await window.getByRole('option', { name: option, exact: true }).click();
+    },
     /** Presses a button in the open confirmation dialog. */
     agree: (name: string) =>
       window.getByRole('alertdialog').or(window.getByRole('dialog')).getByRole('button', { name, exact: true }).click(),

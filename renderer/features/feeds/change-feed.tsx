@@ -1,13 +1,17 @@
-/** The dialogs that make a new version of a feed: with another price or other terms, or with more series. */
+/** The dialogs that change a feed's name, price, terms and settings, and that add series. */
+
 import { useState } from 'react';
-import type { FeedView } from '../../../core/operations/feeds.ts';
+import { type FeedView, feedSettings } from '../../../core/operations/feeds.ts';
 import { call, useCall } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
+import { feedRoute } from '../../app/places.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Query, Text } from '../../ui/index.ts';
+import { Notice, Query, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
-import { CoinsField, DescriptionField } from '../listings/fields.tsx';
+import { CoinsField, DescriptionField, Fields } from '../listings/fields.tsx';
 import { typedCoins, weiOf } from '../listings/typed.ts';
 import { type ColumnDraft, columnChoiceOf } from './feed-draft.ts';
+import { SettingFields } from './feed-settings.tsx';
 import { SeriesPicker } from './series-picker.tsx';
 import { TermsField } from './terms-field.tsx';
 
@@ -21,18 +25,35 @@ export function ChangeFeed({ feed, onClose }: ChangeProps) {
   const ofListings = useTexts('listings');
   const language = useLanguage();
   const stored = useCall('terms.text', { hash: feed.terms?.hash ?? '' }, { enabled: feed.terms !== null });
+  const openNext = useNextScreen();
+  const [name, setName] = useState(feed.name);
+  const [settings, setSettings] = useState(() => feedSettings.parse(feed));
   const [typedPrice, setPrice] = useState(typedCoins(feed.price, language));
   const [description, setDescription] = useState(feed.description);
   const [terms, setTerms] = useState<string | null>();
   const price = weiOf(typedPrice, language);
-  const save =
-    price === null || terms?.trim() === ''
-      ? null
-      : () => call('feed.change', { name: feed.name, price, description, ...(terms !== undefined && { terms }) });
+  const newName = name.trim();
+  const changes = {
+    ...(newName !== feed.name && { newName }),
+    ...(price !== null && price !== feed.price && { price }),
+    ...(description !== feed.description && { description }),
+    ...(terms !== undefined && { terms }),
+    ...(settings.keepDays !== feed.keepDays && { keepDays: settings.keepDays }),
+  };
+  const isComplete = newName !== '' && price !== null && terms?.trim() !== '' && Object.keys(changes).length > 0;
+  const save = async () => {
+    const changed = await call('feed.change', { name: feed.name, ...changes });
+    openNext(feedRoute(changed.name), { replace: true });
+  };
   const termsField = (text: string | null) => <TermsField value={terms === undefined ? text : terms} onChange={setTerms} />;
   return (
-    <DecisionDialog title={t('change')} confirmLabel={ofListings('publish')} onConfirm={save} onClose={onClose}>
-      <CoinsField label={t('price')} value={typedPrice} onChange={setPrice} help={ofListings('price.help')} autoFocus />
+    <DecisionDialog title={t('change')} confirmLabel={ofListings('publish')} onConfirm={isComplete ? save : null} onClose={onClose}>
+      <TextField label={t('name')} value={name} onChange={setName} maxLength={80} help={t('name.help')} />
+      <Fields>
+        <CoinsField label={t('price')} value={typedPrice} onChange={setPrice} help={ofListings('price.help')} autoFocus />
+        <SettingFields settings={settings} onChange={(changed) => setSettings({ ...settings, ...changed })} />
+      </Fields>
+      {settings.keepDays < feed.keepDays && <Notice kind="warning">{t('keepDays.fewer')}</Notice>}
       <DescriptionField value={description} onChange={setDescription} />
       {feed.terms === null ? termsField(null) : <Query result={stored}>{({ text }) => termsField(text)}</Query>}
       <Text tone="quiet">{t('change.text')}</Text>

@@ -4,7 +4,7 @@ import { Play } from 'lucide-react';
 import { useState } from 'react';
 import { Link } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
-import { call, useAction } from '../../api/client.ts';
+import { call, useAction, useCall } from '../../api/client.ts';
 import { sourceRoute } from '../../app/places.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
@@ -27,11 +27,13 @@ import {
 } from '../../ui/index.ts';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { AskingBuyers, Buyers } from '../listings/buyers.tsx';
+import { CoverageTable, percentText } from '../listings/coverage.tsx';
 import { ListingLink } from '../listings/dataset-price.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
 import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { PeriodList, PeriodStrip } from '../listings/period-strip.tsx';
+import { ChangeConditions } from './change-conditions.tsx';
 import { AddSeries, ChangeFeed } from './change-feed.tsx';
 import { useSettingFacts } from './feed-settings.tsx';
 import { LiveChart } from './live-chart.tsx';
@@ -57,7 +59,7 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
     subscribers.length === 0 ? (
       <Text tone="quiet">{t('subscribers.none')}</Text>
     ) : (
-      <Buyers buyers={subscribers} onDecide={(decision) => call('feed.approve', { name, ...decision })} />
+      <Buyers buyers={subscribers} newest={feed.version} onDecide={(decision) => call('feed.approve', { name, ...decision })} />
     );
   return (
     <DetailPane
@@ -86,7 +88,7 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
 
 function Actions({ feed }: Shown) {
   const t = useTexts('feeds');
-  const [open, setOpen] = useState<'change' | 'extend' | 'end' | null>(null);
+  const [open, setOpen] = useState<'change' | 'conditions' | 'extend' | 'end' | null>(null);
   const resuming = useAction('feed.resume');
   const { name, state } = feed;
   const close = () => setOpen(null);
@@ -106,13 +108,15 @@ function Actions({ feed }: Shown) {
       <Menu
         label={t('more')}
         items={[
-          { id: 'change', label: t('change'), onAction: () => setOpen('change') },
+          { id: 'change', label: t('change'), detail: t('change.help'), onAction: () => setOpen('change') },
+          { id: 'conditions', label: t('conditions'), detail: t('conditions.help'), onAction: () => setOpen('conditions') },
           { id: 'extend', label: t('extend'), onAction: () => setOpen('extend') },
           ...(state === 'running' ? [pause] : []),
           { id: 'end', label: t('end'), danger: true, onAction: () => setOpen('end') },
         ]}
       />
       {open === 'change' && <ChangeFeed feed={feed} onClose={close} />}
+      {open === 'conditions' && <ChangeConditions feed={feed} onClose={close} />}
       {open === 'extend' && <AddSeries feed={feed} onClose={close} />}
       <ConfirmDialog
         isOpen={open === 'end'}
@@ -136,6 +140,8 @@ function Overview({ feed }: Shown) {
   const priceOf = usePriceText();
   const facts = useFacts();
   const { source, cadence, columns, late, state } = feed;
+  const language = useLanguage();
+  const { coverage } = feed.promise;
   const sold = feed.subscribers.reduce((sum, { paid }) => sum + paid, 0);
   const spanMs = Math.min(86_400, PERIODS_DRAWN * cadence.periodSeconds) * 1000;
   return (
@@ -161,6 +167,7 @@ function Overview({ feed }: Shown) {
           { label: t('source'), value: state === 'ended' ? source : <Link to={sourceRoute(source)}>{source}</Link> },
           { label: ofCatalogue('columns'), value: columns.map(columnName).join(', ') },
           ...facts.cadence(cadence),
+          { label: t('coverage'), value: coverage === null ? t('completeness.none') : percentText(coverage, language) },
           facts.promises(feed.conditions),
           facts.check(feed),
           { label: ofCatalogue('terms.title'), value: <TermsName terms={feed.terms} /> },
@@ -182,8 +189,11 @@ function Periods({ feed: { name } }: Shown) {
       {({ items }) => (
         <PeriodList
           pager={pager}
+          coverageAt={(atMs) => <Coverage name={name} atMs={atMs} />}
           periods={items.map((period) => ({
+            ...period,
             ...shownPeriod(period),
+            hasData: period.rows > 0,
             facts: [
               period.rows > 0 && ofListings('rows.count', { count: period.rows, rows: formatCount(period.rows, language) }),
               period.sales > 0 && t('sales', { count: period.sales }),
@@ -194,4 +204,9 @@ function Periods({ feed: { name } }: Shown) {
       )}
     </Query>
   );
+}
+
+function Coverage(period: { readonly name: string; readonly atMs: number }) {
+  const result = useCall('feed.periods', { ...period, withColumns: true });
+  return <Query result={result}>{({ items }) => <CoverageTable columns={items[0]?.columns} />}</Query>;
 }

@@ -3,7 +3,7 @@
 import { feedSuggestions } from '../../../core/base/defaults.ts';
 import type { Take } from '../../../core/dataset/table/cut-choice.ts';
 import { readCount, readNumber } from '../../../core/dataset/typed/numbers.ts';
-import { type FeedChoice, type FeedSettings, feedSettings } from '../../../core/operations/feeds.ts';
+import { type FeedChoice, type FeedPlanView, type FeedSettings, feedSettings } from '../../../core/operations/feeds.ts';
 import type { Admitted } from '../../../core/operations/listings.ts';
 import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
 import { localZone, weiOf } from '../listings/typed.ts';
@@ -18,6 +18,9 @@ export interface ColumnDraft {
   readonly high: string;
 }
 
+/** Null promises nothing. */
+export type Completeness = FeedPlanView['suggestedPromise'];
+
 export interface FeedDraft {
   readonly name: string;
   readonly source: string;
@@ -30,6 +33,8 @@ export interface FeedDraft {
   readonly fromMs: number | null;
   /** Only those that the user has chosen. */
   readonly settings: Partial<FeedSettings>;
+  /** Only what the user has chosen. The rest follows the plan's suggestion. */
+  readonly completeness: Partial<Completeness>;
   readonly minRows: string;
   readonly price: string;
   readonly admits: Admitted;
@@ -48,6 +53,7 @@ export function emptyFeed(source: string): FeedDraft {
     take: 'mean',
     fromMs: null,
     settings: {},
+    completeness: {},
     minRows: '',
     price: '',
     admits: 'all',
@@ -67,18 +73,29 @@ export function columnChoiceOf(column: ColumnDraft): FeedChoice['columns'][numbe
   return { series: column.series, title: titleOf(column), ...(unit !== '' && { unit }) };
 }
 
-/** Returns what the plan depends on. Returns null while the form is incomplete, or if a range is half filled or unclear. */
-export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoice, 'pseudonymIndex'> | null {
-  const { source, columns, periodSeconds, everyMs, take, fromMs, admits, checkOnDelivery, chart } = draft;
-  const name = draft.name.trim();
-  const minRows = readCount(draft.minRows, decimalMarkOf(language));
-  if (name === '' || columns.length === 0 || (!minRows.ok && minRows.problem !== 'empty')) return null;
+/** Returns null if a range is half filled or unclear. */
+export function rangesOf(columns: readonly ColumnDraft[], language: string): FeedChoice['between'] | null {
   const between: FeedChoice['between'] = [];
   for (const column of columns.filter(({ low, high }) => `${low}${high}`.trim() !== '')) {
     const [low, high] = [column.low, column.high].map((typed) => readNumber(typed, decimalMarkOf(language)));
     if (!low?.ok || !high?.ok) return null;
     between.push({ title: titleOf(column), low: low.value, high: high.value });
   }
+  return between;
+}
+
+export function completenessChoice({ coverage, maxGapSeconds }: Completeness): Pick<FeedChoice, keyof Completeness> {
+  return { ...(coverage !== null && { coverage }), ...(maxGapSeconds !== null && { maxGapSeconds }) };
+}
+
+/** Returns what the plan depends on. Returns null while the form is incomplete, or if a range is half filled or unclear. */
+export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoice, 'pseudonymIndex'> | null {
+  const { source, columns, periodSeconds, everyMs, take, fromMs, admits, checkOnDelivery, chart } = draft;
+  const name = draft.name.trim();
+  const minRows = readCount(draft.minRows, decimalMarkOf(language));
+  if (name === '' || columns.length === 0 || (!minRows.ok && minRows.problem !== 'empty')) return null;
+  const between = rangesOf(columns, language);
+  if (between === null) return null;
   return {
     name,
     source,

@@ -9,10 +9,18 @@ import type { FeedDraft } from './feed-draft.ts';
 
 const keptDays = [2, 7, 30, 90, 365];
 
+/** Returns the options of a list in order, with those that were suggested or set by a command. */
+export function including(usual: readonly number[], ...others: readonly (number | null)[]): number[] {
+  return [...new Set([...usual, ...others.filter((other) => other !== null)])].sort((left, right) => left - right);
+}
+
 export function SettingFields({ settings, onChange }: { settings: FeedSettings; onChange: (changed: Partial<FeedSettings>) => void }) {
   const t = useTexts('feeds');
   const language = useLanguage();
-  const options = keptDays.map((days) => ({ id: String(days), label: localDuration(days * 86_400_000, language) }));
+  const options = including(keptDays, settings.keepDays).map((days) => ({
+    id: String(days),
+    label: localDuration(days * 86_400_000, language),
+  }));
   return (
     <Select
       label={t('keepDays')}
@@ -43,7 +51,10 @@ export function RowFields({ rows, rowsMs, onChange }: { rows: Rows; rowsMs: numb
         onChange={(id) => onChange({ everyMs: Number(id) })}
         options={[
           { id: '0', label: ofListings('rows.all') },
-          ...rowsMs.map((ms) => ({ id: String(ms), label: t('rows.every', { every: localDuration(ms, language) }) })),
+          ...including(rowsMs, everyMs || null).map((ms) => ({
+            id: String(ms),
+            label: t('rows.every', { every: localDuration(ms, language) }),
+          })),
         ]}
       />
       {everyMs > 0 && (

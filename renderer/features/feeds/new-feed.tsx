@@ -1,10 +1,9 @@
 /** The page that starts a feed. Before the start, it shows which past periods would have sold, and what becomes public. */
 
-import { keepPreviousData, useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import { readCount } from '../../../core/dataset/typed/numbers.ts';
 import { type FeedPlanView, type FeedView, feedDeposits } from '../../../core/operations/feeds.ts';
-import { call, useCall, useTask } from '../../api/client.ts';
+import { useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { feedRoute } from '../../app/places.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -29,21 +28,22 @@ import {
   Text,
   TextField,
   usePriceText,
-  useSettled,
 } from '../../ui/index.ts';
 import { Lines, useFacts } from '../listings/facts.tsx';
-import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields, useProblem } from '../listings/fields.tsx';
+import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from '../listings/fields.tsx';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
 import { localZone, weiOf } from '../listings/typed.ts';
 import type { TickedSeries } from '../machines/connect-machine.tsx';
-import { decimalMarkOf } from '../my-requests/decimal-input.ts';
+import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { CompletenessFields } from './completeness-fields.tsx';
 import { emptyFeed, type FeedDraft, plannedChoice, settingsOf, withRanges } from './feed-draft.ts';
 import { RowFields, SettingFields } from './feed-settings.tsx';
 import { shownPeriod } from './periods.ts';
 import { draftOf, SERIES_REFRESH_MS, SeriesPicker } from './series-picker.tsx';
 import { SourceProblems } from './source-problems.tsx';
 import { TermsField } from './terms-field.tsx';
+import { type SuggestedPlan, useSuggestedPlan } from './use-plan.ts';
 
 const periodsSeconds = [900, 1800, 3600, 21_600, 86_400];
 /** Each of these divides every period above. */
@@ -72,6 +72,8 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
   const change = (changed: Partial<FeedDraft>) => setDraft((before) => ({ ...before, ...changed }));
   const { name, source, columns } = draft;
   const awaited = useAwaited(draft, ticked.length > 0 && ticked.length <= TICKED_MAX && source === first);
+  const choice = plannedChoice(draft, useLanguage());
+  const planning = useSuggestedPlan(awaited.length === 0 ? choice : null, draft.completeness);
   return (
     <Page width="narrow">
       <PageHeader
@@ -97,8 +99,18 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
           <SeriesPicker key={source} source={source} columns={columns} onChange={(next) => change({ columns: next })} />
         </Section>
         <Rhythm draft={draft} change={change} />
+        <Section title={t('completeness')} lead={t('completeness.lead')}>
+          <CompletenessFields
+            value={planning.completeness}
+            suggested={planning.advice?.suggestedPromise}
+            periodSeconds={draft.periodSeconds}
+            onChange={(changed) => change({ completeness: { ...draft.completeness, ...changed } })}
+            minRows={draft.minRows}
+            onMinRows={(minRows) => change({ minRows })}
+          />
+        </Section>
         <Sale draft={draft} change={change} />
-        {awaited.length === 0 ? <Start draft={draft} change={change} /> : <Waiting name={source} awaited={awaited} />}
+        {awaited.length === 0 ? <Start draft={draft} change={change} planning={planning} /> : <Waiting name={source} awaited={awaited} />}
       </Stack>
     </Page>
   );
@@ -124,8 +136,7 @@ function Waiting({ name, awaited }: { readonly name: string; readonly awaited: r
 }
 
 function Rhythm({ draft, change }: Editing) {
-  const { periodSeconds, fromMs, minRows } = draft;
-  const problemOf = useProblem();
+  const { periodSeconds, fromMs } = draft;
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const language = useLanguage();
@@ -146,13 +157,6 @@ function Rhythm({ draft, change }: Editing) {
           options={['stored', 'now'].map((id) => ({ id, label: t(`from.${id}`) }))}
         />
         <RowFields rows={draft} rowsMs={rowsMs} onChange={change} />
-        <TextField
-          label={t('minRows')}
-          value={minRows}
-          onChange={(typed) => change({ minRows: typed })}
-          placeholder="1"
-          problem={problemOf(readCount(minRows, decimalMarkOf(language)), 'whole')}
-        />
         <SettingFields settings={settingsOf(draft)} onChange={(changed) => change({ settings: { ...draft.settings, ...changed } })} />
       </Fields>
     </Section>
@@ -180,7 +184,7 @@ function Sale({ draft, change }: Editing) {
   );
 }
 
-function Start({ draft, change }: Editing) {
+function Start({ draft, change, planning }: Editing & { readonly planning: SuggestedPlan }) {
   const t = useTexts('feeds');
   const language = useLanguage();
   const openNext = useNextScreen();
@@ -188,14 +192,7 @@ function Start({ draft, change }: Editing) {
   const adding = useTask('feed.add');
   const keep = useKeepRunningChoice();
   const choice = plannedChoice(draft, language);
-  const settled = useSettled(choice);
-  const plan = useQuery({
-    queryKey: ['feed.plan', settled],
-    queryFn: () => settled && call('feed.plan', settled),
-    placeholderData: keepPreviousData,
-  });
-  // The owner starts only the feed whose plan is on the screen.
-  const isPlanned = plan.isSuccess && !plan.isPlaceholderData && JSON.stringify(settled) === JSON.stringify(choice);
+  const { advice, plan, error, planned } = planning;
   const { description, terms, columns } = draft;
   const missing =
     choice === null
@@ -206,24 +203,23 @@ function Start({ draft, change }: Editing) {
           ? 'plan.noTerms'
           : null;
   const deposits = usePriceText()(String(feedDeposits(BigInt(weiOf(draft.price, language) ?? 0))));
-  const ranged = withRanges(columns, plan.data?.suggested ?? [], language);
+  const ranged = withRanges(columns, advice?.suggested ?? [], language);
   const open = async ({ name }: FeedView) => {
     keep.save();
     await queries.invalidateQueries({ queryKey: ['feed.list'] });
     openNext(feedRoute(name));
   };
   // The task holds the error, and TaskProgress shows it.
-  const start = () => choice && adding.run({ ...choice, description, terms }).then(open, () => undefined);
+  const start = () => planned && adding.run({ ...planned, description, terms }).then(open, () => undefined);
   return (
     <Card title={t('plan')}>
       <Stack gap={4}>
-        {choice !== null && <ErrorPanel error={plan.error} compact />}
-        {choice !== null &&
-          plan.error === null &&
-          (plan.data ? <Plan plan={plan.data} wantsChart={draft.chart} /> : <Skeleton lines={4} />)}
+        {advice?.suggestedEvery && <SuggestedRows every={advice.suggestedEvery} change={change} />}
+        {choice !== null && <ErrorPanel error={error} compact />}
+        {choice !== null && error === null && (plan ? <Plan plan={plan} wantsChart={draft.chart} /> : <Skeleton lines={4} />)}
         {keep.field}
         <TaskProgress task={adding} />
-        {plan.error === null && <Text tone="quiet">{t(missing ?? 'plan.consequence', { deposits })}</Text>}
+        {error === null && <Text tone="quiet">{t(missing ?? 'plan.consequence', { deposits })}</Text>}
         <Row justify="end" wrap>
           {ranged.some((column, place) => column !== columns[place]) && (
             <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
@@ -231,7 +227,7 @@ function Start({ draft, change }: Editing) {
           <Button
             kind="primary"
             busy={adding.running}
-            isDisabled={missing !== null || !isPlanned || adding.value !== undefined}
+            isDisabled={missing !== null || planned === null || adding.value !== undefined}
             onPress={() => void start()}
           >
             {t('start')}
@@ -242,8 +238,26 @@ function Start({ draft, change }: Editing) {
   );
 }
 
+function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly every: NonNullable<FeedPlanView['suggestedEvery']> }) {
+  const t = useTexts('feeds');
+  const language = useLanguage();
+  const inWords = useLocalizedText();
+  return (
+    <Notice kind="warning">
+      <Stack gap={2}>
+        <p>{inWords(every.why)}</p>
+        <Row>
+          <Button size="small" onPress={() => change({ everyMs: every.ms, take: every.take })}>
+            {t('plan.every', { every: localDuration(every.ms, language) })}
+          </Button>
+        </Row>
+      </Stack>
+    </Notice>
+  );
+}
+
 function Plan({ plan, wantsChart }: { readonly plan: FeedPlanView; readonly wantsChart: boolean }) {
-  const { periods, conditions, proofs, proofSeconds, becomesPublic } = plan;
+  const { periods, conditions, proofs, proofSeconds, becomesPublic, warnings } = plan;
   const t = useTexts('feeds');
   const language = useLanguage();
   const inWords = useLocalizedText();
@@ -259,6 +273,11 @@ function Plan({ plan, wantsChart }: { readonly plan: FeedPlanView; readonly want
           { label: t('plan.public'), value: <Lines lines={becomesPublic.map(inWords)} /> },
         ]}
       />
+      {warnings.length > 0 && (
+        <Notice kind="warning">
+          <LocalizedLines lines={warnings} />
+        </Notice>
+      )}
       {wantsChart && periods.every(({ state }) => state !== 'waiting') && <Text tone="warning">{t('plan.noChart')}</Text>}
     </>
   );

@@ -91,30 +91,33 @@ interface ColumnProps {
 
 function ColumnFields({ column, hasRange, onChange }: ColumnProps) {
   const t = useTexts('feeds');
-  const mark = decimalMarkOf(useLanguage());
-  const problemOf = useProblem();
-  const field = (name: 'title' | 'unit' | 'low' | 'high') => ({
-    label: t(`column.${name}`),
-    value: column[name],
-    maxLength: name === 'title' ? 300 : 100,
-    onChange: (value: string) => onChange({ ...column, [name]: value }),
-  });
-  const isHalf = (column.low.trim() === '') !== (column.high.trim() === '');
-  const bound = (name: 'low' | 'high') => (
-    <TextField
-      {...field(name)}
-      problem={isHalf && column[name].trim() === '' ? t('column.both') : problemOf(readNumber(column[name], mark), 'number')}
-    />
-  );
   const isNumber = column.kind === 'number';
   return (
     <div className={styles.column}>
       <Fields narrow>
-        <TextField {...field('title')} />
-        {isNumber && <TextField {...field('unit')} />}
-        {isNumber && hasRange && bound('low')}
-        {isNumber && hasRange && bound('high')}
+        <TextField label={t('column.title')} value={column.title} maxLength={300} onChange={(title) => onChange({ ...column, title })} />
+        {isNumber && (
+          <TextField label={t('column.unit')} value={column.unit} maxLength={100} onChange={(unit) => onChange({ ...column, unit })} />
+        )}
+        {isNumber && hasRange && <RangeFields column={column} onChange={onChange} />}
       </Fields>
     </div>
   );
+}
+
+export function RangeFields({ column, onChange }: Omit<ColumnProps, 'hasRange'>) {
+  const t = useTexts('feeds');
+  const mark = decimalMarkOf(useLanguage());
+  const problemOf = useProblem();
+  const isHalf = (column.low.trim() === '') !== (column.high.trim() === '');
+  return (['low', 'high'] as const).map((name) => (
+    <TextField
+      key={name}
+      label={t(`column.${name}`)}
+      value={column[name]}
+      maxLength={100}
+      onChange={(value) => onChange({ ...column, [name]: value })}
+      problem={isHalf && column[name].trim() === '' ? t('column.both') : problemOf(readNumber(column[name], mark), 'number')}
+    />
+  ));
 }

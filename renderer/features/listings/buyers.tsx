@@ -7,10 +7,12 @@ import styles from './listings.module.css';
 
 interface BuyersProps {
   readonly buyers: readonly ListingBuyerView[];
+  /** The newest version of a feed. */
+  readonly newest?: number;
   readonly onDecide: (decision: { readonly buyer: string; readonly approved: boolean }) => Promise<unknown>;
 }
 
-export function Buyers({ buyers, onDecide }: BuyersProps) {
+export function Buyers({ buyers, newest = 0, onDecide }: BuyersProps) {
   const t = useTexts('listings');
   const language = useLanguage();
   const deciding = useMutation({ mutationFn: onDecide });
@@ -24,13 +26,18 @@ export function Buyers({ buyers, onDecide }: BuyersProps) {
     <Stack gap={2}>
       <ErrorPanel error={deciding.error} compact />
       <ul aria-label={t('buyers')} className={styles.entries}>
-        {askingFirst.map(({ buyer, state, isActive, paid, earned }) => (
+        {askingFirst.map(({ buyer, state, isActive, version, paid, earned }) => (
           <li key={buyer}>
             <div>
               <PersonName address={buyer} side="consumer" />
               <Text size="small" tone="quiet">
                 {t('buyer.paid', { count: paid, earned: formatCoins(earned, language) })}
               </Text>
+              {isActive && version < newest && (
+                <Text size="small" tone="quiet">
+                  {t('buyer.earlier')}
+                </Text>
+              )}
             </div>
             {state !== 'admitted' && <Badge tone={state === 'asking' ? 'warning' : 'neutral'}>{t(`buyer.${state}`)}</Badge>}
             {state === 'admitted' && isActive && <Badge tone="success">{t('buyer.active')}</Badge>}

@@ -1,8 +1,11 @@
 /** Shows the periods of a feed or a subscription: the latest as a strip, and all of them as a list. */
+import { type ReactNode, useState } from 'react';
 import type { LocalizedText } from '../../../electron/language.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Badge, classNames, formatTime, Pager, type PagerProps, Stack, Text, type Tone } from '../../ui/index.ts';
+import { localDuration } from '../../model/figures.ts';
+import { Badge, Button, classNames, Dialog, formatTime, Pager, type PagerProps, Stack, Text, type Tone } from '../../ui/index.ts';
+import { percentText } from './coverage.tsx';
 import shared from './listings.module.css';
 import styles from './period-strip.module.css';
 
@@ -78,13 +81,30 @@ export function PeriodStrip({ periods }: { readonly periods: readonly ShownPerio
   );
 }
 
-interface ListProps {
-  readonly periods: readonly (ShownPeriod & { readonly facts: readonly (string | false)[] })[];
-  readonly pager: PagerProps;
+interface ListedPeriod extends ShownPeriod {
+  readonly facts: readonly (string | false)[];
+  readonly coverage: number | null;
+  readonly longestGapMs: number | null;
+  /** Whether the period's table can be measured. */
+  readonly hasData: boolean;
 }
 
-export function PeriodList({ periods, pager }: ListProps) {
+interface ListProps {
+  readonly periods: readonly ListedPeriod[];
+  readonly pager: PagerProps;
+  /** Shows the coverage of the period that begins at this time. */
+  readonly coverageAt: (atMs: number) => ReactNode;
+}
+
+export function PeriodList({ periods, pager, coverageAt }: ListProps) {
   const t = useTexts('listings');
+  const language = useLanguage();
+  const [opened, setOpened] = useState<ShownPeriod | null>(null);
+  const factsOf = ({ facts, coverage, longestGapMs }: ListedPeriod) => [
+    ...facts,
+    coverage !== null && t('coverage.percent', { percent: percentText(coverage, language) }),
+    longestGapMs !== null && t('coverage.longestOf', { time: localDuration(longestGapMs, language) }),
+  ];
   const inWords = useLocalizedText();
   const rangeOf = useRangeText();
   if (periods.length === 0) return <Text tone="quiet">{t('periods.none')}</Text>;
@@ -96,7 +116,7 @@ export function PeriodList({ periods, pager }: ListProps) {
             <div>
               <Text>{rangeOf(period)}</Text>
               <Text size="small" tone="quiet">
-                {period.facts.filter(Boolean).join(' · ')}
+                {factsOf(period).filter(Boolean).join(' · ')}
               </Text>
               {period.reason !== null && (
                 <Text size="small" tone="quiet">
@@ -104,11 +124,21 @@ export function PeriodList({ periods, pager }: ListProps) {
                 </Text>
               )}
             </div>
+            {period.hasData && (
+              <Button size="small" kind="quiet" label={`${t('coverage')}: ${rangeOf(period)}`} onPress={() => setOpened(period)}>
+                {t('coverage')}
+              </Button>
+            )}
             <Badge tone={tones[appearances[period.state]]}>{t(`period.${period.state}`)}</Badge>
           </li>
         ))}
       </ul>
       <Pager {...pager} />
+      {opened !== null && (
+        <Dialog isOpen size="large" title={t('coverage')} lead={rangeOf(opened)} onClose={() => setOpened(null)}>
+          {coverageAt(opened.startMs)}
+        </Dialog>
+      )}
     </Stack>
   );
 }

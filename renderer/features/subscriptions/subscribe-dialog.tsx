@@ -2,13 +2,14 @@
 
 import { useState } from 'react';
 import type { CadenceView } from '../../../core/operations/listings.ts';
-import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
+import type { FoundSubscriptionView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
-import { call, useCall, useTask } from '../../api/client.ts';
+import { call, errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
+  Checkbox,
   formatCoins,
   formatCount,
   formatTime,
@@ -34,15 +35,50 @@ import { periodsBetween, suggestedBudget } from './budget.ts';
 const DAY_MS = 86_400_000;
 /** How far each choice of a start reaches back. */
 const starts = { now: 0, hour: 3_600_000, day: DAY_MS, beginning: Number.POSITIVE_INFINITY };
-type Start = keyof typeof starts;
+type Start = keyof typeof starts | 'next';
 
 interface SubscribeProps {
   readonly entry: PricedEntry;
   readonly cadence: CadenceView;
+  /** The subscription that the new one continues. */
+  readonly earlier?: FoundSubscriptionView;
   readonly onClose: () => void;
 }
 
-export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
+/** Holds the start, the end and the budget, and works out how many periods they cover. */
+function useLimits({ entry, cadence, earlier }: SubscribeProps) {
+  const language = useLanguage();
+  const balance = useCall('identity.get', {}).data?.pseudonyms[0]?.balance ?? null;
+  // A newcomer should not wait for the current period to end.
+  const isSample = useProfile()?.networkName === sampleNetworkName;
+  const price = BigInt(entry.priced.price);
+  const { nextMs = null, untilMs: endMs = null, budgetLeft = '0' } = earlier ?? {};
+  const [nowMs] = useState(Date.now);
+  const usual = isSample ? ({ start: 'hour', days: 1 } as const) : ({ start: 'now', days: 30 } as const);
+  const [start, setStart] = useState<Start>(nextMs === null ? usual.start : 'next');
+  const [until, setUntil] = useState(typedDay(endMs === null ? nowMs + usual.days * DAY_MS : endMs - 1));
+  const [typedBudget, setBudget] = useState(budgetLeft === '0' ? undefined : typedCoins(budgetLeft, language));
+  const fromMs = Math.max(cadence.firstMs, start === 'next' ? (nextMs ?? nowMs) : nowMs - starts[start]);
+  const untilMs = endOf(until);
+  const periods = untilMs === null ? 0 : periodsBetween(cadence, fromMs, untilMs);
+  const shownBudget = typedBudget ?? typedCoins(suggestedBudget(price, periods, balance === null ? null : BigInt(balance)), language);
+  const budget = weiOf(shownBudget, language);
+  return {
+    fromMs,
+    untilMs,
+    budget,
+    periods,
+    covered: price === 0n ? periods : Math.min(periods, Number(BigInt(budget ?? 0) / price)),
+    isSuggested: typedBudget === undefined,
+    startIds: [...(nextMs === null ? [] : ['next']), ...Object.keys(starts)],
+    startField: { value: start, onChange: (id: string) => setStart(id as Start) },
+    untilField: { value: until, onChange: setUntil },
+    budgetField: { value: shownBudget, onChange: setBudget },
+  };
+}
+
+export function SubscribeDialog(props: SubscribeProps) {
+  const { entry, cadence, earlier, onClose } = props;
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
   const language = useLanguage();
@@ -53,25 +89,16 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
   const facts = useFacts();
   const adding = useTask('subscription.add');
   const keep = useKeepRunningChoice();
-  const balance = useCall('identity.get', {}).data?.pseudonyms[0]?.balance ?? null;
-  // A newcomer should not wait for the current period to end.
-  const isSample = useProfile()?.networkName === sampleNetworkName;
-  const [nowMs] = useState(Date.now);
-  const [start, setStart] = useState<Start>(isSample ? 'hour' : 'now');
-  const [until, setUntil] = useState(typedDay(nowMs + (isSample ? 1 : 30) * DAY_MS));
-  const [typedBudget, setBudget] = useState<string>();
+  const limits = useLimits(props);
+  const { fromMs, untilMs, budget, periods, covered } = limits;
   const [isAgreed, setAgreed] = useState(entry.terms === null);
+  const [payAgain, setPayAgain] = useState(false);
+  const asksAgain = payAgain || (adding.error !== null && errorViewOf(adding.error).code === 'PERIODS_BOUGHT_BEFORE');
   const { price, conditions, admits } = entry.priced;
   const isFree = price === '0';
-  const fromMs = Math.max(cadence.firstMs, nowMs - starts[start]);
-  const untilMs = endOf(until);
-  const periods = untilMs === null ? 0 : periodsBetween(cadence, fromMs, untilMs);
-  const shownBudget =
-    typedBudget ?? typedCoins(suggestedBudget(BigInt(price), periods, balance === null ? null : BigInt(balance)), language);
-  const budget = weiOf(shownBudget, language);
-  const covered = isFree ? periods : Math.min(periods, Number(BigInt(budget ?? 0) / BigInt(price)));
+  const oldPrice = earlier !== undefined && earlier.price !== price && { help: t('before', { value: priceOf(earlier.price, cadence) }) };
   const subscribe = async (end: number, most: string) => {
-    const added = await adding.run({ ...acceptedOf(entry), fromMs, untilMs: end, ...(!isFree && { budget: most }) });
+    const added = await adding.run({ ...acceptedOf(entry), fromMs, untilMs: end, payAgain, ...(!isFree && { budget: most }) });
     if (added === null) return;
     keep.save();
     openNext(`/subscriptions/${added.subscriptionId}`);
@@ -81,26 +108,25 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
   return (
     <DecisionDialog title={t('subscribe.title')} confirmLabel={t('subscribe')} onConfirm={onConfirm} onClose={onClose}>
       {adding.running && <TaskProgress task={adding} />}
+      {asksAgain && (
+        <Checkbox isSelected={payAgain} onChange={setPayAgain}>
+          {t('subscribe.again')}
+        </Checkbox>
+      )}
       <KeyValueList
         items={[
           { label: t('feed'), value: entry.title },
-          { label: ofListings('price'), value: priceOf(price, cadence) },
+          { label: ofListings('price'), value: priceOf(price, cadence), ...oldPrice },
           facts.promises(conditions),
         ]}
       />
       <Fields narrow>
-        <Select
-          label={t('from')}
-          value={start}
-          onChange={(id) => setStart(id as Start)}
-          options={Object.keys(starts).map((id) => ({ id, label: t(`from.${id}`) }))}
-        />
-        <UntilField value={until} onChange={setUntil} isTooEarly={periods === 0} />
+        <Select label={t('from')} {...limits.startField} options={limits.startIds.map((id) => ({ id, label: t(`from.${id}`) }))} />
+        <UntilField {...limits.untilField} isTooEarly={periods === 0} />
         {!isFree && (
           <CoinsField
             label={t('budget')}
-            value={shownBudget}
-            onChange={setBudget}
+            {...limits.budgetField}
             help={t(covered === periods ? 'budget.coversAll' : 'budget.covers', {
               count: periods,
               covered: formatCount(covered, language),
@@ -109,10 +135,9 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
           />
         )}
       </Fields>
-      {!isFree && start !== 'now' && <BoughtElsewhere />}
       <div>
         <Text strong>{t(isFree ? 'subscribe.free' : 'subscribe.pay', paying)}</Text>
-        {typedBudget === undefined && covered > 1 && covered < periods && <Text>{t('budget.half')}</Text>}
+        {limits.isSuggested && covered > 1 && covered < periods && <Text>{t('budget.half')}</Text>}
         {!isFree && <Text>{t('subscribe.consequence')}</Text>}
       </div>
       {admits === 'approved' && <Notice>{ofListings('needsApproval')}</Notice>}
@@ -121,15 +146,6 @@ export function SubscribeDialog({ entry, cadence, onClose }: SubscribeProps) {
       <Agreement terms={entry.terms} isAgreed={isAgreed} onChange={setAgreed} />
     </DecisionDialog>
   );
-}
-
-/** A subscription knows only the payments of its own delegate, and a profile that is restored from its phrase gets a new one. */
-function BoughtElsewhere() {
-  const t = useTexts('subscriptions');
-  const here = useProfile()?.delegate;
-  const delegates = useCall('delegate.list', {}).data ?? [];
-  const hasBought = delegates.some(({ address, purchases }) => address !== here && purchases > 0);
-  return hasBought ? <Notice kind="warning">{t('subscribe.elsewhere')}</Notice> : null;
 }
 
 interface UntilProps {

@@ -1,10 +1,11 @@
-/** The detail pane of a subscription: its deliveries, its cost and its folder. */
+/** The detail pane of a subscription: its deliveries, its cost and its table. */
 
+import { useQueryClient } from '@tanstack/react-query';
 import { FolderDown, FolderOpen } from 'lucide-react';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { DeliveryView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { localeOf } from '../../../electron/language.ts';
-import { call, useTask } from '../../api/client.ts';
+import { call, type Task, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import {
@@ -20,6 +21,7 @@ import {
   Notice,
   PersonName,
   Query,
+  Row,
   Section,
   Stack,
   Tabs,
@@ -29,14 +31,23 @@ import {
   usePage,
 } from '../../ui/index.ts';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
+import { CoverageTable } from '../listings/coverage.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
 import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { PeriodList, PeriodStrip, type ShownPeriod } from '../listings/period-strip.tsx';
+import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { AcceptDialog } from './accept-dialog.tsx';
+import { Destination, DestinationDialog } from './destination.tsx';
+import { ExportDialog, ExportStatus } from './export-dialog.tsx';
 import { ChangeDialog } from './subscribe-dialog.tsx';
 
 interface Shown {
   readonly subscription: SubscriptionView;
+}
+
+interface Saving extends Shown {
+  readonly saving: Task<'subscription.into'>;
 }
 
 const isOver = ({ state }: SubscriptionView) => state === 'stopped' || state === 'ended';
@@ -52,6 +63,7 @@ export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly
   const inWords = useLocalizedText();
   const [tab, setTab] = useState('overview');
   const saving = useTask('subscription.into');
+  const exporting = useTask('subscription.export');
   const { title, health, obstacle } = subscription;
   const warnings = subscription.warnings.filter(
     (warning) => health.state === 'working' || !inWords(warning).startsWith(inWords(health.why)),
@@ -61,18 +73,24 @@ export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly
       title={title}
       badge={<HealthBadge health={health} />}
       onClose={onClose}
-      actions={<Actions subscription={subscription} saving={saving} />}
+      actions={<Actions subscription={subscription} saving={saving} exporting={exporting} />}
     >
       <Stack gap={4}>
         <HealthNotice health={health} error={obstacle} />
+        {!isOver(subscription) && <NewVersion subscription={subscription} />}
         <TaskProgress task={saving} />
-        {warnings.length > 0 && <Notice kind="warning">{warnings.map(inWords).join(' ')}</Notice>}
+        <ExportStatus exporting={exporting} />
+        {warnings.length > 0 && (
+          <Notice kind="warning">
+            <LocalizedLines lines={warnings} />
+          </Notice>
+        )}
         <Tabs
           label={t('detail')}
           selected={tab}
           onSelect={setTab}
           tabs={[
-            { id: 'overview', label: ofListings('overview'), content: <Overview subscription={subscription} /> },
+            { id: 'overview', label: ofListings('overview'), content: <Overview subscription={subscription} saving={saving} /> },
             { id: 'periods', label: ofListings('periods'), content: <Periods subscription={subscription} /> },
           ]}
         />
@@ -81,12 +99,42 @@ export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly
   );
 }
 
-function Actions({ subscription, saving }: Shown & { readonly saving: ReturnType<typeof useTask<'subscription.into'>> }) {
+function NewVersion({ subscription }: Shown) {
   const t = useTexts('subscriptions');
-  const [open, setOpen] = useState<'change' | 'resume' | 'stop' | null>(null);
-  const { subscriptionId, state, into } = subscription;
+  const queries = useQueryClient();
+  const { subscriptionId } = subscription;
+  // By itself, a subscription looks for a new version only every few minutes.
+  useEffect(() => {
+    const reload = () => queries.invalidateQueries({ queryKey: ['subscription.list'] });
+    call('subscription.get', { subscriptionId, refresh: true }).then(reload, toastError);
+  }, [subscriptionId, queries]);
+  // The dialog keeps the version that it opened with. If the owner changes the feed again, accepting fails.
+  const [offered, setOffered] = useState<SubscriptionView['newVersion']>(null);
+  return (
+    <>
+      {subscription.newVersion !== null && (
+        <Notice title={t('accept.notice')}>
+          <Stack gap={2}>
+            <p>{t('accept.notice.text')}</p>
+            <Row>
+              <Button size="small" onPress={() => setOffered(subscription.newVersion)}>
+                {t('accept.review')}
+              </Button>
+            </Row>
+          </Stack>
+        </Notice>
+      )}
+      {offered !== null && <AcceptDialog subscription={subscription} offered={offered} onClose={() => setOffered(null)} />}
+    </>
+  );
+}
+
+function Actions({ subscription, saving, exporting }: Saving & { readonly exporting: Task<'subscription.export'> }) {
+  const t = useTexts('subscriptions');
+  const [open, setOpen] = useState<'change' | 'resume' | 'stop' | 'export' | 'into' | null>(null);
+  const { subscriptionId, state, into, bucket } = subscription;
   const close = () => setOpen(null);
-  const save = (kind: 'table' | 'csv') => saving.start({ subscriptionId, into: kind });
+  const save = () => saving.start({ subscriptionId, into: 'table', compact: 'if-new' });
   const urgent = state === 'paused' ? 'resume' : state === 'used-up' ? 'change' : null;
   const running = [
     { id: 'change', label: t('change'), onAction: () => setOpen('change') },
@@ -99,11 +147,12 @@ function Actions({ subscription, saving }: Shown & { readonly saving: ReturnType
           {t(urgent === 'resume' ? 'resume' : 'budget.raise')}
         </Button>
       )}
-      {into === null ? (
-        <Button kind={urgent === null ? 'primary' : 'secondary'} icon={<FolderDown />} busy={saving.running} onPress={() => save('table')}>
+      {into === null && (
+        <Button kind={urgent === null ? 'primary' : 'secondary'} icon={<FolderDown />} busy={saving.running} onPress={save}>
           {t('into.table')}
         </Button>
-      ) : (
+      )}
+      {into !== null && bucket === null && (
         <Button icon={<FolderOpen />} onPress={() => void call('file.show', { path: into }).catch(toastError)}>
           {t('into.show')}
         </Button>
@@ -111,11 +160,13 @@ function Actions({ subscription, saving }: Shown & { readonly saving: ReturnType
       <Menu
         label={t('more')}
         items={[
-          ...(into === null ? [] : [{ id: 'table', label: t('into.other'), detail: t('into.table.help'), onAction: () => save('table') }]),
-          { id: 'csv', label: t('into.csv'), detail: t('into.csv.help'), onAction: () => save('csv') },
+          { id: 'export', label: t('export'), detail: t('export.help'), isDisabled: exporting.running, onAction: () => setOpen('export') },
+          { id: 'into', label: t('into.other'), detail: t('into.other.help'), onAction: () => setOpen('into') },
           ...(isOver(subscription) ? [] : running),
         ]}
       />
+      {open === 'export' && <ExportDialog subscription={subscription} exporting={exporting} onClose={close} />}
+      {open === 'into' && <DestinationDialog subscription={subscription} onClose={close} />}
       {open === 'change' && <ChangeDialog subscription={subscription} onClose={close} />}
       {(['resume', 'stop'] as const).map((step) => (
         <ConfirmDialog
@@ -134,14 +185,14 @@ function Actions({ subscription, saving }: Shown & { readonly saving: ReturnType
   );
 }
 
-function Overview({ subscription }: Shown) {
+function Overview({ subscription, saving }: Saving) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
   const ofCatalogue = useTexts('catalogue');
   const priceOf = usePriceText();
   const facts = useFacts();
   const monthName = new Intl.DateTimeFormat(localeOf[useLanguage()], { month: 'long', year: 'numeric', timeZone: 'UTC' });
-  const { price, cadence, paid, spent, budget, months, into } = subscription;
+  const { price, cadence, paid, spent, budget, months } = subscription;
   const money = [
     { label: t('spent'), value: <Amount wei={spent} /> },
     { label: t('budget'), value: <Amount wei={budget} at="now" /> },
@@ -159,13 +210,14 @@ function Overview({ subscription }: Shown) {
           { label: ofListings('price'), value: priceOf(price, cadence) },
           { label: t('from'), value: <Time ms={subscription.fromMs} /> },
           { label: t('until'), value: <Time ms={subscription.untilMs - 1} /> },
-          { label: t('into'), value: into ?? t('into.none'), ...(into === null && { help: t('into.none.help') }) },
           { label: ofCatalogue('owner'), value: <PersonName address={subscription.owner} side="owner" /> },
           facts.promises(subscription.conditions),
+          facts.check(subscription),
           { label: ofCatalogue('terms.title'), value: <TermsName terms={subscription.terms} /> },
         ]}
       />
       {!isOver(subscription) && <KeepRunning />}
+      <Destination subscription={subscription} saving={saving} />
       {price !== '0' && months.length > 0 && (
         <Section title={t('months')}>
           <KeyValueList
@@ -191,14 +243,34 @@ function Periods({ subscription: { subscriptionId } }: Shown) {
       {({ items }) => (
         <PeriodList
           pager={pager}
+          coverageAt={(atMs) => <Coverage subscriptionId={subscriptionId} atMs={atMs} />}
           periods={items.map(shownPeriod).map(({ rows, recordedAfterSeconds: after, ...period }) => ({
             ...period,
+            hasData: period.longestGapMs !== null,
             facts: [
               rows !== null && ofListings('rows.count', { count: rows, rows: formatCount(rows, language) }),
+              period.rounding.length > 0 && t('rounded'),
               after !== null && after >= 0 && t('recordedAfter', { time: localDuration(Math.max(1, after) * 1000, language, 1) }),
             ],
           }))}
         />
+      )}
+    </Query>
+  );
+}
+
+function Coverage(period: { readonly subscriptionId: string; readonly atMs: number }) {
+  return (
+    <Query result={useCall('subscription.periods', { ...period, withColumns: true })}>
+      {({ items: [delivery] }) => (
+        <Stack gap={3}>
+          <CoverageTable columns={delivery?.columns} />
+          {delivery !== undefined && delivery.rounding.length > 0 && (
+            <Notice kind="warning">
+              <LocalizedLines lines={delivery.rounding} />
+            </Notice>
+          )}
+        </Stack>
       )}
     </Query>
   );

@@ -1,5 +1,7 @@
 /** Tests what the screens of feeds and subscriptions work out from the user's input. */
+
 import { describe, expect, test } from 'vitest';
+import { conditionsDraftOf, correctionOf, promisedIn } from '../../../../renderer/features/feeds/conditions-draft.ts';
 import { type ColumnDraft, emptyFeed, plannedChoice, withRanges } from '../../../../renderer/features/feeds/feed-draft.ts';
 import { withoutShortGaps } from '../../../../renderer/features/feeds/short-gaps.ts';
 import { telegrafConfiguration } from '../../../../renderer/features/feeds/telegraf.ts';
@@ -26,6 +28,23 @@ describe('the form of a feed', () => {
     const columns = [column('typed', '1', '2'), ...[...'abcdefgh'].map((name) => column(name))];
     const suggested = columns.map(({ series }) => ({ title: series, low: '0.5', high: '9' }));
     expect(withRanges(columns, suggested, 'de').map(({ low }) => low)).toEqual(['1', ...Array(6).fill('0,5'), '', '']);
+  });
+});
+
+describe('the correction of a feed', () => {
+  const columns = [...'abcdefghi'].map((title) => ({ series: `press.${title}`, title, unit: '', kind: 'number' as const }));
+  const range = (title: string, high = '1.125') => ({ title, low: '-0.5', high });
+  const promise = { between: [range('i'), range('b'), range('c')], minRows: 1200, coverage: 97.5, maxGapSeconds: 45 };
+
+  test.each(['en', 'de'])('an untouched form changes nothing in %s', (language) => {
+    const draft = conditionsDraftOf({ columns, promise }, language);
+    expect(draft.columns.map(({ title }) => title)).toEqual(['b', 'c', 'i']);
+    expect(correctionOf(promise, promisedIn(draft, language) ?? expect.unreachable())).toBeNull();
+  });
+
+  test('names only what differs', () => {
+    const corrected = { ...promise, between: [range('b'), range('c', '9')], maxGapSeconds: null };
+    expect(correctionOf(promise, corrected)).toEqual({ between: [range('c', '9')], dropRanges: ['i'], maxGapSeconds: null });
   });
 });
 

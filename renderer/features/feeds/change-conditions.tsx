@@ -1,0 +1,84 @@
+/** The dialog that corrects a feed's ranges and completeness. It shows which past periods would meet them. */
+import { useState } from 'react';
+import type { FeedView } from '../../../core/operations/feeds.ts';
+import { call } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
+import { ErrorPanel, Notice, Select, Skeleton, Stack, Text } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { Fields } from '../listings/fields.tsx';
+import { PeriodStrip } from '../listings/period-strip.tsx';
+import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { CompletenessFields } from './completeness-fields.tsx';
+import { type ConditionsDraft, conditionsDraftOf, correctionOf, numberColumns, promisedIn, trialOf } from './conditions-draft.ts';
+import styles from './feeds.module.css';
+import { shownPeriod } from './periods.ts';
+import { RangeFields } from './series-picker.tsx';
+import { usePlan } from './use-plan.ts';
+
+export function ChangeConditions({ feed, onClose }: { readonly feed: FeedView; readonly onClose: () => void }) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  const [draft, setDraft] = useState(() => conditionsDraftOf(feed, language));
+  const change = (changed: Partial<ConditionsDraft>) => setDraft((before) => ({ ...before, ...changed }));
+  const { columns } = draft;
+  const others = numberColumns(feed).filter(({ series }) => !columns.some((column) => column.series === series));
+  const promised = promisedIn(draft, language);
+  const correction = promised && correctionOf(feed.promise, promised);
+  const plan = usePlan(promised && trialOf(feed, promised));
+  // A failed trial forbids no change, because a restored feed may lack its source.
+  const save = correction && (() => call('feed.change', { name: feed.name, ...correction }));
+  return (
+    <DecisionDialog title={t('conditions')} confirmLabel={ofListings('publish')} onConfirm={save} onClose={onClose}>
+      <Text tone="quiet">{t('conditions.text')}</Text>
+      <CompletenessFields
+        value={draft}
+        suggested={plan.data?.suggestedPromise}
+        periodSeconds={feed.cadence.periodSeconds}
+        onChange={change}
+        minRows={draft.minRows}
+        onMinRows={(minRows) => change({ minRows })}
+      />
+      <div>
+        {columns.map((column) => (
+          <fieldset key={column.series} aria-label={column.title} className={styles.series}>
+            <Text strong>{columnName(column)}</Text>
+            <Fields narrow>
+              <RangeFields
+                column={column}
+                onChange={(next) => change({ columns: columns.map((each) => (each === column ? next : each)) })}
+              />
+            </Fields>
+          </fieldset>
+        ))}
+      </div>
+      {others.length > 0 && (
+        <Select
+          label={t('conditions.addRange')}
+          value={null}
+          onChange={(id) => change({ columns: [...columns, ...others.filter(({ series }) => series === id)] })}
+          options={others.map((column) => ({ id: column.series, label: columnName(column) }))}
+        />
+      )}
+      {promised !== null && <Trial {...plan} />}
+    </DecisionDialog>
+  );
+}
+
+function Trial({ data, error }: ReturnType<typeof usePlan>) {
+  const t = useTexts('feeds');
+  if (error !== null) return <ErrorPanel error={error} compact />;
+  if (data === undefined) return <Skeleton lines={3} />;
+  return (
+    <Stack gap={2}>
+      <Text strong>{t('conditions.trial')}</Text>
+      <PeriodStrip periods={data.periods.map(shownPeriod)} />
+      {data.warnings.length > 0 && (
+        <Notice kind="warning">
+          <LocalizedLines lines={data.warnings} />
+        </Notice>
+      )}
+    </Stack>
+  );
+}

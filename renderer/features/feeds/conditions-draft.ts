@@ -1,0 +1,69 @@
+/** The form that corrects a feed's conditions, and how it becomes requests for `feed.plan` and `feed.change`. */
+import { readCount } from '../../../core/dataset/typed/numbers.ts';
+import type { FeedView } from '../../../core/operations/feeds.ts';
+import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
+import { type ColumnDraft, type Completeness, completenessChoice, rangesOf, withRanges } from './feed-draft.ts';
+
+type Promised = FeedView['promise'];
+
+export interface ConditionsDraft extends Completeness {
+  /** The columns whose ranges the form shows. */
+  readonly columns: readonly ColumnDraft[];
+  readonly minRows: string;
+}
+
+export function numberColumns({ columns }: Pick<FeedView, 'columns'>): ColumnDraft[] {
+  return columns.filter(({ kind }) => kind === 'number').map((column) => ({ ...column, low: '', high: '' }));
+}
+
+/** If not every column can have a range, the form begins with those that have one. */
+export function conditionsDraftOf(feed: Pick<FeedView, 'columns' | 'promise'>, language: string): ConditionsDraft {
+  const { between, minRows, coverage, maxGapSeconds } = feed.promise;
+  const all = withRanges(numberColumns(feed), between, language);
+  const columns = all.length < SLOTS_MAX ? all : all.filter(({ low }) => low !== '');
+  return { columns, coverage, maxGapSeconds, minRows: minRows === 1 ? '' : String(minRows) };
+}
+
+/** Returns null while a field is unclear. */
+export function promisedIn({ columns, minRows, coverage, maxGapSeconds }: ConditionsDraft, language: string): Promised | null {
+  const between = rangesOf(columns, language);
+  const rows = readCount(minRows.trim() || '1', decimalMarkOf(language));
+  return between === null || !rows.ok ? null : { between, minRows: rows.value, coverage, maxGapSeconds };
+}
+
+/** Names only what differs, because naming the coverage measures the sampling rate again. Returns null if nothing differs. */
+export function correctionOf(before: Promised, after: Promised) {
+  const between = after.between.filter(
+    ({ title, low, high }) => !before.between.some((old) => old.title === title && old.low === low && old.high === high),
+  );
+  const dropRanges = before.between.map(({ title }) => title).filter((title) => !after.between.some((range) => range.title === title));
+  const correction = {
+    ...(between.length > 0 && { between }),
+    ...(dropRanges.length > 0 && { dropRanges }),
+    ...(after.minRows !== before.minRows && { minRows: after.minRows }),
+    ...(after.coverage !== before.coverage && { coverage: after.coverage }),
+    ...(after.maxGapSeconds !== before.maxGapSeconds && { maxGapSeconds: after.maxGapSeconds }),
+  };
+  return Object.keys(correction).length === 0 ? null : correction;
+}
+
+/** Returns the request that tries `promised` on the source's past periods. */
+export function trialOf({ name, source, price, admits, everyReading, columns, cadence }: FeedView, promised: Promised) {
+  const { periodSeconds, zone, every } = cadence;
+  return {
+    name,
+    source,
+    price,
+    admits,
+    periodSeconds,
+    isChange: true as const,
+    checkOnDelivery: !everyReading,
+    columns: columns.map(({ series, title, unit }) => ({ series, title, unit })),
+    between: promised.between,
+    minRows: promised.minRows,
+    ...completenessChoice(promised),
+    ...(zone !== null && { zone }),
+    ...(every !== null && { every }),
+  };
+}

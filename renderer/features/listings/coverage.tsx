@@ -1,0 +1,80 @@
+/** Shows how complete each column of a period is, and which of that is proved. Owner and buyer see the same. */
+import type { ColumnCoverage } from '../../../core/sharing/listings/coverage.ts';
+import { localeOf } from '../../../electron/language.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { localDuration } from '../../model/figures.ts';
+import { formatCount, Stack, Text } from '../../ui/index.ts';
+import { WideTable } from '../datasets/wide-table.tsx';
+import styles from './coverage.module.css';
+
+export function percentText(percent: number, language: string): string {
+  return new Intl.NumberFormat(language, { style: 'unit', unit: 'percent', maximumFractionDigits: 4 }).format(percent);
+}
+
+/** The first column is the time, which stands for the rows. */
+export function CoverageTable({ columns = [] }: { readonly columns: readonly ColumnCoverage[] | undefined }) {
+  const t = useTexts('listings');
+  if (columns.length === 0) return <Text tone="quiet">{t('coverage.gone')}</Text>;
+  return (
+    <Stack gap={3}>
+      <WideTable label={t('coverage')}>
+        <table className={styles.table}>
+          <thead>
+            <tr>
+              {['coverage.column', 'coverage', 'coverage.gaps', 'coverage.longest', 'coverage.promise'].map((key) => (
+                <th key={key} scope="col">
+                  {t(key)}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {columns.map((column, place) => (
+              <CoverageRow key={column.title} title={place === 0 ? t('rows') : column.title} column={column} />
+            ))}
+          </tbody>
+        </table>
+      </WideTable>
+      <Text size="small" tone="quiet">
+        {t('coverage.help')}
+      </Text>
+    </Stack>
+  );
+}
+
+function CoverageRow({ title, column }: { readonly title: string; readonly column: ColumnCoverage }) {
+  const t = useTexts('listings');
+  const language = useLanguage();
+  const { expected, coverage, gaps, longestGapMs, longestGapFromMs, coverageProof, gapProof } = column;
+  const values = formatCount(column.values, language);
+  const time = new Date(longestGapFromMs).toLocaleTimeString(localeOf[language]);
+  return (
+    <tr>
+      <th scope="row">{title}</th>
+      <td>
+        {coverage === null ? t('coverage.unsteady') : percentText(coverage, language)}
+        <Text size="small" tone="quiet">
+          {expected === null ? t('coverage.values', { values }) : t('coverage.of', { values, expected: formatCount(expected, language) })}
+        </Text>
+      </td>
+      <td>{gaps === null ? '–' : formatCount(gaps, language)}</td>
+      <td>
+        {localDuration(longestGapMs, language)}
+        {gaps !== 0 && (
+          <Text size="small" tone="quiet">
+            {t('coverage.from', { time })}
+          </Text>
+        )}
+      </td>
+      <td>
+        {coverageProof !== 'none' && <Text size="small">{t(`coverage.count.${coverageProof}`)}</Text>}
+        {gapProof !== 'none' && <Text size="small">{t(`coverage.gap.${gapProof}`)}</Text>}
+        {coverageProof === 'none' && gapProof === 'none' && (
+          <Text size="small" tone="quiet">
+            {t('coverage.unpromised')}
+          </Text>
+        )}
+      </td>
+    </tr>
+  );
+}

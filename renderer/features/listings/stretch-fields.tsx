@@ -1,0 +1,49 @@
+/** The two fields of a stretch of time. */
+import { useTexts } from '../../app/texts.ts';
+import { TextField } from '../../ui/index.ts';
+import { useProblem } from './fields.tsx';
+import { endOf, localZone, readBeginning, readEnd } from './typed.ts';
+
+export interface Stretch {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** Returns null if a time is unclear, or if the end is not after the start. */
+export function rangeOf({ from, to }: Stretch) {
+  const start = readBeginning(from);
+  const toMs = endOf(to);
+  return start.ok && toMs !== null && start.value.atMs < toMs ? { fromMs: start.value.atMs, toMs } : null;
+}
+
+export function StretchFields({
+  stretch,
+  onChange,
+}: {
+  readonly stretch: Stretch;
+  readonly onChange: (changed: Partial<Stretch>) => void;
+}) {
+  const t = useTexts('feeds');
+  const problemOf = useProblem();
+  const { from, to } = stretch;
+  const start = readBeginning(from);
+  const end = readEnd(to);
+  return (
+    <>
+      <TextField
+        label={t('dataset.from')}
+        value={from}
+        onChange={(typed) => onChange({ from: typed })}
+        help={t('dataset.from.help', { zone: localZone() })}
+        problem={problemOf(start, 'day')}
+      />
+      <TextField
+        label={t('dataset.to')}
+        value={to}
+        onChange={(typed) => onChange({ to: typed })}
+        help={t('dataset.to.help')}
+        problem={start.ok && end.ok && rangeOf(stretch) === null ? t('dataset.to.early') : problemOf(end, 'day')}
+      />
+    </>
+  );
+}

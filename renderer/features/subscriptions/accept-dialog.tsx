@@ -1,0 +1,80 @@
+/** Shows a feed's new version beside the agreed one, and lets the subscriber accept it. */
+import { useState } from 'react';
+import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
+import { call } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { formatCoins, type KeyValue, KeyValueList, Text } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { Agreement } from '../listings/agreement.tsx';
+import { useFacts, usePriceText } from '../listings/facts.tsx';
+import { CoinsField } from '../listings/fields.tsx';
+import { weiOf } from '../listings/typed.ts';
+
+type Version = NonNullable<SubscriptionView['newVersion']>;
+
+interface AcceptProps {
+  readonly subscription: SubscriptionView;
+  readonly offered: Version;
+  readonly onClose: () => void;
+}
+
+export function AcceptDialog({ subscription, offered, onClose }: AcceptProps) {
+  const t = useTexts('subscriptions');
+  const language = useLanguage();
+  const { subscriptionId, spent } = subscription;
+  const { version, price, terms, changes } = offered;
+  const items = useComparison(subscription, offered);
+  const [isAgreed, setAgreed] = useState(terms === null || !changes.includes('terms'));
+  const [typedBudget, setBudget] = useState('');
+  const needsBudget = subscription.price === '0' && price !== '0';
+  const budget = needsBudget ? weiOf(typedBudget, language) : subscription.budget;
+  const accept = (total: string) =>
+    call('subscription.accept', {
+      subscriptionId,
+      version,
+      price,
+      ...(terms !== null && { terms: terms.hash }),
+      ...(needsBudget && { budget: total }),
+    });
+  return (
+    <DecisionDialog
+      title={t('accept.title')}
+      confirmLabel={t('accept')}
+      onConfirm={isAgreed && budget !== null ? () => accept(budget) : null}
+      onClose={onClose}
+    >
+      <KeyValueList items={items} />
+      {needsBudget && <CoinsField label={t('budget')} value={typedBudget} onChange={setBudget} help={t('subscribe.consequence')} />}
+      {price !== '0' && budget !== null && (
+        <Text strong>{t('accept.budget', { budget: formatCoins(budget, language), spent: formatCoins(spent, language) })}</Text>
+      )}
+      {changes.includes('terms') && <Text strong>{t('accept.terms')}</Text>}
+      <Agreement terms={terms} isAgreed={isAgreed} onChange={setAgreed} />
+    </DecisionDialog>
+  );
+}
+
+function useComparison(agreed: SubscriptionView, offered: Version): KeyValue[] {
+  const t = useTexts('subscriptions');
+  const ofListings = useTexts('listings');
+  const priceOf = usePriceText();
+  const facts = useFacts();
+  const compared = (label: string, textOf: (version: Version | SubscriptionView) => string): KeyValue => ({
+    label,
+    value: textOf(offered),
+    ...(textOf(offered) !== textOf(agreed) && { help: t('before', { value: textOf(agreed) }) }),
+  });
+  const conditions = offered.changes.includes('conditions')
+    ? [
+        { ...facts.promises(offered.conditions), label: t('accept.new') },
+        { ...facts.promises(agreed.conditions), label: t('accept.old') },
+      ]
+    : [facts.promises(offered.conditions)];
+  return [
+    compared(t('feed'), ({ title }) => title),
+    compared(ofListings('price'), ({ price }) => priceOf(price, agreed.cadence)),
+    compared(facts.check(offered).label, ({ everyReading }) => ofListings(everyReading ? 'check.proofs' : 'check.delivery')),
+    ...(offered.addedColumns.length === 0 ? [] : [{ label: t('accept.columns'), value: offered.addedColumns.join(', ') }]),
+    ...conditions,
+  ];
+}

@@ -1,0 +1,127 @@
+/** The table that a subscription's deliveries go into: its state, and the dialog that chooses it. */
+import { useState } from 'react';
+import { isCsvPath } from '../../../core/operations/destination.ts';
+import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
+import { type Task, useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Checkbox, KeyValueList, Notice, Section, Select, Stack, Switch, TaskProgress, TextField } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { Fields } from '../listings/fields.tsx';
+
+interface Shown {
+  readonly subscription: SubscriptionView;
+}
+
+function tableState({ notInTable, obstacle, paid }: SubscriptionView): string {
+  if (notInTable > 0) return 'lacks';
+  if (obstacle !== null) return 'unknown';
+  return paid === 0 ? 'waiting' : 'whole';
+}
+
+export function Destination({ subscription, saving }: Shown & { readonly saving: Task<'subscription.into'> }) {
+  const t = useTexts('subscriptions');
+  const ofListings = useTexts('listings');
+  const { subscriptionId, into, bucket, compact, notInTable } = subscription;
+  const items =
+    into === null
+      ? [{ label: t('into'), value: t('into.none'), help: t('into.none.help') }]
+      : [
+          { label: t('into'), value: into, ...(bucket !== null && { help: bucket.endpoint }) },
+          { label: ofListings('state'), value: t(`table.${tableState(subscription)}`, { count: notInTable }) },
+        ];
+  return (
+    <Section title={t('table')}>
+      <Stack gap={3}>
+        <KeyValueList items={items} />
+        {into !== null && !isCsvPath(into) && (
+          <Switch
+            isSelected={compact}
+            isDisabled={saving.running}
+            onChange={(isOn) => saving.start({ subscriptionId, compact: isOn })}
+            help={t('compact.help')}
+          >
+            {t('compact')}
+          </Switch>
+        )}
+      </Stack>
+    </Section>
+  );
+}
+
+const kinds = ['table', 'bucket', 'csv'] as const;
+
+/** The secret window asks for the secret key. */
+interface Bucket {
+  readonly address: string;
+  readonly endpoint: string;
+  readonly region: string;
+  readonly accessKeyId: string;
+  readonly virtualHosted: boolean;
+}
+
+function bucketOf({ into, bucket }: SubscriptionView): Bucket {
+  const blank = { address: '', endpoint: '', region: 'us-east-1', accessKeyId: '', virtualHosted: false };
+  return into === null || bucket === null ? blank : { ...blank, ...bucket, address: into };
+}
+
+const SCHEME = 's3://';
+const isFilled = (bucket: Bucket) => bucket.address.startsWith(SCHEME) && !Object.values(bucket).includes('');
+
+export function DestinationDialog({ subscription, onClose }: Shown & { readonly onClose: () => void }) {
+  const t = useTexts('subscriptions');
+  const saving = useTask('subscription.into');
+  const { subscriptionId, into } = subscription;
+  const [kind, setKind] = useState<(typeof kinds)[number]>(subscription.bucket === null ? 'table' : 'bucket');
+  const [bucket, setBucket] = useState(() => bucketOf(subscription));
+  const [compacts, setCompacts] = useState(true);
+  const isBucket = kind === 'bucket';
+  const save = () => saving.run({ subscriptionId, into: kind, ...(isBucket && { bucket }), ...(compacts && { compact: 'if-new' }) });
+  return (
+    <DecisionDialog
+      title={t('into.other')}
+      confirmLabel={t(`into.${kind}.confirm`)}
+      onConfirm={isBucket && !isFilled(bucket) ? null : save}
+      onClose={onClose}
+    >
+      {saving.running && <TaskProgress task={saving} />}
+      {into !== null && !(isBucket && bucket.address === into) && <Notice kind="warning">{t('into.ends', { into })}</Notice>}
+      <Select
+        label={t('into.kind')}
+        value={kind}
+        onChange={(id) => setKind(kinds.find((each) => each === id) ?? kind)}
+        options={kinds.map((id) => ({ id, label: t(`into.${id}.name`) }))}
+        help={t(`into.${kind}.help`)}
+      />
+      {isBucket && <BucketFields bucket={bucket} onChange={setBucket} />}
+      {kind !== 'csv' && (
+        <Checkbox isSelected={compacts} onChange={setCompacts} help={t('compact.help')}>
+          {t('compact.new')}
+        </Checkbox>
+      )}
+    </DecisionDialog>
+  );
+}
+
+function BucketFields({ bucket, onChange }: { readonly bucket: Bucket; readonly onChange: (bucket: Bucket) => void }) {
+  const t = useTexts('subscriptions');
+  const field = (name: Exclude<keyof Bucket, 'virtualHosted'>) => ({
+    label: t(`bucket.${name}`),
+    value: bucket[name],
+    maxLength: name === 'address' ? 1024 : 300,
+    onChange: (typed: string) => onChange({ ...bucket, [name]: typed.trim() }),
+  });
+  const mayBeBucket = SCHEME.startsWith(bucket.address.slice(0, SCHEME.length));
+  return (
+    <>
+      <Fields>
+        <TextField {...field('address')} placeholder="s3://bucket/path" problem={mayBeBucket ? null : t('bucket.address.other')} />
+        <TextField {...field('endpoint')} placeholder="https://s3.example.com" />
+        <TextField {...field('region')} />
+        <TextField {...field('accessKeyId')} />
+      </Fields>
+      <Checkbox isSelected={bucket.virtualHosted} onChange={(virtualHosted) => onChange({ ...bucket, virtualHosted })}>
+        {t('bucket.virtualHosted')}
+      </Checkbox>
+    </>
+  );
+}

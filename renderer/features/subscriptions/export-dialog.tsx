@@ -1,0 +1,64 @@
+/** Saves the deliveries of a stretch of time as one file. The subscription's table stays as it is. */
+import { useState } from 'react';
+import { type ExportFormat, exportFormats } from '../../../core/dataset/table/exported.ts';
+import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
+import { call, type Task } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button, formatCount, Notice, Select, TaskProgress, Text, toastError } from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { Fields } from '../listings/fields.tsx';
+import { rangeOf, StretchFields } from '../listings/stretch-fields.tsx';
+import { typedDay } from '../listings/typed.ts';
+import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+
+interface ExportProps {
+  readonly subscription: SubscriptionView;
+  readonly exporting: Task<'subscription.export'>;
+  readonly onClose: () => void;
+}
+
+export function ExportDialog({ subscription: { subscriptionId, fromMs, untilMs }, exporting, onClose }: ExportProps) {
+  const t = useTexts('subscriptions');
+  const ofReceived = useTexts('received');
+  const [stretch, setStretch] = useState(() => ({ from: typedDay(fromMs), to: typedDay(Math.min(Date.now(), untilMs - 1)) }));
+  const [format, setFormat] = useState<ExportFormat>('csv');
+  const range = rangeOf(stretch);
+  const save = range && (() => exporting.start({ subscriptionId, format, fromMs: range.fromMs, untilMs: range.toMs }));
+  return (
+    <DecisionDialog title={t('export')} confirmLabel={t('into.csv.confirm')} onConfirm={save} onClose={onClose}>
+      <Fields>
+        <StretchFields stretch={stretch} onChange={(changed) => setStretch({ ...stretch, ...changed })} />
+      </Fields>
+      <Select
+        label={t('export.format')}
+        value={format}
+        onChange={(id) => setFormat(exportFormats.find((each) => each === id) ?? format)}
+        options={exportFormats.map((id) => ({ id, label: ofReceived(`format.${id}`), detail: ofReceived(`formatDetail.${id}`) }))}
+      />
+      <Text tone="quiet">{t('export.text')}</Text>
+    </DecisionDialog>
+  );
+}
+
+export function ExportStatus({ exporting }: Pick<ExportProps, 'exporting'>) {
+  const ofReceived = useTexts('received');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  if (!exporting.value) return <TaskProgress task={exporting} />;
+  const { path, rows, warnings } = exporting.value;
+  const show = (
+    <Button size="small" onPress={() => void call('file.show', { path }).catch(toastError)}>
+      {ofReceived('showInFolder')}
+    </Button>
+  );
+  return (
+    <Notice
+      kind={warnings.length === 0 ? 'success' : 'warning'}
+      title={ofReceived('saved', { name: path.split(/[/\\]/).at(-1) })}
+      action={show}
+    >
+      {ofListings('rows.count', { count: rows, rows: formatCount(rows, language) })}
+      <LocalizedLines lines={warnings} />
+    </Notice>
+  );
+}

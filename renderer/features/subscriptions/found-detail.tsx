@@ -1,0 +1,104 @@
+/** The detail pane of a subscription that the network knows and this computer does not run, as after a restore. */
+
+import { useMutation } from '@tanstack/react-query';
+import { useRef, useState } from 'react';
+import type { FoundSubscriptionView } from '../../../core/operations/subscriptions.ts';
+import { call } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import {
+  Amount,
+  Badge,
+  Button,
+  ConfirmDialog,
+  Count,
+  DetailPane,
+  ErrorPanel,
+  KeyValueList,
+  Notice,
+  Stack,
+  TextField,
+  Time,
+} from '../../ui/index.ts';
+import { SubscribeDialog } from './subscribe-dialog.tsx';
+
+interface FoundProps {
+  readonly found: FoundSubscriptionView;
+  readonly onClose: () => void;
+}
+
+export function FoundDetail({ found: listed, onClose }: FoundProps) {
+  const t = useTexts('subscriptions');
+  const ofListings = useTexts('listings');
+  const inWords = useLocalizedText();
+  const [link, setLink] = useState('');
+  const looking = useMutation({ mutationFn: () => lookUp(listed, link.trim()) });
+  const found = looking.data?.found ?? listed;
+  const entry = looking.data?.entry;
+  const { title, problem, delegate, paid, spent, budgetLeft, nextMs } = found;
+  const action = (
+    <Button kind="primary" busy={looking.isPending} onPress={() => looking.mutate()}>
+      {t('continue')}
+    </Button>
+  );
+  return (
+    <DetailPane title={title ?? t('found.unnamed')} badge={<Badge>{t('found')}</Badge>} actions={action} onClose={onClose}>
+      <Stack gap={4}>
+        <ErrorPanel error={looking.error} compact />
+        <Notice>{t('found.text')}</Notice>
+        {problem !== null && <Notice kind="warning">{inWords(problem)}</Notice>}
+        {listed.title === null && <TextField label={ofListings('link')} value={link} onChange={setLink} maxLength={400} />}
+        <KeyValueList
+          items={[
+            { label: t('deliveries'), value: <Count value={paid} /> },
+            { label: t('spent'), value: <Amount wei={spent} /> },
+            { label: t('found.left'), value: <Amount wei={budgetLeft} /> },
+            ...(nextMs === null ? [] : [{ label: t('found.next'), value: <Time ms={nextMs} /> }]),
+          ]}
+        />
+      </Stack>
+      {entry?.priced.feed &&
+        (delegate === null || delegate.isEnded ? (
+          <SubscribeDialog entry={entry} cadence={entry.priced.feed} earlier={found} onClose={looking.reset} />
+        ) : (
+          <EndDelegate number={delegate.number} onEnded={() => looking.mutate()} onCancel={looking.reset} />
+        ))}
+    </DetailPane>
+  );
+}
+
+/** Reads the subscription again, because its computer may have bought more. There is no entry if it cannot continue. */
+async function lookUp(listed: FoundSubscriptionView, link: string) {
+  const all = await call('subscription.found', link === '' ? {} : { listing: link });
+  const found = all.find(({ subscriptionId }) => subscriptionId === listed.subscriptionId);
+  if (found === undefined || found.problem !== null) return { found };
+  return { found, entry: await call('listing.get', { listing: link || found.listingId }) };
+}
+
+interface EndProps {
+  readonly number: number;
+  readonly onEnded: () => void;
+  readonly onCancel: () => void;
+}
+
+/** Otherwise two computers could pay for the same periods. */
+function EndDelegate({ number, onEnded, onCancel }: EndProps) {
+  const t = useTexts('subscriptions');
+  const ofSettings = useTexts('settings');
+  const hasEnded = useRef(false);
+  const end = async () => {
+    await call('delegate.end', { number });
+    hasEnded.current = true;
+  };
+  return (
+    <ConfirmDialog
+      isOpen
+      danger
+      title={t('found.end.title')}
+      confirmLabel={ofSettings('aside.end')}
+      onConfirm={end}
+      onClose={() => (hasEnded.current ? onEnded() : onCancel())}
+    >
+      {t('found.end.text')}
+    </ConfirmDialog>
+  );
+}
