@@ -30,11 +30,15 @@ export interface Blocker {
   readonly isSure: boolean;
 }
 
-/** Finds all datasets that overlap the readings, including the dataset that holds them. */
-export async function overlapping(participant: ReadingHome, footprint: Footprint): Promise<Overlapping> {
+/**
+ * Finds all datasets that overlap the readings, including the dataset that holds them.
+ * Only exclusive trades can block an ordinary `request`, so the search then skips the chain's other offers.
+ */
+export async function overlapping(participant: ReadingHome, footprint: Footprint, request?: Terms): Promise<Overlapping> {
   const owners = participant.pseudonyms.map(({ address }) => address);
+  const among = request?.exclusiveUntil === 0n ? ({ isExclusive: true, states: ['open', 'sold', 'paid'] } as const) : {};
   // The chain also knows the offers that this home does not: those from another computer, and those since a restored backup.
-  const recorded = await whileOnline(async () => (await participant.index.offers({ owners })).items, []);
+  const recorded = await whileOnline(async () => (await participant.index.offers({ owners, ...among })).items, []);
   const offered = [...(await participant.records(saleDocument(''), saleWorkSchema)), ...recorded].map(({ datasetId }) => datasetId);
   return (await overlapFinder(participant, [...(await lineages(participant)).keys(), ...offered]))(footprint);
 }
@@ -65,7 +69,7 @@ export async function requireFree(
   { datasetId, footprint }: { readonly datasetId: Hex | null; readonly footprint: Footprint },
   acceptOverlap: boolean,
 ): Promise<void> {
-  const { yes, unknown } = await overlapping(participant, footprint);
+  const { yes, unknown } = await overlapping(participant, footprint, request);
   const sure = datasetId === null ? yes : [...new Set([datasetId, ...yes])];
   await requireNoBlocker(participant, request, datasetId, { yes: sure, unknown: acceptOverlap ? [] : unknown });
 }
@@ -92,7 +96,7 @@ export function guardedOutbox(
     performAgain: async (name, account, call, ...rest) => {
       const send = () => outbox.performAgain(name, account, call, ...rest);
       if (call.method !== 'offer') return send();
-      const found = await overlapping(participant, await lineageOf(participant, datasetId));
+      const found = await overlapping(participant, await lineageOf(participant, datasetId), request);
       const yes = found.yes.filter((other) => other !== datasetId);
       if (yes.length + found.unknown.length === 0) return send();
       const isAccepted = (await participant.documents.list(acceptedDocument(offerId))).length > 0;
