@@ -1,9 +1,11 @@
 /** Follows an owner's feed from its plan to its retention: commands, closing, late readings, a new version and a restored backup. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { english } from '../../core/base/sentence.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
+import { feedDocument, feedSchema } from '../../core/services/member/feeds/stored.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
 import { datasetWorkSchema } from '../../core/sharing/dataset-record.ts';
@@ -138,6 +140,8 @@ test('a restored backup adopts the records of the lost home, and closes no perio
   await restoreBackup(join(net.folder, 'backup'), net.lock.passphrase, join(net.folder, 'restored'), net.lock);
   owner = await start(await net.reopen('restored'));
   await vi.waitFor(async () => expect(await recorded()).toEqual(before), patiently);
+  const [feed] = await owner.member.participant.records(feedDocument('0x'), feedSchema);
+  expect(feed?.keepAllUntilMs).toBeGreaterThan(firstMs + 7 * DAY_MS);
   await write('heat=50', 4, 6);
   await vi.waitFor(async () => expect((await periods())[4]).toMatchObject({ state: 'sold', late: 3, rows: 3, reason: null }), patiently);
   expect(await periodDatasets()).toHaveLength(5);

@@ -21,6 +21,8 @@ interface Adopting {
   readonly member: Member;
   readonly feed: StoredFeed;
   readonly closed: ClosedPeriods;
+  /** Called before a record is fetched that a lost home has made. */
+  readonly onRestored: () => Promise<void>;
 }
 
 /** Returns false if the data of a record could not be fetched. Its period is closed then, and not for sale. @throws AppError `CHAIN_*` */
@@ -41,6 +43,7 @@ export async function adoptPeriods(adopting: Adopting): Promise<boolean> {
     const period = salt === null ? null : periodOfSalt(feed.listingId, salt);
     if (period === null || (!closed.has(period) && period < feed.goneBefore)) continue;
     if (work && 'headerHash' in work && work.headerHash === (await member.participant.chain.dataRecord(datasetId))?.headerHash) continue;
+    await adopting.onRestored();
     if (!(await fetchRecorded(adopting, period, record))) isComplete = false;
   }
   for (const datasetId of await otherDatasetIds(documents)) {

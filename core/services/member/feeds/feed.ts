@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { say } from '../../../base/sentence.ts';
 import type { PeriodPromise } from '../../../sharing/listings/coverage.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
 import { periodRange } from '../../../sharing/listings/periods.ts';
@@ -28,6 +29,7 @@ export interface FeedPorts {
 const SLOW_MS = 10 * 60_000;
 /** The longest pause between two steps. */
 const POLL_MS = 10_000;
+const KEEP_ALL_MS = 7 * 86_400_000;
 
 export class Feed {
   readonly task: Task;
@@ -100,7 +102,7 @@ export class Feed {
   /** Returns the pause before the next step. */
   async #step(): Promise<number> {
     const { clock } = this.#ports.member.participant;
-    await this.#retain();
+    if (this.#adoption !== undefined) await this.#retain();
     if (await this.#followListing()) await this.#savePlace();
     if (this.#stored.state !== 'ended') await this.#poll();
     if (this.#placeSavedAtMs === undefined || Math.abs(clock.nowMs() - this.#placeSavedAtMs) > SLOW_MS) await this.#savePlace();
@@ -138,7 +140,9 @@ export class Feed {
     const { member, selling } = this.#ports;
     const atMs = member.participant.clock.nowMs();
     if (this.#adoption !== undefined && (this.#adoption.isComplete || Math.abs(atMs - this.#adoption.atMs) < SLOW_MS)) return;
-    this.#adoption = { atMs, isComplete: await adoptPeriods({ member, feed: this.#stored, closed: this.closed }) };
+    const adopting = { member, feed: this.#stored, closed: this.closed, onRestored: () => this.#keepAll() };
+    this.#adoption = { atMs, isComplete: await adoptPeriods(adopting) };
+    await this.#retain();
     selling.wake(this.#stored.listingId);
     member.changed('feeds');
   }
@@ -183,9 +187,25 @@ export class Feed {
       await member.agenda.add({ kind: 'dataset', id: datasetId });
   }
 
+  /** The lost home may have raised the retention after its backup, so the owner gets time to do that again. */
+  async #keepAll(): Promise<void> {
+    const { participant, host } = this.#ports.member;
+    const { name, keepDays, keepAllUntilMs = 0 } = this.#stored;
+    const nowMs = participant.clock.nowMs();
+    if (this.#adoption !== undefined || nowMs < keepAllUntilMs) return;
+    const untilMs = nowMs + KEEP_ALL_MS;
+    await this.#save({ ...this.#stored, keepAllUntilMs: untilMs });
+    host.notify('notice', {
+      about: { kind: 'feed', id: name, side: 'owner' },
+      title: say`Check how long the restored feed "${name}" keeps its periods`,
+      body: say`The backup says ${keepDays} days. Older periods are deleted from ${new Date(untilMs)}, unless you change the feed.`,
+    });
+  }
+
   async #retain(): Promise<void> {
     const { member } = this.#ports;
     const { clock, index } = member.participant;
+    if (clock.nowMs() < (this.#stored.keepAllUntilMs ?? 0)) return;
     // A clock that jumps ahead must not delete anything, so the chain's time has to agree.
     const expired = await this.closed.expired(this.#stored, Math.min(clock.nowMs(), 1000 * (index.status().blockSeconds ?? 0)));
     const newest = expired.at(-1);

@@ -28,6 +28,8 @@ export const feedSchema = z.strictObject({
   cursor: z.int(),
   /** No period before this one closes any more. The retention has removed the documents that would prevent a second closing. */
   goneBefore: z.int(),
+  /** The retention deletes nothing before this time. */
+  keepAllUntilMs: z.int().optional(),
   /** The home knows every record of this feed up to this block. */
   checkedBlock: z.int(),
 });
