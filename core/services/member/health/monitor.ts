@@ -175,10 +175,13 @@ export class HealthMonitor {
       else host.logHealth(entry);
     }
     const news = changes.filter(isNews);
-    const notice = noticeOf(news);
-    if (notice === undefined || host.logHealth !== undefined) return;
-    host.notify('notice', notice);
-    if (news.length > 1) this.#quietFromMs = nowMs;
+    // Scripts take a `notice` for a trouble of the one thing that it names. A person gets one for all changes.
+    const troubles = news.filter(({ health }) => severityOf(health) > 0);
+    for (const group of host.logHealth === undefined ? [news] : troubles.map((trouble) => [trouble])) {
+      const notice = noticeOf(group);
+      if (notice !== undefined) host.notify('notice', notice);
+      if (group.length > 1) this.#quietFromMs = nowMs;
+    }
   }
 }
 
