@@ -7,6 +7,3 @@ export const networkDefaults = { proxies: 4, threshold: 2 };
 
 /** What the app's form suggests for a new feed. A command must name the period, and proves every reading by default. */
 export const feedSuggestions = { periodSeconds: 3600, checkOnDelivery: true };
-
-/** The storage nodes have room for a limited number of periods, so the form suggests fewer days for short ones. */
-export const suggestedKeepDays = (periodSeconds: number): number => (periodSeconds < 3600 ? 30 : feedDefaults.keepDays);

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { type Sentence, say, verbatim } from '../base/sentence.ts';
-import { line, path } from './shapes.ts';
+import { line } from './shapes.ts';
 
 /** The handler checks the form of these fields, so that it can name the wrong one. */
 export const bucketAccess = z.strictObject({
@@ -15,7 +15,7 @@ export const bucketAccess = z.strictObject({
 export type BucketAccess = z.infer<typeof bucketAccess>;
 
 /** A window never sees the secret key, and never names a local path. */
-export const windowBucket = bucketAccess.omit({ secretAccessKey: true }).extend({ address: path.regex(/^s3:\/\//) });
+export const windowBucket = bucketAccess.omit({ secretAccessKey: true }).extend({ address: line(1100).regex(/^s3:\/\//) });
 
 export const destinationFields = {
   /** Without it, a table keeps its setting, and a new one does not compact. `if-new` turns it on only for a new Delta table. */

@@ -1,6 +1,8 @@
 /** The window's channels follow from the tables of operations. They are a security boundary, so every change must show in a review. */
+
 import { expect, test } from 'vitest';
 import { z } from 'zod';
+import { bucketAccess } from '../../../core/operations/destination.ts';
 import { machineAccess } from '../../../core/operations/machines.ts';
 import type { Operation } from '../../../core/operations/operation.ts';
 import { path } from '../../../core/operations/shapes.ts';
@@ -26,9 +28,10 @@ function taking(table: Record<string, Operation>, field: unknown): string[] {
 }
 
 test.each([
-  ['a path', path],
-  ["a machine's password", machineAccess.shape.password.unwrap()],
-])('a window cannot pass %s to an operation', (_, field) => {
-  expect(taking(operations, field)).toContain('source.connect');
+  ['a path', path, 'source.connect'],
+  ["a machine's password", machineAccess.shape.password.unwrap(), 'source.connect'],
+  ["a bucket's secret key", bucketAccess.shape.secretAccessKey, 'subscription.add'],
+])('a window cannot pass %s to an operation', (_, field, taker) => {
+  expect(taking(operations, field)).toContain(taker);
   expect(taking(channels, field)).toEqual([]);
 });

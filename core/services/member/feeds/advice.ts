@@ -23,7 +23,7 @@ const NAMES_SHOWN = 5;
 
 const factOf = (column: KnownColumn | undefined, fact: string) => Number(column?.facts[placeOfFact('time', fact) as number] ?? 0);
 
-/** Returns round bounds that three quarters of the past periods meet. The others are the outages that the promise is for. */
+/** Returns round bounds that most past periods meet. The others are the outages that the promise is for. */
 export function suggestedPromise(
   promise: FeedPromise,
   layout: Layout,
@@ -35,7 +35,8 @@ export function suggestedPromise(
   if (rowMs === null) return { coverage: null, maxGapSeconds: null };
   const lengthMs = shortestPeriodMs(layout);
   const positions = [0, ...countedColumns(promise, columns).map((column) => columns.indexOf(column) + 1)];
-  const mostMeet = (test: (known: readonly KnownColumn[]) => boolean) => periods.filter(test).length >= 0.75 * periods.length;
+  const mostMeet = (test: (known: readonly KnownColumn[]) => boolean) =>
+    periods.length === 0 || periods.filter(test).length > periods.length / 2;
   const covers = (known: readonly KnownColumn[], percent: number) =>
     positions.every((at) => 100 * factOf(known[at], 'values') >= percent * expectedValues(lengthMs, intervalsMs[at - 1] ?? rowMs));
   const longestGapMs = ([time]: readonly KnownColumn[]) => {
