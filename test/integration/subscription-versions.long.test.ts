@@ -147,6 +147,7 @@ test('after a restore, neither the member nor a new delegate pays unasked for th
   const found = { delegate: { number: 0, isEnded: true }, budgetLeft: String(2n * COIN), nextMs: msOf(5) };
   expect(await vault.call('subscription.found', { listing: link })).toMatchObject([found]);
 
+  expect(await refusal(memberNamed('new'), ...adding)).toBe('PERIODS_BOUGHT_BEFORE');
   const delegate = await openProgram(await net.reopen('new'), host);
   const otherBuyers = await vault.call('subscription.buyers', { listing: link });
   const asked = { listing: link, terms, otherBuyers, pseudonymIndex: 0, budget: found.budgetLeft, untilMs: msOf(100) };
@@ -164,4 +165,27 @@ test('after a restore, neither the member nor a new delegate pays unasked for th
   const earlier = await third.types('subscription', ...adding, '--from', at(0), '--until', at(4));
   expect(await refusal(third, 'change', earlier.subscriptionId, '--until', at(9))).toBe('PERIODS_BOUGHT_BEFORE');
   expect(await third.types('subscription', ...adding, '--pay-again')).toMatchObject({ state: 'running' });
+});
+
+test('a subscription that the user has stopped is not found once its delegate has ended', async () => {
+  const third = memberNamed('third');
+  const subscribeWith = async (name: string) => {
+    const delegate = memberAt(join(net.folder, name), { passphrase: 'the passphrase of a delegate' });
+    const creator = memberAt(third.home, { passphrase: `${net.lock.passphrase}\nthe passphrase of a delegate` });
+    await creator.types('delegate', 'create', delegate.home, '--coins', '2');
+    const adding = ['subscription', 'add', link, '--terms', terms, '--budget', '1', '--from', at(4), '--until', at(100)];
+    await expect(delegate.types(...adding)).rejects.toThrow('--pay-again');
+    const { subscriptionId } = await delegate.types(...adding, '--pay-again');
+    return () => delegate.types('subscription', 'stop', subscriptionId);
+  };
+  const stopLate = await subscribeWith('late');
+  await third.types('delegate', 'end', 'late');
+  await stopLate();
+  expect(await third.types('subscription', 'found')).toEqual([]);
+
+  const stopEarly = await subscribeWith('early');
+  await stopEarly();
+  await third.types('delegate', 'end', 'early');
+  await (await restored('fourth')).program.close();
+  expect(await memberNamed('fourth').types('subscription', 'found')).toEqual([]);
 });

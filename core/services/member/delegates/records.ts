@@ -41,9 +41,19 @@ export async function ownAddresses({ pseudonyms, documents }: LocalHome): Promis
   return [...pseudonyms, ...(await delegatesIn(documents))].map(({ address }) => address);
 }
 
-/** Returns the delegates that were ended, and those that a restore has found and the user has not funded since. */
-export async function lostDelegates(documents: Documents): Promise<DelegateRecord[]> {
-  return (await delegatesIn(documents)).filter(({ state, topUpsMax }) => state === 'ending' || state === 'ended' || topUpsMax === '0');
+/** Whether a restore has found the delegate, and the user has not funded it since. */
+export const isFoundByRestore = ({ topUpsMax }: DelegateRecord) => topUpsMax === '0';
+
+/** In a delegate's home: the pseudonym that pays for it, and its member's earlier delegates. */
+export const predecessorsDocument = 'predecessors';
+export const predecessorsSchema = z.strictObject({ version: z.literal(1), addresses: z.array(hexOfLength(20)) });
+
+/** Returns the accounts whose work this home takes over: a delegate's predecessors, or a member's ended and lost delegates. */
+export async function predecessorsIn(documents: Documents): Promise<Hex[]> {
+  const granted = await documents.load(predecessorsDocument, predecessorsSchema);
+  if (granted !== undefined) return granted.addresses;
+  const isGone = (record: DelegateRecord) => record.state === 'ending' || record.state === 'ended' || isFoundByRestore(record);
+  return (await delegatesIn(documents)).filter(isGone).map(({ address }) => address);
 }
 
 /** @throws AppError `DELEGATE_UNKNOWN` */

@@ -8,7 +8,7 @@ import { latestLimits, requestOfNewestVersion, requestTimes } from '../../../sha
 import { type FeedBooks, type FeedRequest, FREE_WEI, type Limits } from '../../../sharing/listings/feed-books.ts';
 import { listingNameIn } from '../../../sharing/listings/link.ts';
 import { periodRange } from '../../../sharing/listings/periods.ts';
-import { type DelegateRecord, lostDelegates, ownAddresses } from '../delegates/records.ts';
+import { type DelegateRecord, delegatesIn, isFoundByRestore, ownAddresses } from '../delegates/records.ts';
 import type { Participant } from '../home/participant.ts';
 import { readListing } from '../listings/reading.ts';
 import { cannotBuy } from '../orders/accepted.ts';
@@ -33,7 +33,8 @@ export interface Found {
 /** Reads only the chain, so the result includes subscriptions whose time has passed. */
 export async function findSubscriptions(participant: Participant): Promise<Found[]> {
   const known = await participant.records(recordDocument('0x'), recordSchema);
-  const lost = await lostDelegates(participant.documents);
+  // A user who ends one of this home's own delegates stops its subscriptions on purpose.
+  const lost = (await delegatesIn(participant.documents)).filter(isFoundByRestore);
   const requests = await subscriptionRequests(participant, await ownAddresses(participant));
   const found: Found[] = [];
   for (const [listingId, ofFeed] of Map.groupBy(requests, (request) => request.listingId))
@@ -55,7 +56,7 @@ export async function findSubscriptions(participant: Participant): Promise<Found
   return found;
 }
 
-/** Ending a delegate closes its requests too, after its revocation. That is not the buyer's wish to stop. */
+/** Ending a lost delegate closes its requests too, after its revocation. That is not the buyer's wish to stop. */
 function wasStopped({ index }: Participant, buyer: Hex, requestId: Hex): Promise<boolean> {
   return index.read((tables) => {
     const [closed] = tables.named('Closed', requestId);

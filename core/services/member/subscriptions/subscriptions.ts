@@ -7,7 +7,7 @@ import type { RequestOf } from '../../../operations/table.ts';
 import { limitsOf } from '../../../sharing/listings/buyer-rules.ts';
 import { listingNameIn } from '../../../sharing/listings/link.ts';
 import { agreeToTerms } from '../catalogue/terms-of-use.ts';
-import { lostDelegates } from '../delegates/records.ts';
+import { predecessorsIn } from '../delegates/records.ts';
 import type { Member } from '../member.ts';
 import { cannotBuy, readAccepted } from '../orders/accepted.ts';
 import type { Part } from '../part.ts';
@@ -161,9 +161,9 @@ async function newRecord(member: Member, asked: RequestOf<'subscription.add'>, {
   const limits = { revision: 1, last: lastPeriodOf(listing.feed.cadence, first, asked.untilMs), budget: budgetOf(listing, asked.budget) };
   const problem = await requirementProblem(participant, listing.conditions);
   if (problem !== null) throw problem;
-  const lost = (await lostDelegates(participant.documents)).map(({ address }) => address);
+  const predecessors = await predecessorsIn(participant.documents);
   const own = participant.keysOf(asked.pseudonymIndex).account.address;
-  const otherBuyers = [...lost, ...((asked.otherBuyers ?? []) as Hex[])].filter((address) => address !== own);
+  const otherBuyers = [...predecessors, ...((asked.otherBuyers ?? []) as Hex[])].filter((address) => address !== own);
   return {
     version: 1,
     subscriptionId: toHex(participant.random.bytes(32)),
