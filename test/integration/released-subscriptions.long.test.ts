@@ -94,6 +94,28 @@ describe.each([
     expect(await owner.types('feed', 'show', 'Press')).toMatchObject({ earned: '1' });
   });
 
+  // Only the current program can promise coverage.
+  if (ownerProgram === 'current')
+    test('deliver only the periods that have the promised coverage, also after the promise is lowered', async () => {
+      const send = (hour: number, minutes: number) => {
+        const line = (minute: number) => `oven heat=${hour} ${(firstMs + hour * HOUR_MS) / 1000 + 60 * minute}`;
+        return sendLines(source, Array.from({ length: minutes }, (_, minute) => line(minute)).join('\n'));
+      };
+      await send(2, 40);
+      await send(3, 60);
+      const columns = ['--source', 'press', '--columns', 'oven.heat=heat', '--coverage', '95', '--max-gap', '5m'];
+      const { link } = await owner.types('feed', 'add', 'Oven', ...columns, '--period', '1h', '--grace', '1s', '--price', '0.5');
+      const into = join(folder, 'oven.csv');
+      const added = await buyer.types('subscription', 'add', link, '--budget', '5', '--from', from, '--until', until, '--into', into);
+      const hours = () => [...new Set(readFileSync(into, 'utf8').match(/(?<=,)\d+/g))];
+      await expect.poll(hours, patiently).toEqual(['3']);
+
+      await owner.types('feed', 'change', 'Oven', '--coverage', '60', '--no-max-gap');
+      await send(4, 58);
+      await expect.poll(hours, patiently).toEqual(['3', '4']);
+      expect(await buyer.types('subscription', 'stop', added.subscriptionId)).toMatchObject({ paid: 2, spent: '1' });
+    });
+
   test('trade a listed dataset with a preview', async () => {
     const { datasetId } = await draft(owner);
     const { link } = await owner.types('catalogue', 'add', datasetId, '--price', '1', '--preview', 'chart', '--check-on-delivery');
