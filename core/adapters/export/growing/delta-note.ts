@@ -7,7 +7,7 @@ import type { TableStore } from './store.ts';
 export const NOTE = '.vouchsafe-table';
 
 /** The first period, and the number of periods in a row. */
-const runShape = z.tuple([z.int(), z.int().min(1).max(1_000_000)]);
+export const runShape = z.tuple([z.int(), z.int().min(1).max(1_000_000)]);
 type Run = z.infer<typeof runShape>;
 
 const noteShape = z.object({

@@ -18,7 +18,8 @@ export function changedByOthers(path: string): AppError {
   return new AppError('FOLDER_CHANGED', {
     what: say`Another program has changed ${path}.`,
     consequence: 'Nothing was written there. The deliveries are kept in Vouchsafe.',
-    remedy: 'Move it away or delete it. Vouchsafe then writes all deliveries again.',
+    remedy:
+      'Rename it, or choose another destination. Vouchsafe then writes all deliveries that are on this computer, also those bought meanwhile. Keep the old table until you have checked the new one.',
   });
 }
 

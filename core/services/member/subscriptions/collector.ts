@@ -30,18 +30,13 @@ const CHECK_MS = 40_000;
 const WRITES_MAX = 4;
 const STEPS_MAX = 100;
 
-export interface WrittenDelivery {
-  readonly offerId: string;
-  readonly period: number;
-  /** Full paths, or addresses in a bucket. */
-  readonly files: string[];
-}
-
 export class Collector {
   /** Why the data of a paid offer could not be fetched. */
   readonly failures = new Map<string, LocalizedText>();
   /** The paid periods that the table lacks, each with its reason. A period without a reason only waits to be written. */
   readonly gaps = new Map<number, LocalizedText | null>();
+  /** The periods whose writing has begun since their last event. A write that fails may have added some of them. */
+  readonly written = new Set<number>();
   readonly #member: Member;
   /** The paid periods that the table has. */
   readonly #held = new Set<number>();
@@ -49,9 +44,9 @@ export class Collector {
   readonly #fetched = new Set<string>();
   /** The other versions of the listing under which periods were bought, or why they cannot be read. */
   readonly #versions = new Map<number, Listing | AppError>();
-  /** The offers that are being written, by period. A write that fails may have added some of them. */
-  readonly #writing = new Map<number, string>();
-  readonly #onWritten: ((delivery: WrittenDelivery) => void) | undefined;
+  readonly #beforeUpkeep: (standing: Standing) => Promise<void>;
+  /** The table that the last comparison could not open. */
+  #unreadable: GrowingTarget | undefined;
   /** The table that was compared last, and its own setting. */
   #table: { readonly target: GrowingTarget; readonly compact: boolean } | undefined;
   /** Whether the next fill must compare the table, even if nothing new is paid. */
@@ -62,9 +57,10 @@ export class Collector {
   /** How many payments the books had when the table was last filled. */
   #filled = 0;
 
-  constructor(member: Member, onWritten?: (delivery: WrittenDelivery) => void) {
+  /** `beforeUpkeep` runs while each new delivery still has a file of its own. */
+  constructor(member: Member, beforeUpkeep: (standing: Standing) => Promise<void>) {
     this.#member = member;
-    this.#onWritten = onWritten;
+    this.#beforeUpkeep = beforeUpkeep;
   }
 
   /** From now on, checks the table regularly, and wakes `filling` if it needs a {@link fill}. */
@@ -98,6 +94,13 @@ export class Collector {
   isInTable(period: number): boolean | null {
     if (this.#held.has(period)) return true;
     return this.gaps.has(period) ? false : null;
+  }
+
+  /** Returns the full paths or bucket addresses that a delivery was written to, or null if it is still on its way. */
+  filesOf({ offerId, period }: PaidPeriod, { into }: Destination): string[] | null {
+    if (!this.#fetched.has(offerId)) return null;
+    if (into === null) return [];
+    return this.#table?.target.path === into && this.#held.has(period) ? [fileOf(this.#table.target, period)] : null;
   }
 
   /** Makes the next {@link fill} try everything again, as after a start of the program. */
@@ -149,25 +152,30 @@ export class Collector {
       const paid = payments.filter(({ period }) => this.gaps.get(period) === null);
       if (paid.length > 0 || damaged.length > 0) writes++;
       if (writes > WRITES_MAX) throw keepsChanging(target.path);
-      for (const { period, offerId } of paid) this.#writing.set(period, offerId);
+      for (const { period } of paid) this.written.add(period);
       if (paid.length > 0) await writeDeliveries(participant, target, paid, { signal, onProgress: progressOf('copy', caller.onProgress) });
-      else if (needsUpkeep) await withTableLock(participant, target, (tables) => tables.maintainTable(target, { signal }));
-      else break;
+      else if (needsUpkeep) {
+        await this.#beforeUpkeep(standing);
+        await withTableLock(participant, target, (tables) => tables.maintainTable(target, { signal }));
+      } else break;
     }
     this.#isStale = false;
     this.#hasNotified = false;
     this.#member.changed('subscriptions');
   }
 
+  /** A table that opens again is filled at once, because the next retry can be ten minutes away. */
   async #needsFill(signal: AbortSignal): Promise<boolean> {
-    if (this.#table === undefined || this.#isStale) return false;
+    const wasUnreadable = this.#unreadable !== undefined;
+    const target = this.#unreadable ?? (this.#isStale ? undefined : this.#table?.target);
+    if (target === undefined) return false;
     try {
-      const { missing, needsUpkeep } = await this.#holdings(this.#table.target, [...this.#held], signal);
-      return missing.length > 0 || needsUpkeep;
+      const { missing, needsUpkeep } = await this.#holdings(target, [...this.#held], signal);
+      return wasUnreadable || missing.length > 0 || needsUpkeep;
     } catch (error) {
       if (!isAppError(error)) throw error;
       // The fill meets the same error, and shows it on the subscription.
-      return true;
+      return !wasUnreadable;
     }
   }
 
@@ -207,7 +215,11 @@ export class Collector {
     signal?: AbortSignal,
   ) {
     const periods = payments.map(({ period }) => period);
-    const { missing, damaged, needsUpkeep, compact } = await this.#holdings(target, periods, signal);
+    const { missing, damaged, needsUpkeep, compact } = await this.#holdings(target, periods, signal).catch((error: unknown) => {
+      this.#unreadable = target;
+      throw error;
+    });
+    this.#unreadable = undefined;
     const hasLost = missing.some((period) => this.#held.has(period));
     const lacking = new Set(missing);
     this.#table = { target, compact };
@@ -216,24 +228,20 @@ export class Collector {
       if (lacking.has(period)) {
         this.gaps.set(period, this.gaps.get(period) ?? (await this.whyLeftOut(payment, standing, record)));
         this.#held.delete(period);
-      } else if (!this.#held.has(period)) this.#noteHeld(target, period);
+      } else {
+        this.#held.add(period);
+        this.gaps.delete(period);
+      }
     }
     return { damaged, needsUpkeep, hasLost };
   }
 
-  #noteHeld(target: GrowingTarget, period: number): void {
-    const offerId = this.#writing.get(period);
-    if (offerId !== undefined) this.#onWritten?.({ offerId, period, files: [fileOf(target, period)] });
-    this.#writing.delete(period);
-    this.#held.add(period);
-    this.gaps.delete(period);
-  }
-
   #forgetTable(): void {
     this.#held.clear();
-    this.#writing.clear();
+    this.written.clear();
     this.gaps.clear();
     this.#table = undefined;
+    this.#unreadable = undefined;
     this.#isStale = true;
   }
 

@@ -1,66 +1,83 @@
-/** Tells the host of each delivery. `vouchsafe run` writes these events to its log (docs/manual/scripts.md). */
+/**
+ * Tells the host of each delivery. `vouchsafe run` writes these events to its log (docs/manual/scripts.md).
+ * Invariant: a period is stored as announced only after its event. A crash can therefore repeat an event, but loses none.
+ */
+import { periodsIn, runsOf } from '../../../adapters/export/growing/delta-note.ts';
 import { english } from '../../../base/sentence.ts';
-import type { Standing } from '../../../sharing/listings/buyer-rules.ts';
-import { periodRange } from '../../../sharing/listings/periods.ts';
-import type { Member, MemberEvents } from '../member.ts';
+import { paymentsCovered, type Standing } from '../../../sharing/listings/buyer-rules.ts';
+import type { PaidPeriod } from '../../../sharing/listings/feed-books.ts';
+import { type Cadence, periodRange } from '../../../sharing/listings/periods.ts';
+import type { Member } from '../member.ts';
 import { whyAbsent } from '../orders/by-rule.ts';
+import type { Task } from '../scheduler/task.ts';
+import type { Collector } from './collector.ts';
 import type { Contents } from './contents.ts';
 import type { SubscriptionRecord } from './record.ts';
 
-type Arrival = Pick<MemberEvents['delivery'], 'offerId' | 'period' | 'files'>;
+interface SubscriptionParts {
+  readonly record: SubscriptionRecord;
+  readonly task: Task;
+  readonly collector: Collector;
+  readonly contents: Contents;
+  save(change: Partial<SubscriptionRecord>): Promise<void>;
+}
 
 export class DeliveryEvents {
   isLatestRounded = false;
   readonly #member: Member;
-  readonly #contents: Contents;
-  readonly #waiting: Arrival[] = [];
-  /** How many of the books' payments are no news. */
-  #seen: number | undefined;
+  readonly #subscription: SubscriptionParts;
 
-  constructor(member: Member, contents: Contents) {
+  constructor(member: Member, subscription: SubscriptionParts) {
     this.#member = member;
-    this.#contents = contents;
+    this.#subscription = subscription;
   }
 
-  /** Call this before a purchase. */
-  begin({ books }: Standing): void {
-    this.#seen ??= books.payments.length;
+  /** Call this before a purchase. The periods that were paid before the subscription's first round are no news. */
+  async begin({ books }: Standing): Promise<void> {
+    if (this.#subscription.record.announced === undefined) await this.#save(books.payments.map(({ period }) => period));
   }
 
-  /** Notes a delivery that has been written to the table. */
-  add(arrival: Arrival): void {
-    this.#waiting.push(arrival);
-  }
-
-  /** Without a table, a delivery counts when it is paid. */
-  async send({ books, subscribed }: Standing, { subscriptionId, listing, into }: SubscriptionRecord): Promise<void> {
-    const { host, participant } = this.#member;
-    const { listingId, title } = listing;
-    const paid = books.payments.slice(this.#seen ?? books.payments.length).filter((payment) => payment.subscriptionId === subscriptionId);
-    this.#seen = books.payments.length;
-    if (into === null)
-      for (const { offerId, period } of paid)
-        if ((await whyAbsent(participant, offerId)) === null) this.add({ offerId, period, files: [] });
-    while (this.#waiting.length > 0) {
-      const { offerId, period, files } = this.#waiting.shift() as Arrival;
-      const { rows, rounding } = await this.#contents.outline(offerId);
-      const { fromMs, toMs } = periodRange(subscribed.cadence, period);
-      const start = new Date(fromMs).toISOString();
-      const end = new Date(toMs).toISOString();
-      this.isLatestRounded = rounding.length > 0;
-      host.notify('delivery', {
-        subscriptionId,
-        listingId,
-        title,
-        offerId,
-        period,
-        start,
-        end,
-        rows,
-        rounding: rounding.map(english),
-        into,
-        files,
-      });
+  /** Announces the new deliveries that have arrived, and those that were written again. */
+  async send(standing: Standing): Promise<void> {
+    const { task, collector } = this.#subscription;
+    // A single command has no log, so new deliveries wait for the next `run`.
+    if (!task.isActive) return;
+    await this.begin(standing);
+    const { record } = this.#subscription;
+    const announced = new Set(periodsIn(record.announced ?? []));
+    const countBefore = announced.size;
+    const due = paymentsCovered(standing).filter(({ period }) => !announced.has(period) || collector.written.has(period));
+    for (const payment of due.sort((left, right) => left.period - right.period)) {
+      const files = collector.filesOf(payment, record);
+      if (files === null) continue;
+      const absence = await whyAbsent(this.#member.participant, payment.offerId);
+      if (absence === null) await this.#notify(record, standing.subscribed.cadence, payment, files);
+      announced.add(payment.period);
+      collector.written.delete(payment.period);
     }
+    if (announced.size > countBefore) await this.#save([...announced]);
+  }
+
+  #save(periods: readonly number[]): Promise<void> {
+    return this.#subscription.save({ announced: runsOf(periods.toSorted((left, right) => left - right)) });
+  }
+
+  async #notify(record: SubscriptionRecord, cadence: Cadence, { offerId, period }: PaidPeriod, files: string[]): Promise<void> {
+    const { rows, rounding } = await this.#subscription.contents.outline(offerId);
+    const { fromMs, toMs } = periodRange(cadence, period);
+    this.isLatestRounded = rounding.length > 0;
+    this.#member.host.notify('delivery', {
+      subscriptionId: record.subscriptionId,
+      listingId: record.listing.listingId,
+      title: record.listing.title,
+      offerId,
+      period,
+      start: new Date(fromMs).toISOString(),
+      end: new Date(toMs).toISOString(),
+      rows,
+      rounding: rounding.map(english),
+      into: record.into,
+      files,
+    });
   }
 }

@@ -1,6 +1,7 @@
 /** A subscription as its home stores it. What was bought and paid is not in it, because the chain says that. */
 
 import { z } from 'zod';
+import { runShape } from '../../../adapters/export/growing/delta-note.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { storedDestination } from '../../../operations/destination.ts';
@@ -23,6 +24,8 @@ export const recordSchema = z.strictObject({
   ...storedDestination,
   /** The member's other accounts, whose purchases of this feed must not be repeated. */
   otherBuyers: z.array(hexOfLength(20)).optional(),
+  /** The paid periods that need no `delivery` event any more. */
+  announced: z.array(runShape).optional(),
   /** The offers whose failed deliveries the buyer has looked at. */
   acknowledged: z.array(z.string()),
   /** The latest warnings of which the user has had a notice. */

@@ -71,8 +71,8 @@ export class Subscription {
     this.#account = member.participant.keysOf(record.pseudonymIndex).account;
     this.versions = new Versions(member.participant, record);
     this.contents = new Contents(member.participant, this.versions);
-    this.#events = new DeliveryEvents(member, this.contents);
-    this.collector = new Collector(member, (written) => this.#events.add(written));
+    this.#events = new DeliveryEvents(member, this);
+    this.collector = new Collector(member, (standing) => this.#events.send(standing));
     this.task = member.scheduler.add({
       name: `subscription ${record.subscriptionId}`,
       run: (signal) => this.#round({ signal, onProgress: () => undefined }),
@@ -183,7 +183,7 @@ export class Subscription {
   /** Fetches the paid periods that the home lacks, and writes them into the folder. Run it under the task's mutex. */
   async fillFolder(caller: Caller): Promise<void> {
     const snapshot = await this.snapshot();
-    await this.collector.fill(snapshot, this.record, caller).finally(() => this.#events.send(snapshot, this.record));
+    await this.collector.fill(snapshot, this.record, caller).finally(() => this.#events.send(snapshot));
   }
 
   async #publish(snapshot: Snapshot, caller: Caller): Promise<void> {
@@ -223,7 +223,7 @@ export class Subscription {
   async #buyNext(caller: Caller): Promise<boolean> {
     const { participant } = this.#member;
     let snapshot = await this.snapshot();
-    this.#events.begin(snapshot);
+    await this.#events.begin(snapshot);
     for (const { offerId, state } of snapshot.books.unpaidOf(this.record.subscriptionId))
       if (state === 'sold' && !snapshot.refused.has(offerId)) {
         await runPurchase(this.#member, offerId, caller);
