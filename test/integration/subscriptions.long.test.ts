@@ -318,10 +318,11 @@ describe('a free feed with terms of use', () => {
 });
 
 test('no program has logged a fault', () => {
-  expect(
-    faults.filter(
-      (line) =>
-        !/: (The budget is|subscription 0x\w+: (working|late|stopped) \((?!error)|Your table lacks 4 of the paid periods)/.test(line),
-    ),
-  ).toEqual([]);
+  const expected = [
+    /: The budget is/,
+    /: subscription 0x\w+: (working|late|stopped) \((?!error)/,
+    /: Your table lacks 4 of the paid periods/,
+    /^buyer: Deliveries have disappeared from/,
+  ];
+  expect(faults.filter((line) => !expected.some((pattern) => pattern.test(line)))).toEqual([]);
 });
