@@ -63,7 +63,8 @@ async function unsoldReasons(feed: Feed): Promise<LocalizedText[]> {
   const reasons: LocalizedText[] = [];
   for (const period of feed.closed.numbers.slice(-UNSOLD_MAX).reverse()) {
     const { reason } = await feed.closed.verdict(period, feed.promised);
-    if (reason === null) break;
+    // A machine is usually connected in the middle of the period in which its feed is added.
+    if (reason === null || period === periodAt(feed.stored.cadence, feed.stored.createdAtMs)) break;
     reasons.push(reason);
   }
   return reasons;
