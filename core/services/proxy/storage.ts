@@ -14,26 +14,20 @@ import { pipeline } from 'node:stream/promises';
 import { z } from 'zod';
 import { type BlobStore, DiskBlobStore } from '../../adapters/blobs/blob-store.ts';
 import type { Bucket } from '../../adapters/blobs/bucket-blob-store.ts';
+import { serviceSettings, settingsProblem } from '../../adapters/blobs/bucket-settings.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { sha256OfFile } from '../../adapters/proving/artifact-store.ts';
 import { partialSuffix, writing } from '../../adapters/system/atomic-file.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
-import { type Sentence, say, verbatim } from '../../base/sentence.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
 import type { Documents } from '../../sharing/documents.ts';
-import { serviceUrl } from '../../sharing/network-file.ts';
 import { openProxyKeys } from './state.ts';
 
-const credential = z.string().regex(/^[!-~]{1,256}$/);
-const bucketSchema = z.strictObject({
-  endpoint: serviceUrl.regex(/^[^?#]*$/),
-  region: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/),
+const bucketSchema = serviceSettings.extend({
   name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{2,254}$/),
   prefix: z.string(),
-  virtualHosted: z.boolean(),
-  accessKeyId: credential,
-  secretAccessKey: credential,
 });
 const storageDocument = 'proxy-storage';
 const storageSchema = z.strictObject({ version: z.literal(1), bucket: bucketSchema.nullable() });
@@ -105,9 +99,7 @@ async function checkedBucket(documents: Documents, choice: BucketChoice): Promis
   const { signing } = await openProxyKeys(documents, systemRandom);
   const checked = bucketSchema.safeParse({ ...choice, prefix: `vouchsafe/${toHex(signing.publicKey).slice(2, 34)}/` });
   if (checked.success) return checked.data;
-  const field = String(checked.error.issues[0]?.path[0]);
-  if (field === 'endpoint') throw unusable(say`The endpoint must be an https address without a password, or http on this machine.`);
-  throw unusable(say`This setting of the bucket is malformed: ${verbatim(field)}.`);
+  throw unusable(settingsProblem(checked.error));
 }
 
 /** Tests the store: writes a small file, reads a part of the file back, and deletes the file. */
