@@ -128,12 +128,21 @@ function keepListing(options: ListingOptions, listing: SignedListing): void {
   }
 }
 
-function requireRoom({ database, limits }: ListingOptions, owner: Hex, isNew: boolean): void {
-  const hasRoom = (rows: string, factor: number) => {
+/** Returns how many more listings, and versions of listings, a pseudonym may store. */
+export function listingRoom(database: DatabaseSync, limits: CatalogueLimits, owner: Hex) {
+  const free = (rows: string, factor: number) => {
     const counts = database.prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${rows}`).get(owner);
-    return Number(counts?.total) < factor * limits.totalEntriesMax && Number(counts?.own) < factor * limits.ownerEntriesMax;
+    const ofNode = factor * limits.totalEntriesMax - Number(counts?.total);
+    const ofOwner = factor * limits.ownerEntriesMax - Number(counts?.own);
+    return Math.max(0, Math.min(ofNode, ofOwner));
   };
-  if ((!isNew || hasRoom('listing', 1)) && hasRoom('listing JOIN listing_version USING (listing_id)', VERSIONS_EACH)) return;
+  const freeListingVersions = free('listing JOIN listing_version USING (listing_id)', VERSIONS_EACH);
+  return { freeListings: Math.min(free('listing', 1), freeListingVersions), freeListingVersions };
+}
+
+function requireRoom({ database, limits }: ListingOptions, owner: Hex, isNew: boolean): void {
+  const { freeListings, freeListingVersions } = listingRoom(database, limits, owner);
+  if ((isNew ? freeListings : freeListingVersions) > 0) return;
   throw new AppError('PROXY_QUOTA_EXCEEDED', {
     what: 'There is no room for more listings or versions of listings from this pseudonym.',
     consequence: 'Nothing was changed.',

@@ -42,7 +42,7 @@ import { DeletionOrders, deletionSchema } from './deletion-orders.ts';
 import { ProxyDeletions } from './deletions.ts';
 import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { ProxyHeaders } from './headers.ts';
-import { addListingRoutes, listingTables } from './listings.ts';
+import { addListingRoutes, listingRoom, listingTables } from './listings.ts';
 import { type PreviewLimits, previewSchema } from './previews.ts';
 import { quotaWatch } from './quota-watch.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './sales.ts';
@@ -287,6 +287,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
       usedBytes,
       freeBytes: Math.max(0, Math.min(limits.ownerBytesMax - usedBytes, limits.totalBytesMax - usage.totals().bytes)),
       datasetOverheadBytes: 2 * limits.overheadBytes,
+      ...listingRoom(database, limits, pseudonym),
     };
   });
   uploads.addRoutes(app);

@@ -140,5 +140,7 @@ export const nodeLimitsSchema = z.object({
   freeBytes: z.int().min(0),
   /** What a dataset costs besides the size of its file. */
   datasetOverheadBytes: z.int().min(0),
+  freeListings: z.int().min(0),
+  freeListingVersions: z.int().min(0),
 });
 export type NodeLimits = z.infer<typeof nodeLimitsSchema>;

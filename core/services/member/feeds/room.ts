@@ -50,6 +50,18 @@ const megabytes = (bytes: number) => Math.round(bytes / 1e6);
 /** Returns warnings, because the bytes are only an estimate. @throws AppError `FEED_TOO_MANY_PERIODS` */
 export function checkRoom(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[]): LocalizedText[] {
   requireRoomAtOutdated(nodes, feed, others);
+  return [...listingWarnings(nodes), ...byteWarnings(nodes, feed, others)];
+}
+
+function listingWarnings({ limits, spare }: Nodes): LocalizedText[] {
+  const full = limits.flatMap((each, place) => (typeof each !== 'string' && each.freeListings === 0 ? place + 1 : []));
+  if (full.length <= spare) return [];
+  return [
+    say`These storage nodes have no room for another listing of this pseudonym: ${full.join(', ')}. Buyers may not find the feed. Use another pseudonym, or tell the operator of the network.`,
+  ];
+}
+
+function byteWarnings(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[]): LocalizedText[] {
   const shortages = nodes.limits.flatMap((limits) => {
     if (typeof limits === 'string') return [];
     const growthOf = (each: FeedSize) =>

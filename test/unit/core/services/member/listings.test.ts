@@ -87,9 +87,13 @@ test('a node takes a listing only from the owner of its id', async () => {
   expect(await Promise.all(tries.map(codeOf))).toEqual(tries.map(() => 'PROXY_NOT_THE_OWNER'));
 });
 
-test('a node limits listings and versions, but always takes the end', async () => {
+test('a node announces and limits its room for listings and versions, but always takes the end', async () => {
   const { own } = await start('proxy', { ownerEntriesMax: 1 });
-  for (const version of [1, 2, 3, 4]) await own.putListing(await signed({ version }));
+  expect(await own.limits()).toMatchObject({ freeListings: 1, freeListingVersions: 4 });
+  for (const version of [1, 2, 3, 4]) {
+    await own.putListing(await signed({ version }));
+    expect(await own.limits()).toMatchObject({ freeListings: 0, freeListingVersions: 4 - version });
+  }
   for (const more of [await signed({}, 2), await signed({ version: 5 })])
     expect(await codeOf(own.putListing(more))).toBe('PROXY_QUOTA_EXCEEDED');
   await own.putListing(await signed({ version: 5, ended: true }));

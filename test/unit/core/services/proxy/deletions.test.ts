@@ -190,12 +190,12 @@ test('a node announces what an owner uses, also after a restart, and a deletion 
   const quotaBytes = dataset.file.bytes + 200;
   const full = { version: 2, quotaBytes, usedBytes: quotaBytes, freeBytes: 0, datasetOverheadBytes: 200 };
   await upload(dataset);
-  expect(await client.limits()).toEqual(full);
+  expect(await client.limits()).toMatchObject(full);
   const { record, encoded } = recordDataset(world, world.publicParameters, { owner: dataset.owner });
   expect(await codeOf(client.putHeader(record.headerHash, encoded.header, encoded.context))).toBe('PROXY_QUOTA_EXCEEDED');
   await service.stop();
   await start();
-  expect(await client.limits()).toEqual(full);
+  expect(await client.limits()).toMatchObject(full);
   await remove();
-  expect(await client.limits()).toEqual({ ...full, usedBytes: 0, freeBytes: quotaBytes });
+  expect(await client.limits()).toMatchObject({ ...full, usedBytes: 0, freeBytes: quotaBytes });
 });

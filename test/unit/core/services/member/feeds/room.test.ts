@@ -10,7 +10,15 @@ const hourly: FeedSize = {
   hasEnded: false,
 };
 const node = (freeBytes = 64 * 2 ** 30) =>
-  ({ version: 2, quotaBytes: freeBytes, usedBytes: 0, freeBytes, datasetOverheadBytes: 16_384 }) as const;
+  ({
+    version: 2,
+    quotaBytes: freeBytes,
+    usedBytes: 0,
+    freeBytes,
+    datasetOverheadBytes: 16_384,
+    freeListings: 250,
+    freeListingVersions: 1000,
+  }) as const;
 const check = (limits: Nodes['limits'], others: number, other = hourly) =>
   checkRoom({ limits, spare: 1 }, hourly, Array(others).fill(other)).map(english);
 
@@ -25,6 +33,12 @@ test('names the outdated nodes that offers need, and the days that fit', () => {
   expect(check(limits, 9, { ...hourly, hasEnded: true, closed: 10 })).toEqual([]);
   const text = expect.objectContaining({ what: expect.stringContaining(': 2, 4.'), remedy: expect.stringContaining('at most 15') });
   expect(() => check(limits, 4)).toThrow(expect.objectContaining({ code: 'FEED_TOO_MANY_PERIODS', text }));
+});
+
+test('warns if too many nodes have no room for another listing', () => {
+  const full = { ...node(), freeListings: 0 };
+  expect(check([full, node(), node(), node()], 0)).toEqual([]);
+  expect(check([full, node(), full, node()], 0)).toEqual([expect.stringContaining('pseudonym: 1, 3.')]);
 });
 
 test('warns if the periods that are still to come may not fit into enough nodes', () => {
