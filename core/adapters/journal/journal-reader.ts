@@ -69,6 +69,8 @@ export class Journal implements JournalReader {
   resets: ReadonlyMap<string, number> = new Map();
   readonly #place: JournalPlace;
   readonly #mutex = createQueue();
+  /** The feeds of a source all read when an hour ends. One at a time holds a segment in memory. */
+  readonly #reading = createQueue();
   readonly #segments = new Map<number, Segment>();
   /** The sum of the finished segments. */
   #finished = new Summary();
@@ -183,15 +185,17 @@ export class Journal implements JournalReader {
       if (end === HEADER_BYTES) continue;
       last = cursorAt(number, end);
       if (last <= since || cursorAt(number, 0) >= until || (hours !== null && ![...hours].some(isWanted))) continue;
-      let reached = Math.max(HEADER_BYTES, segmentOf(since) === number ? offsetOf(since) : 0);
-      const frames = await this.#framesOf(number, reached, end);
-      if (frames === undefined) continue;
-      for (const each of frames) {
-        const wanted = each.frame.head.series.map(({ name, epoch = 0 }) => epochs.get(name) === epoch);
-        if (wanted.includes(true) && cursorAt(number, each.start) < until) visit(each.frame, wanted, cursorAt(number, each.start));
-        reached = each.end;
-      }
-      if (reached < end) throw damaged(segmentPath(this.#place, number));
+      await this.#reading(async () => {
+        let reached = Math.max(HEADER_BYTES, segmentOf(since) === number ? offsetOf(since) : 0);
+        const frames = await this.#framesOf(number, reached, end);
+        if (frames === undefined) return;
+        for (const each of frames) {
+          const wanted = each.frame.head.series.map(({ name, epoch = 0 }) => epochs.get(name) === epoch);
+          if (wanted.includes(true) && cursorAt(number, each.start) < until) visit(each.frame, wanted, cursorAt(number, each.start));
+          reached = each.end;
+        }
+        if (reached < end) throw damaged(segmentPath(this.#place, number));
+      });
     }
     return last;
   }

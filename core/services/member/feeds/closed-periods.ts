@@ -52,6 +52,8 @@ export class ClosedPeriods extends PeriodDocuments {
   readonly #listingId: Hex;
   /** For each version, the periods that it cannot sell. They stay due, so every round would read them again. */
   readonly #unfit = new Map<string, Set<number>>();
+  /** For each subscriber, what it had not bought when the periods last changed. A round then need not walk the whole retention. */
+  readonly #unbought = new WeakMap<Wanted['bought'], { readonly of: readonly number[]; readonly periods: readonly number[] }>();
   /** Views and offers store verdicts while the feed counts late readings and removes periods. */
   readonly #writing = createQueue();
 
@@ -105,7 +107,7 @@ export class ClosedPeriods extends PeriodDocuments {
   }
 
   /** Returns the periods to offer to one subscriber, oldest first. They meet the conditions of its own version (O9). */
-  async onSale({ cadence, columns }: StoredFeed, { listing, first, last, isDue, count }: Wanted): Promise<StockItem[]> {
+  async onSale({ cadence, columns }: StoredFeed, { listing, first, last, bought, isDue, count }: Wanted): Promise<StockItem[]> {
     const series = listing.columns.filter(({ kind }) => kind !== 'time').length;
     // After a restored backup, the listing may name a column that this home does not know.
     if (columnsHash(columns.slice(0, series)) !== columnsHash(listing.columns)) return [];
@@ -113,7 +115,7 @@ export class ClosedPeriods extends PeriodDocuments {
     const key = verdictKey({ ...listing, cadence });
     const unfit = this.#unfit.get(`${series} ${key}`) ?? new Set();
     this.#unfit.set(`${series} ${key}`, unfit);
-    for (const period of this.numbers) {
+    for (const period of this.#without(bought)) {
       if (period > last || items.length >= count) break;
       const closed = period >= first && !unfit.has(period) && isDue(period) ? await this.get(period) : undefined;
       if (closed === undefined) continue;
@@ -128,6 +130,14 @@ export class ClosedPeriods extends PeriodDocuments {
       items.push({ datasetId, delivery: deliveryOf(this.#listingId, period, periodRange(cadence, period), listing.columns) });
     }
     return items;
+  }
+
+  #without(bought: Wanted['bought']): readonly number[] {
+    const known = this.#unbought.get(bought);
+    if (known?.of === this.numbers) return known.periods;
+    const periods = this.numbers.filter((period) => !bought.has(period));
+    this.#unbought.set(bought, { of: this.numbers, periods });
+    return periods;
   }
 
   override async remove(period: number): Promise<void> {

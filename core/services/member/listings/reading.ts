@@ -67,12 +67,16 @@ export function unknownListing(): AppError {
 
 /** Returns each node's copy of one version, by default of the newest. @throws AppError `CATALOGUE_UNREACHABLE` */
 export async function newestCopies(sources: CatalogueSources, listingId: Hex, version?: number): Promise<SignedListing[]> {
+  // The nodes usually have the same copy, whose signature is checked once.
+  const verified = new Set<string>();
   const copies = await fromNodes(sources, async (node, signal) => {
     const signed = await node.listing(listingId, version, signal);
     if (signed === null) return [];
-    return signed.listingId === listingId && signed.version === (version ?? signed.version) && isListingSigned(signed, sources.place)
-      ? [signed]
-      : null;
+    if (signed.listingId !== listingId || signed.version !== (version ?? signed.version)) return null;
+    const text = JSON.stringify(signed);
+    if (!verified.has(text) && !isListingSigned(signed, sources.place)) return null;
+    verified.add(text);
+    return [signed];
   });
   const newest = Math.max(...copies.map((copy) => copy.version));
   return copies.filter((copy) => copy.version === newest);

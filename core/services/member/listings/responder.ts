@@ -199,7 +199,7 @@ export class Responder {
     const offered = new Set(open.map(({ period }) => period));
     const isDue = (period: number) => isPeriodDue(period, subscription, offered, account.bought) && !isPaused(period);
     const { first, last } = subscription;
-    const items = (await this.stocks.get(listing.listingId)?.next({ listing, first, last, isDue, count })) ?? [];
+    const items = (await this.stocks.get(listing.listingId)?.next({ listing, first, last, bought: account.bought, isDue, count })) ?? [];
     return items.filter(({ delivery }) => delivery !== null && isDue(delivery.period)).slice(0, count);
   }
 

@@ -16,6 +16,8 @@ export interface Wanted {
   /** The first and last period of the subscription. */
   readonly first: number;
   readonly last: number;
+  /** The periods that the subscriber has bought. The same object never loses one. */
+  readonly bought: { has(period: number): boolean };
   /** False for a period that the subscriber has bought, or has on offer. */
   readonly isDue: (period: number) => boolean;
   readonly count: number;
