@@ -3,10 +3,11 @@
  * `--only ROW,ROW` chooses rows, and `--minutes` shortens the rows that watch the memory for an hour.
  */
 import { parseArgs } from 'node:util';
+import { manySources } from './sources/many.ts';
 import { mqtt, mqttHour } from './sources/mqtt.ts';
 import { opcua, opcuaHour } from './sources/opcua.ts';
 
-const rows = { mqtt, opcua, 'mqtt-hour': mqttHour, 'opcua-hour': opcuaHour };
+const rows = { mqtt, opcua, many: manySources, 'mqtt-hour': mqttHour, 'opcua-hour': opcuaHour };
 const { values } = parseArgs({
   options: { only: { type: 'string', default: Object.keys(rows).join() }, minutes: { type: 'string', default: '60' } },
 });

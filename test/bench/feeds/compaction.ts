@@ -2,6 +2,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mock } from 'node:test';
+import { REPLACED_MS } from '../../../core/adapters/export/growing/delta-table.ts';
+import { systemClock } from '../../../core/adapters/system/system-clock.ts';
 import { deliver, firstHours, maintain, numbers, targetAt, times } from '../../kit/delivered-tables.ts';
 import { tableOf } from '../../kit/small-table.ts';
 import { readInPython } from '../../kit/table-readers.ts';
@@ -23,11 +26,13 @@ def seconds(read):
   start = time.process_time()
   read()
   return time.process_time() - start
-runs = [[seconds(delta), seconds(single)] for _ in range(7)]
-result = [sorted(times)[3] for times in zip(*runs)] + [len(deltalake.DeltaTable(path).file_uris())]`;
+runs = [[seconds(delta), seconds(single)] for _ in range(21)]
+result = [sorted(times)[10] for times in zip(*runs)] + [len(deltalake.DeltaTable(path).file_uris())]`;
 
 export async function compaction(): Promise<void> {
   const root = mkdtempSync(join(tmpdir(), 'compaction-'));
+  let skippedMs = 0;
+  const clock = mock.method(systemClock, 'nowMs', () => Date.now() + skippedMs);
   try {
     const target = { ...targetAt(join(root, 'year')), columns: [], compact: true };
     const hours = firstHours(HOURS);
@@ -35,6 +40,8 @@ export async function compaction(): Promise<void> {
     for (let left = HOURS; left > UNMERGED; ) {
       left = Math.max(UNMERGED, left - 2400, Math.floor(left / 2.1));
       await deliver(target, hours.slice(0, -left), hourOf);
+      // Merges are hours apart, so the files that the last one has replaced are deleted by now.
+      skippedMs += REPLACED_MS;
       await maintain(target);
     }
     await deliver(target, hours, hourOf);
@@ -44,6 +51,7 @@ export async function compaction(): Promise<void> {
     process.stdout.write(`${what}: ${result}. Goal: ratio 3\n`);
     figure(what, result);
   } finally {
+    clock.mock.restore();
     rmSync(root, { recursive: true });
   }
 }

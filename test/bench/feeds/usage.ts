@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
-import type { Running } from '../../kit/feed-scene.ts';
 import { descendants } from '../trade/meter.ts';
 
 /** Returns the processor time and the memory of a program with its child processes. Shared pages are divided among their users. */
-export function usageOf({ pid }: Running) {
+export function usageOf({ pid }: { readonly pid: number }) {
   const ids = [String(pid), ...descendants(String(pid))];
   const read = (id: string, file: string) => readFileSync(`/proc/${id}/${file}`, 'utf8');
   const ticks = ids.flatMap((id) => read(id, 'stat').split(') ')[1]?.split(' ').slice(11, 15) ?? []);
