@@ -12,10 +12,11 @@ import { figure } from '../figures.ts';
 const REST_MS = 45_000;
 
 export async function manySources(): Promise<void> {
+  const lastHourMs = (Math.floor(Date.now() / HOUR_MS) - 1) * HOUR_MS;
   await measure(50, 'with the write API', async (scene, name) => {
     const port = await freePortsInARow(1);
     const { token } = await scene.call('source.add', { name, url: `influx://127.0.0.1:${port}` });
-    await sendLines({ port, token: token ?? '' }, hourOfLines(Date.now() - HOUR_MS, 1));
+    await sendLines({ port, token: token ?? '' }, hourOfLines(lastHourMs, 1));
   });
   const server = await startOpcuaServer();
   try {
