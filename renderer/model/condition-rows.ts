@@ -51,10 +51,13 @@ export function conditionRows(words: RequirementWordsView, translate: Translate,
   });
   const numbers = words.slots.filter(({ kind }) => kind === 'number');
   const ofNumbers = sides.filter((_, place) => words.slots[place]?.kind === 'number').flat();
+  const common = [...commonClaims(numbers.length > 1 ? numbers : []).values()];
+  // Without a dry run, a column that has only shared conditions would get an empty row.
+  const leavesEmptyRow = numbers.some(({ claims }) => claims.length === common.length);
   // A shared condition that one column misses stays in each row, where the owner sees which column that is.
-  const shared = [...commonClaims(numbers.length > 1 ? numbers : []).values()]
-    .map((common) => ofNumbers.filter(({ claim }) => isSame(claim, common)))
-    .filter((group) => trial === undefined || group.every(({ tried }) => tried?.holds));
+  const shared = common
+    .map((each) => ofNumbers.filter(({ claim }) => isSame(claim, each)))
+    .filter((group) => (trial === undefined ? !leavesEmptyRow : group.every(({ tried }) => tried?.holds)));
   const rows = words.slots.map((slot, place): ConditionRow => {
     const own = (sides[place] ?? []).filter((side) => !shared.flat().includes(side));
     const name = slot.kind === 'time' && slot.asks === 'time' ? wording.t('row.time') : slot.asks;

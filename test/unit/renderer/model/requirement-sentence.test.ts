@@ -167,6 +167,13 @@ describe('the rows of a requirement', () => {
     expect(await yours(trialOf('bar', [found('13000')], [found('7', false)]))).toEqual([['13,000'], ['7']]);
   });
 
+  test('repeat a shared condition if a column has no other', async () => {
+    const bounded = number('In', [rows, { fact: 'greatest', atMost: '4' }]);
+    const counts = async (...slots: Slot[]) => (await read({ ...whole, slots })).map(({ conditions }) => conditions.length);
+    expect(await counts(bounded, number('Out', [rows]))).toEqual([2, 1]);
+    expect(await counts(bounded, { ...bounded, asks: 'Out' })).toEqual([1, 1, 1]);
+  });
+
   test('draw a value that is close to its only bound near that bound', async () => {
     const slots = [number('Pressure', [{ fact: 'greatest', atMost: '4' }])];
     const [row] = await read({ ...whole, slots }, trialOf('bar', [found('3.5')]));
