@@ -8,6 +8,8 @@ import { createServer } from 'node:http';
 import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { expect as expectOfPage } from '@playwright/test';
 import { Wallet } from 'ethers';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
@@ -41,7 +43,7 @@ beforeAll(async () => {
   // The autostart file must not reach the desktop of the person who runs the test.
   running = await launchSample({ XDG_CONFIG_HOME: folder });
   const { window } = running;
-  window.setDefaultTimeout(20_000);
+  window.setDefaultTimeout(PATIENCE_MS);
   hands = handsAt(window);
 });
 afterAll(() => running.close());
@@ -278,9 +280,13 @@ describe('a feed that promises completeness', () => {
     const source = await ask(running.window, 'source.add', { name: 'Kiln', url: `influx://127.0.0.1:${port}` });
     const minutes = [...Array(421).keys()].filter((minute) => minute < 250 || minute >= 270);
     const lines = minutes.map((minute) => firstMs + 60_000 * minute).map((ms) => `kiln heat=900.5 ${ms}\nkiln fan=3 ${ms + 1}`);
-    const write = { method: 'POST', headers: { authorization: `Token ${source?.token}` }, body: lines.join('\n') };
-    const send = () => fetch(`http://127.0.0.1:${port}/api/v2/write?precision=ms`, write).then(({ status }) => status, String);
-    await expect.poll(send, patient).toBe(204);
+    const write = { method: 'POST', headers: { authorization: `Token ${source?.token}` } };
+    const send = (part: string[]) =>
+      fetch(`http://127.0.0.1:${port}/api/v2/write?precision=ms`, { ...write, body: part.join('\n') }).then(({ status }) => status, String);
+    await expect.poll(() => send(lines.slice(0, -1)), patient).toBe(204);
+    // One burst shows no pace, and a source without a pace is late only after 15 minutes.
+    await delay(6000);
+    expect(await send(lines.slice(-1))).toBe(204);
   }
 
   test('the plan suggests the promise and tidy rows, and a period with a gap is not for sale', async () => {
@@ -335,7 +341,7 @@ describe('a feed that promises completeness', () => {
     await hands.pick('More for this subscription', 'Export once');
     await snap('export');
     await confirm('Choose the file');
-    await window.getByText('Saved as kiln.csv').scrollIntoViewIfNeeded();
+    await expectOfPage(window.getByText('Saved as kiln.csv')).toBeInViewport(patient);
     expect(readFileSync(join(folder, 'kiln.csv'), 'utf8').trim().split('\n')).toHaveLength(181);
     await tab('Periods');
     await window.getByText('100% coverage').first().waitFor();

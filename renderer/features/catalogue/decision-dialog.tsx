@@ -17,8 +17,8 @@ interface DecisionProps {
   readonly children: ReactNode;
 }
 
-/** The user may have scrolled far down in a long form. */
-const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ block: 'nearest' });
+/** The `ref` of a result or an error. The user may have scrolled far down in a long form or pane. */
+export const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ block: 'nearest' });
 
 export function DecisionDialog({ title, confirmLabel, onConfirm, onClose, children }: DecisionProps) {
   const t = useTexts('ui');

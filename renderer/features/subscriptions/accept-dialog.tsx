@@ -3,11 +3,11 @@ import { useState } from 'react';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { formatCoins, type KeyValue, KeyValueList, Text } from '../../ui/index.ts';
+import { formatCoins, type KeyValue, KeyValueList, Stack, Text } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Agreement } from '../listings/agreement.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
-import { CoinsField } from '../listings/fields.tsx';
+import { CoinsField, Fields } from '../listings/fields.tsx';
 import { weiOf } from '../listings/typed.ts';
 
 type Version = NonNullable<SubscriptionView['newVersion']>;
@@ -44,6 +44,7 @@ export function AcceptDialog({ subscription, offered, onClose }: AcceptProps) {
       onClose={onClose}
     >
       <KeyValueList items={items} />
+      {changes.includes('conditions') && <ChangedConditions subscription={subscription} offered={offered} />}
       {needsBudget && <CoinsField label={t('budget')} value={typedBudget} onChange={setBudget} help={t('subscribe.consequence')} />}
       {price !== '0' && budget !== null && (
         <Text strong>{t('accept.budget', { budget: formatCoins(budget, language), spent: formatCoins(spent, language) })}</Text>
@@ -51,6 +52,26 @@ export function AcceptDialog({ subscription, offered, onClose }: AcceptProps) {
       {changes.includes('terms') && <Text strong>{t('accept.terms')}</Text>}
       <Agreement terms={terms} isAgreed={isAgreed} onChange={setAgreed} />
     </DecisionDialog>
+  );
+}
+
+function ChangedConditions({ subscription, offered }: Omit<AcceptProps, 'onClose'>) {
+  const t = useTexts('subscriptions');
+  const facts = useFacts();
+  const side = (title: string, { conditions }: Version | SubscriptionView) => (
+    <Stack gap={2}>
+      <Text strong>{title}</Text>
+      {facts.promises(conditions).value}
+    </Stack>
+  );
+  return (
+    <>
+      <Text>{t('accept.missing')}</Text>
+      <Fields>
+        {side(t('accept.old'), subscription)}
+        {side(t('accept.new'), offered)}
+      </Fields>
+    </>
   );
 }
 
@@ -64,17 +85,11 @@ function useComparison(agreed: SubscriptionView, offered: Version): KeyValue[] {
     value: textOf(offered),
     ...(textOf(offered) !== textOf(agreed) && { help: t('before', { value: textOf(agreed) }) }),
   });
-  const conditions = offered.changes.includes('conditions')
-    ? [
-        { ...facts.promises(offered.conditions), label: t('accept.new') },
-        { ...facts.promises(agreed.conditions), label: t('accept.old') },
-      ]
-    : [facts.promises(offered.conditions)];
   return [
     compared(t('feed'), ({ title }) => title),
     compared(ofListings('price'), ({ price }) => priceOf(price, agreed.cadence)),
     compared(facts.check(offered).label, ({ everyReading }) => ofListings(everyReading ? 'check.proofs' : 'check.delivery')),
     ...(offered.addedColumns.length === 0 ? [] : [{ label: t('accept.columns'), value: offered.addedColumns.join(', ') }]),
-    ...conditions,
+    ...(offered.changes.includes('conditions') ? [] : [facts.promises(offered.conditions)]),
   ];
 }

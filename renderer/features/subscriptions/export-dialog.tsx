@@ -5,7 +5,7 @@ import type { SubscriptionView } from '../../../core/operations/subscriptions.ts
 import { call, type Task } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, formatCount, Notice, Select, TaskProgress, Text, toastError } from '../../ui/index.ts';
-import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { DecisionDialog, reveal } from '../catalogue/decision-dialog.tsx';
 import { Fields } from '../listings/fields.tsx';
 import { rangeOf, StretchFields } from '../listings/stretch-fields.tsx';
 import { typedDay } from '../listings/typed.ts';
@@ -41,11 +41,15 @@ export function ExportDialog({ subscription: { subscriptionId, fromMs, untilMs }
 }
 
 export function ExportStatus({ exporting }: Pick<ExportProps, 'exporting'>) {
+  const { running, error, value } = exporting;
+  if (!running && error === null && !value) return null;
+  return <div ref={running ? null : reveal}>{value ? <Saved {...value} /> : <TaskProgress task={exporting} />}</div>;
+}
+
+function Saved({ path, rows, warnings }: NonNullable<ExportProps['exporting']['value']>) {
   const ofReceived = useTexts('received');
   const ofListings = useTexts('listings');
   const language = useLanguage();
-  if (!exporting.value) return <TaskProgress task={exporting} />;
-  const { path, rows, warnings } = exporting.value;
   const show = (
     <Button size="small" onPress={() => void call('file.show', { path }).catch(toastError)}>
       {ofReceived('showInFolder')}

@@ -30,6 +30,7 @@ import {
   toastError,
   usePage,
 } from '../../ui/index.ts';
+import { reveal } from '../catalogue/decision-dialog.tsx';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { CoverageTable } from '../listings/coverage.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
@@ -78,7 +79,11 @@ export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly
       <Stack gap={4}>
         <HealthNotice health={health} error={obstacle} />
         {!isOver(subscription) && <NewVersion subscription={subscription} />}
-        <TaskProgress task={saving} />
+        {(saving.running || saving.error !== null) && (
+          <div ref={saving.running ? null : reveal}>
+            <TaskProgress task={saving} />
+          </div>
+        )}
         <ExportStatus exporting={exporting} />
         {warnings.length > 0 && (
           <Notice kind="warning">
