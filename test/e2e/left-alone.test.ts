@@ -32,6 +32,8 @@ beforeAll(async () => {
   running.window.setDefaultTimeout(120_000);
   hands = handsAt(running.window);
   await idleFor(0);
+  // `launch` turns the automatic lock off. This is its default.
+  await ask(running.window, 'app.settings', { autoLockMinutes: 15 });
 });
 afterAll(async () => {
   clearInterval(ticking);
@@ -69,7 +71,7 @@ test('an owner starts a feed with all defaults, and the computer stays awake', a
   await hands.button('Start the feed').scrollIntoViewIfNeeded();
   await check('new-feed');
   await hands.press('Start the feed');
-  await expect.poll(() => ask(window, 'app.get', {}), patient).toMatchObject({ settings: { keepRunning: true, autoLockMinutes: 15 } });
+  await expect.poll(() => ask(window, 'app.get', {}), patient).toMatchObject({ settings: { keepRunning: true } });
   expect(await isKeptAwake()).toBe(true);
 });
 

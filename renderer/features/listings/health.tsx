@@ -27,8 +27,8 @@ export function HealthNotice({ health, error }: { readonly health: HealthView; r
   const inWords = useLocalizedText();
   const { sinceMs, why, remedy } = health;
   const panel = <ErrorPanel error={error} compact />;
-  // A source shows its questions itself.
-  if (health.state === 'working' || health.cause === 'question') return panel;
+  // A source shows its questions itself, and the badge says all about an end.
+  if (health.state === 'working' || health.cause === 'question' || health.cause === 'ended') return panel;
   const state = ofStates(labelOf(health));
   const title = sinceMs === null ? state : t('health.since', { state, time: formatTime(sinceMs, language) });
   const tone = toneOf(health);

@@ -43,12 +43,15 @@ export function AcceptDialog({ subscription, offered, onClose }: AcceptProps) {
       onConfirm={isAgreed && budget !== null ? () => accept(budget) : null}
       onClose={onClose}
     >
-      <KeyValueList items={items} />
-      {changes.includes('conditions') && <ChangedConditions subscription={subscription} offered={offered} />}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll a dialog that has no field. */}
+      <section aria-label={t('feed')} tabIndex={0}>
+        <KeyValueList items={items} />
+      </section>
       {needsBudget && <CoinsField label={t('budget')} value={typedBudget} onChange={setBudget} help={t('subscribe.consequence')} />}
       {price !== '0' && budget !== null && (
         <Text strong>{t('accept.budget', { budget: formatCoins(budget, language), spent: formatCoins(spent, language) })}</Text>
       )}
+      {changes.includes('conditions') && <ChangedConditions subscription={subscription} offered={offered} />}
       {changes.includes('terms') && <Text strong>{t('accept.terms')}</Text>}
       <Agreement terms={terms} isAgreed={isAgreed} onChange={setAgreed} />
     </DecisionDialog>

@@ -117,7 +117,6 @@ export function SubscribeDialog(props: SubscribeProps) {
         items={[
           { label: t('feed'), value: entry.title },
           { label: ofListings('price'), value: priceOf(price, cadence), ...oldPrice },
-          facts.promises(conditions),
         ]}
       />
       <Fields narrow>
@@ -142,6 +141,7 @@ export function SubscribeDialog(props: SubscribeProps) {
       </div>
       {admits === 'approved' && <Notice>{ofListings('needsApproval')}</Notice>}
       {keep.field}
+      <KeyValueList items={[facts.promises(conditions)]} />
       <BeforeTrade />
       <Agreement terms={entry.terms} isAgreed={isAgreed} onChange={setAgreed} />
     </DecisionDialog>
