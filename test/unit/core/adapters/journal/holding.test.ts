@@ -215,7 +215,7 @@ test('closes a period of held values after their last proof, and waits for histo
   const first = T / 900_000;
   const cadence = { periodSeconds: 900, zone: null, every: null };
   const feed = { cadence, columns: [{ series: 'a' }], firstPeriod: first + 1, cursor: 0, goneBefore: 0, graceMs: 5000, waitMs: 3_600_000 };
-  const open = new OpenPeriods({ all: [], get: () => undefined } as unknown as ClosedPeriods);
+  const open = new OpenPeriods({ numbers: [], has: () => false, get: async () => undefined } as unknown as ClosedPeriods);
   const next = async (now: number) => {
     clock.ms = msOf(now);
     await store();

@@ -90,7 +90,7 @@ test.each([true, false])('a stuck series does not hold its period open (machine:
     graceMs: 5 * MINUTE,
     waitMs: 0,
   } as unknown as StoredFeed;
-  const open = new OpenPeriods({ all: [], get: () => undefined } as unknown as ClosedPeriods);
+  const open = new OpenPeriods({ numbers: [], has: () => false, get: async () => undefined } as unknown as ClosedPeriods);
   for (let minute = 0; minute <= 15; minute++) {
     clock.ms = T + minute * MINUTE;
     await add(0, minute >> 1);

@@ -52,8 +52,8 @@ beforeEach(async () => {
     random: { bytes: randomBytes },
     tables: Promise.resolve(new TableDatasets(home, loadPoseidon, testKeys)),
     keysOf: () => ({ account: { address: `0x${'11'.repeat(20)}` } }),
-    records: async (prefix: string, shape: z.ZodType) =>
-      Promise.all((await documents.list(prefix)).map((name) => documents.load(name, shape))),
+    records: async (chosen: string | string[], shape: z.ZodType) =>
+      Promise.all((typeof chosen === 'string' ? await documents.list(chosen) : chosen).map((name) => documents.load(name, shape))),
     removeDocument: async (name: string) => documents.texts.delete(name),
   } as unknown as Participant;
   await savePreset(documents, preset);
