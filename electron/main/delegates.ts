@@ -190,6 +190,6 @@ function notEnded(): AppError {
   return new AppError('DELEGATE_NOT_ENDED', {
     what: 'The feeds and subscriptions on this computer have not ended yet.',
     consequence: 'Nothing was changed.',
-    remedy: 'End them for good in Settings, and wait until their coins have returned.',
+    remedy: 'Revoke their key in Settings, and wait until their coins have returned.',
   });
 }

@@ -259,7 +259,7 @@ test(
     await hands.become('Carl');
     await hands.open('My requests');
     await hands.choose(/Hall/);
-    await sees('column 3, which you did not request, is rounded to steps of 0.0001');
+    await sees('column 3, which you did not request, is rounded to the nearest 0.0001');
     expect(await window.getByText(/^Proved: /).count()).toBe(0);
     await check('rounded-offer');
     await hands.press('Buy');

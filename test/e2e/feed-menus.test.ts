@@ -423,15 +423,15 @@ test('a profile that is restored from its phrase ends the lost computer’s dele
   await Promise.all([ask(window, 'profile.create', { ...profile, roles: ['consumer'] }), enterPhrase(app, phrase)]);
   await hands.profile('Restored').waitFor();
   await openSettings('Identity and coins');
-  await hands.button('End for good').scrollIntoViewIfNeeded();
+  await hands.button('Revoke key').scrollIntoViewIfNeeded();
   await snap('elsewhere');
   await hands.open('Subscriptions');
   await hands.choose(/Kiln.*Not here/);
   await snap('found');
   await hands.press('Continue');
-  await hands.button('End for good').waitFor();
+  await hands.button('Revoke key').waitFor();
   await snap('end-delegate');
-  await hands.agree('End for good');
+  await hands.agree('Revoke key');
   await hands.button('Subscribe').waitFor(patient);
   expect(await ask(window, 'delegate.list', {})).toMatchObject([{ state: 'ended' }]);
   const found = (await ask(window, 'subscription.found', {})).find(({ title }) => title === 'Kiln 2');

@@ -94,7 +94,7 @@ test('the import asks about a doubtful unit and an outlier, and states what it r
   await window.getByText('Not converted. Type one of: hm³, mm³.').waitFor();
   await choose(/"Mm3" of "Volume \(Mm3\)" has several meanings/, 'million m³');
   await choose(/in "Energy \(kWh\)" a reading/, 'a reading');
-  const loss = window.getByText(/rounded to steps of 100000000: 859 becomes 0/);
+  const loss = window.getByText(/rounded to the nearest 100000000: 859 becomes 0/);
   await loss.waitFor();
   await window.getByRole('textbox', { name: 'Unit of Pressure (psi)' }).fill('bar');
   await window.getByText('The file says psi. The numbers stay as they are.').waitFor();

@@ -337,7 +337,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await see('The end must be after the start.');
   await hands.type({ 'Until (not included)': '2026-03-08', 'Name of the part': 'Five days' });
   await dialog.getByRole('button', { name: /Thin out/ }).click();
-  await window.getByRole('option', { name: 'To steps of 1 hour' }).click();
+  await window.getByRole('option', { name: 'Rows 1 hour apart' }).click();
   await see('Columns: 3 · Rows: 120');
   await dialog.getByRole('searchbox').scrollIntoViewIfNeeded();
   await check('part-dialog');

@@ -74,10 +74,10 @@ test('removing a network removes its profiles, and shows the first-start screen 
   await become('Operator');
   await pick('Actions for this network', 'Stop');
   await agree('Stop');
-  await pick('Actions for this network', 'Remove it for good');
+  await pick('Actions for this network', 'Remove permanently');
   await window.getByText('These profiles and their data are removed too: Carl, Ada.').waitFor();
   expect(await checkWindow(running, 'ask-remove-network')).toEqual([]);
-  await agree('Remove it for good');
+  await agree('Remove permanently');
   await window.getByRole('heading', { name: 'Vouch for data. Share it safely.' }).waitFor();
   await expectNothingLeft();
 });

@@ -214,7 +214,7 @@ describe('backup and restore', () => {
     await window.evaluate(() => {
       location.hash = '/settings/identity';
     });
-    for (const step of ['End for good', 'Start again']) {
+    for (const step of ['Revoke key', 'Start again']) {
       await window.getByRole('button', { name: step }).click();
       await window.getByRole('dialog').waitFor();
       if (step === 'Start again') expect(await checkWindow(second as RunningApp, 'delegate-again')).toEqual([]);

@@ -123,7 +123,7 @@ describe('an offer of only what was asked', () => {
       others[0],
       `Other columns: "${MARK} recipe", "${MARK} note".`,
       others[1],
-      'Rows outside the period: 20.',
+      'Rows outside the time range: 20.',
     ]);
     expect(await codeOf(call('offer.make', { ...offered, requestId: await asked('level', 9, 49, { claims }), part: {} }))).toBe(
       'OFFER_NOT_MET',

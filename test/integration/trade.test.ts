@@ -548,7 +548,7 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
   buyer = await net.reopen('buyer');
   expect(readFileSync(at('asked.csv'), 'utf8')).toMatch(/^Room \(°C\),Meter \(kWh\)\n21\.8333,0\.0000\n/);
   const note = readFileSync(at('asked.csv.about.txt'), 'utf8');
-  for (const part of ['Request: Hall Owner: nobody', 'steps of 0.0001 kWh', 'did not state', 'outliers', 'from °F to °C'])
+  for (const part of ['Request: Hall Owner: nobody', 'the nearest 0.0001 kWh', 'did not state', 'outliers', 'from °F to °C'])
     expect(note).toContain(part);
 });
 

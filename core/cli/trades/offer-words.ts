@@ -37,7 +37,7 @@ export function notesView(notes: StatedView['notes']) {
 /** Says how received data differs from what its offer stated. */
 export function differences({ isAsStated, hasFalsePreview, concealed }: NonNullable<ResponseOf<'market.origin'>>): string[] {
   return [
-    ...(isAsStated === false ? ['Rows or period differ from what the offer stated.'] : []),
+    ...(isAsStated === false ? ['Rows or time range differ from what the offer stated.'] : []),
     ...(hasFalsePreview ? ['The data differs from the preview of the offer.'] : []),
     ...concealed.map((note) => `The offer did not state this rounding: ${english(note)}`),
   ];

@@ -51,8 +51,11 @@ export async function planCut(table: BlockTable, choice: CutChoice): Promise<Cut
     else empty.push(table.columns[each.source]?.title ?? '');
   }
   if (empty.length > 0 && (choice.columns !== undefined || columns.every(({ column }) => column.kind === 'time')))
-    throw emptyPart(say`These columns have no value in the period: ${titleList(empty)}.`, say`Choose another period, or other columns.`);
-  if (empty.length > 0) losses.push(say`These columns have no value in the period and are left out: ${titleList(empty)}.`);
+    throw emptyPart(
+      say`These columns have no value in the time range: ${titleList(empty)}.`,
+      say`Choose another time range, or other columns.`,
+    );
+  if (empty.length > 0) losses.push(say`These columns have no value in the time range and are left out: ${titleList(empty)}.`);
   const readings = columns.flatMap(({ source, column }) => (column.kind === 'time' ? [] : source));
   const every = choice.every ?? null;
   return { columns, readings, ...(every === null ? rows : await withoutBlankEnds(table, readings, rows)), every, losses };
@@ -86,7 +89,7 @@ async function withoutBlankEnds(table: BlockTable, readings: CutPlan['readings']
       const place = (await blankRowsIn(table, readings, block)).subarray(begin, end)[search](0);
       if (place >= 0) return block * BLOCK_ROWS + begin + place;
     }
-    throw emptyPart(say`The dataset has no row in this period.`, say`Choose another period, or other columns.`);
+    throw emptyPart(say`The dataset has no row in this time range.`, say`Choose another time range, or other columns.`);
   };
   const first = await find(blocksWithin(rows), 'indexOf');
   const last = await find(blocksWithin(rows).toReversed(), 'lastIndexOf');
@@ -199,14 +202,14 @@ async function rowsOf(
   if (decimals === undefined) {
     if (!needsTimes) return { firstRow: 0, endRow: table.rows, period: null, losses: [] };
     throw invalidPart(
-      say`The dataset has no time column, so it has neither periods nor intervals.`,
+      say`The dataset has no time column, so it has neither time ranges nor intervals.`,
       say`Choose only columns, or import the file again with its time column.`,
     );
   }
   const written = (ms: number) => timeText(ms, table.columns);
   if (fromMs !== undefined && toMs !== undefined && toMs <= fromMs)
     throw invalidPart(
-      say`The period begins at ${written(fromMs)}, but ends at ${written(toMs)}.`,
+      say`The time range begins at ${written(fromMs)}, but ends at ${written(toMs)}.`,
       say`Choose an end after the start. The end itself is not included.`,
     );
   const scale = powerOfTen(decimals);
@@ -218,8 +221,8 @@ async function rowsOf(
   const end = Math.min(toMs === undefined ? timed : await since(toMs), latestMs === undefined ? timed : await after(latestMs));
   if (end <= firstRow)
     throw emptyPart(
-      say`The dataset has no row in this period.`,
-      say`Its rows reach from ${written(await timeOf(0))} to ${written(await timeOf(timed - 1))}. Choose a period with rows.`,
+      say`The dataset has no row in this time range.`,
+      say`Its rows reach from ${written(await timeOf(0))} to ${written(await timeOf(timed - 1))}. Choose a time range with rows.`,
     );
   return {
     firstRow,

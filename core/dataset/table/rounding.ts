@@ -9,7 +9,7 @@ export const STEP_DECIMALS_MAX = 4;
 
 /** Completes "rounded to" for numbers. */
 export function precisionOf(decimals: number): Sentence {
-  return decimals > STEP_DECIMALS_MAX ? say`${decimals} decimal places` : say`steps of ${{ decimal: decimalText(1n, decimals) }}`;
+  return decimals > STEP_DECIMALS_MAX ? say`${decimals} decimal places` : say`the nearest ${{ decimal: decimalText(1n, decimals) }}`;
 }
 
 /** Returns the step of times that keep `decimals` decimal places of a second, such as `10 µs`. */
@@ -22,11 +22,11 @@ export function timeStepOf(decimals: number): Sentence {
 export function roundingNote({ kind, title, unit, decimals, rounded }: Omit<Column, 'zone'>): Sentence | null {
   if (!rounded) return null;
   if (kind === 'time' || unit === 's{since1970}')
-    return say`The times in "${title}" were rounded to steps of ${timeStepOf(decimals)}. Two times that were closer than that can be equal now.`;
+    return say`The times in "${title}" were rounded to the nearest ${timeStepOf(decimals)}. Two times that were closer than that can be equal now.`;
   if (decimals > STEP_DECIMALS_MAX)
     return say`The values in "${unit === '' ? title : `${title} (${unitForPeople(unit)})`}" were rounded to ${decimals} decimal places.`;
   const size = { decimal: decimalText(1n, decimals) };
   const step = unit === '' ? size : say`${size} ${unitForPeople(unit)}`;
   const example = { decimal: decimalText(4n, decimals + 1) };
-  return say`The values in "${title}" were rounded to steps of ${step}. For example, a value of ${example} would have become 0.`;
+  return say`The values in "${title}" were rounded to the nearest ${step}. For example, a value of ${example} would have become 0.`;
 }

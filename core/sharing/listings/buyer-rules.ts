@@ -257,7 +257,7 @@ export function refusalOfOrdered(
     unless(offer.datasetId === listing.datasetId, say`The offer is for another dataset than the listing.`) ??
     unless(terms === listing.terms, otherTerms) ??
     unless(isAsPreviewed, say`The offer has another preview than the listing.`) ??
-    unless(extent !== null && isSameExtent(extent, listing), say`The offer states other rows or another period than the listing.`) ??
+    unless(extent !== null && isSameExtent(extent, listing), say`The offer states other rows or another time range than the listing.`) ??
     unless(isProvedAsListed(provedIn(offer.words), listing), otherColumns)
   );
 }

@@ -46,7 +46,7 @@ function otherRounding(stated: StatedRounding, { columns }: ColumnMapping): Sent
   for (const { position } of columns) listed.delete(position);
   const notes: Sentence[] = [];
   if (stated.time !== null && listed.delete(stated.time.position))
-    notes.push(say`The owner states that the times are rounded to steps of ${timeStepOf(stated.time.decimals)}.`);
+    notes.push(say`The owner states that the times are rounded to the nearest ${timeStepOf(stated.time.decimals)}.`);
   for (const [decimals, entries] of Map.groupBy(listed, ([, places]) => places)) {
     const numbers = ranges(entries.map(([position]) => position + 1));
     const precision = precisionOf(decimals);

@@ -16,7 +16,7 @@ interface PartDialogProps {
   readonly lead: string;
   readonly dataset: DatasetView;
   readonly first: PartDraft;
-  /** For an offer: the request, and the positions of the columns that answer it. The part then stays within the requested period. */
+  /** For an offer: the request, and the positions of the columns that answer it. The part then stays within the requested time range. */
   readonly asked?: { readonly requestId: string; readonly columns: number[] };
   readonly confirmLabel: string;
   readonly busy?: boolean;

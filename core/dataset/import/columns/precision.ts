@@ -118,7 +118,7 @@ export function lossOf(column: ColumnRecipe): Loss | null {
   const step = { decimal: decimalText(1n, decimals) };
   return {
     topic: ['rounded-to-steps', name],
-    ...say`The column "${name}" is rounded to steps of ${step}: ${exact(value)} becomes ${exact(stored)}. Finer steps do not fit its range from ${from} to ${to}.`,
+    ...say`The column "${name}" is rounded to the nearest ${step}: ${exact(value)} becomes ${exact(stored)}. More digits do not fit its range from ${from} to ${to}.`,
   };
 }
 
@@ -132,7 +132,7 @@ export function timeLoss(name: string, { finest }: TimeSummary, decimals: number
   const step = { decimal: decimalText(1n, decimals) };
   return {
     topic: ['rounded-times', name],
-    ...say`The times in "${name}" are rounded to steps of ${step} s, because some lie far apart: ${before as string} becomes ${after as string}. Different times can become equal.`,
+    ...say`The times in "${name}" are rounded to the nearest ${step} s, because some lie far apart: ${before as string} becomes ${after as string}. Different times can become equal.`,
   };
 }
 

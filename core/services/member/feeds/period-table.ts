@@ -60,7 +60,7 @@ function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings
     if ((sizes[(sizes.length - 1) >> 1] ?? Infinity) >= Number(`1e${DIGITS_KEPT - decimals}`)) continue;
     const extreme = values.indexOf(sizes.at(-1) as number);
     const at = new Date(Number((timesNs[extreme] ?? held[extreme - read.length]?.fromNs ?? 0n) / NS_PER_MS));
-    const what = say`The values of "${title}" lie so far apart that they would be rounded to steps of ${{ decimal: decimalText(1n, decimals) }}.`;
+    const what = say`The values of "${title}" lie so far apart that they would be rounded to the nearest ${{ decimal: decimalText(1n, decimals) }}.`;
     return listed([what, say`The most extreme one is at ${at}.`], ' ');
   }
   return null;

@@ -104,7 +104,7 @@ export async function originalOf(participant: LocalHome, { source, plan, footpri
     isIncluded: footprint.hasOriginal,
     beyond: [
       ...beyondSentences({ ...known, columns: [...left, ...known.columns] }),
-      ...(otherRows > 0 ? [say`Rows outside the period: ${otherRows}.`] : []),
+      ...(otherRows > 0 ? [say`Rows outside the time range: ${otherRows}.`] : []),
       ...(isCoarser ? [say`The readings before they were rounded or thinned out.`] : []),
       ...(beyond === null ? [say`Any sheets, columns, rows and digits of the file that this dataset lacks.`] : []),
     ],

@@ -46,7 +46,7 @@ export async function askedFacts(
   return columns.map((column, position) => cut.find(({ source }) => source === position) ?? { ...column, facts: [] });
 }
 
-/** Matches the rows within the requested period. Reads only the columns that could answer the request. Errors: see {@link askedFacts}. */
+/** Matches the rows within the requested time range. Reads only the columns that could answer the request. Errors: see {@link askedFacts}. */
 export async function matchOfPart(
   participant: LocalHome,
   datasetId: Hex,

@@ -157,8 +157,8 @@ export function noteText(paragraphs: readonly (readonly LocalizedText[])[], { sp
 export function checkLines(origin: Origin | null): LocalizedText[] {
   return [
     say`Checked after delivery: the data is exactly what the owner recorded.`,
-    ...(origin?.isAsStated === true ? [say`Rows and period are as the offer stated.`] : []),
-    ...(origin?.isAsStated === false ? [say`Rows or period differ from what the offer stated.`] : []),
+    ...(origin?.isAsStated === true ? [say`Rows and time range are as the offer stated.`] : []),
+    ...(origin?.isAsStated === false ? [say`Rows or time range differ from what the offer stated.`] : []),
     ...(origin?.hasFalsePreview ? [say`The data differs from the preview of the offer.`] : []),
     ...(origin === null ? [] : columnNotes(origin).doubts),
     ...(origin === null ? [] : columnNotes(origin).outliers),
@@ -182,7 +182,7 @@ export function tradeLines({ owner, requirement, request, datasetId, receivedAtM
     say`Received: ${new Date(receivedAtMs)}`,
     say`Price in coins: ${formatCoins(request.price)}`,
     say`Rows: ${rows}`,
-    ...(period === null ? [] : [say`Period: ${period[0]} to ${period[1]} (UTC)`]),
+    ...(period === null ? [] : [say`Time range: ${period[0]} to ${period[1]} (UTC)`]),
     say`Owner: ${owner}`,
     say`Dataset: ${datasetId}`,
   ];

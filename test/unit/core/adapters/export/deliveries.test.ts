@@ -34,7 +34,7 @@ test('joins other decimals, silent series and added columns, and holds the start
   expect(await exported(changing, 2000, 5000)).toMatchObject({
     rows: 3,
     values: ['heat (K),mode', '-2.50,', ',idle', '4.25,'],
-    notes: [expect.stringContaining('rounded to steps of 0.01')],
+    notes: [expect.stringContaining('rounded to the nearest 0.01')],
   });
   const { path } = await exported(changing, 4000, 5000, 'parquet');
   expect(await parquetReadObjects({ file: await asyncBufferFromFile(path) })).toMatchObject([{ time: new Date(4000) }]);

@@ -74,7 +74,7 @@ describe('an export as requested', () => {
     ]);
     expect(notes).toEqual([
       '"Temperature (°C)" is the owner\'s column "Temp [°F]".',
-      '"Temperature (°C)" is converted from °F to °C as x · 5/9 − 160/9, and rounded to steps of 0.0001. Different values stay different.',
+      '"Temperature (°C)" is converted from °F to °C as x · 5/9 − 160/9, and rounded to the nearest 0.0001. Different values stay different.',
     ]);
     expect(fields[1]).toMatchObject({
       unit: 'Cel',

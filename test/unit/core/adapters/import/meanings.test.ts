@@ -152,7 +152,7 @@ describe('values', () => {
     async (options) => {
       const { values, asked, losses } = await imported(withError, options);
       expect([values[0], asked]).toEqual(['0', []]);
-      expect(losses).toEqual([expect.stringContaining('rounded to steps of 100000000: 859 becomes 0.')]);
+      expect(losses).toEqual([expect.stringContaining('rounded to the nearest 100000000: 859 becomes 0.')]);
     },
   );
 
@@ -225,6 +225,6 @@ describe('times', () => {
 
   test('states the loss if the time is real', async () => {
     const { losses } = await imported(withTimes([reset, ...times]), { outliers: ['time=reading'] });
-    expect(losses).toEqual([expect.stringMatching(/steps of 1 s.*00:00:00\.25\d*Z becomes 2026-07-01T00:00:00Z/)]);
+    expect(losses).toEqual([expect.stringMatching(/the nearest 1 s.*00:00:00\.25\d*Z becomes 2026-07-01T00:00:00Z/)]);
   });
 });

@@ -37,10 +37,10 @@ test('an offer states the rounding of every column, and names only the requested
   expect(JSON.parse(words).rounding).toEqual({ count: 3, time: { position: 0, decimals: 3 }, columns: '32f' });
   expect(words).not.toContain('Secret');
   expect(lines).toEqual([
-    expect.stringMatching(/"Pressure" were rounded to steps of 0\.01 bar/),
+    expect.stringMatching(/"Pressure" were rounded to the nearest 0\.01 bar/),
     'The proof is about the rounded values.',
-    'The owner states that the times are rounded to steps of 0.001 s.',
-    'The owner states that column 3, which you did not request, is rounded to steps of 1000000.',
+    'The owner states that the times are rounded to the nearest 0.001 s.',
+    'The owner states that column 3, which you did not request, is rounded to the nearest 1000000.',
   ]);
   expect(concealedIn(rounding, [1], columns)).toEqual([]);
 });
@@ -54,7 +54,7 @@ test.each([
   expect(offerOf(fine, [1]).lines).toEqual([
     expect.stringContaining(`were rounded to ${decimals} decimal places.`),
     'The proof is about the rounded values.',
-    `The owner states that the times are rounded to steps of ${step}.`,
+    `The owner states that the times are rounded to the nearest ${step}.`,
     `The owner states that column 3, which you did not request, is rounded to ${decimals} decimal places.`,
   ]);
 });
