@@ -1,4 +1,5 @@
 /** A tiny chart for a table cell. It shows a band that runs from the minimum to the maximum of each bucket. A bucket is a group of rows. */
+import { classNames } from './class-names.ts';
 import styles from './sparkline.module.css';
 
 const WIDTH = 64;
@@ -7,12 +8,17 @@ const HEIGHT = 20;
 type Range = readonly [least: number, greatest: number] | null;
 
 /**
- * `ranges` has one entry for each bucket. A null entry leaves a gap in the band.
+ * `ranges` has one entry for each bucket. A null entry leaves a gap in the band. With `fills`, the chart takes its parent's size.
  * The chart is hidden from screen readers, because the table also shows the values as text.
  */
-export function Sparkline({ ranges }: { readonly ranges: readonly Range[] }) {
+export function Sparkline({ ranges, fills = false }: { readonly ranges: readonly Range[]; readonly fills?: boolean }) {
   return (
-    <svg aria-hidden="true" className={styles.sparkline} viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none">
+    <svg
+      aria-hidden="true"
+      className={classNames(styles.sparkline, fills && styles.fills)}
+      viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
+      preserveAspectRatio="none"
+    >
       <path d={outlineOf(ranges)} />
     </svg>
   );

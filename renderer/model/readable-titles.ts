@@ -1,0 +1,53 @@
+/** Suggests column titles for a source's series. Titles become public, so each has as little of its topic or path as tells it apart. */
+
+/** These parts of a name say nothing about what is measured. */
+const filler = /^(value|val|wert|data|payload|reading|pv|mqtt_consumer)$/i;
+/** A dot between digits belongs to a number, and the slash of `km/h` to a unit. */
+const separator = /\/(?!(?:s[2²]?|min|h|kg|m[23²³])[)\]]?$)|(?<!\d)\.(?! )|\.(?![\d ])/;
+/** An axis or a phase, such as `x` or `L1`, means nothing alone. */
+const suffix = /^(\p{L}?\d*|min|max|avg|mean|rms)$/iu;
+
+/** Returns the parts of a name, from the most to the least specific. */
+function partsOf(name: string, kind: string): string[] {
+  const split = (path: string) => path.split(separator).reverse();
+  // The line protocol gives `measurement.field`, followed by tags such as the host.
+  const [path = '', ...tags] = kind === 'influx' ? name.split(/(?<=\..*) /) : [name];
+  const topicsFirst = tags.toSorted((left, right) => Number(right.includes('/')) - Number(left.includes('/')));
+  const parts = [path, ...topicsFirst].flatMap(split).map(wordsOf);
+  const telling = parts.filter((part) => part !== '' && !filler.test(part.replaceAll(' ', '_')));
+  return telling.length > 0 ? telling : ['value'];
+}
+
+/** `oilTemp` and `oil_temp` become `oil temp`. Units and formulas such as `kWh`, `mA` and `CO2` keep their case. */
+function wordsOf(part: string): string {
+  return part
+    .replaceAll(/(?<=\p{Ll}{2})(?=\p{Lu})|(?<=\p{Ll}{3})(?=\d)|[_\s]+/gu, ' ')
+    .replaceAll(/(?<!\S)\p{Lu}\p{Ll}{2,}(?!\S)/gu, (word) => word.toLowerCase())
+    .trim();
+}
+
+function titleOf(parts: readonly string[], all: readonly (readonly string[])[]): string {
+  const length = suffix.test(parts[0] ?? '') ? 2 : 1;
+  const shown: string[] = [];
+  let rivals = all;
+  for (const [place, part] of parts.entries()) {
+    const alike = rivals.filter((other) => other[place] === part);
+    if (place < length || alike.length < rivals.length) shown.unshift(part);
+    rivals = alike;
+  }
+  return shown.join(' ').replace(/^\p{Ll}(?!\p{Lu})/u, (letter) => letter.toUpperCase());
+}
+
+/** Returns a different title for each series, and none of `taken`. `kind` is the source's. A file's column names are titles already. */
+export function readableTitles(names: readonly string[], kind: string, taken: readonly string[] = []): string[] {
+  const all = names.map((name) => partsOf(name, kind));
+  const used = new Set(['time', ...taken].map((title) => title.trim().toLowerCase()));
+  return names.map((name, place) => {
+    const isTitle = kind === 'folder' && !/^\S+\/\S+\/\S+$/.test(name);
+    const wanted = isTitle ? name : titleOf(all[place] ?? [], all);
+    let title = wanted;
+    for (let count = 2; used.has(title.toLowerCase()); count++) title = `${wanted} ${count}`;
+    used.add(title.toLowerCase());
+    return title;
+  });
+}
