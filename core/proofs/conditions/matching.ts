@@ -5,13 +5,14 @@
 import type { Column } from '../../dataset/table/table.ts';
 import { columnsAsked } from './columns-asked.ts';
 import { type EncodedSlot, encodeSlots } from './encoding.ts';
+import { areSimilarNames } from './similar-names.ts';
 import { claimTest, greatestOf, type KnownColumn } from './trial.ts';
 import { titleAllows, unitDoubt } from './unit-doubt.ts';
 import type { Requirement, RequirementSlot } from './words.ts';
 
 /**
  * The possible results of matching, from best to worst.
- * `other-names` means that all conditions are met, but a column does not have the requested title.
+ * `other-names` means that all conditions are met, but a column has only a similar title or a fitting unit.
  * `no-unit` means that a column has no unit, but all conditions would be met if that column had the requested unit.
  * In both cases, the owner must confirm what the column measures.
  * `doubt` means that a proof is possible only through a conversion of units that the buyer may not mean.
@@ -71,6 +72,9 @@ function columnTest(slot: RequirementSlot, asked: EncodedSlot, heading: Column, 
   const withUnit = lacksUnit ? { ...heading, unit: slot.unit } : heading;
   const meets = claimTest(asked, withUnit);
   if (meets === null) return null;
+  // Values within the bounds do not say what a column measures.
+  const hasFittingUnit = slot.kind === 'number' && slot.unit !== '' && heading.unit !== '';
+  if (!isNamed && !hasFittingUnit && !areSimilarNames(slot.asks, heading.title)) return null;
   const claims = asked.claims.slice(0, slot.claims.length);
   // Values can only raise a doubt by being low.
   const [isDoubtful, mayBeDoubtful] = [Infinity, -Infinity].map((greatest) => unitDoubt(slot, withUnit, greatest) !== null);

@@ -41,6 +41,25 @@ test.each([
   expect(matchOf({ version: 2, slots, keywords: [] }, known)).toEqual({ verdict, columns });
 });
 
+test.each([
+  ['temperature', 'Position', 'no-column'],
+  ['temperature', 'value', 'no-column'],
+  ['temperature', 'Rate', 'no-column'],
+  ['temperature', 'Attempts', 'no-column'],
+  ['temperature', '17', 'no-column'],
+  ['Motor temperature', 'Motor position', 'no-column'],
+  ['pressure', 'Press position', 'no-column'],
+  ['CO2', 'CO', 'no-column'],
+  ['temperatures', 'Temperature inside', 'other-names'],
+  ['temperature', 'plant/press1/oilTemp2', 'other-names'],
+  ['temperature', 'Öltemperatur', 'other-names'],
+  ['Oil temperature', 'TEMP', 'other-names'],
+  ['pH', 'tank_ph', 'other-names'],
+])('without units, a request for "%s" and a column "%s" give %s', async (asks, title, verdict) => {
+  const known = await sampleColumns(tableOf([column(title, '', 0n)]));
+  expect(matchOf({ version: 2, slots: [slot(asks, '', '110')], keywords: [] }, known).verdict).toBe(verdict);
+});
+
 test('judges each of several tables with equal columns by its own values', async () => {
   const tables = await Promise.all([300n, 400n, 20n, 310n].map((greatest) => sampleColumns(tableOf([column('oven', 'K', greatest)]))));
   const match = matcherOf({ version: 2, slots: [slot('oven', 'Cel', '100')], keywords: [] }, tables[0] ?? []);
