@@ -50,6 +50,8 @@ export const offerView = z.strictObject({
   workState: line(40).nullable(),
   chainState: offerStateName,
   waitsFor: partyName,
+  /** Set while the program makes the offer or completes the purchase, so the user has nothing to do. */
+  isInProgress: z.literal(true).exactOptional(),
   /** The time by which the party in `waitsFor` must act, or null if there is no deadline. */
   dueAt: seconds.nullable(),
   owner: address,

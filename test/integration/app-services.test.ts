@@ -216,6 +216,7 @@ describe('two profiles of the app', () => {
       waitsFor: 'me',
     });
     const { offerId } = begun as NonNullable<typeof begun>;
+    expect(begun?.isInProgress).toBeUndefined();
     expect(await owner.ask('offer.continue', { offerId })).toMatchObject({
       workState: 'offered',
       chainState: 'open',

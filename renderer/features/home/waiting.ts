@@ -51,6 +51,8 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
   const forMe: WaitingItem[] = [];
   const forOthers: WaitingItem[] = [];
   for (const offer of world.offers) {
+    // Home shows such a trade among the running tasks.
+    if (offer.isInProgress) continue;
     if (offer.side === 'owner') {
       if (isOver(offer)) continue;
       (isMyTurn(offer) ? forMe : forOthers).push({

@@ -3,7 +3,8 @@ import type { OfferView } from '../../../core/operations/offers.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Badge, StateBadge } from '../../ui/index.ts';
 
-export function OfferBadge({ offer: { chainState, sale } }: { readonly offer: OfferView }) {
+export function OfferBadge({ offer: { chainState, sale, isInProgress } }: { readonly offer: OfferView }) {
   const t = useTexts('my-offers');
+  if (isInProgress && chainState === 'none') return <StateBadge state="proving" />;
   return sale?.isTakenBack ? <Badge tone="neutral">{t('state.revoked')}</Badge> : <StateBadge state={chainState} />;
 }

@@ -45,7 +45,8 @@ export function stagesOf(offer: Pick<OfferView, 'chainState'>): readonly StageVi
 }
 
 /** Returns the key of the UI text `turn.<key>`, which says whose turn it is. */
-export function turnKey({ chainState, waitsFor, workState, possibleSteps, sale }: OfferView): string {
+export function turnKey({ chainState, waitsFor, workState, possibleSteps, sale, isInProgress }: OfferView): string {
+  if (isInProgress) return 'in-progress';
   if (sale?.isTakenBack) return 'revoked.open';
   if (chainState === 'granted' && workState === 'grant-recorded') return 'granted.delivering-shares';
   if (chainState === 'granted' && waitsFor !== 'consumer' && possibleSteps.includes('post')) return 'granted.asked-to-post';
@@ -56,8 +57,8 @@ export function turnKey({ chainState, waitsFor, workState, possibleSteps, sale }
 }
 
 /** Returns whether this computer has unfinished work for the offer, and the user can resume that work now. */
-export function canContinue({ workState, chainState, waitsFor }: OfferView): boolean {
-  if (workState === null || workState === 'ended') return false;
+export function canContinue({ workState, chainState, waitsFor, isInProgress }: OfferView): boolean {
+  if (isInProgress || workState === null || workState === 'ended') return false;
   if (isOver({ chainState })) return false;
   return waitsFor === 'me' || waitsFor === 'owner' || waitsFor === 'proxies' || chainState === 'none';
 }

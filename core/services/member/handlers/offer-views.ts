@@ -21,7 +21,7 @@ import { knownRequest } from './requests.ts';
 export const nobody: Hex = `0x${'00'.repeat(20)}`;
 
 /** The view without the texts of the request, the dataset and the offer. `now` is the chain's time. */
-export function briefView({ participant }: Member, trade: OwnTrade, now: bigint, received: boolean): OfferView {
+export function briefView({ participant, agenda }: Member, trade: OwnTrade, now: bigint, received: boolean): OfferView {
   const { offerId, side, requestId, datasetId, offer, work } = trade;
   const turn = offer && turnOf(side === 'owner' ? 'owner' : 'buyer', offer, now);
   const price = offer?.price ?? 0n;
@@ -35,6 +35,7 @@ export function briefView({ participant }: Member, trade: OwnTrade, now: bigint,
     workState: work?.state ?? null,
     chainState: offer?.state ?? 'none',
     waitsFor: waitsFor(trade, turn),
+    ...(isInProgress(agenda, trade) && { isInProgress: true }),
     dueAt: offer === null || turn?.silence == null ? null : secondsView(offer.dueAt),
     owner: offer?.owner ?? nobody,
     consumer: offer?.buyer ?? nobody,
@@ -63,6 +64,15 @@ export function briefView({ participant }: Member, trade: OwnTrade, now: bigint,
       },
     }),
   };
+}
+
+/** A job also runs briefly to look at the chain. That does not count, because no event tells the windows of its end. */
+function isInProgress(agenda: Member['agenda'], { side, offerId, offer, work }: OwnTrade): boolean {
+  if (work?.state === 'ended') return false;
+  const job = agenda.view({ kind: side === 'owner' ? 'offer' : 'purchase', id: offerId });
+  if (job === undefined || !(job.attended || job.state === 'running')) return false;
+  if (side === 'owner') return offer === null && work?.state !== 'offered';
+  return job.attended && (offer?.state === 'open' || offer?.state === 'sold');
 }
 
 function waitsFor({ side, work }: OwnTrade, turn: Turn | null): OfferView['waitsFor'] {

@@ -90,7 +90,10 @@ async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller:
 }
 
 async function continueOffer(member: Member, offerId: string, caller: Caller): Promise<OfferView> {
-  await member.agenda.attend({ kind: 'offer', id: offerId }, caller);
+  const attending = member.agenda.attend({ kind: 'offer', id: offerId }, caller);
+  // The offer is in progress from now on, but its first proof can take long.
+  member.changed('offers');
+  await attending;
   return offerGet(member, offerId, { side: 'owner' }, caller);
 }
 

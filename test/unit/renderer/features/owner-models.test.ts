@@ -149,6 +149,11 @@ describe('an offer of the owner', () => {
     expect(canContinue(offer({ chainState: 'paid', waitsFor: 'nobody' }))).toBe(false);
   });
 
+  test('asks nothing of the owner while it is being proved', () => {
+    const proving = offer({ chainState: 'none', waitsFor: 'me', isInProgress: true });
+    expect([isMyTurn(proving), canContinue(proving), turnKey(proving)]).toEqual([false, false, 'in-progress']);
+  });
+
   test('explains the action "revoke" with a text that depends on the state of the offer', () => {
     expect(
       ['verified', 'accepted', 'granted', 'delivered', 'paid'].map((chainState) => stepKey('revoke', { chainState } as OfferView)),
