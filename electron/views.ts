@@ -58,6 +58,8 @@ export const profileView = z.strictObject({
 export type ProfileView = z.infer<typeof profileView>;
 /** The name of the network that "Try with sample data" makes. */
 export const sampleNetworkName = 'Sample network';
+/** The column of the sample dataset, and the dataset's price. The catalogue and the guide's request agree on both. */
+export const sampleData = { column: 'Temperature', coins: 2n } as const;
 /** A network whose services run on this machine. If only a company's authority runs here, `groups` is empty and `proxies` is 0. */
 export const ownNetworkView = z.strictObject({
   id: localId,

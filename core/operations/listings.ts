@@ -175,6 +175,7 @@ export const acceptedListing = z.strictObject({
 export const orderOperations = {
   /** Asks for a listed dataset. Waits up to `waitSeconds` for the purchase to end. The program goes on with it afterwards. */
   'order.place': vault.task(acceptedListing.extend({ waitSeconds: z.int().min(0) }), orderView),
-  'order.list': vault.query(searchRequest.extend({ listingId: id32.optional() }), pageView(orderView)),
+  /** `withoutData` leaves out the orders whose data is in `received.list`. */
+  'order.list': vault.query(searchRequest.extend({ listingId: id32.optional(), withoutData: z.boolean().optional() }), pageView(orderView)),
   'order.cancel': vault.task(z.strictObject({ requestId: id32 }), orderView, { cancellable: false }),
 } as const;

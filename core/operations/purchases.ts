@@ -23,6 +23,8 @@ export const receivedView = z.strictObject({
   owner: address,
   state: line(40),
   words: requirementWordsView.nullable(),
+  /** Set if the data was ordered from the catalogue. */
+  listingTitle: line(120).exactOptional(),
 });
 export type ReceivedView = z.infer<typeof receivedView>;
 /** The result of comparing received data with the values on the chain. The local values are recomputed for every call. */

@@ -78,7 +78,7 @@ export function setMenu({ words, command, help, lock, quit: onQuit }: MenuPorts)
           { label: words(say`My data`), click: () => command('datasets') },
           { label: words(say`Requests`), click: () => command('open-requirements') },
           { label: words(say`My requests`), click: () => command('requirements') },
-          { label: words(say`Received data`), click: () => command('received') },
+          { label: words(say`Purchases`), click: () => command('received') },
           { label: words(say`Coins and history`), click: () => command('activity') },
         ],
       },

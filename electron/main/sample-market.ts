@@ -4,6 +4,7 @@
  */
 import type { ResponseOf } from '../../core/operations/table.ts';
 import type { ChannelName } from '../ipc-contract.ts';
+import { sampleData } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Delegates } from './delegates.ts';
 import type { Installation } from './installation.ts';
@@ -22,8 +23,8 @@ interface SampleMarketPorts {
   readonly window: MainWindow;
 }
 
-/** The dataset costs 2 coins, and a period of the feed 0.1 coins. */
-const datasetPrice = (2n * 10n ** 18n).toString();
+const datasetPrice = (sampleData.coins * 10n ** 18n).toString();
+/** 0.1 coins. */
 const periodPrice = 10n ** 17n;
 /** A failed set-up is repeated no sooner than this, because the window repeats its calls often. */
 const retryMs = 60_000;

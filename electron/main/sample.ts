@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { writing } from '../../core/adapters/system/atomic-file.ts';
 import { networkDefaults } from '../../core/base/defaults.ts';
 import type { ResponseOf } from '../ipc-contract.ts';
-import { sampleNetworkName } from '../views.ts';
+import { sampleData, sampleNetworkName } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Installation } from './installation.ts';
 import { type Networks, scaled } from './networks.ts';
@@ -92,7 +92,7 @@ async function makePeople(ports: SamplePorts, network: string, context: CallCont
   return { owner, consumer };
 }
 
-/** Writes the sample's header and first rows to a new file. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/** Writes the sample's first rows to a new file, under titles that say what they hold. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 async function firstRows(folder: string): Promise<string> {
   const lines: string[] = [];
   const input = createReadStream(sampleFile);
@@ -101,6 +101,7 @@ async function firstRows(folder: string): Promise<string> {
     if (lines.length > sampleRows) break;
   }
   input.destroy();
+  lines[0] = `Time,${sampleData.column}`;
   const path = join(folder, 'machine-temperature.csv');
   await writing(path, async () => {
     await mkdir(folder, { recursive: true });

@@ -15,7 +15,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   ],
   requirements: ['requirement.', 'person.'],
   offers: ['offer.', 'purchase.', 'market.stated', 'requirement.', 'statement.list'],
-  received: ['received.', 'table.'],
+  received: ['received.', 'order.list', 'table.'],
   activity: ['activity.'],
   catalogue: ['catalogue.', 'listing.search', 'terms.attached', 'offer.contents'],
   listings: ['listing.search', 'listing.get', 'listing.mine', 'listing.deposits'],

@@ -18,7 +18,6 @@ import {
   type LucideIcon,
   Network,
   PackageOpen,
-  Repeat,
   Scale,
   Server,
   Settings,
@@ -38,6 +37,8 @@ export interface Screen {
   /** The name of the feature's folder. The screen's title has the text key `screen.<name>`. */
   readonly name: string;
   readonly path: string;
+  /** Routes below this path belong to the screen too. */
+  readonly otherPath?: string;
   readonly icon: LucideIcon;
   readonly group: RouteGroup;
   readonly Content: ComponentType;
@@ -61,8 +62,7 @@ export const screens: readonly Screen[] = [
   screen('earnings', 'own', Coins),
   screen('catalogue', 'need', BookOpen),
   screen('my-requests', 'need', FileSearch, '/requirements'),
-  screen('subscriptions', 'need', Repeat),
-  screen('received', 'need', PackageOpen),
+  { ...screen('received', 'need', PackageOpen), otherPath: '/subscriptions' },
   screen('activity', 'need', History),
   screen('people', 'unlisted', Users),
   screen('overview', 'operate', Gauge),
@@ -97,7 +97,6 @@ export function screensFor(trader: ProfileView | null): readonly Screen[] {
 
 /** Returns the screen that a path belongs to. */
 export function screenOf(path: string): Screen | undefined {
-  return screens.find((candidate) =>
-    candidate.path === '/' ? path === '/' : path === candidate.path || path.startsWith(`${candidate.path}/`),
-  );
+  const base = `/${path.split('/')[1]}`;
+  return screens.find((candidate) => base === candidate.path || base === candidate.otherPath);
 }

@@ -1,5 +1,7 @@
-/** The entries of the command palette: screens, actions, datasets, requests, people, settings and help. */
+/** The entries of the command palette: screens, actions, feeds, sources, subscriptions, datasets, requests, people, settings and help. */
 import {
+  Activity,
+  Cable,
   Database,
   FileSearch,
   ListChecks,
@@ -8,6 +10,7 @@ import {
   type LucideIcon,
   Moon,
   PackageOpen,
+  Repeat,
   ServerCog,
   Settings,
   Sun,
@@ -20,11 +23,13 @@ import { useHelpEntries } from '../features/help/help.tsx';
 import { useRequestTitle } from '../features/my-requests/request-words.ts';
 import { useRequestText } from '../features/open-requests/request-words.tsx';
 import { onlyRole } from '../features/people/only-role.ts';
+import { receivedName } from '../features/received/received-name.ts';
 import { personalParts, settingsTopics } from '../features/settings/topics.ts';
 import { toastError, usePersonName } from '../ui/index.ts';
+import { feedRoute, sourceRoute } from './places.ts';
 import { operatorPath, screensFor } from './routes.tsx';
 import { useApp } from './state.tsx';
-import { useTexts } from './texts.ts';
+import { hasText, useTexts } from './texts.ts';
 import { useOperated, useSwitch, useTrader } from './trader.ts';
 
 export interface SearchEntry {
@@ -47,7 +52,12 @@ export function useCommands(onTasks: () => void): SearchSections {
   const switching = useSwitch();
   const canOperate = useOperated().length > 0 && trader !== null;
   return {
-    screens: screensFor(trader).map(({ name, path, icon }) => ({ label: t(`screen.${name}`), icon, to: path })),
+    screens: screensFor(trader).map(({ name, path, icon }) => ({
+      label: t(`screen.${name}`),
+      ...(hasText('app', `screen.${name}.detail`) && { detail: t(`screen.${name}.detail`) }),
+      icon,
+      to: path,
+    })),
     actions: [
       ...(trader?.roles.includes('owner') ? [{ label: t('action.import'), icon: Database, to: '/datasets/import' }] : []),
       ...(trader?.roles.includes('consumer') ? [{ label: t('action.require'), icon: FileSearch, to: '/requirements/new' }] : []),
@@ -86,6 +96,7 @@ export function useThings(search: string, limit: number): SearchSections {
   const persons = itemsOf(useCall('person.list', { ...asked, labels }, as()));
   // The help's text has most words. Search it last, or it would take the focus before the member's own entries arrive.
   const help = useHelpEntries(search, !isAsking);
+  const flows = useFlows(search);
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
   const sentenceOf = useRequestText();
@@ -99,6 +110,7 @@ export function useThings(search: string, limit: number): SearchSections {
   if (trader === null) return { settings, help };
   const namesOf = (columns: readonly { readonly name: string }[]) => columns.map(({ name }) => name).join(', ');
   return {
+    ...flows.sections,
     datasets: [
       ...datasets.map(({ datasetId, name, fileName, columns }) => ({
         label: name,
@@ -106,11 +118,11 @@ export function useThings(search: string, limit: number): SearchSections {
         icon: Database,
         to: `/datasets/${datasetId}`,
       })),
-      ...received.map(({ offerId, fileName, columns }) => ({
-        label: fileName,
-        detail: namesOf(columns),
+      ...received.map((data) => ({
+        label: receivedName(data),
+        detail: namesOf(data.columns),
         icon: PackageOpen,
-        to: `/received/${offerId}`,
+        to: `/received/${data.offerId}`,
       })),
     ],
     requests: [...mine, ...open.map(({ requirement }) => requirement).filter((request) => !request.mine)].map((request) => ({
@@ -122,7 +134,36 @@ export function useThings(search: string, limit: number): SearchSections {
     people: persons
       .filter((person) => !person.mine)
       .map((person) => ({ label: nameOf(person.address, onlyRole(person)), icon: UserRound, to: `/people/${person.address}` })),
-    settings,
-    help,
+    // The first result keeps the focus, so these wait for the feeds.
+    ...(!flows.isLoading && { settings, help }),
+  };
+}
+
+/** Finds feeds, sources and subscriptions. Their lists are short, and load once when the palette opens. */
+function useFlows(search: string): { readonly sections: SearchSections; readonly isLoading: boolean } {
+  const trader = useTrader();
+  const as = (role: RoleName) => ({ enabled: trader !== null && trader.delegate !== null && trader.roles.includes(role) });
+  const feeds = useCall('feed.list', {}, as('owner'));
+  const sources = useCall('source.list', {}, as('owner'));
+  const subscriptions = useCall('subscription.list', {}, as('consumer'));
+  const found = <Item>(items: readonly Item[] | undefined, entryOf: (item: Item) => SearchEntry) =>
+    (items ?? []).map(entryOf).filter(({ label, detail }) => matches(search, label, detail));
+  return {
+    sections: {
+      feeds: found(feeds.data, ({ name, columns }) => ({
+        label: name,
+        detail: columns.map(({ title }) => title).join(', '),
+        icon: Activity,
+        to: feedRoute(name),
+      })),
+      sources: found(sources.data, ({ name, address }) => ({ label: name, detail: address, icon: Cable, to: sourceRoute(name) })),
+      subscriptions: found(subscriptions.data, ({ title, conditions, subscriptionId }) => ({
+        label: title,
+        detail: conditions.slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', '),
+        icon: Repeat,
+        to: `/subscriptions/${subscriptionId}`,
+      })),
+    },
+    isLoading: [feeds, sources, subscriptions].some(({ isLoading }) => isLoading),
   };
 }

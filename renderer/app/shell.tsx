@@ -75,6 +75,7 @@ function Frame() {
     },
   });
   const current = screenOf(path);
+  const Content = available.find(({ name }) => name === current?.name)?.Content;
   useEffect(() => {
     document.title = current === undefined ? 'Vouchsafe' : `${t(`screen.${current.name}`)} · Vouchsafe`;
   }, [current, t]);
@@ -100,14 +101,7 @@ function Frame() {
                     <FirstStart />
                   </Route>
                   <Route path={/^\/(?:network|pkg|proxy)(?:\/|$)/} component={OperatorLink} />
-                  {available.map(({ name, path: base, Content }) => (
-                    <Route key={name} path={base === '/' ? '/' : `${base}/*?`}>
-                      <Content />
-                    </Route>
-                  ))}
-                  <Route>
-                    <Redirect to={trader === null ? operatorPath : '/'} replace />
-                  </Route>
+                  <Route>{Content ? <Content /> : <Redirect to={trader === null ? operatorPath : '/'} replace />}</Route>
                 </Switch>
               </Suspense>
             </ErrorBoundary>

@@ -109,7 +109,7 @@ describe('with a profile', () => {
     expect(await route()).toBe(before);
     await openLink(`vouchsafe://requirement/${requestId}`);
     await question().getByRole('button', { name: 'Open it' }).click();
-    await window.getByText('At least 0 and at most 110', { exact: false }).or(window.getByText('value')).first().waitFor();
+    await window.getByText('At least 0 and at most 110', { exact: false }).or(window.getByText('Temperature')).first().waitFor();
     expect(await route()).toBe(`#/open-requirements/${requestId}`);
   });
 

@@ -61,11 +61,6 @@ async function confirm(label: string): Promise<void> {
   await running.window.getByRole('dialog').waitFor({ state: 'detached', ...patient });
 }
 
-async function openSources(): Promise<void> {
-  await hands.open('Feeds');
-  await hands.press('Sources');
-}
-
 async function openSettings(part: string): Promise<void> {
   await hands.open('Settings');
   await hands.press(part);
@@ -85,7 +80,7 @@ test('a source with TLS takes readings, and only with its newest token', async (
     });
   const configuration = window.getByRole('article', { name: 'Telegraf configuration' });
   const shownToken = async () => /token = "(.*?)"/.exec(await configuration.innerText())?.[1] ?? '';
-  await openSources();
+  await hands.open('Feeds');
   await hands.press('Add a source');
   await window.getByText('Telegraf or InfluxDB client').click();
   await hands.type({ Name: 'Press', Address: `0.0.0.0:${port}` });
@@ -122,7 +117,7 @@ test('a folder source reads a file', async () => {
   const files = newFolder();
   const lines = Array.from({ length: 10 }, (_, at) => `${new Date(Date.now() - (10 - at) * 60_000).toISOString()},${200 + at}.5,${at}`);
   writeFileSync(join(files, 'oven.csv'), `time,heat,fan\n${lines.join('\n')}\n`);
-  await openSources();
+  await hands.open('Feeds');
   await hands.press('Add a source');
   await window.getByText('Reads files that appear or grow.').click();
   await hands.type({ Name: 'Oven' });
@@ -151,7 +146,7 @@ test('an owner changes, extends, pauses and resumes a feed', async () => {
   const choice = { name, source: 'Oven', price: String(coin), columns: [{ series: 'heat' }], periodSeconds: 3600, between: [] };
   await ask(window, 'feed.add', { ...choice, checkOnDelivery: true, chart: false, admits: 'all' });
   await hands.open('Feeds');
-  await hands.choose(/Oven heat/);
+  await hands.choose(/Oven heat/, 'Feeds');
   await hands.pick('More for this feed', 'Change the feed');
   await hands.type({ 'Price per period': '0.25' });
   await snap('change-feed');
@@ -173,8 +168,8 @@ test('an owner changes, extends, pauses and resumes a feed', async () => {
 test('a source can be removed only after its feed has ended', async () => {
   const { window } = running;
   const askToRemove = async () => {
-    await openSources();
-    await hands.choose(/Oven/);
+    await hands.open('Feeds');
+    await hands.choose(/Oven/, 'Sources');
     await hands.pick('More for this source', 'Remove the source');
   };
   await askToRemove();
@@ -183,16 +178,16 @@ test('a source can be removed only after its feed has ended', async () => {
   await snap('source-in-use');
   await confirm('Cancel');
   await hands.open('Feeds');
-  await hands.choose(/Oven heat/);
+  await hands.choose(/Oven heat/, 'Feeds');
   await hands.pick('More for this feed', 'End the feed');
   await snap('end-feed');
   await confirm('End the feed');
   await row(/Oven heat.*Ended/).waitFor();
   await askToRemove();
   await confirm('Remove the source');
-  await row(/Oven/).waitFor({ state: 'detached' });
+  await hands.row(/Oven/, 'Sources').waitFor({ state: 'detached' });
   await hands.open('Feeds');
-  await hands.choose(/Oven heat/);
+  await hands.choose(/Oven heat/, 'Feeds');
   await settled(window);
   await snap('ended-feed');
   expect(await window.getByRole('alert').allInnerTexts()).toEqual([]);
@@ -210,7 +205,7 @@ test('a subscriber changes the budget and the end, and stops the subscription', 
   // It begins in an hour, so nothing is bought during the test.
   const time = { fromMs: Date.now() + HOUR_MS, untilMs: Date.now() + 24 * HOUR_MS };
   await ask(window, 'subscription.add', { listing: feeds.find(isSample)?.link ?? '', budget: String(coin), ...time });
-  await hands.open('Subscriptions');
+  await hands.open('Purchases');
   await hands.choose(/Sample machine/);
   await hands.pick('More for this subscription', 'Change budget or end');
   await hands.type({ Budget: '3', Until: new Date(Date.now() + 120 * HOUR_MS).toISOString().slice(0, 10) });
@@ -293,8 +288,8 @@ describe('a feed that promises completeness', () => {
     const { window } = running;
     await hands.become('Ada');
     await addKiln();
-    await openSources();
-    await hands.choose(/Kiln/);
+    await hands.open('Feeds');
+    await hands.choose(/Kiln/, 'Sources');
     await hands.press('New feed');
     for (const series of ['kiln.heat', 'kiln.fan']) await window.getByText(series, { exact: true }).click();
     await hands.type({ 'Price per period': '0.5' });
@@ -304,7 +299,7 @@ describe('a feed that promises completeness', () => {
     await check('split-rows');
     await hands.press('Use one row per 1 minute');
     await hands.press('Start the feed');
-    await row(/Kiln/).waitFor(patient);
+    await hands.row(/Kiln/, 'Sources').waitFor(patient);
     await strip(/For sale: 6, Outside the conditions/);
     await snap('feed');
     expect(await ask(window, 'feed.get', { name: 'Kiln' })).toMatchObject({
@@ -327,7 +322,7 @@ describe('a feed that promises completeness', () => {
     await hands.become('Carl');
     const time = { fromMs: firstMs + 3 * HOUR_MS, untilMs: firstMs + 48 * HOUR_MS };
     await ask(window, 'subscription.add', { listing: link, budget: String(5n * coin), ...time });
-    await hands.open('Subscriptions');
+    await hands.open('Purchases');
     await hands.choose(/Kiln/);
     await strip(/Paid: 3/);
     await willChoose(app, table);
@@ -373,7 +368,7 @@ describe('a feed that promises completeness', () => {
     const { window } = running;
     await hands.become('Ada');
     await hands.open('Feeds');
-    await hands.choose(/Kiln/);
+    await hands.choose(/Kiln/, 'Feeds');
     await hands.pick('More for this feed', 'Change the conditions');
     await hands.select('Least coverage', '50%');
     await hands.select('Longest gap', '30 minutes');
@@ -389,7 +384,7 @@ describe('a feed that promises completeness', () => {
     await confirm('Publish');
     await window.getByRole('heading', { name: 'Kiln 2' }).waitFor();
     await hands.become('Carl');
-    await hands.open('Subscriptions');
+    await hands.open('Purchases');
     await hands.choose(/Kiln/);
     await hands.button('Review the change').waitFor();
     await snap('new-version');
@@ -404,11 +399,11 @@ describe('a feed that promises completeness', () => {
 
   test('its silent machine shows on the source and on the feed', async () => {
     await hands.become('Ada');
-    await openSources();
-    await row(/Kiln.*(Late|Stopped)/).click({ timeout: 4 * PATIENCE_MS });
+    await hands.open('Feeds');
+    await hands.row(/Kiln.*(Late|Stopped)/, 'Sources').click({ timeout: 4 * PATIENCE_MS });
     await snap('silent-source');
     await hands.open('Feeds');
-    await hands.choose(/Kiln.*(Late|Stopped)/);
+    await hands.choose(/Kiln.*(Late|Stopped)/, 'Feeds');
     await running.window.getByText(/^(Late|Stopped) since/).waitFor();
     await check('silent-feed');
   });
@@ -425,7 +420,7 @@ test('a profile that is restored from its phrase ends the lost computer’s dele
   await openSettings('Identity and coins');
   await hands.button('Revoke key').scrollIntoViewIfNeeded();
   await snap('elsewhere');
-  await hands.open('Subscriptions');
+  await hands.open('Purchases');
   await hands.choose(/Kiln.*Not here/);
   await snap('found');
   await hands.press('Continue');

@@ -142,11 +142,36 @@ test('a buyer buys the sample dataset at its price', async () => {
   expect((await ask(window, 'received.list', {})).items).toHaveLength(1);
 });
 
+test('a buyer finds all data in one list, which the routes of subscriptions and orders open too', async () => {
+  const { window } = running;
+  for (const route of ['/subscriptions', '/catalogue/orders']) {
+    await hands.open('Home');
+    await window.evaluate((target) => Reflect.set(location, 'hash', target), route);
+    await hands.row(/Sample machine.*Subscription/, 'Purchases').waitFor();
+    await hands.row(/Machine temperature.*Order.*2,000 rows/, 'Purchases').waitFor();
+  }
+  await expect.poll(() => hands.row(/Machine temperature/).count(), patient).toBe(1);
+  await check('purchases');
+});
+
+test('an owner sees feeds and sources on one page, and the search finds them before the help', async () => {
+  const { window } = running;
+  await hands.become('Ada');
+  await hands.open('Feeds');
+  for (const list of ['Feeds', 'Sources']) await hands.row(/Sample machine/, list).waitFor();
+  await check('overview');
+  await window.keyboard.press('ControlOrMeta+k');
+  await window.getByRole('dialog').getByRole('searchbox').pressSequentially('machine');
+  await window.getByRole('group', { name: 'Sources' }).waitFor();
+  await window.getByRole('group', { name: 'Help' }).waitFor();
+  await window.keyboard.press('Enter');
+  await window.getByRole('region', { name: 'Feed', exact: true }).waitFor();
+});
+
 test('an owner adds a source, and starts a feed', async () => {
   const { window } = running;
   await hands.become('Ada');
   await hands.open('Feeds');
-  await hands.press('Sources');
   await hands.press('Add a source');
   await window.getByText('Telegraf or InfluxDB client').click();
   await hands.type({ Name: 'Oven', Address: `127.0.0.1:${(await freePorts(1))[0]}` });
@@ -198,7 +223,7 @@ test('the owner sees the sales', async () => {
   const { window } = running;
   await hands.become('Ada');
   await hands.open('Feeds');
-  await hands.choose(/Oven heat/);
+  await hands.choose(/Oven heat/, 'Feeds');
   await strip(/Sold: 3/);
   expect((await ask(window, 'feed.get', { name: 'Oven heat' })).earned).toBe(String((3n * coin) / 2n));
   await check('feed');

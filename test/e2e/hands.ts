@@ -8,14 +8,17 @@ export function handsAt(window: Page) {
     window.getByRole('button', { name, exact: true }).or(window.getByRole('link', { name, exact: true }));
   /** Finds the title bar's button, if this profile is active. A new profile becomes active by itself. */
   const profile = (name: string) => window.getByRole('button', { name: `Profile ${name}; switch`, exact: true });
+  /** `list` tells several lists of one screen apart. */
+  const row = (name: RegExp, list?: string) => (list ? window.getByRole('grid', { name: list }) : window).getByRole('row', { name });
   return {
     button,
+    row,
     profile,
     press: (name: string) => button(name).first().click(),
     /** Opens a screen from the navigation rail. */
     open: (screen: string) => window.getByRole('navigation').getByRole('link', { name: screen, exact: true }).click(),
     /** Opens the list row whose text matches. */
-    choose: (entry: RegExp) => window.getByRole('row', { name: entry }).click(),
+    choose: (entry: RegExp, list?: string) => row(entry, list).click(),
     /** Opens a menu and chooses one of its entries. */
     async pick(menu: string, entry: string): Promise<void> {
       await button(menu).first().click();

@@ -168,8 +168,10 @@ test('a refused buyer cancels its order, and gets the data once the owner approv
   await check('asking');
   await hands.press('Refuse');
   await sees('Refused');
-  await openAsBuyer(/Plant pump/);
-  await hands.press('Orders');
+  await hands.become('Carl');
+  await hands.open('Purchases');
+  await hands.row(/Mill fan.*Complete/).waitFor();
+  await hands.choose(/Plant pump.*Waiting/);
   await hands.button('Cancel the order').waitFor();
   await check('orders');
   await hands.press('Cancel the order');

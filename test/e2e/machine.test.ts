@@ -70,7 +70,6 @@ async function givePassword(password: string): Promise<void> {
 
 async function openConnect(): Promise<void> {
   await hands.open('Feeds');
-  await hands.press('Sources');
   await hands.press('Add a source');
   await snap('kinds');
   await hands.agree('Connect a machine');
@@ -141,7 +140,7 @@ test('ticked values become a feed, with their units', async () => {
   await hands.type({ 'Price per period': '0.5' });
   await snap('feed-form');
   await hands.press('Start the feed');
-  await window.getByRole('row', { name: /Press 4.*(Working|Waiting)/ }).waitFor();
+  await hands.row(/Press 4.*(Working|Waiting)/, 'Feeds').waitFor();
   expect((await ask(window, 'feed.get', { name: 'Press 4' })).columns.map(({ unit }) => unit)).toEqual(['kN', 'Cel']);
   expect(server.calls.filter((name) => !readingServices.test(name))).toEqual([]);
 });
@@ -180,8 +179,7 @@ test("a source's page leads to the cure for a new certificate and a new password
   await server.stop();
   await startPress('newer', server.port);
   await hands.open('Feeds');
-  await hands.press('Sources');
-  await hands.choose(/Press 4/);
+  await hands.choose(/Press 4/, 'Sources');
   await see('The server has another certificate than the one that you confirmed.');
   await snap('failed-source');
   await hands.press('Repair the connection');
@@ -193,7 +191,7 @@ test("a source's page leads to the cure for a new certificate and a new password
   await window.getByText('Show only the ticked').click();
   await snap('change');
   await hands.press('Save the changes');
-  await window.getByRole('row', { name: /Press 4.*Working/ }).waitFor();
+  await hands.row(/Press 4.*Working/, 'Sources').waitFor();
   await see('Door panel');
   await window.getByText(/^Gaps/).click();
   await snap('source');
@@ -218,8 +216,7 @@ test('a question leads to a rule, and the series goes on at another broker and t
   });
   await ask(window, 'source.add', { name: 'Yard', url: `${broker.url}/yard/#` });
   await hands.open('Feeds');
-  await hands.press('Sources');
-  await hands.choose(/Yard.*Question/);
+  await hands.choose(/Yard.*Question/, 'Sources');
   await see('<b>K7</b>');
   await check('question');
   await hands.press('Keep it as it is');

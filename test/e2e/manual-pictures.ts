@@ -32,7 +32,7 @@ try {
   const sample = await trySample(window);
   const requestId = await publishRequirement(window, sample);
   await hands.become('Carl');
-  await open('/requirements/new');
+  await open('/requirements/new/sample');
   await take('request');
 
   await hands.become('Ada');

@@ -1,11 +1,12 @@
 /**
- * Follows the app's checklist from the first start to a payment, using only the buttons and values that the checklist mentions.
+ * Follows the app's checklist from the first start to a payment, using only the buttons that the checklist mentions.
  * The duration of each step is printed but not asserted, because machines differ in speed.
  */
 import type { Locator } from '@playwright/test';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { launch, picture, type RunningApp } from './app.ts';
 import { handsAt } from './hands.ts';
+import { checkWindow } from './window-checks.ts';
 
 /** The timeout for transactions and proofs on a busy machine. */
 const PATIENCE_MS = 900_000;
@@ -17,25 +18,12 @@ beforeAll(async () => {
 });
 afterAll(() => running.close());
 
-/**
- * Opens the checklist's step number `step`. Switches profiles first if the checklist asks for that. Returns the quoted strings in the
- * step's instructions, such as button labels and values to type.
- */
-async function reach(guide: Locator, step: number): Promise<string[]> {
-  const onHome = guide.getByText(`${step - 1} of 4 done`);
-  const button = guide.getByRole('button').first();
-  const other = /^Continue as (.*)/.exec(await button.innerText())?.[1];
-  if (other !== undefined) {
-    await button.click();
-    await guide
-      .page()
-      .getByRole('heading', { name: `Hello, ${other}` })
-      .waitFor();
-    await onHome.waitFor();
-  }
-  await button.click();
-  await guide.getByText(`Step ${step} of 4`).waitFor();
-  return (await guide.getByText('“').innerText()).match(/(?<=“)[^”]+/g) ?? [];
+/** Opens the checklist's next step as `person`. Returns the label of the button that the step's instructions name. */
+async function reach(guide: Locator, person: string): Promise<string> {
+  await guide.getByRole('button', { name: `Continue as ${person}` }).click();
+  await handsAt(guide.page()).profile(person).waitFor();
+  await guide.getByText(/^Step \d of 3/).waitFor();
+  return /(?<=“)[^”]+/.exec(await guide.getByText('“').innerText())?.[0] ?? '';
 }
 
 test("a newcomer sells Ada's data to Carl", async () => {
@@ -48,7 +36,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
     times.push(`${((performance.now() - from) / 1000).toFixed(1).padStart(7)} s  ${name}`);
     await picture(app, `newcomer-${times.length}`);
   };
-  const { press, agree, type } = handsAt(window);
+  const { press, agree, become, open } = handsAt(window);
   const guide = window.getByRole('region', { name: 'Your first trade' });
   const waitForText = (words: string) => guide.getByText(words).waitFor({ timeout: PATIENCE_MS });
 
@@ -59,27 +47,30 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: PATIENCE_MS });
   });
   await step('Carl asks for data', async () => {
-    const [measure = '', least = '', most = '', price = '', publish = ''] = await reach(guide, 1);
-    await window.getByLabel('What it measures').fill(measure);
-    await type({ 'At least': least, 'At most': most, Price: price });
+    const publish = await reach(guide, 'Carl');
+    const price = window.getByRole('textbox', { name: 'Price' });
+    expect(await price.inputValue()).toBe('2');
+    expect(await price.evaluate((field) => field.getBoundingClientRect().bottom < innerHeight)).toBe(true);
+    expect(await checkWindow(running, 'newcomer-request')).toEqual([]);
     await press(publish);
     await agree(publish);
-    await waitForText('Step 2 of 4');
+    await waitForText('Step 2 of 3');
   });
   await step('Ada offers', async () => {
-    for (const words of await reach(guide, 2)) await press(words);
-    await waitForText('Step 3 of 4');
+    await press(await reach(guide, 'Ada'));
+    await waitForText('Step 3 of 3');
   });
   await step('Carl buys', async () => {
-    const [buy = ''] = await reach(guide, 3);
+    const buy = await reach(guide, 'Carl');
     await press(buy);
     await agree(buy);
     await waitForText('Your first trade is complete.');
+    await window.getByRole('heading', { name: 'Temperature', exact: true }).first().waitFor();
   });
   await step('Ada is paid', async () => {
-    await guide.getByRole('button', { name: 'Continue as Ada' }).click();
-    await guide.getByRole('button', { name: 'See earnings' }).click();
-    await window.getByText('You earned 5 coins from one sale.').waitFor();
+    await become('Ada');
+    await open('Earnings');
+    await window.getByText('You earned 2 coins from one sale.').waitFor();
   });
   const total = (performance.now() - begun) / 1000;
   process.stdout.write(`${times.join('\n')}\n${total.toFixed(1).padStart(7)} s  in all\n`);

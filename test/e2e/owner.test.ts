@@ -78,7 +78,7 @@ test('the owner is notified only of matching requests, and Home and the navigati
   const shell = await hearShell(running.app);
   await hands.become('Carl');
   await publish('Low pressure', 'outlet', 'bar', '3');
-  await publish('Machine readings', 'value', '', '110');
+  await publish('Machine readings', 'Temperature', '', '110');
   await publish(wanted, 'pressure', 'kPa', '400');
   const notices = await until('the notices', shell.notices, (messages) => messages.length >= 2, 120_000);
   expect(notices.toSorted()).toEqual([expect.stringContaining('Machine temperature'), expect.stringContaining('North pump')]);
@@ -191,12 +191,12 @@ test('one click copies a dataset and adds the missing unit, and a buyer receives
   const source = (await ask(window, 'dataset.list', {})).items.find(({ name }) => name.startsWith('Machine'));
   await ask(window, 'terms.attach', { datasetId: source?.datasetId ?? '', text: 'For your own use.' });
   await hands.become('Carl');
-  await publish('Heat for us alone', 'value', '[degF]', '110', { price: String(10n ** 18n), exclusiveDays: 30 });
+  await publish('Heat for us alone', 'Temperature', '[degF]', '110', { price: String(10n ** 18n), exclusiveDays: 30 });
   await hands.become('Ada');
   await hands.open('Requests');
   await hands.choose(/Heat for us alone.*Nearly fits/);
   await see(/pays 1 coin\./);
-  await see('Is your column “value” measured in °F?');
+  await see('Is your column “Temperature” measured in °F?');
   await check('no-unit');
   await hands.press('Yes, make a copy');
   await window.getByText('Add a preview or the original file').click();
@@ -397,7 +397,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.choose(/Flow of a plant/);
   await see(/^The readings are checked on delivery/);
   await check('on-delivery');
-  await hands.open('Received data');
+  await hands.open('Purchases');
   await hands.choose(/Flow/);
   await check('received-part');
 });

@@ -64,11 +64,11 @@ describe('refused actions', () => {
     const { window } = running;
     const hands = handsAt(window);
     await ask(window, 'profile.switch', { profileId: sample.consumer });
-    await publish({ name: 'value', high: '50', price: 3n });
+    await publish({ name: 'Temperature', high: '50', price: 3n });
     await publish({ name: 'pressure', unit: 'bar', high: '50', price: 2n });
     await hands.become('Ada');
     await hands.open('Requests');
-    await hands.choose(/value at most 50/i);
+    await hands.choose(/temperature at most 50/i);
     await window.getByRole('main').getByText('Machine temperature', { exact: true }).click();
     await window.getByText('Your data does not meet the request').waitFor();
     await window
@@ -105,7 +105,7 @@ describe('refused actions', () => {
     const hands = handsAt(window);
     const { offerId } = await tradeSample(window, sample);
     damageReceived(running.userData, offerId);
-    await hands.open('Received data');
+    await hands.open('Purchases');
     await hands.choose(/machine-temperature/);
     await window.getByRole('tab', { name: 'Checks' }).click();
     await hands.press('Check now');

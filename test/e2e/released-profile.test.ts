@@ -48,7 +48,7 @@ test('the app unlocks a profile of c9ea441, shows its running feed, and takes re
   expect(await ask(window, 'feed.list', {})).toMatchObject([{ name: 'Oven', state: 'running', version: 2, isKeptGoing: true }]);
   const { open, choose } = handsAt(window);
   await open('Feeds');
-  await choose(/Oven/);
+  await choose(/Oven/, 'Feeds');
   await window.getByRole('heading', { name: 'Oven' }).waitFor();
   await picture(app, 'released-feed');
 });

@@ -19,18 +19,18 @@ export async function trySample(window: Page): Promise<Sample> {
 /** Switches to the buyer and publishes a request that the sample data meets. */
 export async function publishRequirement(window: Page, { consumer }: Sample, minRows = 1000): Promise<string> {
   await ask(window, 'profile.switch', { profileId: consumer });
-  return requireValues(window, minRows);
+  return requireValues(window, minRows, 'Temperature');
 }
 
 /** Uses the active profile to publish a request for at least `minRows` rows of the sample's values. */
-export async function requireValues(window: Page, minRows: number): Promise<string> {
+export async function requireValues(window: Page, minRows: number, asks = 'value'): Promise<string> {
   const claims = [
     { fact: 'least', atLeast: '0' },
     { fact: 'greatest', atMost: '110' },
     { fact: 'values', atLeast: String(minRows) },
   ];
   const { requestId } = await ask(window, 'requirement.publish', {
-    words: { version: 2, slots: [{ asks: 'value', kind: 'number', unit: '', claims }], keywords: ['temperature'] },
+    words: { version: 2, slots: [{ asks, kind: 'number', unit: '', claims }], keywords: ['temperature'] },
     price: (5n * COIN).toString(),
     days: 7,
     exclusiveDays: 0,

@@ -41,8 +41,6 @@ const screens: readonly Screen[] = [
   { name: 'requirements', route: '/requirements', as: 'consumer' },
   { name: 'requirement', route: '/requirements/:requestId', as: 'consumer' },
   { name: 'new-requirement', route: '/requirements/new', as: 'consumer' },
-  { name: 'no-subscriptions', route: '/subscriptions', as: 'consumer' },
-  { name: 'no-orders', route: '/catalogue/orders', as: 'consumer' },
   { name: 'received', route: '/received', as: 'consumer' },
   { name: 'received-data', route: '/received/:offerId', as: 'consumer' },
   { name: 'activity', route: '/activity', as: 'consumer' },

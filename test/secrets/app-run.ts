@@ -367,13 +367,13 @@ function submit(page: Page): Promise<void> {
 /** Writes a file of real readings. Each reading has six decimals, so its text is the same in the file and in the app's table. */
 async function plantedData(path: string): Promise<void> {
   const sample = await readFile(new URL('../../resources/sample/machine-temperature.csv', import.meta.url), 'utf8');
-  const [header, ...lines] = sample.split('\n', rows + 1);
+  const lines = sample.split('\n', rows + 1).slice(1);
   const planted = lines.map((line) => {
     const [time, value] = line.split(',');
     // The last digit is 7, because the app's table would drop a trailing zero.
     return `${time},${Number(value).toFixed(5)}7`;
   });
-  await writeFile(path, `${[header, ...planted].join('\n')}\n`);
+  await writeFile(path, `${['Time,Temperature', ...planted].join('\n')}\n`);
 }
 
 /** Archives a sparse file without its holes, and deletes the original. */

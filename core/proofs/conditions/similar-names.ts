@@ -13,7 +13,9 @@ export function areSimilarNames(one: string, other: string): boolean {
 
 /** Drops the unit, plural endings, and the numbers of long words: `oilTemp2` has "oil" and "temp", but `CO2` stays whole. */
 function wordsOf(name: string): string[] {
-  const spaced = titleWithoutUnit(name).normalize('NFKC').replaceAll(/(?<=\p{Ll}{2})(?=\p{Lu})/gu, ' ');
+  const spaced = titleWithoutUnit(name)
+    .normalize('NFKC')
+    .replaceAll(/(?<=\p{Ll}{2})(?=\p{Lu})/gu, ' ');
   const words = spaced.toLowerCase().match(/[\p{L}\p{M}]{3,}|\p{L}+\p{N}*/gu) ?? [];
   return words.map((word) => word.replace(/(?<=.{4})(?:e[ns]?|s)$/u, ''));
 }

@@ -62,6 +62,7 @@ export class SampleMachine {
       keywords: ['sample'],
       columns: [{ series: 'machine.temperature', title: 'Temperature' }],
       between: [{ title: 'Temperature', low: '0', high: '120' }],
+      coverage: 95,
       checkOnDelivery: true,
       graceSeconds: 2,
       keepDays: 7,

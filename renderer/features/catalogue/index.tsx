@@ -1,7 +1,7 @@
 /** The catalogue screen. Buyers browse datasets and feeds. They buy or subscribe to those with a price, and ask for the others. */
 import { BookOpen } from 'lucide-react';
 import { useState } from 'react';
-import { useLocation, useRoute } from 'wouter';
+import { Redirect, useLocation, useRoute } from 'wouter';
 import type { EntryView } from '../../../core/operations/listings.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -19,14 +19,12 @@ import {
   type PagerProps,
   PersonName,
   Query,
-  Row,
   SplitView,
   Text,
   TitleCell,
   usePage,
 } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
-import { Orders } from '../listings/orders.tsx';
 import { SampleStart } from '../listings/sample-start.tsx';
 import { listedFilter, listedKey } from '../my-requests/draft-sources.ts';
 import styles from './catalogue.module.css';
@@ -44,7 +42,7 @@ const keyOf = ({ priced, owner, datasetId }: EntryView) => priced?.listingId ?? 
 /** Routes: `/catalogue`, `/catalogue/orders` and `/catalogue/:key`. The key of an entry with a price is its id or its link. */
 export default function Catalogue() {
   const key = textOfPart(useRoute('/catalogue/:key')[1]?.key);
-  return key === 'orders' ? <Orders /> : <Browser selected={key} />;
+  return key === 'orders' ? <Redirect to="/received" replace /> : <Browser selected={key} />;
 }
 
 function Browser({ selected }: { readonly selected: string | null }) {
@@ -56,22 +54,12 @@ function Browser({ selected }: { readonly selected: string | null }) {
   const [typed, setTyped] = useState(noFilters);
   const filters = { ...filtersOf(typed, useLanguage()), ...(kind !== 'all' && { kind }) };
   const { result, pager } = usePage('listing.search', { search, ...filters }, { everyMs: REFRESH_MS });
-  const hasOrders = (useCall('order.list', { limit: 0 }).data?.total ?? 0) > 0;
   const close = () => navigate('/catalogue');
   const header = (
     <>
       <ListHeader
         title={t('title')}
-        action={
-          <Row gap={1} wrap>
-            {hasOrders && (
-              <LinkButton to="/catalogue/orders" kind="quiet">
-                {ofListings('orders')}
-              </LinkButton>
-            )}
-            <OpenLink />
-          </Row>
-        }
+        action={<OpenLink />}
         search={{ label: t('search'), value: search, onChange: setSearch }}
         filter={{
           label: ofListings('kind'),

@@ -1,16 +1,19 @@
 /** "Your first trade": the checklist on Home, and the banner that shows the next step on other screens. */
 import { Check, X } from 'lucide-react';
-import { createContext, type ReactNode, useContext, useState } from 'react';
+import { createContext, type ReactNode, useContext, useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
+import { useAction } from '../../api/client.ts';
 import { screenOf } from '../../app/routes.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { useSwitch, useTrader } from '../../app/trader.ts';
-import { Button, type ButtonKind, Card, IconButton, Text, VisuallyHidden } from '../../ui/index.ts';
+import { useTrader } from '../../app/trader.ts';
+import { Button, type ButtonKind, Card, IconButton, Text, toastError, VisuallyHidden } from '../../ui/index.ts';
 import styles from './checklist.module.css';
 import { type FirstStep, type FirstTrade, firstTrade } from './first-trade.ts';
 import { useUnderWay } from './under-way.ts';
 
-const StartGuide = createContext<(() => void) | null>(null);
+type Target = Pick<FirstStep, 'by' | 'to'>;
+
+const GuideState = createContext<{ readonly open: (step: Target) => void; readonly isOpening: boolean } | null>(null);
 
 /** Returns the checklist's state. Returns null while loading, after an error, and in operator mode. */
 export function useFirstTrade(): FirstTrade | null {
@@ -20,6 +23,7 @@ export function useFirstTrade(): FirstTrade | null {
 }
 
 const textOf = ({ isSample }: FirstTrade, { id }: FirstStep) => `first.${isSample ? 'sample.' : ''}${id}`;
+const helpOf = (trade: FirstTrade, step: FirstStep) => (trade.isInProgress ? 'first.in-progress' : `${textOf(trade, step)}.text`);
 
 /** Shows the checklist as a card on the Home screen. */
 export function Checklist({ trade }: { readonly trade: FirstTrade }) {
@@ -42,9 +46,9 @@ export function Checklist({ trade }: { readonly trade: FirstTrade }) {
             <div className={styles.words}>
               {step.isDone && <VisuallyHidden>{t('first.done')}</VisuallyHidden>}
               <Text strong={step === next}>{t(textOf(trade, step), { name: step.by.name })}</Text>
-              {step === next && <Text tone="quiet">{t(`${textOf(trade, step)}.text`)}</Text>}
+              {step === next && <Text tone="quiet">{t(helpOf(trade, step))}</Text>}
             </div>
-            {step === next && <StepButton step={step} label={t(`first.${step.id}.go`)} kind="primary" />}
+            {step === next && !trade.isInProgress && <StepButton step={step} label={t(`first.${step.id}.go`)} kind="primary" />}
           </li>
         ))}
       </ol>
@@ -52,41 +56,45 @@ export function Checklist({ trade }: { readonly trade: FirstTrade }) {
   );
 }
 
-/** A button that opens the screen for a step. If another profile must do the step, the button switches to that profile instead. */
-function StepButton({
-  step: { by, to },
-  label,
-  kind,
-}: {
-  readonly step: Pick<FirstStep, 'by' | 'to'>;
-  readonly label: string;
-  readonly kind: ButtonKind;
-}) {
+/** A button that opens the screen for a step. If another profile must do the step, the button switches to that profile first. */
+function StepButton({ step, label, kind }: { readonly step: Target; readonly label: string; readonly kind: ButtonKind }) {
   const t = useTexts('home');
-  const [, navigate] = useLocation();
-  const switching = useSwitch();
-  const startGuide = useContext(StartGuide);
-  const isMine = useTrader()?.id === by.id;
-  const go = () => {
-    startGuide?.();
-    if (isMine) navigate(to);
-    else switching.to(by.id);
-  };
+  const guide = useContext(GuideState);
+  const isMine = useTrader()?.id === step.by.id;
   return (
-    <Button kind={kind} busy={switching.running} onPress={go}>
-      {isMine ? label : t('first.switch', { name: by.name })}
+    <Button kind={kind} busy={guide?.isOpening === true} onPress={() => guide?.open(step)}>
+      {isMine ? label : t('first.switch', { name: step.by.name })}
     </Button>
   );
 }
 
 /** Shows a banner with the next step above the current screen. The banner appears after the user presses a button in the checklist. */
 export function Guide({ children }: { readonly children: ReactNode }) {
+  const [, navigate] = useLocation();
+  const profileId = useTrader()?.id;
+  const switching = useAction('profile.switch');
   const [isShown, setShown] = useState(false);
+  const [target, setTarget] = useState<Target | null>(null);
+  useEffect(() => {
+    // The previous profile lacks the target's screen, so wait for the switch.
+    if (target === null || target.by.id !== profileId) return;
+    setTarget(null);
+    navigate(target.to);
+  }, [target, profileId, navigate]);
+  const open = (step: Target) => {
+    setShown(true);
+    setTarget(step);
+    if (step.by.id === profileId) return;
+    switching.run({ profileId: step.by.id }).catch((error: unknown) => {
+      setTarget(null);
+      toastError(error);
+    });
+  };
   return (
-    <StartGuide value={() => setShown(true)}>
+    <GuideState value={{ open, isOpening: target !== null }}>
       {isShown && <GuideLine onClose={() => setShown(false)} />}
       {children}
-    </StartGuide>
+    </GuideState>
   );
 }
 
@@ -94,12 +102,11 @@ function GuideLine({ onClose }: { readonly onClose: () => void }) {
   const t = useTexts('home');
   const [path] = useLocation();
   const trade = useFirstTrade();
-  const last = trade?.steps.at(-1);
-  if (trade === null || last === undefined || (path === '/' && trade.next !== undefined)) return null;
+  if (trade === null || (path === '/' && trade.next !== undefined)) return null;
   const { next, steps } = trade;
-  const result = last.id === 'paid' ? 'earnings' : 'received';
-  const target = next ?? { by: last.by, to: `/${result}` };
-  const isThere = screenOf(target.to) === screenOf(path);
+  const target = next ?? trade.result;
+  // The sample's instructions are about the filled form, and not about the other pages of that screen.
+  const isThere = trade.isSample && target.id === 'ask' ? path === target.to : screenOf(target.to) === screenOf(path);
   return (
     <section aria-label={t('first')} className={styles.guide} data-done={next === undefined}>
       <div className={styles.words} aria-live="polite">
@@ -108,9 +115,10 @@ function GuideLine({ onClose }: { readonly onClose: () => void }) {
             ? t('first.complete')
             : t('first.step', { number: steps.indexOf(next) + 1, all: steps.length, step: t(textOf(trade, next), { name: next.by.name }) })}
         </Text>
-        {next !== undefined && isThere && <Text tone="quiet">{t(`${textOf(trade, next)}.text`)}</Text>}
+        {next !== undefined && isThere && <Text tone="quiet">{t(helpOf(trade, next))}</Text>}
+        {next === undefined && isThere && trade.isSample && <Text tone="quiet">{t('first.sample.complete')}</Text>}
       </div>
-      {!isThere && <StepButton step={target} label={t(`first.${next?.id ?? result}.go`)} kind="secondary" />}
+      {!isThere && !trade.isInProgress && <StepButton step={target} label={t(`first.${target.id}.go`)} kind="secondary" />}
       <IconButton label={t('first.hide')} icon={<X />} onPress={onClose} />
     </section>
   );

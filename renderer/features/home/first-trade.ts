@@ -11,7 +11,7 @@ import type { UnderWay } from './waiting.ts';
 
 /** The checklist's steps for each role. In the sample network, the user acts as both buyer and owner. */
 const paths = {
-  sample: ['ask', 'offer', 'buy', 'paid'],
+  sample: ['ask', 'offer', 'buy'],
   owner: ['join', 'import', 'offer', 'paid'],
   consumer: ['join', 'ask', 'wait', 'buy', 'receive'],
 } as const;
@@ -29,6 +29,10 @@ export interface FirstTrade {
   readonly steps: readonly FirstStep[];
   /** The next step. Undefined once a trade has been paid. */
   readonly next: FirstStep | undefined;
+  /** Whether the program is working on the next step. */
+  readonly isInProgress: boolean;
+  /** What the user sees in the end. */
+  readonly result: Pick<FirstStep, 'to' | 'by'> & { readonly id: 'earnings' | 'received' };
 }
 
 /** Returns the checklist for `profile`. */
@@ -39,15 +43,28 @@ export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
   const playing = (role: RoleName) => cast.find(({ roles }) => roles.includes(role)) ?? profile;
   const isSample = playing('owner') !== playing('consumer');
   const buysFirst = !profile.roles.includes('owner') || (world.mine.all > 0 && world.datasets.total === 0);
-  const states = stepStates(world);
+  const states = stepStates(world, isSample);
   const steps = paths[isSample ? 'sample' : buysFirst ? 'consumer' : 'owner'].map((id): FirstStep => {
     const [isDone, to] = states[id];
-    return { id, isDone: world.isPaid || isDone, to, by: playing(id === 'ask' || id === 'buy' ? 'consumer' : 'owner') };
+    return { id, isDone: world.paidOfferId !== null || isDone, to, by: playing(id === 'ask' || id === 'buy' ? 'consumer' : 'owner') };
   });
-  return { isSample, steps, next: steps.find(({ isDone }) => !isDone) };
+  const next = steps.find(({ isDone }) => !isDone);
+  return {
+    isSample,
+    steps,
+    next,
+    isInProgress: next?.by.id === profile.id && world.offers.some(({ isInProgress }) => isInProgress),
+    result:
+      isSample || buysFirst
+        ? { id: 'received', to: `/received/${world.paidOfferId}`, by: playing('consumer') }
+        : { id: 'earnings', to: '/earnings', by: profile },
+  };
 }
 
-function stepStates({ offers, datasets, open, mine, identity }: UnderWay): Record<FirstStep['id'], readonly [isDone: boolean, to: string]> {
+function stepStates(
+  { offers, datasets, open, mine, identity }: UnderWay,
+  isSample: boolean,
+): Record<FirstStep['id'], readonly [isDone: boolean, to: string]> {
   const reached = (stage: number) => offers.find((each) => !isOver(each) && stagesOf(each)[stage]?.state === 'done');
   const offer = reached(1) ?? reached(0);
   const isOffered = offer !== undefined;
@@ -56,10 +73,11 @@ function stepStates({ offers, datasets, open, mine, identity }: UnderWay): Recor
   return {
     join: [identity === null || identity.state === 'enrolled', '/settings/identity'],
     import: [datasets.total > 0, '/datasets/import'],
-    ask: [isOffered || open.open > 0 || mine.open > 0, '/requirements/new'],
-    offer: [isOffered, at('/open-requirements', open.items[0]?.requirement.requestId)],
+    ask: [isOffered || open.open > 0 || mine.open > 0, isSample ? '/requirements/new/sample' : '/requirements/new'],
+    offer: [isOffered, at('/open-requirements', open.items[0]?.requirement.requestId ?? (isSample ? mine.items[0]?.requestId : undefined))],
     wait: [isOffered, request],
-    buy: [reached(1) !== undefined, request],
+    // The sample's last step lasts until the data has arrived.
+    buy: [!isSample && reached(1) !== undefined, request],
     receive: [false, request],
     paid: [false, at('/grants', offer?.offerId)],
   };

@@ -31,8 +31,8 @@ export interface UnderWay {
   /** The most urgent trades that are under way, and the number of the others. */
   readonly offers: readonly OfferView[];
   readonly moreOffers: number;
-  /** Whether any trade has been paid. */
-  readonly isPaid: boolean;
+  /** The latest trade that has been paid. */
+  readonly paidOfferId: string | null;
   readonly datasets: ResponseOf<'dataset.summary'>;
   readonly watched: WatchedFolderView['files'];
   /** The first requests that the user can meet, and the first of the user's own requests that wait. */

@@ -21,6 +21,6 @@ export function useDecisionsDue(trader: ProfileView | null): Readonly<Record<str
   return {
     datasets: asking(listings.flatMap(({ buyers }) => buyers)),
     feeds: troubled.length - subscriptions + asking(feeds.flatMap(({ state, subscribers }) => (state === 'ended' ? [] : subscribers))),
-    subscriptions,
+    received: subscriptions,
   };
 }

@@ -1,31 +1,24 @@
-/** A buyer's orders of listed datasets: the dialog that places one, the state of one, and the page of all. */
-import { ShoppingBag } from 'lucide-react';
+/** A buyer's orders of listed datasets: the dialog that places one, its state, and its detail pane. */
 import { useState } from 'react';
-import { Link } from 'wouter';
+import { Link, Redirect } from 'wouter';
 import type { OrderView } from '../../../core/operations/listings.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
   Button,
-  EmptyState,
+  DetailPane,
   ErrorPanel,
   formatTime,
   KeyValueList,
-  LinkButton,
   Notice,
-  Page,
-  PageHeader,
-  Pager,
   PersonName,
   Query,
   Row,
-  SearchField,
   Select,
   Stack,
   TaskProgress,
   Text,
   usePriceText as useAmountText,
-  usePage,
   usePersonName,
 } from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
@@ -76,6 +69,8 @@ export function OrderDialog({ entry, onClose }: { readonly entry: PricedEntry; r
 
 const kinds = { waiting: 'info', buying: 'info', paid: 'success', refunded: 'warning', lapsed: 'warning', cancelled: 'info' } as const;
 
+const hasData = ({ state, reason }: OrderView) => state === 'paid' && reason === null;
+
 export function OrderState({ order }: { readonly order: OrderView }) {
   const t = useTexts('listings');
   const language = useLanguage();
@@ -98,7 +93,7 @@ export function OrderState({ order }: { readonly order: OrderView }) {
                 </Row>
               </>
             )}
-            {state === 'paid' && offerId !== null && <Link to={`/received/${offerId}`}>{t('order.open')}</Link>}
+            {hasData(order) && <Link to={`/received/${offerId}`}>{t('order.open')}</Link>}
           </Stack>
         </Notice>
       </div>
@@ -107,47 +102,32 @@ export function OrderState({ order }: { readonly order: OrderView }) {
   );
 }
 
-export function Orders() {
-  const t = useTexts('listings');
-  const ofCatalogue = useTexts('catalogue');
+/** Opens the data as soon as it has arrived. */
+export function OrderDetail({ requestId, onClose }: { readonly requestId: string; readonly onClose: () => void }) {
+  const t = useTexts('received');
   const priceOf = usePriceText();
-  const [search, setSearch] = useState('');
-  const { result, pager } = usePage('order.list', { search });
-  const toCatalogue = <LinkButton to="/catalogue">{t('toCatalogue')}</LinkButton>;
+  const result = useCall('order.list', { search: requestId });
+  const order = result.data?.items.find((each) => each.requestId === requestId);
+  if (order !== undefined && hasData(order)) return <Redirect to={`/received/${order.offerId}`} replace />;
   return (
-    <Page width="narrow">
-      <PageHeader title={t('orders')} back={{ to: '/catalogue', label: ofCatalogue('title') }} />
-      <Stack gap={5}>
-        <SearchField label={t('orders.search')} value={search} onChange={setSearch} />
-        <Query result={result}>
-          {({ items }) =>
-            items.length === 0 ? (
-              <EmptyState
-                icon={<ShoppingBag />}
-                title={search === '' ? t('orders.noneTitle') : ofCatalogue('noMatchTitle')}
-                text={t('orders.none')}
-                action={toCatalogue}
+    <DetailPane title={order?.title ?? t('kind.order')} onClose={onClose}>
+      <Query result={result}>
+        {() =>
+          order === undefined ? (
+            <Redirect to="/received" replace />
+          ) : (
+            <Stack>
+              <OrderState order={order} />
+              <KeyValueList
+                items={[
+                  { label: t('owner'), value: <PersonName address={order.owner} side="owner" /> },
+                  { label: t('price'), value: priceOf(order.price) },
+                ]}
               />
-            ) : (
-              items.map((order) => (
-                <Stack key={order.requestId} gap={2}>
-                  <Row justify="between" wrap>
-                    <Text strong as="h2">
-                      {order.title}
-                    </Text>
-                    <Row gap={4} wrap>
-                      <PersonName address={order.owner} side="owner" plain />
-                      <span>{priceOf(order.price)}</span>
-                    </Row>
-                  </Row>
-                  <OrderState order={order} />
-                </Stack>
-              ))
-            )
-          }
-        </Query>
-        <Pager {...pager} />
-      </Stack>
-    </Page>
+            </Stack>
+          )
+        }
+      </Query>
+    </DetailPane>
   );
 }

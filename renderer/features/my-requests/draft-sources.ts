@@ -7,7 +7,7 @@ import type { ListedView, ListingView } from '../../../core/operations/catalogue
 import type { RequirementWordsView, TermsView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { boundOf, SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
-import type { InspectionView } from '../../../electron/views.ts';
+import { type InspectionView, sampleData } from '../../../electron/views.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';
 import { type ColumnDraft, emptyDraft, emptyNumberColumn, type NumberColumnDraft, type RequestDraft, readDraft } from './request-draft.ts';
 
@@ -17,7 +17,7 @@ const COLUMNS_MAX = SLOTS_MAX - 1;
 
 export interface Start {
   readonly draft: RequestDraft;
-  readonly source: 'request' | 'catalogue' | 'file';
+  readonly source: 'request' | 'catalogue' | 'file' | 'sample';
   /** True if the draft is a complete copy of its source. False if the source has conditions or columns that the form cannot represent. */
   readonly isWhole: boolean;
 }
@@ -97,6 +97,12 @@ export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'fil
     minRows: rounded(String(Math.max(1, values)), 'floor', mark),
   };
   return { draft, source: 'file', isWhole: numbers.length > 0 && numbers.length <= COLUMNS_MAX };
+}
+
+/** The request of the first trade, which the sample dataset meets. */
+export function startFromSample(title: string): Start {
+  const draft = { ...withNumbers([{ name: sampleData.column, low: '0', high: '110' }]), title, price: String(sampleData.coins) };
+  return { draft, source: 'sample', isWhole: true };
 }
 
 function withNumbers(columns: readonly Partial<NumberColumnDraft>[]): RequestDraft {

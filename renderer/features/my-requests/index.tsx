@@ -19,7 +19,7 @@ export default function MyRequests() {
   const [, offered] = useRoute('/requirements/offers/:offerId');
   const offerId = offered?.offerId ?? null;
   const offer = useCall('offer.get', { offerId: offerId ?? '0' }, { enabled: offerId !== null });
-  if (isNew) return <NewRequest key={from.id} source={from.source ?? ''} id={from.id ?? ''} />;
+  if (isNew) return <NewRequest key={from.id ?? from.source} source={from.source ?? ''} id={from.id ?? ''} />;
   const requestId = params?.requestId ?? offer.data?.requestId ?? null;
   const close = () => navigate('/requirements');
   return (

@@ -1,5 +1,5 @@
 /** The form for writing and publishing a request. It previews the conditions and shows the cost. */
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import type { LocalizedText } from '../../../electron/language.ts';
@@ -33,7 +33,7 @@ import { decimalMarkOf } from './decimal-input.ts';
 import type { Start } from './draft-sources.ts';
 import styles from './request-builder.module.css';
 import { type DraftReading, emptyDraft, type PublishRequest, type RequestDraft, readDraft } from './request-draft.ts';
-import { Columns, Keywords, Price, type ProblemAt, RowsAndTime } from './request-fields.tsx';
+import { Columns, Deadline, Keywords, Price, type ProblemAt, RowsAndTime } from './request-fields.tsx';
 import { SampleFiles } from './sample-files.tsx';
 import { SimilarPrices } from './similar-prices.tsx';
 import { StartFrom } from './start-from.tsx';
@@ -78,7 +78,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
       <PageHeader title={t('builderTitle')} lead={t('builderLead')} back={{ to: '/requirements', label: t('title') }} />
       <div className={styles.columns}>
         <Stack gap={6}>
-          <StartFrom start={start} onStart={begin} />
+          {start?.source !== 'sample' && <StartFrom start={start} onStart={begin} />}
           {/* The preview stays in view only if the request has one column. A longer preview would cover the fields. */}
           <div className={draft.columns.length === 1 ? styles.preview : undefined}>
             <Text size="small" tone="quiet">
@@ -97,20 +97,22 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
           <RowsAndTime draft={draft} problemAt={problemAt} onChange={change} />
           <CheckChoice checkOnDelivery={draft.checkOnDelivery} words={reading.sketch} onChange={change} />
           <Keywords draft={draft} problemAt={problemAt} onChange={change} />
-          <Price draft={draft} problemAt={problemAt} onChange={change} />
+          <Deadline draft={draft} problemAt={problemAt} onChange={change} />
         </Stack>
         <aside className={styles.summary} aria-label={t('summary')}>
+          <Cost draft={draft} reading={reading} publication={publication} wasTried={wasTried} onPublish={tryToPublish}>
+            <Price draft={draft} problemAt={problemAt} onChange={change} />
+          </Cost>
+          <div aria-live="polite">
+            {verdict.problem !== null && <Notice kind="danger">{inWords(verdict.problem)}</Notice>}
+            {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
+          </div>
           <SampleFiles
             files={samples}
             words={verdict.checked}
             onAdd={addSamples}
             onRemove={(file) => setSamples(samples.filter((other) => other !== file))}
           />
-          <div aria-live="polite">
-            {verdict.problem !== null && <Notice kind="danger">{inWords(verdict.problem)}</Notice>}
-            {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
-          </div>
-          <Cost draft={draft} reading={reading} publication={publication} wasTried={wasTried} onPublish={tryToPublish} />
         </aside>
       </div>
       {isAsking && reading.request !== null && (
@@ -159,12 +161,14 @@ function Cost({
   publication: { task },
   wasTried,
   onPublish,
+  children,
 }: {
   readonly draft: RequestDraft;
   readonly reading: DraftReading;
   readonly publication: ReturnType<typeof usePublication>;
   readonly wasTried: boolean;
   readonly onPublish: () => void;
+  readonly children: ReactNode;
 }) {
   const t = useTexts('my-requests');
   const identity = useCall('identity.get', {});
@@ -178,6 +182,7 @@ function Cost({
   return (
     <Card title={t('cost')}>
       <Stack gap={4}>
+        {children}
         {balance !== null && <Text strong>{t('balance', { amount: formatCoins(balance, language) })}</Text>}
         {words !== null && <SimilarPrices words={words} />}
         <Text size="small" tone="quiet">

@@ -1,4 +1,4 @@
-/** The fields of a request: columns, rows and time, keywords, price. */
+/** The fields of a request: columns, rows and time, keywords, price, deadline. */
 import { Plus, Trash2 } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { askedUnit } from '../../../core/proofs/conditions/asked-unit.ts';
@@ -217,29 +217,42 @@ export function RowsAndTime({ draft, problemAt, onChange }: PartProps) {
 
 export function Price({ draft, problemAt, onChange }: PartProps) {
   const t = useTexts('my-requests');
+  return (
+    <TextField
+      label={t('price')}
+      value={draft.price}
+      onChange={(price) => onChange({ price })}
+      help={t('priceHelp')}
+      problem={problemAt('price')}
+      suffix={t('coins')}
+    />
+  );
+}
+
+export function Deadline({ draft, problemAt, onChange }: PartProps) {
+  const t = useTexts('my-requests');
   const identity = useCall('identity.get', {});
   const pseudonyms = identity.data?.pseudonyms ?? [];
-  const field = (name: 'price' | 'days' | 'exclusiveDays', suffix: string, help: string) => (
+  const field = (name: 'days' | 'exclusiveDays', help: string) => (
     <TextField
       label={t(name)}
       value={draft[name]}
       onChange={(value) => onChange({ [name]: value })}
       help={help}
       problem={problemAt(name)}
-      suffix={suffix}
+      suffix={t('daysUnit')}
     />
   );
   return (
-    <Section title={t('priceTitle')} lead={t('priceLead')}>
+    <Section title={t('deadlineTitle')}>
       <div className={styles.grid}>
-        {field('price', t('coins'), t('priceHelp'))}
-        {field('days', t('daysUnit'), t('daysHelp'))}
+        {field('days', t('daysHelp'))}
         <div className={styles.whole}>
           <Switch isSelected={draft.exclusive} onChange={(exclusive) => onChange({ exclusive })} help={t('exclusiveHelp')}>
             {t('exclusive')}
           </Switch>
         </div>
-        {draft.exclusive && field('exclusiveDays', t('daysUnit'), t('exclusiveDaysHelp'))}
+        {draft.exclusive && field('exclusiveDays', t('exclusiveDaysHelp'))}
         {pseudonyms.length > 1 && (
           <Select
             label={t('pseudonym')}

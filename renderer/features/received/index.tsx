@@ -1,121 +1,41 @@
-/** The screen of purchased data: the list of received files, and the details of the selected file. */
-import { PackageOpen } from 'lucide-react';
-import { useState } from 'react';
+/** The screen "Purchases": all data that a buyer has or waits for, whichever way it was bought. */
+import type { ReactNode } from 'react';
 import { useLocation, useRoute } from 'wouter';
-import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import { offerIdText } from '../../../core/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import {
-  Count,
-  DataTable,
-  EmptyState,
-  LinkButton,
-  ListHeader,
-  ListPane,
-  PersonName,
-  Query,
-  SplitView,
-  TitleCell,
-  usePage,
-} from '../../ui/index.ts';
-import { useTradeSearch } from '../my-offers/trade-search.ts';
-import { useRequestTitle } from '../my-requests/request-words.ts';
-import { PaymentBadge } from './payment-badge.tsx';
+import { SplitView } from '../../ui/index.ts';
+import { OrderDetail } from '../listings/orders.tsx';
+import { FoundDetail } from '../subscriptions/found-detail.tsx';
+import { SubscriptionDetail } from '../subscriptions/subscription-detail.tsx';
+import { PurchaseList } from './purchase-list.tsx';
 import { ReceivedDetail } from './received-detail.tsx';
 import { receivedName } from './received-name.ts';
 
-/** Routes: `/received` and `/received/:offerId`. */
-export default function Received() {
-  const t = useTexts('received');
+/** A period ends without an event. */
+const REFRESH_MS = 15_000;
+
+/** Routes: `/received/:offerId?`, `/received/order/:requestId` and `/subscriptions/:subscriptionId?`. */
+export default function Purchases() {
   const [, navigate] = useLocation();
-  const [, params] = useRoute('/received/:offerId');
-  const offerId = params?.offerId ?? null;
-  const sought = useCall('received.list', { offerId: offerId ?? '0' }, { enabled: offerIdText.safeParse(offerId).success });
-  const selected = sought.data?.items.find((one) => one.offerId === offerId) ?? null;
   const close = () => navigate('/received');
-  return (
-    <SplitView
-      list={<ReceivedList selected={offerId} />}
-      detail={selected === null ? null : <ReceivedDetail key={selected.offerId} received={selected} onClose={close} />}
-      detailLabel={selected === null ? t('title') : receivedName(selected)}
-      onClose={close}
-    />
-  );
+  const { label, detail } = useDetail(close);
+  return <SplitView list={<PurchaseList />} detail={detail} detailLabel={label} onClose={close} />;
 }
 
-function ReceivedList({ selected }: { readonly selected: string | null }) {
+function useDetail(onClose: () => void): { readonly label: string; readonly detail: ReactNode } {
   const t = useTexts('received');
-  const [, navigate] = useLocation();
-  const [query, setQuery] = useState('');
-  const titleOf = useRequestTitle();
-  const { result, pager } = usePage('received.list', { search: useTradeSearch(query, 'owner') });
-  const hasSubscribed = (useCall('subscription.list', {}).data?.length ?? 0) > 0;
-  return (
-    <ListPane
-      header={
-        <ListHeader
-          title={t('title')}
-          {...(hasSubscribed && { lead: t('subscribed') })}
-          search={{ label: t('search'), value: query, onChange: setQuery }}
-        />
-      }
-    >
-      <Query result={result}>
-        {({ items, total }) =>
-          total === 0 && query === '' ? (
-            <EmptyState
-              icon={<PackageOpen />}
-              title={t('emptyTitle')}
-              text={t('emptyText')}
-              action={
-                <LinkButton to="/requirements" kind="primary">
-                  {t('toRequirements')}
-                </LinkButton>
-              }
-            />
-          ) : (
-            <DataTable
-              label={t('title')}
-              rows={items}
-              pager={pager}
-              rowKey={({ offerId }) => offerId}
-              selected={selected}
-              onOpen={({ offerId }) => navigate(`/received/${offerId}`)}
-              empty={<EmptyState icon={<PackageOpen />} title={t('noMatchTitle')} text={t('noMatchText')} />}
-              columns={[
-                {
-                  id: 'file',
-                  header: t('file'),
-                  width: '2fr',
-                  cell: (one) => <TitleCell title={receivedName(one)}>{titleOf(one.words)}</TitleCell>,
-                },
-                {
-                  id: 'owner',
-                  header: t('owner'),
-                  width: '10rem',
-                  secondary: true,
-                  cell: ({ owner }: ReceivedView) => <PersonName address={owner} side="owner" plain />,
-                },
-                {
-                  id: 'rows',
-                  header: t('rows'),
-                  width: '7rem',
-                  align: 'end',
-                  secondary: true,
-                  cell: ({ rows }: ReceivedView) => <Count value={rows} />,
-                },
-                {
-                  id: 'state',
-                  header: t('payment'),
-                  width: '9rem',
-                  cell: ({ state }: ReceivedView) => <PaymentBadge state={state} />,
-                },
-              ]}
-            />
-          )
-        }
-      </Query>
-    </ListPane>
-  );
+  const offerId = useRoute('/received/:id')[1]?.id;
+  const requestId = useRoute('/received/order/:id')[1]?.id;
+  const subscriptionId = useRoute('/subscriptions/:id')[1]?.id;
+  const sought = useCall('received.list', { offerId: offerId ?? '0' }, { enabled: offerIdText.safeParse(offerId).success });
+  const received = sought.data?.items.find((each) => each.offerId === offerId);
+  const isSought = (each: { readonly subscriptionId: string }) => each.subscriptionId === subscriptionId;
+  const subscription = useCall('subscription.list', {}, { everyMs: REFRESH_MS }).data?.find(isSought);
+  const found = useCall('subscription.found', {}, { everyMs: REFRESH_MS }).data?.find(isSought);
+  if (received) return { label: receivedName(received), detail: <ReceivedDetail key={offerId} received={received} onClose={onClose} /> };
+  if (requestId) return { label: t('kind.order'), detail: <OrderDetail key={requestId} requestId={requestId} onClose={onClose} /> };
+  const label = t('kind.subscription');
+  if (subscription) return { label, detail: <SubscriptionDetail key={subscriptionId} subscription={subscription} onClose={onClose} /> };
+  return { label, detail: found && <FoundDetail key={subscriptionId} found={found} onClose={onClose} /> };
 }

@@ -69,16 +69,21 @@ export async function listReceived(
     ({ view }) => view.received && view.workState !== null,
   );
   const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
+  const { orderDocument, orderRecordSchema } = await import('../orders/order.ts');
+  const orders = await member.participant.records(orderDocument('0x'), orderRecordSchema);
+  const titles = new Map<string, string>(orders.map(({ requestId, listing }) => [requestId, listing.title]));
   const viewsOf = async (entries: typeof all) => {
     const views: ReceivedView[] = [];
-    for (const entry of entries) views.push('view' in entry ? await receivedView(member, entry.view) : entry);
+    for (const entry of entries)
+      views.push('view' in entry ? await receivedView(member, entry.view, titles.get(entry.view.requestId)) : entry);
     return views;
   };
   if (!search) return { items: await viewsOf(pageOf(all, asked).items), total: all.length };
   const names = await namesOf(member);
-  const found = (await viewsOf(all)).filter(({ fileName, owner, words, datasetId, columns }) =>
+  const found = (await viewsOf(all)).filter(({ listingTitle, fileName, owner, words, datasetId, columns }) =>
     matches(
       search,
+      listingTitle,
       fileName,
       owner,
       names.get(owner as Hex),
@@ -95,12 +100,12 @@ type FileFacts = Pick<ReceivedView, 'fileName' | 'fileBytes' | 'fileSha256' | 'r
 /** The description of received data never changes, and a search needs all of them. */
 const described = new WeakMap<Member, Map<string, FileFacts>>();
 
-async function receivedView(member: Member, brief: OfferView): Promise<ReceivedView> {
+async function receivedView(member: Member, brief: OfferView, listingTitle: string | undefined): Promise<ReceivedView> {
   const { offerId, requestId, datasetId, owner, workState, words } = await listedView(member, brief);
   const known = described.get(member) ?? new Map<string, FileFacts>();
   const facts = known.get(offerId) ?? (await fileFacts(member, offerId));
   described.set(member, known.set(offerId, facts));
-  return { offerId, requestId, datasetId, ...facts, owner, state: workState ?? '', words };
+  return { offerId, requestId, datasetId, ...facts, owner, state: workState ?? '', words, ...(listingTitle && { listingTitle }) };
 }
 
 async function fileFacts({ participant }: Member, offerId: string): Promise<FileFacts> {

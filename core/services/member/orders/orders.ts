@@ -14,7 +14,7 @@ import { type KnownListing, readListing, readListingPreview } from '../listings/
 import type { Member } from '../member.ts';
 import type { Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
-import { askFor, boughtNamed } from '../trade/buying.ts';
+import { askFor, boughtNamed, boughtOffers } from '../trade/buying.ts';
 import { cannotBuy, readAccepted, termsFor } from './accepted.ts';
 import { hasPassed, isStillServed } from './by-rule.ts';
 import { failedCheck, Order, type OrderRecord, orderDocument, orderRecordSchema } from './order.ts';
@@ -45,7 +45,7 @@ export async function openOrders(member: Member): Promise<Part<'order.'>> {
           .filter(({ record: { listing } }) => listing.listingId === (asked.listingId ?? listing.listingId))
           .filter(({ record }) => matches(asked.search, record.listing.title, record.owner, record.requestId))
           .sort((left, right) => right.record.deadline - left.record.deadline);
-        const { items, total } = pageOf(found, asked);
+        const { items, total } = pageOf(asked.withoutData ? await withoutData(member, found) : found, asked);
         return { items: await Promise.all(items.map((order) => order.view())), total };
       },
       'order.cancel': async ({ requestId }, caller) => {
@@ -66,6 +66,12 @@ export async function openOrders(member: Member): Promise<Part<'order.'>> {
       for (const order of orders.values()) order.task.start();
     },
   };
+}
+
+async function withoutData({ participant }: Member, orders: readonly Order[]): Promise<Order[]> {
+  const received = (await boughtOffers(participant)).filter(({ offerId }) => existsSync(participant.receivedFolder(offerId)));
+  const requestIds = new Set(received.map(({ requestId }) => requestId));
+  return orders.filter(({ record }) => !requestIds.has(record.requestId));
 }
 
 /** Returns the order that runs or is paid, so that a repeated command does not pay twice. Otherwise stores a new one. */

@@ -179,7 +179,7 @@ describe('outside the sample network, the first-trade guide', () => {
         app,
         offers: [],
         moreOffers: 0,
-        isPaid: false,
+        paidOfferId: null,
         datasets: none,
         watched: [],
         open: { items: [], total: 0, open: 0 },
@@ -204,7 +204,7 @@ describe('outside the sample network, the first-trade guide', () => {
     expect(next('owner', { datasets })).toBe('offer');
     expect(next('owner', { datasets, offers: [offer({ chainState: 'unsold' })] })).toBe('offer');
     expect(next('owner', { datasets, offers: [offer({ chainState: 'open' })] })).toBe('paid');
-    expect(next('owner', { datasets, isPaid: true })).toBeUndefined();
+    expect(next('owner', { datasets, paidOfferId: '1' })).toBeUndefined();
   });
 
   test('leads a buyer from the request to the data', () => {

@@ -1,0 +1,92 @@
+/** The tables of feeds and of sources. A feed is one row, however many periods it has. */
+import { useLocation } from 'wouter';
+import type { FeedView } from '../../../core/operations/feeds.ts';
+import type { SourceView } from '../../../core/operations/sources.ts';
+import { feedRoute, sourceRoute } from '../../app/places.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Amount, Count, type DataColumn, DataTable, matches, Time, TitleCell } from '../../ui/index.ts';
+import { usePriceText } from '../listings/facts.tsx';
+import { HealthBadge } from '../listings/health.tsx';
+import { activeSubscribers } from './feed-detail.tsx';
+import styles from './overview-tables.module.css';
+
+export function FeedTable({ feeds, search }: { readonly feeds: readonly FeedView[]; readonly search: string }) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const priceOf = usePriceText();
+  return (
+    <Table
+      title={t('title')}
+      rows={feeds.filter((feed) => matches(search, feed.name, feed.source, ...feed.columns.map(({ title }) => title)))}
+      routeOf={feedRoute}
+      empty={feeds.length === 0 ? t('empty.next') : ofListings('noMatch')}
+      columns={[
+        {
+          id: 'name',
+          header: t('feed'),
+          cell: ({ name, price, cadence }) => <TitleCell title={name}>{priceOf(price, cadence)}</TitleCell>,
+        },
+        {
+          id: 'subscribers',
+          header: t('subscribers'),
+          width: '7rem',
+          secondary: true,
+          cell: (feed) => <Count value={activeSubscribers(feed)} />,
+        },
+        { id: 'earned', header: ofListings('earned'), width: '10rem', secondary: true, cell: ({ earned }) => <Amount wei={earned} /> },
+      ]}
+    />
+  );
+}
+
+export function SourceTable({ sources, search }: { readonly sources: readonly SourceView[]; readonly search: string }) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const placeOf = ({ kind, address }: SourceView) => (kind === 'folder' ? t('source.folder') : address.replace(/^[\w.]+:\/\//, ''));
+  return (
+    <Table
+      title={t('sources')}
+      rows={sources.filter(({ name, address }) => matches(search, name, address))}
+      routeOf={sourceRoute}
+      empty={sources.length === 0 ? t('sources.empty') : ofListings('noMatch')}
+      columns={[
+        { id: 'name', header: t('source'), cell: (source) => <TitleCell title={source.name}>{placeOf(source)}</TitleCell> },
+        { id: 'series', header: t('series'), width: '7rem', secondary: true, cell: ({ series }) => <Count value={series} /> },
+        {
+          id: 'last',
+          header: t('lastReading'),
+          width: '10rem',
+          secondary: true,
+          cell: ({ lastMs }) => (lastMs === null ? '–' : <Time ms={lastMs} relative />),
+        },
+      ]}
+    />
+  );
+}
+
+interface TableProps<Row> {
+  readonly title: string;
+  readonly rows: readonly Row[];
+  readonly columns: readonly DataColumn<Row>[];
+  readonly routeOf: (name: string) => string;
+  readonly empty: string;
+}
+
+function Table<Row extends FeedView | SourceView>({ title, rows, columns, routeOf, empty }: TableProps<Row>) {
+  const t = useTexts('listings');
+  const [path, navigate] = useLocation();
+  return (
+    <div>
+      <h2 className={styles.heading}>{title}</h2>
+      <DataTable
+        label={title}
+        columns={[...columns, { id: 'state', header: t('state'), width: '7.5rem', cell: ({ health }) => <HealthBadge health={health} /> }]}
+        rows={rows}
+        rowKey={({ name }) => routeOf(name)}
+        selected={path}
+        onOpen={({ name }) => navigate(routeOf(name))}
+        empty={<p className={styles.none}>{empty}</p>}
+      />
+    </div>
+  );
+}

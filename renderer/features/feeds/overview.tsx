@@ -1,0 +1,88 @@
+/** Lists feeds and sources on one page, and opens the one that the route names. */
+import { Activity, Plus } from 'lucide-react';
+import { useState } from 'react';
+import { useLocation } from 'wouter';
+import { useCall } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
+import { machineRoute, sourceRoute } from '../../app/places.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, EmptyState, LinkButton, ListHeader, ListPane, Query, Row, SplitView, Stack } from '../../ui/index.ts';
+import { SampleStart } from '../listings/sample-start.tsx';
+import { type AddedSource, AddSource } from './add-source.tsx';
+import { FeedDetail } from './feed-detail.tsx';
+import { FeedTable, SourceTable } from './overview-tables.tsx';
+import { SOURCE_REFRESH_MS, SourceDetail } from './source-detail.tsx';
+
+/** A period begins without an event. */
+const REFRESH_MS = 15_000;
+
+export function Overview({ view, name }: { readonly view: string | undefined; readonly name: string | null }) {
+  const t = useTexts('feeds');
+  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
+  const [search, setSearch] = useState('');
+  const [isAdding, setAdding] = useState(view === 'new-source');
+  const [withToken, setWithToken] = useState<AddedSource>();
+  const feeds = useCall('feed.list', {}, { everyMs: REFRESH_MS });
+  const sources = useCall('source.list', {}, { everyMs: SOURCE_REFRESH_MS });
+  const feed = view === 'feed' ? feeds.data?.find((each) => each.name === name) : undefined;
+  const source = view === 'sources' ? sources.data?.find((each) => each.name === name) : undefined;
+  const close = () => navigate('/feeds');
+  const added = async (newSource: AddedSource) => {
+    setWithToken(newSource);
+    openNext(sourceRoute(newSource.name));
+    await sources.refetch();
+  };
+  const token = withToken?.name === name ? withToken.token : null;
+  const detail = source ? (
+    <SourceDetail key={name} source={source} token={token} onToken={setWithToken} onClose={close} />
+  ) : (
+    feed && <FeedDetail key={name} feed={feed} onClose={close} />
+  );
+  const isEmpty = feeds.data?.length === 0 && sources.data?.length === 0;
+  const actions = (
+    <Row wrap>
+      <Button icon={<Plus />} onPress={() => setAdding(true)}>
+        {t('source.add')}
+      </Button>
+      {!isEmpty && (
+        <LinkButton to="/feeds/new" kind={detail ? 'secondary' : 'primary'} icon={<Plus />}>
+          {t('new')}
+        </LinkButton>
+      )}
+    </Row>
+  );
+  const header = (
+    <>
+      <ListHeader title={t('titleWithSources')} action={actions} search={{ label: t('search'), value: search, onChange: setSearch }} />
+      <SampleStart />
+    </>
+  );
+  const tables = (
+    <Stack gap={8}>
+      <Query result={feeds}>{(all) => <FeedTable feeds={all} search={search} />}</Query>
+      <Query result={sources}>{(all) => <SourceTable sources={all} search={search} />}</Query>
+    </Stack>
+  );
+  return (
+    <>
+      <SplitView
+        detailLabel={t(source ? 'source' : 'feed')}
+        onClose={close}
+        detail={detail}
+        list={<ListPane header={header}>{isEmpty ? <NoFeed /> : tables}</ListPane>}
+      />
+      {isAdding && <AddSource onAdded={(newSource) => void added(newSource)} onClose={() => setAdding(false)} />}
+    </>
+  );
+}
+
+function NoFeed() {
+  const t = useTexts('feeds');
+  const connect = (
+    <LinkButton to={machineRoute()} kind="primary" icon={<Plus />}>
+      {t('source.add.machine')}
+    </LinkButton>
+  );
+  return <EmptyState icon={<Activity />} title={t('empty')} text={t('empty.text')} action={connect} />;
+}

@@ -1,0 +1,122 @@
+/** Lists a buyer's open orders, subscriptions and datasets. Orders that have ended without data come last. */
+import { PackageOpen } from 'lucide-react';
+import { useState } from 'react';
+import { useLocation } from 'wouter';
+import type { OrderView } from '../../../core/operations/listings.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import {
+  type DataColumn,
+  DataTable,
+  EmptyState,
+  ErrorPanel,
+  LinkButton,
+  ListHeader,
+  ListPane,
+  matches,
+  PersonName,
+  Query,
+  Skeleton,
+  Text,
+  TitleCell,
+  usePersonName,
+} from '../../ui/index.ts';
+import { useTradeSearch } from '../my-offers/trade-search.ts';
+import { joinedPage } from './joined-page.ts';
+import { type PurchaseRow, usePurchaseRows } from './purchase-rows.tsx';
+
+const PAGE_SIZE = 50;
+
+const isOpen = ({ state }: OrderView) => state === 'waiting' || state === 'buying';
+
+export function PurchaseList() {
+  const t = useTexts('received');
+  const ofSubscriptions = useTexts('subscriptions');
+  const [path, navigate] = useLocation();
+  const [query, setQuery] = useState('');
+  const [offset, setOffset] = useState(0);
+  const nameOf = usePersonName();
+  const columns = useColumns();
+  const { ofOrder, ofReceived, ofSubscription } = usePurchaseRows();
+  const subscriptions = useCall('subscription.list', {});
+  const found = useCall('subscription.found', {});
+  const orders = useCall('order.list', { withoutData: true });
+
+  const isMatch = ({ title, origin, owner }: PurchaseRow) => matches(query, title, origin, owner ? nameOf(owner, 'owner') : '');
+  const ordered = orders.data?.items ?? [];
+  const subscribed = [...(subscriptions.data ?? []), ...(found.data ?? [])];
+  const head = [...ordered.filter(isOpen).map(ofOrder), ...subscribed.map(ofSubscription)].filter(isMatch);
+  const tail = ordered
+    .filter((order) => !isOpen(order))
+    .map(ofOrder)
+    .filter(isMatch);
+  const asked = { search: useTradeSearch(query, 'owner'), offset: Math.max(0, offset - head.length), limit: PAGE_SIZE };
+  const received = useCall('received.list', asked, { keepPrevious: true });
+  const datasets = { items: received.data?.items.map(ofReceived) ?? [], total: received.data?.total ?? 0 };
+  const { items, total } = joinedPage(head, datasets, tail, offset, PAGE_SIZE);
+  // The list can shrink while its last page is shown.
+  if (offset > 0 && offset >= total) setOffset(0);
+
+  const search = (typed: string) => {
+    setQuery(typed);
+    setOffset(0);
+  };
+  const header = (
+    <>
+      <ListHeader title={t('title')} search={{ label: t('search'), value: query, onChange: search }} />
+      <ErrorPanel error={subscriptions.error ?? orders.error} compact />
+      {found.isError && (
+        <Text size="small" tone="quiet">
+          {ofSubscriptions('found.unknown')}
+        </Text>
+      )}
+    </>
+  );
+  return (
+    <ListPane header={header}>
+      <Query result={received}>
+        {() => (
+          <DataTable
+            label={t('title')}
+            columns={columns}
+            rows={items}
+            pager={{ offset, limit: PAGE_SIZE, total, onOffset: setOffset }}
+            rowKey={({ route }) => route}
+            selected={path}
+            onOpen={({ route }) => navigate(route)}
+            empty={subscriptions.isLoading || orders.isLoading ? <Skeleton /> : <NoPurchase isSearching={query !== ''} />}
+          />
+        )}
+      </Query>
+    </ListPane>
+  );
+}
+
+function useColumns(): DataColumn<PurchaseRow>[] {
+  const t = useTexts('received');
+  const ofListings = useTexts('listings');
+  return [
+    { id: 'data', header: ofListings('data'), cell: ({ title, origin }) => <TitleCell title={title}>{origin}</TitleCell> },
+    {
+      id: 'owner',
+      header: t('owner'),
+      width: '10rem',
+      secondary: true,
+      cell: ({ owner }) => (owner === null ? '–' : <PersonName address={owner} side="owner" plain />),
+    },
+    { id: 'size', header: t('extent'), width: '8rem', align: 'end', secondary: true, cell: ({ size }) => size ?? '–' },
+    { id: 'state', header: ofListings('state'), width: '9rem', cell: ({ state }) => state },
+  ];
+}
+
+function NoPurchase({ isSearching }: { readonly isSearching: boolean }) {
+  const t = useTexts('received');
+  const ofListings = useTexts('listings');
+  if (isSearching) return <EmptyState icon={<PackageOpen />} title={t('noMatchTitle')} text={t('noMatchText')} />;
+  const toCatalogue = (
+    <LinkButton to="/catalogue" kind="primary">
+      {ofListings('toCatalogue')}
+    </LinkButton>
+  );
+  return <EmptyState icon={<PackageOpen />} title={t('emptyTitle')} text={t('emptyText')} action={toCatalogue} />;
+}

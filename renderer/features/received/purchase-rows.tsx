@@ -1,0 +1,58 @@
+/** Describes subscriptions, orders and received datasets in the same columns. */
+import type { ReactNode } from 'react';
+import type { OrderView } from '../../../core/operations/listings.ts';
+import type { ReceivedView } from '../../../core/operations/purchases.ts';
+import type { FoundSubscriptionView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Badge, formatCount, StateBadge } from '../../ui/index.ts';
+import { HealthBadge } from '../listings/health.tsx';
+import { useRequestTitle } from '../my-requests/request-words.ts';
+import { PaymentBadge } from './payment-badge.tsx';
+import { receivedName } from './received-name.ts';
+
+export interface PurchaseRow {
+  readonly route: string;
+  readonly title: string;
+  /** How the data was bought. */
+  readonly origin: string;
+  readonly owner: string | null;
+  readonly size: string | null;
+  readonly state: ReactNode;
+}
+
+export function usePurchaseRows() {
+  const t = useTexts('received');
+  const ofSubscriptions = useTexts('subscriptions');
+  const language = useLanguage();
+  const titleOf = useRequestTitle();
+  const notHere = <Badge>{ofSubscriptions('found')}</Badge>;
+  return {
+    ofSubscription: (entry: SubscriptionView | FoundSubscriptionView): PurchaseRow => ({
+      route: `/subscriptions/${entry.subscriptionId}`,
+      title: entry.title ?? ofSubscriptions('found.unnamed'),
+      origin: t('kind.subscription'),
+      owner: 'health' in entry ? entry.owner : null,
+      size: ofSubscriptions('deliveries.count', { count: entry.paid }),
+      state: 'health' in entry ? <HealthBadge health={entry.health} /> : notHere,
+    }),
+    ofOrder: ({ requestId, title, owner, state }: OrderView): PurchaseRow => ({
+      route: `/received/order/${requestId}`,
+      title,
+      origin: t('kind.order'),
+      owner,
+      size: null,
+      state: state === 'paid' ? notHere : <StateBadge state={orderStates[state]} />,
+    }),
+    ofReceived: (received: ReceivedView): PurchaseRow => ({
+      route: `/received/${received.offerId}`,
+      title: receivedName(received),
+      origin: received.listingTitle === undefined ? t('kind.request', { title: titleOf(received.words) }) : t('kind.order'),
+      owner: received.owner,
+      size: t('rowsCount', { count: received.rows, rows: formatCount(received.rows, language) }),
+      state: <PaymentBadge state={received.state} />,
+    }),
+  };
+}
+
+/** The keys in states.json. */
+const orderStates = { waiting: 'waiting', buying: 'buying', refunded: 'refunded', lapsed: 'expired', cancelled: 'cancelled' };
