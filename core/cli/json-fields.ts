@@ -12,7 +12,15 @@ import { feedPeriodView, feedPlanView, feedView } from '../operations/feeds.ts';
 import { healthEntryView, healthView } from '../operations/health.ts';
 import { activityView, outboxView, personView } from '../operations/history.ts';
 import { identityOperations } from '../operations/identity.ts';
-import { cadenceView, columnCoverageView, entryView, listingBuyerView, orderView, pricedView } from '../operations/listings.ts';
+import {
+  cadenceView,
+  columnCoverageView,
+  entryView,
+  listingBuyerView,
+  orderView,
+  pricedView,
+  trackRecordView,
+} from '../operations/listings.ts';
 import { certificateView, machineItemView, machineView, rule } from '../operations/machines.ts';
 import { ceremonyView, freshnessView, networkStatusView } from '../operations/network.ts';
 import { statedView } from '../operations/offers.ts';
@@ -441,8 +449,8 @@ export const jsonFields = {
   'catalogue add': object(ownEntry, withEarnings),
   'catalogue remove': object({ datasetId: datasetId.nullable(), removed: flag, listingId }),
   'catalogue show': object(
-    { listed: flag, ...ownEntry },
-    `If \`listed\` is false, the listing has ended, or the fields show the entry that the dataset would get. ${withEarnings}`,
+    { listed: flag, ...ownEntry, trackRecord: trackRecordView.nullable() },
+    `If \`listed\` is false, the listing has ended, or the fields show the entry that the dataset would get. ${withEarnings} \`trackRecord\` is null for a dataset, and while the chain does not answer.`,
   ),
   'catalogue approve': object({ listingId, buyer: text, approved: flag }),
   'catalogue deposits': object(

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { licenceNames, TERMS_LENGTH_MAX } from '../base/licences.ts';
 import { unitForPeople } from '../dataset/units/for-people.ts';
+import { quantitiesOf } from '../sharing/listings/quantities.ts';
 import { listingWords } from '../sharing/trade/listing.ts';
 import { vault } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
@@ -20,7 +21,12 @@ export type ListedView = z.infer<typeof listedView>;
 
 /** Returns the texts in which a search of the catalogue looks. */
 export function listingTexts({ title, keywords, columns }: Pick<ListingView, 'title' | 'keywords' | 'columns'>): string[] {
-  return [title, ...keywords, ...columns.map((column) => `${column.title} ${column.unit} ${unitForPeople(column.unit)}`)];
+  return [
+    title,
+    ...keywords,
+    ...quantitiesOf({ columns }),
+    ...columns.map((column) => `${column.title} ${column.unit} ${unitForPeople(column.unit)}`),
+  ];
 }
 
 export const pastTradesView = z.strictObject({ paid: z.int(), buyers: z.int(), atFault: z.int() });

@@ -59,6 +59,8 @@ export const feedChoice = feedRef.extend({
   checkOnDelivery: z.boolean(),
   /** Whether the listing shows a chart of a past period. The default is true. */
   chart: z.boolean().optional(),
+  /** If no past period gives a chart, the first suitable period that closes does. */
+  chartLater: z.boolean().optional(),
   graceSeconds: z.int().min(0).max(WAIT_SECONDS_MAX).optional(),
   waitSeconds: z.int().min(0).max(WAIT_SECONDS_MAX).optional(),
   ...feedSettings.partial().shape,

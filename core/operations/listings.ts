@@ -65,6 +65,8 @@ export const pricedView = z.strictObject({
   outliers: z.array(localizedText),
   preview: previewLevel.nullable(),
   feed: cadenceView.nullable(),
+  /** The usual time between a feed's rows, by its owner's word. */
+  sampleMs: z.number().nullable(),
   ended: z.boolean(),
 });
 export type PricedView = z.infer<typeof pricedView>;
@@ -110,6 +112,21 @@ export const orderView = z.strictObject({
 });
 export type OrderView = z.infer<typeof orderView>;
 
+/** `periods` counts those that have ended. A `delivered` one was paid by a buyer, and a `failed` one was judged to be wrong. */
+const deliveryCounts = z.strictObject({ periods: z.int(), delivered: z.int(), failed: z.int() });
+
+/** A feed's deliveries of the last 30 days in UTC, from the chain. */
+export const trackRecordView = deliveryCounts.extend({
+  /** The end of the newest period that was ever delivered. */
+  deliveredUntilMs: z.int().nullable(),
+  /** Oldest first. */
+  days: z.array(deliveryCounts.extend({ day: z.iso.date() })),
+});
+export type TrackRecordView = z.infer<typeof trackRecordView>;
+
+/** One column of a preview: the least and greatest value of each run. */
+const thumbnailView = z.strictObject({ title: line(100), unit: line(100), ranges: z.array(z.tuple([z.number(), z.number()]).nullable()) });
+
 const depositsView = z.strictObject({ limit: wei, locked: wei });
 
 export const listingOperations = {
@@ -117,6 +134,11 @@ export const listingOperations = {
   'listing.search': vault.query(
     searchRequest.extend({
       quantity: z.string().max(100).optional(),
+      /** Pairs of a quantity and its name in the user's language, which `search` finds too. */
+      quantityNames: z
+        .array(z.tuple([z.string().max(100), z.string().max(100)]))
+        .max(100)
+        .optional(),
       /** Matches the entries that have data within these days. A running feed reaches into the future. */
       from: z.iso.date().optional(),
       to: z.iso.date().optional(),
@@ -128,13 +150,23 @@ export const listingOperations = {
   /** The newest version of a listing. An unlisted one needs its link. */
   'listing.get': vault.query(z.strictObject({ listing: listingName }), entryView.extend({ priced: pricedView })),
   'listing.preview': vault.query(z.strictObject({ listing: listingName }), previewView.nullable()),
+  /** The small chart for a list. The program remembers it for each version. */
+  'listing.thumbnail': vault.query(listingRef.extend({ version: z.int().min(1) }), thumbnailView.nullable()),
+  /** Null for a dataset. */
+  'listing.trackRecord': vault.query(z.strictObject({ listing: listingName }), trackRecordView.nullable()),
   /**
    * Suggests conditions that the dataset meets, in round numbers. `proofs` is the number of proofs that all their readings need.
-   * `original.isIncluded` says that a running listing sells the file.
+   * `original.isIncluded` says that a running listing sells the file. `entry` and `outliers` are what buyers would read.
    */
   'listing.suggest': vault.query(
     datasetRef,
-    z.strictObject({ conditions: requirementWordsView, proofs: z.int(), original: offerContentsView.shape.original }),
+    z.strictObject({
+      conditions: requirementWordsView,
+      proofs: z.int(),
+      original: offerContentsView.shape.original,
+      entry: listingView,
+      outliers: pricedView.shape.outliers,
+    }),
   ),
   /** Gives a dataset a price, or makes a new version of its listing. Records the dataset if needed. */
   'listing.add': vault.task(

@@ -386,6 +386,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'listing.search': {},
   'listing.get': { listing: id },
   'listing.preview': { listing: id },
+  'listing.thumbnail': { listingId: id, version: 1 },
+  'listing.trackRecord': { listing: id },
   'listing.suggest': { datasetId: id },
   'listing.add': { datasetId: id, keywords: [], price: '1', admits: 'all', checkOnDelivery: true },
   'listing.end': { listingId: id },

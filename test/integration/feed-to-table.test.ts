@@ -65,6 +65,8 @@ test('a subscription buys each period of a feed once, and writes its readings in
     .poll(() => buyer.types('subscription', 'show', subscriptionId), patiently)
     .toMatchObject({ state: 'used-up', paid: 2, spent: '1' });
   await expect.poll(() => owner.types('feed', 'show', 'Press'), patiently).toMatchObject({ earned: '1' });
+  const trackRecord = { delivered: 2, failed: 0, deliveredUntilMs: startOf(2).getTime() };
+  expect(await buyer.types('catalogue', 'show', link)).toMatchObject({ trackRecord });
 });
 
 test('status shows the same health as the source, the feed and the subscription', async () => {
@@ -89,4 +91,28 @@ test('an order waits while a delivery beyond the budget is on offer, and buys it
   const { offerId, order } = await buy('300');
   expect(order).toBe('paid');
   expect(await buyer.types('purchase', 'received')).toContainEqual(expect.objectContaining({ offerId, rows: 40 }));
+});
+
+test('a feed gets its chart from the first full period that is for sale, only if its owner has agreed', async () => {
+  const from = ['--from', startOf(4).toISOString()];
+  const columns = ['--source', 'press', '--columns', 'fan.load=load', '--unit', 'load=kW', '--between', 'load=0..100'];
+  const choice = [...columns, '--period', '1h', ...from, '--grace', '1s', '--price', '0.5', '--check-on-delivery'];
+  await owner.types('feed', 'add', 'Plain fan', ...choice);
+  const { link } = await owner.types('feed', 'add', 'Fan', ...choice, '--chart-later');
+  const limits = ['--budget', '5', '--from', startOf(7).toISOString(), '--until', startOf(100).toISOString()];
+  const added = await buyer.types('subscription', 'add', link, ...limits);
+
+  const lines = (hour: number, rows: number, stepSeconds: number, load: number) =>
+    Array.from({ length: rows }, (_, row) => `fan load=${load} ${startOf(hour).getTime() / 1000 + row * stepSeconds}`);
+  // The first period is mostly empty, and the second misses its range.
+  await sendLines(source, [lines(4, 25, 1, 5), lines(5, 30, 120, 500), lines(6, 60, 60, 6), lines(7, 40, 90, 7)].flat().join('\n'));
+
+  await expect
+    .poll(() => buyer.types('subscription', 'show', added.subscriptionId), patiently)
+    .toMatchObject({ paid: 1, newVersion: null });
+  expect(await buyer.types('catalogue', 'list', 'power')).toMatchObject([
+    { title: 'Fan', version: 2, preview: 'chart', rows: 60, sampleMs: 60_000 },
+    { title: 'Plain fan', version: 1, preview: null },
+  ]);
+  expect(await owner.types('feed', 'show', 'Fan')).toMatchObject({ subscribers: [{ version: 2 }] });
 });

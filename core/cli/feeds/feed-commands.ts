@@ -40,7 +40,10 @@ export function feedCommand(): Command {
     .option('--keep-days <number>', `delete a period this many days after it has closed (default: ${feedDefaults.keepDays})`)
     .addOption(new Option('--ask-me', 'sell only to buyers whom you approve').conflicts('unlisted'))
     .option('--unlisted', 'sell only to those who have the link')
-    .option('--no-chart', 'show no chart of a past period in the listing');
+    .option('--no-chart', 'show no chart of a past period in the listing')
+    .addOption(
+      new Option('--chart-later', 'if no past period gives a chart, publish one of the first period that does').conflicts('chart'),
+    );
   withPromises(add)
     .option('--pseudonym <index>', 'the pseudonym that sells', '0')
     .option('--dry-run', 'only show what the feed would do')

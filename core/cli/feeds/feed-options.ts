@@ -37,6 +37,7 @@ export interface AddOptions extends PromiseOptions, Partial<Record<TextOption, s
   readonly askMe?: boolean;
   readonly unlisted?: boolean;
   readonly chart: boolean;
+  readonly chartLater?: boolean;
   readonly pseudonym: string;
   readonly dryRun?: boolean;
 }
@@ -60,6 +61,7 @@ export async function choiceOf(name: string, options: AddOptions): Promise<Omit<
     between: promises.between ?? [],
     checkOnDelivery: options.checkOnDelivery === true,
     chart: options.chart,
+    chartLater: options.chartLater,
     graceSeconds: given(options.grace, (text) => secondsOf(text, '--grace')),
     waitSeconds: given(options.wait, (text) => secondsOf(text, '--wait')),
     ...settingsOf(options),

@@ -1,7 +1,7 @@
 /** Prints the price and the promises of a listing. */
 import { english } from '../../base/sentence.ts';
 import type { ListingView } from '../../operations/catalogue.ts';
-import type { OwnListingView, PricedView } from '../../operations/listings.ts';
+import type { OwnListingView, PricedView, TrackRecordView } from '../../operations/listings.ts';
 import { timeInWords } from '../arguments.ts';
 import { coins } from '../json-views.ts';
 import { print, warn } from '../output.ts';
@@ -46,6 +46,11 @@ export function printPromises({ conditions, outliers, everyReading, admits, ende
   for (const note of outliers) print(`  WARNING  ${english(note)}`);
   print(`  ${checkWords(!everyReading)}`, `  ${ended ? 'This listing has ended.' : admitWords[admits]}`);
   print(`  Listing: ${listingId}, version ${version}`, `  Link: ${link}`);
+}
+
+export function printTrackRecord({ periods, delivered, failed, deliveredUntilMs }: TrackRecordView): void {
+  print(`  Last delivery: ${deliveredUntilMs === null ? 'none' : `data until ${timeInWords(deliveredUntilMs)}`}`);
+  print(`  Last 30 days: ${delivered} of ${periods} periods delivered, ${failed} failed. Only bought periods count as delivered.`);
 }
 
 export function printBuyers({ buyers, obstacle }: OwnListingView): void {

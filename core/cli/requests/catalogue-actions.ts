@@ -14,8 +14,9 @@ import type { PricedView } from '../../operations/listings.ts';
 import type { Call } from '../../services/member/member.ts';
 import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
+import { whileOnline } from '../../sharing/while-online.ts';
 import { addressArgument, argumentInvalid, formatCoins, hexArgument, id32, parseCoins } from '../arguments.ts';
-import { entryJson, ownListingJson, priceLine, printBuyers, printPromises } from '../listings/listing-words.ts';
+import { entryJson, ownListingJson, priceLine, printBuyers, printPromises, printTrackRecord } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
 import { printProgress } from '../progress.ts';
 import { previewLines } from '../trades/preview-actions.ts';
@@ -81,9 +82,16 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
     const { own, other, datasetId, entry } = await named(call, typed);
     const listed = own ?? other;
     if (listed !== undefined) {
-      addResult<'catalogue show'>({ ...(own === undefined ? entryJson(listed) : ownListingJson(own)), listed: !listed.priced.ended });
+      const trackRecord =
+        listed.priced.feed && (await whileOnline(() => call('listing.trackRecord', { listing: listed.priced.link }), null));
+      addResult<'catalogue show'>({
+        ...(own === undefined ? entryJson(listed) : ownListingJson(own)),
+        listed: !listed.priced.ended,
+        trackRecord,
+      });
       printListing(listed, options.home);
       printPromises(listed.priced);
+      if (trackRecord !== null) printTrackRecord(trackRecord);
       if (own !== undefined) printBuyers(own);
       const chart = listed.priced.preview && (await call('listing.preview', { listing: listed.priced.link }));
       if (chart) print('', ...previewLines(chart));
@@ -261,6 +269,7 @@ function printListing(listing: ListingView & { readonly priced?: PricedView | nu
   const lines = [
     `${title}: ${priced?.feed ? 'a feed' : extentWords(listing)}`,
     ...(priced ? [priceLine(priced)] : []),
+    ...(priced?.sampleMs ? [`Sampling: about one row every ${Number((priced.sampleMs / 1000).toPrecision(3))} s`] : []),
     ...(priced?.description ? priced.description.split('\n') : []),
     `Columns: ${names.join(', ')}${moreColumns === 0 ? '' : ` and ${moreColumns} more`}`,
     ...(keywords.length === 0 ? [] : [`Keywords: ${keywords.join(', ')}`]),

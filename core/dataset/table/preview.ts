@@ -20,7 +20,7 @@ import {
 import { type Column, EMPTY, INTEGER_END, type Table } from './table.ts';
 
 /** A run has at least this many rows, and shows its figures only if it has this many values. */
-const RUN_VALUES_MIN = 20;
+export const RUN_VALUES_MIN = 20;
 /** The sample has at most one row for this many rows of the table. */
 const SAMPLE_SHARE = 20;
 /** The range of a column spans at most this many steps of its grid. */

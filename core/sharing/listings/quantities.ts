@@ -1,4 +1,5 @@
-/** Names what a column measures, for the catalogue's filter. */
+/** Names what a column measures, for the catalogue's filter and search. */
+import type { Column } from '../../dataset/table/table.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
 
 /** One unit of each quantity. */
@@ -19,9 +20,14 @@ const examples = {
   force: 'N',
   duration: 's',
 };
+export const namedQuantities = Object.keys(examples);
 const names = new Map(Object.entries(examples).map(([name, unit]) => [unitInSi(unit).si, name]));
 
 /** A quantity without a name goes by its unit. Returns null for a number without a unit. */
 export function quantityName(unit: string): string | null {
   return unit === '' ? null : (names.get(unitInSi(unit).si) ?? unit);
+}
+
+export function quantitiesOf({ columns }: { readonly columns: readonly Pick<Column, 'kind' | 'unit'>[] }): string[] {
+  return columns.flatMap(({ kind, unit }) => (kind === 'number' && quantityName(unit)) || []);
 }

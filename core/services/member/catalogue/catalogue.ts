@@ -55,7 +55,11 @@ export async function ownListing(participant: TradingHome, datasetId: Hex): Prom
 /** Previews the catalogue entry of one of the user's datasets. Nothing is sent. @throws AppError `DATASET_NOT_READY` */
 export async function proposedListing(participant: LocalHome, datasetId: Hex): Promise<Listing> {
   await requireTable(participant, datasetId);
-  const { name } = await readyTable(participant, datasetId);
+  return describeDataset(participant, await readyTable(participant, datasetId));
+}
+
+/** Returns what an entry says about a dataset, which need not be recorded yet. */
+export async function describeDataset(participant: LocalHome, { datasetId, name }: DatasetWork): Promise<Listing> {
   const tables = await participant.tables;
   return {
     title: name.slice(0, TITLE_LENGTH_MAX).toWellFormed(),

@@ -15,6 +15,7 @@ import type { Task } from '../scheduler/task.ts';
 import type { Sources } from '../sources/sources.ts';
 import { adoptPeriods } from './adoption.ts';
 import { ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';
+import { addChart, givesChart } from './later-chart.ts';
 import { OpenPeriods } from './open-periods.ts';
 import { periodTable } from './period-table.ts';
 import { feedDocument, feedSchema, type StoredFeed } from './stored.ts';
@@ -170,6 +171,9 @@ export class Feed {
     member.changed('feeds');
     await this.#savePlace();
     await this.#recordForAbsent(period);
+    if (!feed.chartLater || !made?.table || made.reason !== null || !givesChart(made.check)) return;
+    const { chartLater: _, ...charted } = this.#stored;
+    if (await addChart(member, selling, feed, made.table)) await this.#save(charted);
   }
 
   /**

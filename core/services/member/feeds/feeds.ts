@@ -161,7 +161,7 @@ class Feeds implements Part<Operation> {
         say`The pseudonym ${pseudonymIndex} is not enrolled.`,
         say`Finish joining the network, or choose another pseudonym.`,
       );
-    const { columns, cadence, promised, firstPeriod, typicalRows: rows, example } = await this.#plan(choice);
+    const { columns, cadence, promised, firstPeriod, typicalRows: rows, example, chartLater } = await this.#plan(choice);
     const terms = await keepTerms(participant, choice.terms ?? null);
     const salt = toHex(participant.random.bytes(32));
     const stored: StoredFeed = {
@@ -180,6 +180,7 @@ class Feeds implements Part<Operation> {
       graceMs: 1000 * (choice.graceSeconds ?? feedDefaults.graceSeconds),
       waitMs: 1000 * (choice.waitSeconds ?? feedDefaults.waitSeconds),
       ...feedSettings.parse(choice),
+      ...(chartLater && { chartLater }),
       cursor: 0,
       goneBefore: 0,
       checkedBlock: participant.index.status().block ?? 0,

@@ -5,6 +5,7 @@ import type { MadeTable } from '../../../dataset/readings/table-of-readings.ts';
 import { SEGMENT_CELLS } from '../../../dataset/table/constants.ts';
 import { decimalText, placeOfFact } from '../../../dataset/table/facts.ts';
 import { greater, lesser, powerOfTen } from '../../../dataset/table/integers.ts';
+import { RUN_VALUES_MIN } from '../../../dataset/table/preview.ts';
 import type { FeedChoice, FeedPeriodView, FeedPlanView } from '../../../operations/feeds.ts';
 import { provingSeconds } from '../../../proofs/conditions/proving-time.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
@@ -15,6 +16,7 @@ import { roundRange } from '../../../sharing/listings/suggestion.ts';
 import { planWarnings, suggestedEvery, suggestedPromise } from './advice.ts';
 import { cadenceOf, columnsOf, firstPeriodOf, invalidChoice } from './choice.ts';
 import { conditionsOf } from './conditions.ts';
+import { givesChart } from './later-chart.ts';
 import { listedColumns } from './listing.ts';
 import { periodTable } from './period-table.ts';
 import { measureRates } from './rates.ts';
@@ -32,6 +34,8 @@ export interface Plan extends Shape {
   readonly typicalRows: number;
   /** The newest past period that meets the conditions. */
   readonly example: MadeTable | null;
+  /** Whether the chart waits for a period that closes later. */
+  readonly chartLater: boolean;
 }
 
 /** @throws AppError `FEED_INVALID` */
@@ -48,7 +52,8 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
   const promised = { ...conditionsOf(promise, layout), columns: listedColumns(shape), cadence, everyReading: !choice.checkOnDelivery };
   const { conditions } = promised;
   const newest = Math.min(periodAt(cadence, nowMs) - 1, periodAt(cadence, Math.max(0, ...chosen.map(({ lastMs }) => lastMs))));
-  const { periods, facts, example } = await pastPeriods(journal, shape, promised, newest);
+  const { periods, facts, example } = await pastPeriods(journal, shape, promised, newest, choice.chartLater);
+  const chartLater = choice.chartLater === true && choice.chart !== false && example === null;
   const counts = periods.flatMap(({ rows }) => (rows === 0 ? [] : rows)).sort((left, right) => left - right);
   const typicalRows = counts[counts.length >> 1] ?? (cadence.every ? (1000 * cadence.periodSeconds) / cadence.every.ms : 1);
   const proved = choice.checkOnDelivery ? 0 : conditions.slots.length;
@@ -61,9 +66,9 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
     warnings: planWarnings(promise, layout),
     proofs: Math.ceil(typicalRows / SEGMENT_CELLS) * proved,
     proofSeconds: provingSeconds(typicalRows, proved, 1),
-    becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false),
+    becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false, chartLater),
   };
-  return { ...shape, promised, view, typicalRows, example };
+  return { ...shape, promised, view, typicalRows, example, chartLater };
 }
 
 /** @throws AppError `FEED_INVALID` */
@@ -72,7 +77,7 @@ export function requireRoom(columns: FeedColumn[]): FeedColumn[] {
   throw invalidChoice('An offer has no room for the units of so many columns.', say`Choose fewer series.`);
 }
 
-async function pastPeriods(journal: JournalReader, shape: Shape, promised: PeriodPromise, newest: number) {
+async function pastPeriods(journal: JournalReader, shape: Shape, promised: PeriodPromise, newest: number, canWait = false) {
   const periods: FeedPeriodView[] = [];
   const facts: (readonly KnownColumn[])[] = [];
   let example: MadeTable | null = null;
@@ -85,7 +90,7 @@ async function pastPeriods(journal: JournalReader, shape: Shape, promised: Perio
     periods.unshift({ startMs, endMs, state, rows, sales: 0, late: 0, reason, ...summaryOf(made?.check?.columns ?? []) });
     cells += made?.table === null ? CELLS_READ / 4 : rows * shape.columns.length;
     if (made?.table) facts.push(made.check.known);
-    if (state === 'waiting') example ??= made?.table ?? null;
+    if (state === 'waiting' && made?.table && (!canWait || givesChart(made.check))) example ??= made.table;
   }
   return { periods, facts, example };
 }
@@ -102,12 +107,13 @@ function suggestedRange(title: string, periods: readonly (readonly KnownColumn[]
   return [{ title, ...roundRange(decimalText(least, decimals), decimalText(greatest, decimals)) }];
 }
 
-function becomesPublic({ admits }: FeedChoice, hasChart: boolean): LocalizedText[] {
+function becomesPublic({ admits }: FeedChoice, hasChart: boolean, chartLater: boolean): LocalizedText[] {
   return [
     admits === 'link'
       ? say`Only those who have the link see the listing.`
       : say`Every member sees the listing, with its name, columns, units, conditions and price.`,
     ...(hasChart ? [say`The listing shows a chart of the latest past period that meets the conditions.`] : []),
+    ...(chartLater ? [say`The listing gets a chart once a period meets the conditions and has at least ${RUN_VALUES_MIN} rows.`] : []),
     say`Every member sees the offers to subscribers, with their columns, conditions and price.`,
     say`These offers show when the machine ran, how many rows each period has, and which periods missed the conditions.`,
   ];

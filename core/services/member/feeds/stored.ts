@@ -30,6 +30,8 @@ export const feedSchema = z.strictObject({
   goneBefore: z.int(),
   /** The retention deletes nothing before this time. */
   keepAllUntilMs: z.int().optional(),
+  /** The owner has agreed to a chart of a period that had not closed at the start. */
+  chartLater: z.literal(true).optional(),
   /** The home knows every record of this feed up to this block. */
   checkedBlock: z.int(),
 });

@@ -4,6 +4,7 @@ import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { encodeSlots, requirementHash } from '../../../proofs/conditions/encoding.ts';
 import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
+import { onlyAddsChart } from '../../../sharing/listings/later-chart.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
 import { answeredRequest, brokenRule, firstAskedAt } from '../../../sharing/listings/owner-rules.ts';
 import type { LocalHome } from '../home/ports.ts';
@@ -39,7 +40,7 @@ export async function buyersIn(participant: LocalHome, kept: KeptListing, pages:
       isFeed: listing.feed !== null,
       secret,
       requirementHash: hashes.get(listing) as bigint,
-      replacedAtSeconds: versions.find(({ version }) => version > listing.version)?.sinceSeconds ?? null,
+      replacedAtSeconds: versions.find((next) => next.version > listing.version && !onlyAddsChart(listing, next))?.sinceSeconds ?? null,
     };
     const requests = history.get(historyKey(request.order)) ?? request;
     if (!firstAsked.has(requests))

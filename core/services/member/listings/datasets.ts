@@ -13,13 +13,14 @@ import { TITLE_LENGTH_MAX } from '../../../proofs/conditions/words.ts';
 import { meetsConditions, suggestedConditions } from '../../../sharing/listings/suggestion.ts';
 import { type Listing as Entry, wordsOfListing } from '../../../sharing/trade/catalogue.ts';
 import { LISTING_RULE } from '../../../sharing/trade/rules.ts';
-import { statedOutliers } from '../../../sharing/trade/stated-outliers.ts';
-import { proposedListing } from '../catalogue/catalogue.ts';
+import { outlierNotes, statedOutliers } from '../../../sharing/trade/stated-outliers.ts';
+import { describeDataset, proposedListing } from '../catalogue/catalogue.ts';
 import { catalogueSources } from '../catalogue/sources.ts';
 import { requireTable } from '../catalogue/terms-of-use.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import { makePart, planPart } from '../datasets/parts.ts';
+import { termsView } from '../handlers/catalogue.ts';
 import { originalOf } from '../handlers/contents.ts';
 import type { LocalHome } from '../home/ports.ts';
 import type { Member } from '../member.ts';
@@ -37,13 +38,20 @@ async function knownColumns(participant: LocalHome, datasetId: Hex): Promise<Kno
 }
 
 export async function suggestFor(participant: LocalHome, datasetId: Hex): Promise<ResponseOf<'listing.suggest'>> {
-  const conditions = suggestedConditions(await knownColumns(participant, datasetId));
-  const { rows } = await (await participant.tables).extent(datasetId);
-  const proofs = Math.ceil(rows / SEGMENT_CELLS) * conditions.slots.filter(({ kind }) => kind !== 'text').length;
+  const columns = await knownColumns(participant, datasetId);
+  const conditions = suggestedConditions(columns);
   const source = await datasetNamed(participant, datasetId);
+  const entry: Entry = JSON.parse(wordsOfListing(await describeDataset(participant, source)));
   const listed = await runningListing(participant, datasetId);
   const sellsFile = listed !== undefined && newestOf(listed).datasetId === datasetId;
-  return { conditions, proofs, original: await originalOf(participant, await planPart(participant, source, {}, sellsFile)) };
+  const outliers = statedOutliers((await lineageOf(participant, datasetId)).outliers, columnsAsked(conditions, columns) as number[]);
+  return {
+    conditions,
+    proofs: Math.ceil(entry.rows / SEGMENT_CELLS) * conditions.slots.filter(({ kind }) => kind !== 'text').length,
+    original: await originalOf(participant, await planPart(participant, source, {}, sellsFile)),
+    entry: { ...entry, terms: termsView(entry.terms) },
+    outliers: outlierNotes(outliers, (position) => entry.columns[position]?.title),
+  };
 }
 
 async function runningListing(participant: LocalHome, datasetId: Hex): Promise<KeptListing | undefined> {

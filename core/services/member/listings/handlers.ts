@@ -4,6 +4,7 @@ import { listingTexts } from '../../../operations/catalogue.ts';
 import type { ListingBuyerView, OwnListingView } from '../../../operations/listings.ts';
 import { matches, pageOf } from '../../../operations/page.ts';
 import type { ErrorView } from '../../../operations/shapes.ts';
+import { trackRecord } from '../../../sharing/listings/track-record.ts';
 import { viewOf } from '../handlers/preview-views.ts';
 import { requireUpgraded } from '../home/trade-tools.ts';
 import type { Handlers, Member } from '../member.ts';
@@ -13,6 +14,7 @@ import { depositLimit, limitDeposits } from './deposits.ts';
 import { keptListings, type ListingDraft, listingsOf, newestOf } from './own.ts';
 import { entryViewOf, type KnownListing, readListing, readListingPreview } from './reading.ts';
 import { catalogueSearch } from './search.ts';
+import { thumbnailOf } from './thumbnails.ts';
 
 type Own = KnownListing & { readonly obstacle: ErrorView | null };
 
@@ -51,6 +53,12 @@ export function listingHandlers(member: Member, seller: Seller): Handlers<'listi
     'listing.preview': async ({ listing }) => {
       const preview = await readListingPreview(participant, await readListing(participant, listing));
       return preview && viewOf(preview);
+    },
+    'listing.thumbnail': (asked) => thumbnailOf(participant, asked),
+    'listing.trackRecord': async (asked) => {
+      const { listing, owner } = await readListing(participant, asked.listing);
+      const { listingId, feed } = listing;
+      return feed && participant.index.read((tables) => trackRecord(listingId, feed, tables.endedSales(owner), participant.clock.nowMs()));
     },
     'listing.suggest': ({ datasetId }) => suggestFor(participant, datasetId as Hex),
     'listing.add': async (asked, caller) => {

@@ -259,6 +259,7 @@ function merged(base: Listing | undefined, own: Listing, newer: Listing): Listin
     description: from('description').description,
     keywords: from('keywords').keywords,
     terms: from('terms').terms,
+    preview: newer.preview ?? own.preview,
     ended: own.ended,
   };
   return isValid(listing) ? listing : own;

@@ -6,6 +6,7 @@ import { say } from '../../../base/sentence.ts';
 import { previewHash } from '../../../dataset/table/preview.ts';
 import { type Preview, readPreview } from '../../../dataset/table/preview-shape.ts';
 import type { EntryView, PricedView } from '../../../operations/listings.ts';
+import { rowInterval } from '../../../sharing/listings/coverage.ts';
 import { linkOf, listingNameIn } from '../../../sharing/listings/link.ts';
 import {
   isListingSigned,
@@ -173,7 +174,15 @@ export function entryViewOf({ listing, owner, secret }: KnownListing): EntryView
       outliers: outlierNotes(listing.outliers, (position) => columns[position]?.title),
       link: linkOf({ listingId, secret }),
       preview: listing.preview?.level ?? null,
+      sampleMs: sampleInterval(listing),
       feed: feed && { ...feed.cadence, firstMs: periodRange(feed.cadence, feed.firstPeriod).fromMs },
     },
   };
+}
+
+/** A feed that started without a past period states one row, because its usual number was unknown. */
+function sampleInterval({ feed, sampling, rows }: Listing): number | null {
+  if (feed === null) return null;
+  const { periodSeconds, every } = feed.cadence;
+  return rowInterval(sampling?.intervalsMs ?? []) ?? (rows > 1 ? (1000 * periodSeconds) / rows : (every?.ms ?? null));
 }

@@ -6,7 +6,7 @@ import type { EntryView } from '../../../operations/listings.ts';
 import { matches, pageOf } from '../../../operations/page.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import { openListing } from '../../../sharing/listings/listing.ts';
-import { quantityName } from '../../../sharing/listings/quantities.ts';
+import { quantitiesOf } from '../../../sharing/listings/quantities.ts';
 import { PAGE_ENTRIES } from '../../../sharing/trade/catalogue.ts';
 import { ofLiveOwners, readCatalogue } from '../catalogue/catalogue.ts';
 import { catalogueSources } from '../catalogue/sources.ts';
@@ -32,8 +32,10 @@ export function catalogueSearch(member: Member): Handlers['listing.search'] {
     }
     const { entries } = kept;
     const names = asked.search ? await namesOf(member) : undefined;
+    const translated = new Map(asked.quantityNames);
     const textsOf = (entry: EntryView) => [
       ...listingTexts(entry),
+      ...quantitiesOf(entry).map((quantity) => translated.get(quantity)),
       entry.priced?.description,
       names?.get(entry.owner as Hex) ?? entry.owner.slice(2, 6),
     ];
@@ -54,10 +56,6 @@ async function allEntries(participant: TradingHome): Promise<EntryView[]> {
   const others = plain.filter(({ owner, datasetId }) => !taken.has(`${owner} ${datasetId}`));
   const entries = [...priced, ...others.map((entry) => ({ ...entry, terms: termsView(entry.terms), priced: null }))];
   return entries.sort((left, right) => left.title.localeCompare(right.title));
-}
-
-function quantitiesOf({ columns }: EntryView): string[] {
-  return columns.flatMap(({ kind, unit }) => (kind === 'number' && quantityName(unit)) || []);
 }
 
 function passes(entry: EntryView, { quantity, from, to, priceMax, kind }: RequestOf<'listing.search'>): boolean {

@@ -4,6 +4,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { say, sentenceOf } from '../../../base/sentence.ts';
 import type { ListingBuyerView } from '../../../operations/listings.ts';
 import type { ErrorView } from '../../../operations/shapes.ts';
+import { onlyAddsChart } from '../../../sharing/listings/later-chart.ts';
 import { linkOf } from '../../../sharing/listings/link.ts';
 import { chainPrice } from '../../../sharing/listings/order.ts';
 import { transientErrors } from '../../../sharing/service-ports.ts';
@@ -131,6 +132,7 @@ export class Selling implements Part<'listing.'> {
     if (kept === undefined || pages === undefined) return [];
     const now = BigInt(Math.max(participant.index.status().blockSeconds ?? 0, Math.floor(participant.clock.nowMs() / 1000)));
     const open = [...pages.running.values()].filter((offer) => offer.listingId === listingId && !offer.isSold);
+    const newest = newestOf(kept);
     return (await buyersIn(participant, kept, pages, now))
       .filter(({ buyer, asks, account }) => asks !== undefined || account.bought.size > 0 || buyer in kept.buyers)
       .map(({ buyer, state, asks, account: { requests, paid, earned } }) => ({
@@ -139,7 +141,9 @@ export class Selling implements Part<'listing.'> {
         paid,
         earned: String(earned),
         isActive: asks !== undefined,
-        version: asks?.listing.version ?? requests.at(-1)?.order.version ?? 1,
+        // A chart needs no acceptance.
+        version:
+          asks && onlyAddsChart(asks.listing, newest) ? newest.version : (asks?.listing.version ?? requests.at(-1)?.order.version ?? 1),
         openOffers: open.filter((offer) => offer.buyer === buyer).length,
       }));
   }

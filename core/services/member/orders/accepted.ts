@@ -6,6 +6,7 @@ import { formatCoins } from '../../../base/coins.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { acceptedListing } from '../../../operations/listings.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { onlyAddsChart } from '../../../sharing/listings/later-chart.ts';
 import { type Listing, listingSchema } from '../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../sharing/listings/order.ts';
 import type { StoredTerms } from '../../../sharing/trade/request-workflow.ts';
@@ -47,7 +48,10 @@ export async function readAccepted(member: Member, asked: z.infer<typeof accepte
       remedy: 'Look for other data in the catalogue.',
     });
   if (asked.price !== undefined && asked.price !== price) throw otherPrice(price, asked.price);
-  if (version !== (asked.version ?? version))
+  const isAsRead =
+    version === (asked.version ?? version) ||
+    (asked.version === version - 1 && onlyAddsChart((await readListing(participant, asked.listing, asked.version)).listing, known.listing));
+  if (!isAsRead)
     throw new AppError('LISTING_CHANGED', {
       what: 'The owner has changed this listing since you read it.',
       consequence: 'Nothing was paid.',

@@ -19,6 +19,7 @@ import {
   requestStep,
 } from '../../../sharing/listings/buyer-rules.ts';
 import type { FeedOffer } from '../../../sharing/listings/feed-books.ts';
+import { onlyAddsChart } from '../../../sharing/listings/later-chart.ts';
 import { limitsField } from '../../../sharing/listings/limits.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
 import { orderWords } from '../../../sharing/listings/order.ts';
@@ -146,6 +147,7 @@ export class Subscription {
     const { newest } = this.versions;
     const { listing } = this.record;
     if (!isSuccessor(listing, newest) || !holdsFeed(snapshot) || acceptedElsewhere(snapshot)?.version === newest.version) return null;
+    if (onlyAddsChart(listing, newest)) return null;
     return changesBetween(listing, newest).length > 0 || isOvertaken(snapshot, newest) ? newest : null;
   }
 

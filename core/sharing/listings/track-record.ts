@@ -1,0 +1,47 @@
+/** Counts which of a feed's recent periods were delivered (docs/spec/listings.md#a-feeds-track-record). */
+
+import type { Hex } from '../../base/bytes.ts';
+import { DAY_MS } from '../../dataset/table/intervals.ts';
+import type { SaleState } from '../trade/market.ts';
+import type { ListedFeed } from './listing.ts';
+import { orderIn } from './order.ts';
+import { periodAt, periodRange } from './periods.ts';
+
+const DAYS = 30;
+
+/** An owner's ended sales under one request. */
+interface Sales {
+  readonly request: { readonly words: string };
+  readonly state: SaleState;
+  readonly periods: readonly (number | null)[];
+}
+
+export function trackRecord(listingId: Hex, { cadence, firstPeriod }: ListedFeed, sales: Iterable<Sales>, nowMs: number) {
+  const current = periodAt(cadence, nowMs);
+  const paid = new Set<number>();
+  const failed = new Set<number>();
+  for (const { request, state, periods } of sales) {
+    if ((state !== 'paid' && state !== 'at-fault') || orderIn(request.words)?.listing !== listingId) continue;
+    for (const period of periods)
+      if (period !== null && period >= firstPeriod && period < current) (state === 'paid' ? paid : failed).add(period);
+  }
+  const firstDay = Math.floor(nowMs / DAY_MS) - DAYS + 1;
+  // A day in a time zone counts for the day in UTC that has most of it.
+  const firstOf = (day: number) => Math.min(current, Math.max(firstPeriod, periodAt(cadence, day * DAY_MS + 500 * cadence.periodSeconds)));
+  const count = (fromDay: number, toDay: number) => {
+    const first = firstOf(fromDay);
+    const periods = Array.from({ length: firstOf(toDay) - first }, (_, place) => first + place);
+    return {
+      periods: periods.length,
+      delivered: periods.filter((period) => paid.has(period) && !failed.has(period)).length,
+      failed: periods.filter((period) => failed.has(period)).length,
+    };
+  };
+  const days = Array.from({ length: DAYS }, (_, place) => firstDay + place);
+  const newest = [...paid].reduce((most, period) => (failed.has(period) ? most : Math.max(most, period)), -1);
+  return {
+    ...count(firstDay, firstDay + DAYS),
+    deliveredUntilMs: newest === -1 ? null : periodRange(cadence, newest).toMs,
+    days: days.map((day) => ({ day: new Date(day * DAY_MS).toISOString().slice(0, 10), ...count(day, day + 1) })),
+  };
+}
