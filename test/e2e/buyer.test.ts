@@ -29,7 +29,7 @@ async function openTermsOfPress(): Promise<void> {
   await hands.become('Ada');
   await hands.open('My data');
   await hands.choose(/Press 4/);
-  await tab('Terms & catalogue');
+  await tab('Sale');
 }
 
 beforeAll(async () => {

@@ -311,7 +311,7 @@ describe('a feed that promises completeness', () => {
     await outside.waitFor();
     await snap('periods');
     await outside.getByRole('button').click();
-    await row(/kiln.heat.*40 of 60.*21 minutes/).waitFor();
+    await row(/Heat.*40 of 60.*21 minutes/).waitFor();
     await check('coverage');
     await window.keyboard.press('Escape');
   });

@@ -127,6 +127,7 @@ test('a buyer buys the sample dataset at its price', async () => {
   await hands.open('Catalogue');
   await window.getByRole('row', { name: /Machine temperature/ }).waitFor(patient);
   await hands.choose(/Sample machine/);
+  await window.getByText(/^[1-9]\d* of \d+ delivered$/).waitFor();
   await check('feed-entry');
   await hands.press('Subscribe');
   await check('subscribe');
@@ -227,6 +228,11 @@ test('the owner sees the sales', async () => {
   await strip(/Sold: 3/);
   expect((await ask(window, 'feed.get', { name: 'Oven heat' })).earned).toBe(String((3n * coin) / 2n));
   await check('feed');
+  await hands.press('Suggest ranges');
+  const range = window.getByRole('dialog').getByRole('group', { name: 'Heat', exact: true });
+  expect(await range.getByRole('textbox', { name: 'At most' }).inputValue()).toMatch(/^\d+$/);
+  await check('suggested-ranges');
+  await hands.agree('Cancel');
   for (const name of ['Subscribers', 'Periods']) {
     await tab(name);
     await check(`feed-${name.toLowerCase()}`);
@@ -238,12 +244,12 @@ test('the owner sees the price of the dataset, and the coins that are set aside'
   await hands.become('Ada');
   await hands.open('My data');
   await hands.choose(/Machine temperature/);
-  await tab('Terms & catalogue');
-  await hands.button('Change price').waitFor();
+  await tab('Sale');
+  await hands.button('Stop selling').waitFor();
   await check('priced-dataset');
-  await hands.press('Change price');
+  await hands.press('Change the sale');
+  await window.getByRole('region', { name: 'What buyers see' }).getByText('2 coins').waitFor();
   await check('price');
-  await window.keyboard.press('Escape');
   await window.evaluate(() => Reflect.set(location, 'hash', '/settings/identity'));
   await window.getByText('Set aside for feeds and subscriptions').scrollIntoViewIfNeeded();
   await check('set-aside');

@@ -21,6 +21,7 @@ const check = async (name: string) => void faults.push(...(await checkWindow(run
 const text = (words: string | RegExp) => running.window.getByRole('main').getByText(words).first();
 const sees = (words: string | RegExp) => text(words).waitFor(patient);
 const dialog = () => running.window.getByRole('dialog');
+const buyersView = () => running.window.getByRole('region', { name: 'What buyers see' });
 
 async function select(label: RegExp, option: string): Promise<void> {
   await running.window.getByRole('button', { name: label }).click();
@@ -43,7 +44,7 @@ async function openAsOwner(name: RegExp): Promise<void> {
   await hands.become('Ada');
   await hands.open('My data');
   await hands.choose(name);
-  await running.window.getByRole('tab', { name: 'Terms & catalogue' }).click();
+  await running.window.getByRole('tab', { name: 'Sale' }).click();
 }
 
 async function openAsBuyer(name: RegExp): Promise<void> {
@@ -71,26 +72,24 @@ afterAll(() => running.close());
 
 test('an owner shares a dataset for free, and a buyer gets it after agreeing to its terms', async () => {
   await openAsOwner(/Mill oven/);
+  await hands.press('Sell');
+  await sees('Enter a price to publish.');
   await hands.press('Set terms');
   await hands.type({ Text: TERMS });
   await hands.agree('Save');
-  await hands.press('Set a price');
+  await dialog().waitFor({ state: 'detached' });
   await hands.type({ Price: '0', Description: 'The heat of our oven.' });
-  const atMost = dialog().getByRole('group', { name: /Heat/ }).getByRole('textbox', { name: 'At most' });
+  await text('What you promise').click();
+  const atMost = running.window.getByRole('group', { name: /Heat/ }).getByRole('textbox', { name: 'At most' });
   await atMost.fill('80');
-  await dialog().getByText('More options').click();
-  await hands.agree('Publish');
-  const refusal = dialog().getByRole('alert').filter({ hasText: 'does not meet the conditions' });
-  await refusal.waitFor(patient);
-  const title = await dialog().getByRole('heading', { name: 'Set a price' }).boundingBox();
-  expect((await refusal.boundingBox())?.y).toBeGreaterThan((title?.y ?? 0) + (title?.height ?? 0));
+  await hands.press('Publish');
+  await sees('does not meet the conditions');
   await check('price-refused');
   await atMost.fill('200');
-  await atMost.click();
-  await check('price');
-  await hands.agree('Publish');
-  await hands.button('Change price').waitFor(patient);
-  await dialog().waitFor({ state: 'detached', ...patient });
+  for (const words of ['Free', 'The heat of our oven.', 'between 60 and 200', 'Owner’s text'])
+    await buyersView().getByText(words).waitFor();
+  await hands.press('Publish');
+  await hands.button('Stop selling').waitFor(patient);
   await openAsBuyer(/Mill oven.*Free/);
   await sees('The heat of our oven.');
   await sees('between 60 and 200');
@@ -105,6 +104,43 @@ test('an owner shares a dataset for free, and a buyer gets it after agreeing to 
   await sees(TERMS);
   // The owner did not tick the original file.
   expect((await ask(running.window, 'received.list', {})).items).toMatchObject([{ fileName: '', rows: 3 }]);
+});
+
+test('a price is all that a sale needs, and a buyer finds its chart by the quantity', async () => {
+  const { app, window } = running;
+  const path = join(newFolder(), 'line.csv');
+  const drives = Array.from({ length: 12 }, (_, place) => place + 1);
+  const cells = (row: number) => drives.map((drive) => (40 + 9 * Math.sin(row / 60 + drive) + (row % 7)).toFixed(1));
+  const rows = Array.from({ length: 1000 }, (_, row) => [new Date(Date.UTC(2025, 4, 1, 0, row)).toISOString(), 0, ...cells(row)]);
+  writeFileSync(path, [['time', 'Fault', ...drives.map((drive) => `Drive ${drive} (kW)`)], ...rows].join('\n'));
+  await hands.become('Ada');
+  const { token } = await chooseFile(app, window, 'data', path);
+  await ask(window, 'dataset.import', { file: token, name: 'Rolling line', columns: null, pseudonymIndex: 0 });
+  await hands.open('My data');
+  await hands.choose(/Rolling line/);
+  await hands.press('Sell');
+  await buyersView()
+    .getByRole('img', { name: /values of Drive 1/ })
+    .waitFor(patient);
+  await window.keyboard.type('12');
+  await buyersView().getByText('12 coins').waitFor();
+  await check('sell');
+  await hands.press('Publish');
+  await hands.button('Stop selling').waitFor(patient);
+  await check('on-sale');
+  await hands.become('Carl');
+  await hands.open('Catalogue');
+  const thumbnail = window.getByRole('row', { name: /Rolling line/ }).getByRole('img', { name: /Chart of Drive 1/ });
+  await thumbnail.waitFor(patient);
+  await check('catalogue');
+  await window.getByRole('searchbox').fill('power');
+  await window.getByRole('row', { name: /Plant kiln/ }).waitFor({ state: 'detached' });
+  await thumbnail.waitFor();
+  await window.getByRole('searchbox').fill('Leistung');
+  await sees('Nothing found');
+  await ask(window, 'app.settings', { language: 'de' });
+  await sees('Rolling line').finally(() => ask(window, 'app.settings', { language: 'en' }));
+  await hands.open('Home');
 });
 
 test('a buyer filters the catalogue by quantity, price and period', async () => {

@@ -50,7 +50,7 @@ describe('with the network stopped', () => {
     const { window } = running;
     fresh = await importFewRows(running, 'Offline rows', 60);
     await window.getByRole('row', { name: /Offline rows/ }).click();
-    await window.getByRole('tab', { name: 'Terms & catalogue' }).click();
+    await window.getByRole('tab', { name: 'Sale' }).click();
     await window.getByRole('button', { name: 'Upload encrypted copy' }).click();
     const waiting = await until(
       'the encryption',

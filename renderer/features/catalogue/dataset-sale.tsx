@@ -1,4 +1,4 @@
-/** The tab in which an owner sets a dataset's terms of use, price and catalogue entry. */
+/** The tab with a dataset's price, buyers, terms of use and catalogue entry. */
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { Stack } from '../../ui/index.ts';
 import { DatasetPrice } from '../listings/dataset-price.tsx';
@@ -8,8 +8,8 @@ import { DatasetTerms } from './dataset-terms.tsx';
 export function DatasetSale({ dataset }: { readonly dataset: DatasetView }) {
   return (
     <Stack gap={5}>
-      <DatasetTerms datasetId={dataset.datasetId} />
       <DatasetPrice dataset={dataset} />
+      <DatasetTerms datasetId={dataset.datasetId} />
       <DatasetListing dataset={dataset} />
     </Stack>
   );

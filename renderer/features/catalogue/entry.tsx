@@ -3,41 +3,19 @@ import { useState } from 'react';
 import type { ListedView } from '../../../core/operations/catalogue.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import {
-  Button,
-  DetailPane,
-  ErrorPanel,
-  type KeyValue,
-  KeyValueList,
-  LinkButton,
-  Notice,
-  PersonName,
-  Query,
-  Skeleton,
-  Stack,
-  Text,
-} from '../../ui/index.ts';
+import { Button, DetailPane, ErrorPanel, KeyValueList, LinkButton, Notice, Query, Skeleton, Stack, Text } from '../../ui/index.ts';
 import type { PricedEntry } from '../listings/accepted.ts';
-import { useFacts, usePriceText } from '../listings/facts.tsx';
-import styles from '../listings/listings.module.css';
+import { usePriceText } from '../listings/facts.tsx';
 import { OrderDialog, OrderState } from '../listings/orders.tsx';
 import { listedKey } from '../my-requests/draft-sources.ts';
-import { Outliers } from '../my-requests/offer-notes.tsx';
 import { Readings } from '../previews/preview-content.tsx';
 import { SubscribeDialog } from '../subscriptions/subscribe-dialog.tsx';
+import { ListingBody, useOwnerFacts } from './listing-body.tsx';
 import { ListingFacts } from './listing-facts.tsx';
-import { PastTrades } from './past-trades.tsx';
+import { TrackRecord } from './track-record.tsx';
 
 interface Closable {
   readonly onClose: () => void;
-}
-
-function useOwnerFacts(owner: string): KeyValue[] {
-  const t = useTexts('catalogue');
-  return [
-    { label: t('owner'), value: <PersonName address={owner} side="owner" /> },
-    { label: t('past.title'), value: <PastTrades owner={owner} />, help: t('past.help') },
-  ];
 }
 
 export function EntryWithoutPrice({ entry, onClose }: Closable & { readonly entry: ListedView }) {
@@ -83,12 +61,10 @@ function Priced({ entry, onClose }: Closable & { readonly entry: PricedEntry }) 
   const t = useTexts('listings');
   const ofSubscriptions = useTexts('subscriptions');
   const priceOf = usePriceText();
-  const facts = useFacts();
-  const ownerFacts = useOwnerFacts(entry.owner);
   // The dialog keeps the version that it opened with. If the owner changes the listing meanwhile, the purchase fails.
   const [deciding, setDeciding] = useState<PricedEntry | null>(null);
   const { priced } = entry;
-  const { listingId, feed, ended, description } = priced;
+  const { listingId, feed, ended } = priced;
   const orders = useCall('order.list', { listingId }, { enabled: feed === null }).data?.items ?? [];
   const current = orders.find(({ state }) => state === 'waiting' || state === 'buying' || state === 'paid');
   const order = current ?? orders[0];
@@ -120,11 +96,10 @@ function Priced({ entry, onClose }: Closable & { readonly entry: PricedEntry }) 
       <Stack gap={4}>
         {ended && <Notice kind="warning">{t('ended')}</Notice>}
         {order !== undefined && <OrderState order={order} />}
-        <Outliers notes={priced.outliers} />
-        {description !== '' && <p className={styles.prose}>{description}</p>}
-        {priced.preview !== null && <Preview entry={entry} />}
-        <ListingFacts listing={entry} feed={feed} />
-        <KeyValueList items={[facts.promises(priced.conditions), facts.check(priced), ...ownerFacts]} />
+        <ListingBody listing={entry} priced={priced} owner={entry.owner}>
+          {feed !== null && <TrackRecord priced={priced} />}
+          {priced.preview !== null && <Preview entry={entry} />}
+        </ListingBody>
       </Stack>
       {deciding !== null &&
         (deciding.priced.feed === null ? (

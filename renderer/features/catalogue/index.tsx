@@ -3,6 +3,7 @@ import { BookOpen } from 'lucide-react';
 import { useState } from 'react';
 import { Redirect, useLocation, useRoute } from 'wouter';
 import type { EntryView } from '../../../core/operations/listings.ts';
+import { namedQuantities } from '../../../core/sharing/listings/quantities.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
@@ -13,6 +14,7 @@ import {
   DetailPane,
   EmptyState,
   ErrorPanel,
+  formatCount,
   LinkButton,
   ListHeader,
   ListPane,
@@ -31,6 +33,8 @@ import styles from './catalogue.module.css';
 import { EntryWithoutPrice, EntryWithPrice } from './entry.tsx';
 import { Filters, filtersOf, noFilters, OpenLink } from './filters.tsx';
 import { Period } from './listing-facts.tsx';
+import { Thumbnail } from './thumbnail.tsx';
+import { useSamplingText } from './track-record.tsx';
 
 /** The catalogue is polled, because storage nodes do not announce changes. */
 const REFRESH_MS = 60_000;
@@ -53,7 +57,8 @@ function Browser({ selected }: { readonly selected: string | null }) {
   const [kind, setKind] = useState<(typeof kinds)[number]>('all');
   const [typed, setTyped] = useState(noFilters);
   const filters = { ...filtersOf(typed, useLanguage()), ...(kind !== 'all' && { kind }) };
-  const { result, pager } = usePage('listing.search', { search, ...filters }, { everyMs: REFRESH_MS });
+  const quantityNames = namedQuantities.map((id): [string, string] => [id, ofListings(`quantity.${id}`)]);
+  const { result, pager } = usePage('listing.search', { search, quantityNames, ...filters }, { everyMs: REFRESH_MS });
   const close = () => navigate('/catalogue');
   const header = (
     <>
@@ -126,19 +131,30 @@ function Entries({ items, pager, isSearched, selected }: EntriesProps) {
   const ofListings = useTexts('listings');
   const [, navigate] = useLocation();
   const priceOf = usePriceText();
+  const language = useLanguage();
+  const samplingText = useSamplingText();
   const firstColumns = ({ columns }: EntryView) =>
     [...columns.slice(0, COLUMNS_SHOWN).map(columnName), ...(columns.length > COLUMNS_SHOWN ? ['…'] : [])].join(', ');
+  const sizeOf = ({ rows, priced }: EntryView) => {
+    if (!priced?.feed) return ofListings('rows.count', { count: rows, rows: formatCount(rows, language) });
+    return priced.sampleMs === null ? t('feed') : `${t('feed')} · ${samplingText(priced.sampleMs)}`;
+  };
   const columns: DataColumn<EntryView>[] = [
     {
       id: 'title',
       header: ofListings('data'),
       width: '2fr',
-      cell: (entry) => <TitleCell title={entry.title}>{firstColumns(entry)}</TitleCell>,
+      cell: (entry) => (
+        <div className={styles.product}>
+          <Thumbnail priced={entry.priced} />
+          <TitleCell title={entry.title}>{firstColumns(entry)}</TitleCell>
+        </div>
+      ),
     },
     {
       id: 'owner',
       header: t('owner'),
-      width: '9rem',
+      width: '8rem',
       secondary: true,
       cell: ({ owner }) => <PersonName address={owner} side="owner" plain />,
     },
@@ -147,7 +163,14 @@ function Entries({ items, pager, isSearched, selected }: EntriesProps) {
       header: t('period'),
       width: '11rem',
       secondary: true,
-      cell: ({ period, priced }) => <Period period={period} feed={priced?.feed ?? null} />,
+      cell: (entry) => (
+        <>
+          <Period period={entry.period} feed={entry.priced?.feed ?? null} />
+          <Text size="small" tone="quiet">
+            {sizeOf(entry)}
+          </Text>
+        </>
+      ),
     },
     {
       id: 'price',

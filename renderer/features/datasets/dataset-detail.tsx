@@ -1,7 +1,7 @@
 /** The detail pane of a dataset: its status, the next action and the tabs. */
-import { Lock, Pause, Play, Search } from 'lucide-react';
+import { Lock, Pause, Play, Search, Tag } from 'lucide-react';
 import { useState } from 'react';
-import { useLocation } from 'wouter';
+import { useLocation, useRoute } from 'wouter';
 import { type DatasetView, resumesAutomatically } from '../../../core/operations/datasets.ts';
 import { errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -9,6 +9,7 @@ import {
   Button,
   DetailPane,
   ErrorPanel,
+  LinkButton,
   Notice,
   ProgressList,
   Query,
@@ -56,9 +57,13 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   const { datasetId, name, state, publishing } = dataset;
   const publish = useTask('dataset.publish');
   const pause = useAction('dataset.pause');
-  const [tab, setTab] = useState('overview');
+  const ofListings = useTexts('listings');
+  const [showsSale] = useRoute('/datasets/:datasetId/sale');
+  const [tab, setTab] = useState(showsSale ? 'terms' : 'overview');
   const next = nextAction(dataset);
-  const buyers = useOwnListing(datasetId).listed?.buyers ?? [];
+  const { listed } = useOwnListing(datasetId);
+  const buyers = listed?.buyers ?? [];
+  const isTable = dataset.columns.length > 0 && !dataset.isOfVersion1;
   const offers = useCall('offer.list', { side: 'owner', datasetId, limit: 0 }).data?.total ?? dataset.offers;
   return (
     <DetailPane
@@ -68,12 +73,25 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       onClose={onClose}
       actions={
         <>
+          {isTable && (
+            <LinkButton
+              to={`/datasets/${datasetId}/sell`}
+              kind={listed === null && next !== 'continue' ? 'primary' : 'secondary'}
+              icon={<Tag />}
+            >
+              {ofListings(listed === null ? 'sell' : 'sell.change')}
+            </LinkButton>
+          )}
           {next === 'offer' || next === 'publish' ? (
-            <Button kind="primary" icon={<Search />} onPress={() => navigate(`/open-requirements/for/${datasetId}`)}>
+            <Button
+              kind={isTable && listed === null ? 'secondary' : 'primary'}
+              icon={<Search />}
+              onPress={() => navigate(`/open-requirements/for/${datasetId}`)}
+            >
               {t('action.offer')}
             </Button>
           ) : null}
-          {dataset.columns.length > 0 && !dataset.isOfVersion1 && <MakePart dataset={dataset} />}
+          {isTable && <MakePart dataset={dataset} />}
           {next === 'continue' ? (
             <Button kind="primary" icon={<Play />} busy={publish.running} onPress={() => publish.start({ datasetId })}>
               {t('action.continue')}
@@ -84,7 +102,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
               {t('action.pause')}
             </Button>
           ) : null}
-          <DatasetMenu dataset={dataset} onPrice={() => setTab('terms')} />
+          <DatasetMenu dataset={dataset} />
         </>
       }
     >
@@ -140,10 +158,11 @@ interface Recording {
 /** An offer records what it holds, so only the catalogue needs the record of a whole dataset. */
 function Sale({ dataset, publish }: Recording) {
   const t = useTexts('datasets');
+  const { listed } = useOwnListing(dataset.datasetId);
   return (
     <Stack gap={3}>
       <DatasetSale dataset={dataset} />
-      {nextAction(dataset) === 'publish' && (
+      {nextAction(dataset) === 'publish' && listed === null && (
         <Row wrap gap={3}>
           <Button icon={<Lock />} busy={publish.running} onPress={() => publish.start({ datasetId: dataset.datasetId })}>
             {t('action.publish')}

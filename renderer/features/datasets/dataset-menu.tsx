@@ -1,5 +1,5 @@
-/** The menu of a dataset, with the dialogs that price, rename and delete it. */
-import { Archive, ArchiveRestore, Pencil, Tag, Trash2 } from 'lucide-react';
+/** The menu of a dataset, with the dialogs that rename and delete it. */
+import { Archive, ArchiveRestore, Pencil, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../../core/sharing/dataset-record.ts';
@@ -20,27 +20,18 @@ import {
   toast,
   toastError,
 } from '../../ui/index.ts';
-import { useOwnListing } from '../listings/dataset-price.tsx';
-import { PriceForm } from '../listings/price-form.tsx';
 
 interface DialogProps {
   readonly dataset: DatasetView;
   readonly onClose: () => void;
 }
 
-/** `onPrice` shows the tab with the listing, which the owner then finds behind the price dialog. */
-export function DatasetMenu({ dataset, onPrice }: { readonly dataset: DatasetView; readonly onPrice: () => void }) {
+export function DatasetMenu({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('deleting');
-  const ofListings = useTexts('listings');
   const { datasetId, name, archived } = dataset;
   const archive = useAction('dataset.archive');
-  const [dialog, setDialog] = useState<'price' | 'rename' | 'delete' | null>(null);
+  const [dialog, setDialog] = useState<'rename' | 'delete' | null>(null);
   const onClose = () => setDialog(null);
-  const { result, listed } = useOwnListing(datasetId);
-  const askPrice = () => {
-    onPrice();
-    setDialog('price');
-  };
   const toggle = () =>
     archive
       .run({ datasetId, archived: !archived })
@@ -50,7 +41,6 @@ export function DatasetMenu({ dataset, onPrice }: { readonly dataset: DatasetVie
       <Menu
         label={t('more')}
         items={[
-          { id: 'price', label: ofListings(listed === null ? 'price.set' : 'price.change'), icon: <Tag />, onAction: askPrice },
           { id: 'rename', label: t('rename'), icon: <Pencil />, onAction: () => setDialog('rename') },
           archived
             ? { id: 'archive', label: t('unarchive'), icon: <ArchiveRestore />, onAction: toggle }
@@ -58,7 +48,6 @@ export function DatasetMenu({ dataset, onPrice }: { readonly dataset: DatasetVie
           { id: 'delete', label: t('delete'), icon: <Trash2 />, danger: true, onAction: () => setDialog('delete') },
         ]}
       />
-      {dialog === 'price' && result.isSuccess && <PriceForm dataset={dataset} listed={listed} onClose={onClose} />}
       {dialog === 'rename' && <RenameDialog dataset={dataset} onClose={onClose} />}
       {dialog === 'delete' && <DeleteDialog dataset={dataset} onClose={onClose} />}
     </>

@@ -1,18 +1,19 @@
-/** Selects one of the owner's dataset screens by route: the list with its detail pane, the import, or the watched folder. */
+/** Selects one of the owner's dataset screens by route: the list with its detail pane, the sale, the import, or the watched folder. */
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
+import { SellPage } from '../listings/sell-page.tsx';
 import { DatasetList } from './dataset-list.tsx';
 import { ImportScreen } from './import-screen.tsx';
 import { type Batch, batchOf } from './inspected-file.tsx';
 import { WatchedFolder } from './watched-folder.tsx';
 
-/** Routes: `/datasets`, `/datasets/:id`, `/datasets/watched`, `/datasets/import`, `/datasets/import/for/:requirement`. */
+/** Routes: `/datasets`, `/datasets/:id[/sell|/sale]`, `/datasets/watched`, `/datasets/import`, `/datasets/import/for/:requirement`. */
 export default function Datasets() {
   const [, navigate] = useLocation();
   const [importing] = useRoute('/datasets/import/*?');
   const [watching] = useRoute('/datasets/watched');
   const [, prepared] = useRoute('/datasets/import/for/:requestId');
-  const [, chosen] = useRoute('/datasets/:datasetId');
+  const [, chosen] = useRoute('/datasets/:datasetId/:page?');
   const [batch, setBatch] = useState<Batch | null>(null);
 
   if (importing) {
@@ -37,6 +38,7 @@ export default function Datasets() {
       />
     );
   }
+  if (chosen?.page === 'sell') return <SellPage key={chosen.datasetId} datasetId={chosen.datasetId} />;
   return (
     <DatasetList
       selected={chosen?.datasetId ?? null}

@@ -4,29 +4,38 @@ import type { FeedView } from '../../../core/operations/feeds.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { ErrorPanel, Notice, Select, Skeleton, Stack, Text } from '../../ui/index.ts';
+import { Button, ErrorPanel, Notice, Row, Select, Skeleton, Stack, Text } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Fields } from '../listings/fields.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { CompletenessFields } from './completeness-fields.tsx';
 import { type ConditionsDraft, conditionsDraftOf, correctionOf, numberColumns, promisedIn, trialOf } from './conditions-draft.ts';
+import { withRanges } from './feed-draft.ts';
 import styles from './feeds.module.css';
 import { shownPeriod } from './periods.ts';
 import { RangeFields } from './series-picker.tsx';
 import { usePlan } from './use-plan.ts';
 
-export function ChangeConditions({ feed, onClose }: { readonly feed: FeedView; readonly onClose: () => void }) {
+interface ConditionsProps {
+  readonly feed: FeedView;
+  /** The ranges with which the form begins, for the columns that have none. */
+  readonly suggested?: FeedView['promise']['between'];
+  readonly onClose: () => void;
+}
+
+export function ChangeConditions({ feed, suggested, onClose }: ConditionsProps) {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const language = useLanguage();
-  const [draft, setDraft] = useState(() => conditionsDraftOf(feed, language));
+  const [draft, setDraft] = useState(() => conditionsDraftOf(feed, language, suggested));
   const change = (changed: Partial<ConditionsDraft>) => setDraft((before) => ({ ...before, ...changed }));
   const { columns } = draft;
   const others = numberColumns(feed).filter(({ series }) => !columns.some((column) => column.series === series));
   const promised = promisedIn(draft, language);
   const correction = promised && correctionOf(feed.promise, promised);
   const plan = usePlan(promised && trialOf(feed, promised));
+  const ranged = withRanges(columns, plan.data?.suggested ?? [], language);
   // A failed trial forbids no change, because a restored feed may lack its source.
   const save = correction && (() => call('feed.change', { name: feed.name, ...correction }));
   return (
@@ -60,6 +69,11 @@ export function ChangeConditions({ feed, onClose }: { readonly feed: FeedView; r
           onChange={(id) => change({ columns: [...columns, ...others.filter(({ series }) => series === id)] })}
           options={others.map((column) => ({ id: column.series, label: columnName(column) }))}
         />
+      )}
+      {ranged.some((column, place) => column !== columns[place]) && (
+        <Row>
+          <Button onPress={() => change({ columns: ranged })}>{t('plan.suggest')}</Button>
+        </Row>
       )}
       {promised !== null && <Trial {...plan} />}
     </DecisionDialog>

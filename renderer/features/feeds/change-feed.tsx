@@ -73,7 +73,7 @@ export function AddSeries({ feed, onClose }: ChangeProps) {
       onConfirm={columns.length === 0 ? null : save}
       onClose={onClose}
     >
-      <SeriesPicker source={feed.source} columns={columns} onChange={setColumns} taken={feed.columns.map(({ series }) => series)} />
+      <SeriesPicker source={feed.source} columns={columns} onChange={setColumns} taken={feed.columns} />
       <Text tone="quiet">{t('extend.text')}</Text>
     </DecisionDialog>
   );

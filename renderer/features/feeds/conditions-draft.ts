@@ -17,10 +17,14 @@ export function numberColumns({ columns }: Pick<FeedView, 'columns'>): ColumnDra
   return columns.filter(({ kind }) => kind === 'number').map((column) => ({ ...column, low: '', high: '' }));
 }
 
-/** If not every column can have a range, the form begins with those that have one. */
-export function conditionsDraftOf(feed: Pick<FeedView, 'columns' | 'promise'>, language: string): ConditionsDraft {
+/** If not every column can have a range, the form begins with those that have one. `suggested` fills the missing ranges. */
+export function conditionsDraftOf(
+  feed: Pick<FeedView, 'columns' | 'promise'>,
+  language: string,
+  suggested: Promised['between'] = [],
+): ConditionsDraft {
   const { between, minRows, coverage, maxGapSeconds } = feed.promise;
-  const all = withRanges(numberColumns(feed), between, language);
+  const all = withRanges(withRanges(numberColumns(feed), between, language), suggested, language);
   const columns = all.length < SLOTS_MAX ? all : all.filter(({ low }) => low !== '');
   return { columns, coverage, maxGapSeconds, minRows: minRows === 1 ? '' : String(minRows) };
 }

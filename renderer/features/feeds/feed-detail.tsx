@@ -38,6 +38,7 @@ import { AddSeries, ChangeFeed } from './change-feed.tsx';
 import { useSettingFacts } from './feed-settings.tsx';
 import { LiveChart } from './live-chart.tsx';
 import { shownPeriod } from './periods.ts';
+import { SuggestedRanges } from './suggested-ranges.tsx';
 
 interface Shown {
   readonly feed: FeedView;
@@ -70,6 +71,7 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
     >
       <Stack gap={4}>
         <HealthNotice health={feed.health} error={feed.obstacle} />
+        <SuggestedRanges feed={feed} />
         {tab !== 'subscribers' && <AskingBuyers buyers={subscribers} onShow={() => setTab('subscribers')} />}
         <Tabs
           label={t('feed')}

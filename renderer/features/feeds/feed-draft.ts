@@ -6,6 +6,7 @@ import { readCount, readNumber } from '../../../core/dataset/typed/numbers.ts';
 import { type FeedChoice, type FeedPlanView, type FeedSettings, feedSettings } from '../../../core/operations/feeds.ts';
 import type { Admitted } from '../../../core/operations/listings.ts';
 import { SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
+import { readableTitles } from '../../model/readable-titles.ts';
 import { localZone, weiOf } from '../listings/typed.ts';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 
@@ -13,6 +14,8 @@ export interface ColumnDraft {
   readonly series: string;
   readonly kind: 'number' | 'text';
   readonly title: string;
+  /** The app's title. `title` follows it until the user types another. */
+  readonly suggested?: string;
   readonly unit: string;
   readonly low: string;
   readonly high: string;
@@ -66,7 +69,22 @@ export function emptyFeed(source: string): FeedDraft {
 
 export const settingsOf = (draft: FeedDraft) => feedSettings.parse(draft.settings);
 
-const titleOf = ({ series, title }: ColumnDraft) => title.trim() || series;
+const titleOf = ({ series, title, suggested = series }: ColumnDraft) => title.trim() || suggested;
+
+/** Suggests the titles again, because each depends on the other ticked series. `taken` are the titles that a feed has already. */
+export function withTitles(columns: readonly ColumnDraft[], sourceKind: string, taken: readonly string[] = []): ColumnDraft[] {
+  const untitled = columns.filter(({ title, suggested }) => title === '' || title === suggested);
+  const typed = columns.filter((column) => !untitled.includes(column)).map(titleOf);
+  const titles = readableTitles(
+    untitled.map(({ series }) => series),
+    sourceKind,
+    [...taken, ...typed],
+  );
+  return columns.map((column) => {
+    const title = titles[untitled.indexOf(column)];
+    return title === undefined ? column : { ...column, title, suggested: title };
+  });
+}
 
 export function columnChoiceOf(column: ColumnDraft): FeedChoice['columns'][number] {
   const unit = column.unit.trim();
@@ -104,6 +122,7 @@ export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoi
     admits,
     checkOnDelivery,
     chart,
+    chartLater: chart,
     price: weiOf(draft.price, language) ?? '0',
     columns: columns.map(columnChoiceOf),
     ...settingsOf(draft),

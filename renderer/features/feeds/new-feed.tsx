@@ -37,7 +37,7 @@ import { localZone, weiOf } from '../listings/typed.ts';
 import type { TickedSeries } from '../machines/connect-machine.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { CompletenessFields } from './completeness-fields.tsx';
-import { emptyFeed, type FeedDraft, plannedChoice, settingsOf, withRanges } from './feed-draft.ts';
+import { emptyFeed, type FeedDraft, plannedChoice, settingsOf, withRanges, withTitles } from './feed-draft.ts';
 import { RowFields, SettingFields } from './feed-settings.tsx';
 import { shownPeriod } from './periods.ts';
 import { draftOf, SERIES_REFRESH_MS, SeriesPicker } from './series-picker.tsx';
@@ -67,7 +67,7 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
   const t = useTexts('feeds');
   const [draft, setDraft] = useState<FeedDraft>(() => ({
     ...emptyFeed(first),
-    columns: ticked.length > TICKED_MAX ? [] : ticked.map(draftOf),
+    columns: ticked.length > TICKED_MAX ? [] : withTitles(ticked.map(draftOf), 'machine'),
   }));
   const change = (changed: Partial<FeedDraft>) => setDraft((before) => ({ ...before, ...changed }));
   const { name, source, columns } = draft;
@@ -216,7 +216,7 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
       <Stack gap={4}>
         {advice?.suggestedEvery && <SuggestedRows every={advice.suggestedEvery} change={change} />}
         {choice !== null && <ErrorPanel error={error} compact />}
-        {choice !== null && error === null && (plan ? <Plan plan={plan} wantsChart={draft.chart} /> : <Skeleton lines={4} />)}
+        {choice !== null && error === null && (plan ? <Plan plan={plan} /> : <Skeleton lines={4} />)}
         {keep.field}
         <TaskProgress task={adding} />
         {error === null && <Text tone="quiet">{t(missing ?? 'plan.consequence', { deposits })}</Text>}
@@ -256,7 +256,7 @@ function SuggestedRows({ every, change }: Pick<Editing, 'change'> & { readonly e
   );
 }
 
-function Plan({ plan, wantsChart }: { readonly plan: FeedPlanView; readonly wantsChart: boolean }) {
+function Plan({ plan }: { readonly plan: FeedPlanView }) {
   const { periods, conditions, proofs, proofSeconds, becomesPublic, warnings } = plan;
   const t = useTexts('feeds');
   const language = useLanguage();
@@ -278,7 +278,7 @@ function Plan({ plan, wantsChart }: { readonly plan: FeedPlanView; readonly want
           <LocalizedLines lines={warnings} />
         </Notice>
       )}
-      {wantsChart && periods.every(({ state }) => state !== 'waiting') && <Text tone="warning">{t('plan.noChart')}</Text>}
+      {periods.length === 0 && <Text tone="quiet">{t('plan.rangesLater')}</Text>}
     </>
   );
 }

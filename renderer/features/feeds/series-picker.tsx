@@ -3,12 +3,13 @@ import { useState } from 'react';
 import { readNumber } from '../../../core/dataset/typed/numbers.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { SourceSeriesView } from '../../../core/operations/sources.ts';
+import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDecimal } from '../../model/figures.ts';
 import { Checkbox, Pager, Query, SearchField, Stack, Text, TextField, usePage } from '../../ui/index.ts';
 import { Fields, useProblem } from '../listings/fields.tsx';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
-import type { ColumnDraft } from './feed-draft.ts';
+import { type ColumnDraft, withTitles } from './feed-draft.ts';
 import styles from './feeds.module.css';
 
 const SERIES_SHOWN = 8;
@@ -24,34 +25,40 @@ interface PickerProps {
   readonly columns: readonly ColumnDraft[];
   readonly onChange: (columns: readonly ColumnDraft[]) => void;
   /** The series that a running feed has already. A column that is added later gets no range. */
-  readonly taken?: readonly string[];
+  readonly taken?: readonly Pick<ColumnDraft, 'series' | 'title'>[];
 }
 
 export const draftOf = ({ name, kind, unit }: Pick<SourceSeriesView, 'name' | 'kind' | 'unit'>): ColumnDraft => ({
   series: name,
   kind,
-  title: name,
+  title: '',
   unit: unit ?? '',
   low: '',
   high: '',
 });
 
-export function SeriesPicker({ source, columns, onChange, taken }: PickerProps) {
+export function SeriesPicker(props: PickerProps) {
+  return <Query result={useCall('source.get', { name: props.source })}>{({ kind }) => <Picker {...props} sourceKind={kind} />}</Query>;
+}
+
+function Picker({ source, sourceKind, columns, onChange, taken }: PickerProps & { readonly sourceKind: string }) {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const language = useLanguage();
   const [search, setSearch] = useState('');
   const { result, pager } = usePage('source.series', { name: source, search }, { limit: SERIES_SHOWN, everyMs: SERIES_REFRESH_MS });
+  const takenTitles = taken?.map(({ title }) => title);
+  const onTick = (ticked: readonly ColumnDraft[]) => onChange(withTitles(ticked, sourceKind, takenTitles));
   const row = (blank: ColumnDraft, help?: string) => {
     const { series } = blank;
     const column = columns.find((each) => each.series === series);
-    const isTaken = taken?.includes(series) === true;
+    const isTaken = taken?.some((each) => each.series === series) === true;
     return (
       <fieldset key={series} aria-label={series} className={styles.series}>
         <Checkbox
           isSelected={isTaken || column !== undefined}
           isDisabled={isTaken}
-          onChange={(isTicked) => onChange(isTicked ? [...columns, blank] : columns.filter((each) => each !== column))}
+          onChange={(isTicked) => onTick(isTicked ? [...columns, blank] : columns.filter((each) => each !== column))}
           help={help}
         >
           {series}
@@ -95,7 +102,13 @@ function ColumnFields({ column, hasRange, onChange }: ColumnProps) {
   return (
     <div className={styles.column}>
       <Fields narrow>
-        <TextField label={t('column.title')} value={column.title} maxLength={300} onChange={(title) => onChange({ ...column, title })} />
+        <TextField
+          label={t('column.title')}
+          value={column.title}
+          placeholder={column.suggested ?? ''}
+          maxLength={300}
+          onChange={(title) => onChange({ ...column, title })}
+        />
         {isNumber && (
           <TextField label={t('column.unit')} value={column.unit} maxLength={100} onChange={(unit) => onChange({ ...column, unit })} />
         )}

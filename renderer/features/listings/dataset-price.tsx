@@ -11,7 +11,6 @@ import {
   ErrorPanel,
   formatCoins,
   KeyValueList,
-  Menu,
   Row,
   Stack,
   Text,
@@ -23,7 +22,6 @@ import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Buyers } from './buyers.tsx';
 import { useFacts, usePriceText } from './facts.tsx';
 import { CoinsField } from './fields.tsx';
-import { PriceForm } from './price-form.tsx';
 import { typedCoins, weiOf } from './typed.ts';
 
 /** `listed` is the dataset's listing that has not ended, or null. */
@@ -36,10 +34,9 @@ export function DatasetPrice({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('listings');
   const ofCatalogue = useTexts('catalogue');
   const priceOf = usePriceText();
-  const [open, setOpen] = useState<'form' | 'end' | null>(null);
+  const [isEnding, setEnding] = useState(false);
   const { result, listed } = useOwnListing(dataset.datasetId);
   const { data: terms } = useCall('terms.attached', { datasetId: dataset.datasetId });
-  const close = () => setOpen(null);
   return (
     <Stack gap={3}>
       <div className={styles.setting}>
@@ -50,15 +47,13 @@ export function DatasetPrice({ dataset }: { readonly dataset: DatasetView }) {
             <Text tone="warning">{ofCatalogue('own.otherTerms')}</Text>
           )}
         </div>
-        {result.isSuccess && <Button onPress={() => setOpen('form')}>{t(listed === null ? 'price.set' : 'price.change')}</Button>}
-        {listed !== null && <Menu label={t('price.more')} items={[{ id: 'end', label: t('end'), onAction: () => setOpen('end') }]} />}
+        {listed !== null && <Button onPress={() => setEnding(true)}>{t('end')}</Button>}
       </div>
       <ErrorPanel error={result.error ?? listed?.obstacle} compact />
       {listed !== null && <Listed listed={listed} />}
-      {open === 'form' && <PriceForm dataset={dataset} listed={listed} onClose={close} />}
       <ConfirmDialog
-        isOpen={open === 'end'}
-        onClose={close}
+        isOpen={isEnding}
+        onClose={() => setEnding(false)}
         title={t('end.title')}
         confirmLabel={t('end')}
         onConfirm={() => listed && call('listing.end', { listingId: listed.priced.listingId })}

@@ -1,30 +1,36 @@
 /** Says what the buyers of a priced dataset get. The original file goes along only if the owner ticks it. */
+import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OfferContentsView } from '../../../core/operations/parts.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Checkbox, formatBytes, Notice, Stack, Text } from '../../ui/index.ts';
+import { Checkbox, formatBytes, formatCount, Notice, Stack, Text } from '../../ui/index.ts';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 
 interface SoldDataProps {
+  readonly dataset: DatasetView;
   readonly file: OfferContentsView['original'];
+  readonly hasFile: boolean;
   /** Null for a running listing, whose data cannot change. */
-  readonly choice: { readonly original: boolean; readonly setOriginal: (isTicked: boolean) => void } | null;
+  readonly onFile: ((isTicked: boolean) => void) | null;
 }
 
-export function SoldData({ file, choice }: SoldDataProps) {
+export function SoldData({ dataset: { rows, columns }, file, hasFile, onFile }: SoldDataProps) {
   const t = useTexts('listings');
   const ofOffers = useTexts('open-requests');
   const language = useLanguage();
-  const isIncluded = file !== null && (choice?.original ?? file.isIncluded);
+  const isIncluded = file !== null && hasFile;
   return (
     <Stack gap={2}>
       <div>
         <Text strong>{t('sold.title')}</Text>
+        <Text>
+          {t('rows.count', { count: rows, rows: formatCount(rows, language) })}, {t('sold.columns', { count: columns.length })}
+        </Text>
         <Text size="small" tone="quiet">
-          {t('sold.table')} {isIncluded && choice === null && t('sold.file', { name: file.name })}
+          {t('sold.table')} {isIncluded && onFile === null && t('sold.file', { name: file.name })}
         </Text>
       </div>
-      {file !== null && choice !== null && (
-        <Checkbox isSelected={choice.original} onChange={choice.setOriginal}>
+      {file !== null && onFile !== null && (
+        <Checkbox isSelected={hasFile} onChange={onFile}>
           {ofOffers('make.original', { name: file.name, size: formatBytes(file.bytes, language) })}
         </Checkbox>
       )}

@@ -50,7 +50,7 @@ function Planned(asked: { readonly datasetId: string; readonly cut: CutChoice; r
   );
 }
 
-function Together({ together }: { readonly together: NonNullable<ResponseOf<'offer.planPreview'>['together']> }) {
+export function Together({ together }: { readonly together: NonNullable<ResponseOf<'offer.planPreview'>['together']> }) {
   const t = useTexts('previews');
   const { earlier, leftOut, preview } = together;
   return (

@@ -21,6 +21,10 @@ export function hasChart({ runs }: Column): boolean {
   return runs?.some(({ least }) => least !== null) === true;
 }
 
+function isConstant(column: Column | undefined): boolean {
+  return new Set(column?.runs?.flatMap(({ least, greatest }) => (least === null ? [] : [least, greatest]))).size <= 1;
+}
+
 /** Draws the least, mean and greatest value of each run. Runs stand at their first times, or at their first rows if a time is missing. */
 export function PreviewChart({ column, preview: { rows, last } }: { readonly column: Column; readonly preview: PreviewView }) {
   const t = useTexts('previews');
@@ -87,7 +91,8 @@ export function Readings({ preview }: { readonly preview: PreviewView }) {
   const options = preview.columns.flatMap((column, position) =>
     hasChart(column) ? { id: String(position), label: columnName(column) } : [],
   );
-  const id = (options.find((option) => option.id === chosen) ?? options[0])?.id;
+  const changing = options.find((option) => !isConstant(preview.columns[Number(option.id)]));
+  const id = (options.find((option) => option.id === chosen) ?? changing ?? options[0])?.id;
   const column = preview.columns[Number(id)];
   return (
     <Stack gap={3}>

@@ -1,0 +1,46 @@
+/** What a listing says below its title and price. A buyer sees it in the catalogue, and its owner before publishing. */
+import type { ReactNode } from 'react';
+import type { ListingView } from '../../../core/operations/catalogue.ts';
+import type { PricedView } from '../../../core/operations/listings.ts';
+import { useTexts } from '../../app/texts.ts';
+import { type KeyValue, KeyValueList, PersonName, Stack, Text } from '../../ui/index.ts';
+import { useFacts } from '../listings/facts.tsx';
+import styles from '../listings/listings.module.css';
+import { Outliers } from '../my-requests/offer-notes.tsx';
+import { ListingFacts } from './listing-facts.tsx';
+import { PastTrades } from './past-trades.tsx';
+
+export function useOwnerFacts(owner: string): KeyValue[] {
+  const t = useTexts('catalogue');
+  return [
+    { label: t('owner'), value: <PersonName address={owner} side="owner" /> },
+    { label: t('past.title'), value: <PastTrades owner={owner} />, help: t('past.help') },
+  ];
+}
+
+interface BodyProps {
+  readonly listing: ListingView;
+  readonly priced: Pick<PricedView, 'description' | 'conditions' | 'everyReading' | 'outliers' | 'feed'>;
+  readonly owner: string;
+  /** The preview, and a feed's track record. */
+  readonly children: ReactNode;
+}
+
+export function ListingBody({ listing, priced, owner, children }: BodyProps) {
+  const facts = useFacts();
+  const ownerFacts = useOwnerFacts(owner);
+  const promises = facts.promises(priced.conditions);
+  return (
+    <>
+      <Outliers notes={priced.outliers} />
+      {priced.description !== '' && <p className={styles.prose}>{priced.description}</p>}
+      {children}
+      <ListingFacts listing={listing} feed={priced.feed} />
+      <Stack gap={2}>
+        <Text tone="quiet">{promises.label}</Text>
+        {promises.value}
+      </Stack>
+      <KeyValueList items={[facts.check(priced), ...ownerFacts]} />
+    </>
+  );
+}

@@ -1,0 +1,22 @@
+/** The small chart of an entry in the catalogue's list. */
+import { Radio, Table2 } from 'lucide-react';
+import type { EntryView } from '../../../core/operations/listings.ts';
+import { useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
+import { Sparkline } from '../../ui/index.ts';
+import styles from './catalogue.module.css';
+
+/** An entry without a chart gets an icon. So does one whose chart cannot be fetched, and its detail pane shows that error. */
+export function Thumbnail({ priced }: Pick<EntryView, 'priced'>) {
+  const t = useTexts('catalogue');
+  const { listingId = '', version = 1, preview = null } = priced ?? {};
+  const { data: chart, isLoading } = useCall('listing.thumbnail', { listingId, version }, { enabled: preview !== null });
+  if (!chart) return <div className={styles.thumbnail}>{!isLoading && (priced?.feed ? <Radio /> : <Table2 />)}</div>;
+  const label = t('thumbnail', { column: columnName(chart) });
+  return (
+    <div role="img" aria-label={label} title={label} className={styles.thumbnail}>
+      <Sparkline ranges={chart.ranges} fills />
+    </div>
+  );
+}

@@ -1,0 +1,30 @@
+/** Offers ranges for a young feed that has data and promises none. The owner decides, because a period outside a range is not sold. */
+import type { FeedView } from '../../../core/operations/feeds.ts';
+import { useAction } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Notice, toastError } from '../../ui/index.ts';
+import { ChangeConditions } from './change-conditions.tsx';
+import { numberColumns, trialOf } from './conditions-draft.ts';
+
+/** An owner who wants no ranges is left alone after this time. */
+const YOUNG_MS = 7 * 86_400_000;
+
+export function SuggestedRanges({ feed }: { readonly feed: FeedView }) {
+  const t = useTexts('feeds');
+  const planning = useAction('feed.plan');
+  const { state, promise, recent, cadence } = feed;
+  const lacksRanges = promise.between.length === 0 && numberColumns(feed).length > 0;
+  const isDue = state === 'running' && lacksRanges && recent.some(({ rows }) => rows > 0) && Date.now() < cadence.firstMs + YOUNG_MS;
+  const suggest = () => planning.run(trialOf(feed, { ...promise, coverage: null, maxGapSeconds: null })).catch(toastError);
+  const action = (
+    <Button size="small" busy={planning.running} onPress={() => void suggest()}>
+      {t('plan.suggest')}
+    </Button>
+  );
+  return (
+    <>
+      {isDue && <Notice action={action}>{t('ranges.due')}</Notice>}
+      {planning.value && <ChangeConditions feed={feed} suggested={planning.value.suggested} onClose={planning.reset} />}
+    </>
+  );
+}

@@ -1,0 +1,68 @@
+/** Lets an owner choose the columns of a dataset that get a promise, and change their bounds. */
+import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { RequirementSlot } from '../../../core/proofs/conditions/words.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Checkbox, Stack, Text, TextField } from '../../ui/index.ts';
+import styles from '../feeds/feeds.module.css';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
+import { type Bound, boundsOf, readBound, type TypedBounds, typedBound, withBounds } from './bounds.ts';
+import { useClauses } from './facts.tsx';
+import { Fields, useProblem } from './fields.tsx';
+
+interface PromisesProps {
+  readonly words: RequirementWordsView;
+  /** The places of the columns about which the owner promises nothing. */
+  readonly leftOut: readonly number[];
+  readonly onChange: (leftOut: readonly number[]) => void;
+  /** The changed bounds, by the place of their column. */
+  readonly typed: Readonly<Record<number, TypedBounds>>;
+  readonly onType: (typed: PromisesProps['typed']) => void;
+}
+
+const boundLabels = { least: 'column.low', greatest: 'column.high', values: 'column.values' } as const;
+
+export function PromiseFields({ words, leftOut, onChange, typed, onType }: PromisesProps) {
+  const t = useTexts('listings');
+  const ofFeeds = useTexts('feeds');
+  const mark = decimalMarkOf(useLanguage());
+  const clausesOf = useClauses();
+  const problemOf = useProblem();
+  const isLast = leftOut.length === words.slots.length - 1;
+  const field = (slot: RequirementSlot, place: number, bound: Bound) => {
+    const changed = typed[place]?.[bound];
+    return (
+      <TextField
+        key={bound}
+        label={ofFeeds(boundLabels[bound])}
+        value={changed ?? typedBound(slot, bound, mark)}
+        maxLength={100}
+        onChange={(value) => onType({ ...typed, [place]: { ...typed[place], [bound]: value } })}
+        problem={problemOf(readBound(bound, changed ?? '', mark), bound === 'values' ? 'whole' : 'number')}
+      />
+    );
+  };
+  return (
+    <Stack gap={2}>
+      <Text size="small" tone="quiet">
+        {t('promises.help')}
+      </Text>
+      {[...words.slots.entries()].map(([place, slot]) => (
+        <fieldset key={place} aria-label={slot.asks} className={styles.series}>
+          <Checkbox
+            isSelected={!leftOut.includes(place)}
+            isDisabled={isLast && !leftOut.includes(place)}
+            onChange={(isTicked) => onChange(isTicked ? leftOut.filter((other) => other !== place) : [...leftOut, place])}
+            help={clausesOf({ ...words, slots: [withBounds(slot, typed[place] ?? {}, mark) ?? slot] }).join(', ')}
+          >
+            {slot.asks}
+          </Checkbox>
+          {!leftOut.includes(place) && (
+            <div className={styles.column}>
+              <Fields narrow>{boundsOf(slot).map((bound) => field(slot, place, bound))}</Fields>
+            </div>
+          )}
+        </fieldset>
+      ))}
+    </Stack>
+  );
+}

@@ -1,0 +1,74 @@
+/** The form of a dataset's sale, and how it becomes a request for `listing.add`. */
+import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts';
+import type { Admitted, OwnListingView } from '../../../core/operations/listings.ts';
+import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { ResponseOf } from '../../../core/operations/table.ts';
+import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import { keywordsOf } from '../../model/keywords.ts';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
+import { type TypedBounds, withBounds } from './bounds.ts';
+import { typedCoins, weiOf } from './typed.ts';
+
+export type Suggestion = ResponseOf<'listing.suggest'>;
+
+export interface SaleDraft {
+  readonly title: string;
+  readonly price: string;
+  readonly description: string;
+  readonly keywords: string;
+  readonly admits: Admitted;
+  readonly checkOnDelivery: boolean;
+  readonly preview: PreviewLevel | null;
+  /** Null for a running listing, whose data cannot change. */
+  readonly original: boolean | null;
+  /** The conditions with which the form began. `leftOut` and `bounds` change them, by the place of a column. */
+  readonly conditions: RequirementWordsView;
+  readonly leftOut: readonly number[];
+  readonly bounds: Readonly<Record<number, TypedBounds>>;
+}
+
+/** A new listing begins with a chart. A running one keeps what it has. */
+export function saleDraftOf(name: string, { conditions }: Suggestion, listed: OwnListingView | null, language: string): SaleDraft {
+  return {
+    title: listed?.title ?? name.slice(0, TITLE_LENGTH_MAX),
+    price: listed === null ? '' : typedCoins(listed.priced.price, language),
+    description: listed?.priced.description ?? '',
+    keywords: listed?.keywords.join(', ') ?? '',
+    admits: listed?.priced.admits ?? 'all',
+    checkOnDelivery: listed?.priced.everyReading === false,
+    preview: listed === null ? 'chart' : listed.priced.preview,
+    original: listed === null ? false : null,
+    conditions: listed?.priced.conditions ?? conditions,
+    leftOut: [],
+    bounds: {},
+  };
+}
+
+/** Returns null while a bound is unclear. */
+export function conditionsIn({ conditions, leftOut, bounds }: SaleDraft, language: string): RequirementWordsView | null {
+  const slots = conditions.slots
+    .map((slot, place) => withBounds(slot, bounds[place] ?? {}, decimalMarkOf(language)))
+    .filter((_, place) => !leftOut.includes(place));
+  return slots.every((slot) => slot !== null) ? { ...conditions, slots } : null;
+}
+
+/** Returns the request without its dataset, or the name of the first field that is missing or unclear. */
+export function saleOf(draft: SaleDraft, language: string) {
+  const { title, description, admits, checkOnDelivery, preview, original } = draft;
+  const price = weiOf(draft.price, language);
+  const conditions = conditionsIn(draft, language);
+  if (price === null) return 'price';
+  if (title.trim() === '') return 'title';
+  if (conditions === null) return 'conditions';
+  return {
+    title,
+    description,
+    price,
+    admits,
+    checkOnDelivery,
+    conditions,
+    keywords: keywordsOf(draft.keywords),
+    ...(preview !== null && { preview }),
+    ...(original !== null && { original }),
+  };
+}

@@ -1,0 +1,193 @@
+/** The page on which an owner sells a dataset. Beside the form, it shows the listing as a buyer will see it. */
+import { useState } from 'react';
+import { previewLevels } from '../../../core/dataset/table/preview-shape.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+import type { OwnListingView } from '../../../core/operations/listings.ts';
+import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import { useCall, useTask } from '../../api/client.ts';
+import { useNextScreen } from '../../app/next-screen.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { keywordsOf } from '../../model/keywords.ts';
+import { Button, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
+import { ListingBody } from '../catalogue/listing-body.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
+import { Together } from '../previews/preview-choice.tsx';
+import { Readings } from '../previews/preview-content.tsx';
+import { useOwnListing } from './dataset-price.tsx';
+import { usePriceText } from './facts.tsx';
+import { AdmitsField, CheckField, CoinsField, DescriptionField, Fields } from './fields.tsx';
+import { PromiseFields } from './promise-fields.tsx';
+import { conditionsIn, type SaleDraft, type Suggestion, saleDraftOf, saleOf } from './sale-draft.ts';
+import styles from './sell-page.module.css';
+import { SoldData } from './sold-data.tsx';
+import { weiOf } from './typed.ts';
+
+export function SellPage({ datasetId }: { readonly datasetId: string }) {
+  const t = useTexts('listings');
+  const ofDatasets = useTexts('datasets');
+  const found = useCall('dataset.get', { datasetId });
+  const suggestion = useCall('listing.suggest', { datasetId });
+  const { result, listed } = useOwnListing(datasetId);
+  const form = (dataset: DatasetView) => (
+    <Query result={suggestion}>{(suggested) => <SaleForm dataset={dataset} suggested={suggested} listed={listed} />}</Query>
+  );
+  return (
+    <Page width="wide">
+      <PageHeader
+        title={t(listed === null ? 'sell.title' : 'sell.change')}
+        back={{ to: `/datasets/${datasetId}`, label: found.data?.name ?? ofDatasets('detail') }}
+      />
+      <Query result={result}>{() => <Query result={found}>{form}</Query>}</Query>
+    </Page>
+  );
+}
+
+interface Sale {
+  readonly dataset: DatasetView;
+  readonly suggested: Suggestion;
+  readonly listed: OwnListingView | null;
+}
+
+interface Drafted extends Sale {
+  readonly draft: SaleDraft;
+}
+
+function usePlannedPreview({ datasetId }: DatasetView, { preview }: SaleDraft) {
+  const planned = useCall('offer.planPreview', { datasetId, cut: {}, level: preview ?? 'chart' }, { enabled: preview !== null });
+  return preview === null ? null : planned;
+}
+
+function SaleForm(sale: Sale) {
+  const language = useLanguage();
+  const [draft, setDraft] = useState(() => saleDraftOf(sale.dataset.name, sale.suggested, sale.listed, language));
+  return (
+    <div>
+      <div className={styles.columns}>
+        <SaleFields {...sale} draft={draft} change={(changed) => setDraft((before) => ({ ...before, ...changed }))} />
+        <BuyersView {...sale} draft={draft} />
+      </div>
+      <Publish {...sale} draft={draft} />
+    </div>
+  );
+}
+
+function SaleFields({ dataset, suggested, listed, draft, change }: Drafted & { readonly change: (changed: Partial<SaleDraft>) => void }) {
+  const t = useTexts('listings');
+  const ofCatalogue = useTexts('catalogue');
+  const ofPreviews = useTexts('previews');
+  const together = usePlannedPreview(dataset, draft)?.data?.together;
+  const level = draft.preview ?? 'none';
+  return (
+    <Stack gap={4}>
+      <SoldData
+        dataset={dataset}
+        file={suggested.original}
+        hasFile={draft.original ?? listed?.datasetId === dataset.datasetId}
+        onFile={draft.original === null ? null : (original) => change({ original })}
+      />
+      <Fields>
+        <CoinsField label={t('price')} value={draft.price} onChange={(price) => change({ price })} help={t('price.help')} autoFocus />
+        <AdmitsField value={draft.admits} onChange={(admits) => change({ admits })} />
+      </Fields>
+      <Select
+        label={ofPreviews('choice')}
+        value={level}
+        onChange={(id) => change({ preview: previewLevels.find((each) => each === id) ?? null })}
+        options={['none', ...previewLevels].map((id) => ({ id, label: ofPreviews(`level.${id}`) }))}
+        help={ofPreviews(`level.${level}.text`)}
+      />
+      {together && <Together together={together} />}
+      <TextField
+        label={ofCatalogue('entryTitle')}
+        value={draft.title}
+        onChange={(title) => change({ title })}
+        maxLength={TITLE_LENGTH_MAX}
+      />
+      <DescriptionField value={draft.description} onChange={(description) => change({ description })} />
+      <DatasetTerms datasetId={dataset.datasetId} />
+      <Disclosure title={t('promises.own')}>
+        <PromiseFields
+          words={draft.conditions}
+          leftOut={draft.leftOut}
+          onChange={(leftOut) => change({ leftOut })}
+          typed={draft.bounds}
+          onType={(bounds) => change({ bounds })}
+        />
+      </Disclosure>
+      <Disclosure title={t('more')}>
+        <Stack gap={3}>
+          <CheckField value={draft.checkOnDelivery} onChange={(checkOnDelivery) => change({ checkOnDelivery })} />
+          <TextField
+            label={ofCatalogue('keywords')}
+            value={draft.keywords}
+            onChange={(keywords) => change({ keywords })}
+            help={ofCatalogue('keywordsHelp')}
+          />
+        </Stack>
+      </Disclosure>
+    </Stack>
+  );
+}
+
+function BuyersView({ dataset, suggested: { entry, outliers }, listed, draft }: Drafted) {
+  const t = useTexts('listings');
+  const language = useLanguage();
+  const priceOf = usePriceText();
+  const planned = usePlannedPreview(dataset, draft);
+  const { data: terms = entry.terms } = useCall('terms.attached', { datasetId: dataset.datasetId });
+  const price = weiOf(draft.price, language);
+  const promised = {
+    description: draft.description.trim(),
+    conditions: conditionsIn(draft, language) ?? draft.conditions,
+    everyReading: !draft.checkOnDelivery,
+    outliers: listed?.priced.outliers ?? outliers,
+    feed: null,
+  };
+  return (
+    <section aria-label={t('sell.seen')} className={styles.listing}>
+      <h2>{t('sell.seen')}</h2>
+      <Stack gap={4}>
+        <div>
+          <Text size="large" strong>
+            {draft.title}
+          </Text>
+          <Text size="large" tone="quiet" strong>
+            {price === null ? t('sell.noPrice') : priceOf(price)}
+          </Text>
+        </div>
+        <ListingBody listing={{ ...entry, terms, keywords: keywordsOf(draft.keywords) }} priced={promised} owner={dataset.owner}>
+          {planned && <Query result={planned}>{({ preview }) => <Readings preview={preview} />}</Query>}
+        </ListingBody>
+      </Stack>
+    </section>
+  );
+}
+
+function Publish({ dataset, draft }: Drafted) {
+  const t = useTexts('listings');
+  const openNext = useNextScreen();
+  const adding = useTask('listing.add');
+  const planned = usePlannedPreview(dataset, draft);
+  const sale = saleOf(draft, useLanguage());
+  const { datasetId } = dataset;
+  // The owner publishes only a preview that is on the screen.
+  const missing = typeof sale === 'string' ? sale : planned !== null && planned.data === undefined ? 'preview' : null;
+  const publish = () =>
+    typeof sale !== 'string' &&
+    adding.run({ datasetId, ...sale }).then(
+      () => openNext(`/datasets/${datasetId}/sale`, { replace: true }),
+      () => undefined, // TaskProgress shows the error
+    );
+  return (
+    <div className={styles.publish}>
+      <TaskProgress task={adding} />
+      <div className={styles.decision}>
+        <Text tone="quiet">{t(missing === null ? 'price.consequence' : `sell.missing.${missing}`)}</Text>
+        <Button kind="primary" busy={adding.running} isDisabled={missing !== null} onPress={() => void publish()}>
+          {t('publish')}
+        </Button>
+      </div>
+    </div>
+  );
+}
