@@ -280,12 +280,13 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: config.networkFile?.() ?? null }));
   app.get('/v2/limits', async (request): Promise<NodeLimits> => {
     const { pseudonym } = await authenticateParty(request);
+    const diskBytes = await uploads.roomOnDisk();
     const usedBytes = usage.bytesOf(pseudonym);
     return {
       version: tradeMessagesVersion,
       quotaBytes: limits.ownerBytesMax,
       usedBytes,
-      freeBytes: Math.max(0, Math.min(limits.ownerBytesMax - usedBytes, limits.totalBytesMax - usage.totals().bytes)),
+      freeBytes: Math.max(0, Math.min(limits.ownerBytesMax - usedBytes, limits.totalBytesMax - usage.totals().bytes, diskBytes)),
       datasetOverheadBytes: 2 * limits.overheadBytes,
       ...listingRoom(database, limits, pseudonym),
     };

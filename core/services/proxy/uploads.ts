@@ -302,11 +302,16 @@ export class ProxyUploads {
     });
   }
 
-  /** @throws AppError `PROXY_STORAGE_FULL` */
-  async requireFreeDisk(bytes: number): Promise<void> {
+  /** Returns the bytes that the node may still write. The number is negative if the disk has less than its reserve. */
+  async roomOnDisk(): Promise<number> {
     const { folder, limits } = this.#options;
     const disk = await statfs(folder);
-    if (disk.bavail * disk.bsize - bytes < limits.freeBytesMin) throw storageFull();
+    return disk.bavail * disk.bsize - limits.freeBytesMin;
+  }
+
+  /** @throws AppError `PROXY_STORAGE_FULL` */
+  async requireFreeDisk(bytes: number): Promise<void> {
+    if (bytes > (await this.roomOnDisk())) throw storageFull();
   }
 
   /** Returns an unfinished upload only to its owner. Any other signer gets the same error as for an upload that does not exist. */

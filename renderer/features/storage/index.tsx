@@ -31,7 +31,7 @@ import { Health } from '../network/health.tsx';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { QuotaDialog, QuotaWarning } from './quotas.tsx';
 import styles from './storage.module.css';
-import { isNearlyFull, storageShares } from './storage-shares.ts';
+import { diskCapacity, isNearlyFull, storageShares } from './storage-shares.ts';
 
 export default function ProxyStorage() {
   const t = useTexts('storage');
@@ -105,6 +105,7 @@ function Storage(props: { readonly networkId: string; readonly index: number; re
   const [isChanging, setChanging] = useState(false);
   const t = useTexts('storage');
   const { ciphertexts, uploads, headers, grants } = storage;
+  const capacity = diskCapacity(storage);
   const language = useLanguage();
   return (
     <Stack gap={4}>
@@ -116,8 +117,9 @@ function Storage(props: { readonly networkId: string; readonly index: number; re
       <Space storage={storage} />
       <KeyValueList
         items={(['totalBytesMax', 'ownerBytesMax'] as const).map((name) => ({
-          label: t(`quota.${name}`),
-          value: formatBytes(storage[name], language),
+          label: t(`room.${name}`),
+          value: formatBytes(Math.min(storage[name], capacity), language),
+          ...(storage[name] > capacity && { help: t('room.byDisk') }),
         }))}
       />
       <Row>

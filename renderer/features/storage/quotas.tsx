@@ -5,6 +5,7 @@ import { nearlyUsedQuotas, type QuotaSettings, quotaBytes } from '../../../core/
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, Dialog, ErrorPanel, formatBytes, Notice, NumberField, Stack, Text } from '../../ui/index.ts';
+import { diskCapacity } from './storage-shares.ts';
 
 const gigabyte = 1e9;
 const quotaNames = ['totalBytesMax', 'ownerBytesMax'] as const;
@@ -42,6 +43,8 @@ interface QuotaDialogProps {
 
 export function QuotaDialog({ networkId, index, storage, onClose }: QuotaDialogProps) {
   const t = useTexts('storage');
+  const language = useLanguage();
+  const capacity = diskCapacity(storage);
   const saving = useAction('ownNetwork.setQuotas');
   const local = useCall('ownNetwork.proxies', { networkId }).data?.flatMap((node) => node.index ?? []) ?? [index];
   // The quotas are kept in bytes. A field that the user leaves alone therefore keeps its exact value, although it shows a rounded one.
@@ -76,6 +79,7 @@ export function QuotaDialog({ networkId, index, storage, onClose }: QuotaDialogP
             onChange={(size) => setQuotas({ ...quotas, [name]: Math.round(size * gigabyte) })}
           />
         ))}
+        {quotas.totalBytesMax > capacity && <Notice>{t('quota.aboveDisk', { size: formatBytes(capacity, language) })}</Notice>}
         {quotas.ownerBytesMax > quotas.totalBytesMax && <Notice kind="warning">{t('quota.aboveTotal')}</Notice>}
         <Checkbox isSelected={forAll} onChange={setForAll}>
           {t('quota.forAll')}

@@ -21,6 +21,11 @@ export function storageShares({ ciphertextBytes, uploadBytes, freeBytes: diskByt
   ];
 }
 
+/** Returns the most that the node can hold on its disk, including what it holds now. */
+export function diskCapacity({ ciphertextBytes, freeBytes }: ProxyStorageView): number {
+  return ciphertextBytes + freeBytes;
+}
+
 /** Returns whether the storage node has so little free space that it may soon refuse uploads. */
 export function isNearlyFull(storage: ProxyStorageView): boolean {
   return storage.reachable && storage.freeBytes < 1_000_000_000;
