@@ -107,6 +107,10 @@ export const contract = {
    * The old installation file is renamed, and `keptAs` is its new name.
    */
   'lock.startOver': mainEvenLocked.action(nothing, z.strictObject({ keptAs: z.string().max(4096) })),
+  /** Lists the times at which the user started over, newest first. */
+  'lock.earlier': mainEvenLocked.query(nothing, z.array(z.int())),
+  /** Undoes the `lock.startOver` of that time, while the new installation is empty. */
+  'lock.goBack': mainEvenLocked.action(z.strictObject({ atMs: z.int().min(0) }), done),
   'lock.changePassphrase': mainEvenLocked.action(nothing, z.strictObject({ changed: z.boolean() })),
   'lock.removePassphrase': mainEvenLocked.action(nothing, z.strictObject({ changed: z.boolean() })),
   'profile.create': main.task(

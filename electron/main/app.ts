@@ -177,7 +177,7 @@ function openParts(frame: WindowFrame) {
   };
   const recovery = new Recovery({ installation, places, ask, openSpare: (request) => askOnce('unseal', 'openSpare', request) });
   const ofDelegates = { stopDelegates: () => delegates.stopAll(), endConnections: () => delegates.endConnections() };
-  const lock = newLock({ installation, services, tasks, files, secretWindow, recovery, log, changed, unlocked, ...ofDelegates });
+  const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked, ...ofDelegates });
   const key = () => lock.key();
   const networks = new Networks({
     changed: () => window.notify('app.changed', {}),
@@ -274,7 +274,6 @@ function newLock(parts: {
   readonly tasks: Tasks;
   readonly files: ChosenFiles;
   readonly secretWindow: SecretWindow;
-  readonly recovery: Recovery;
   log(line: string): void;
   changed(): void;
   unlocked(): void;
@@ -287,7 +286,6 @@ function newLock(parts: {
     system: systemKeychain,
     sealing: passphraseSealing,
     ask: (purpose, accept) => secretWindow.ask(purpose, accept),
-    hasSpare: () => Object.values(parts.recovery.ways()).includes(true),
     unlocked: () => {
       services.resume('LOCKED');
       void proofs.takeBack().then(unlocked);
@@ -305,7 +303,7 @@ function newLock(parts: {
       files.clear();
       tasks.forgetEnded();
     },
-    leaving: () => parts.stopDelegates().then(() => services.stopKinds(['scheduler', 'proxy', 'pkg', 'validator'])),
+    leaving: () => parts.stopDelegates().then(() => services.stopKinds(['data', 'prover', 'scheduler', 'proxy', 'pkg', 'validator'])),
     changed,
     wait: (ms) => setTimeout(ms),
   });

@@ -172,6 +172,11 @@ export function setAside(file: string, why: 'unreadable' | 'locked', nowMs: numb
   return aside;
 }
 
+/** Returns the state in the text of an installation file, or undefined if the text has no valid state. */
+export function stateIn(text: string): InstallationState | undefined {
+  return fileSchema.safeParse(tryParseJson(text)).data?.state;
+}
+
 function isInstallation(text: string): boolean {
   return fileSchema.safeParse(tryParseJson(text)).success;
 }

@@ -7,7 +7,7 @@ import { AppError, isAppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { createQueue } from '../../core/base/task-queue.ts';
 import type { SecretPurpose } from '../ipc-contract.ts';
-import type { Installation } from './installation.ts';
+import type { Installation, InstallationState } from './installation.ts';
 import { passphraseProblem } from './phrase-checks.ts';
 import {
   createSealingKey,
@@ -24,8 +24,6 @@ export interface LockPorts {
   readonly system: () => Promise<SystemKeychain>;
   readonly sealing: PassphraseSealing;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
-  /** Whether a recovery phrase or a backup can open the key (recovery.ts). */
-  hasSpare(): boolean;
   /** Called once the key is available. */
   unlocked(): void;
   /** Closes the secret window without an answer. */
@@ -114,13 +112,10 @@ export class Lock {
     });
   }
 
-  /**
-   * Starting over needs no secret, so it is allowed only where nothing else helps: the keychain has lost the key, or the passphrase has
-   * no spare key.
-   */
+  /** Starting over needs no secret. It is refused only if unlocking needs none either. */
   async mayStartOver(): Promise<boolean> {
     if (this.state !== 'locked') return false;
-    return (this.#installation.state.keychain.mode !== 'keychain' && !this.#ports.hasSpare()) || !(await this.#systemOpens());
+    return this.#installation.state.keychain.mode !== 'keychain' || !(await this.#systemOpens());
   }
 
   /**
@@ -130,13 +125,15 @@ export class Lock {
   async lock(): Promise<void> {
     if (this.state === 'first-start') return;
     this.#ports.dismiss();
-    await this.#mutex(async () => {
-      if (this.state !== 'unlocked') return;
-      this.#key?.fill(0);
-      this.#key = undefined;
-      this.#ports.changed();
-      await this.#ports.locking();
-    });
+    await this.#mutex(() => this.#eraseKey());
+  }
+
+  async #eraseKey(): Promise<void> {
+    if (this.state !== 'unlocked') return;
+    this.#key?.fill(0);
+    this.#key = undefined;
+    this.#ports.changed();
+    await this.#ports.locking();
   }
 
   /**
@@ -149,6 +146,19 @@ export class Lock {
       if (!(await this.mayStartOver())) throw notLost();
       await this.#ports.leaving();
       return this.#installation.beginAnew();
+    });
+  }
+
+  /**
+   * Undoes {@link startOver}: the `earlier` installation replaces the empty one, and stays locked.
+   * @throws AppError `INSTALLATION_NOT_EMPTY`
+   */
+  goBack(earlier: InstallationState): Promise<void> {
+    return this.#mutex(async () => {
+      const { profiles, networks, validators } = this.#installation.state;
+      if (profiles.length + networks.length + validators.length > 0) throw notEmpty();
+      await this.#eraseKey();
+      this.#installation.update(earlier);
     });
   }
 
@@ -268,6 +278,14 @@ function notLost(): AppError {
     what: 'A new key is not needed, because the key to your data still exists.',
     consequence: 'Nothing was changed.',
     remedy: 'Unlock Vouchsafe.',
+  });
+}
+
+function notEmpty(): AppError {
+  return new AppError('INSTALLATION_NOT_EMPTY', {
+    what: 'You have set up Vouchsafe again since you started over.',
+    consequence: 'Nothing was changed.',
+    remedy: 'To go back anyway, follow "Back up and restore" in Help.',
   });
 }
 

@@ -20,6 +20,7 @@ import type { Collecting } from './collecting.ts';
 import type { Delegates } from './delegates.ts';
 import { diagnosticsText, logsText } from './diagnostics.ts';
 import type { Dialogs } from './dialogs.ts';
+import { earlierInstallations, goBackTo } from './earlier-installations.ts';
 import type { ChosenFiles } from './files.ts';
 import type { Installation } from './installation.ts';
 import type { JoinedValidators } from './joined-validators.ts';
@@ -148,6 +149,8 @@ function lockHandlers(parts: HandlerParts): MainHandlers {
       return viewOf(parts);
     },
     'lock.startOver': async () => ({ keptAs: await lock.startOver() }),
+    'lock.earlier': () => earlierInstallations(app.getPath('userData')),
+    'lock.goBack': ({ atMs }) => goBackTo(app.getPath('userData'), atMs, lock),
     'lock.changePassphrase': async () => ({ changed: await lock.changePassphrase() }),
     'lock.removePassphrase': async () => ({ changed: await lock.removePassphrase() }),
   };

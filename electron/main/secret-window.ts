@@ -118,7 +118,8 @@ export class SecretWindow {
 
 function heightFor(kind: SecretPurpose['kind']): number {
   if (kind === 'unlock') return 420;
-  return kind.endsWith('phrase') && !kind.endsWith('passphrase') ? 640 : 500;
+  if (kind === 'backup-passphrase') return 560;
+  return kind.endsWith('phrase') && !kind.endsWith('passphrase') ? 660 : 500;
 }
 
 let prepared: Electron.Session | undefined;

@@ -1,8 +1,9 @@
-/** Offers the ways back in after a forgotten passphrase or a lost keychain: the 24 words, or a backup. */
+/** Offers the ways back in after a forgotten passphrase or a lost keychain: the 24 words, a backup, or starting over. */
 import { Archive, ScrollText } from 'lucide-react';
 import { useState } from 'react';
 import { useAction, useCall } from '../api/client.ts';
 import { Button, ConfirmDialog, Dialog, ErrorPanel, Notice, Query, RadioCards, Stack, Text, toast } from '../ui/index.ts';
+import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
 
 type Way = 'phrase' | 'backup';
@@ -10,6 +11,7 @@ const icons = { phrase: <ScrollText />, backup: <Archive /> };
 
 export function RecoveryDialog({ onClose }: { readonly onClose: () => void }) {
   const t = useTexts('app');
+  const { networks, profiles } = useApp();
   const found = useCall('lock.ways', {});
   const recover = useAction('lock.recover');
   const over = useAction('lock.startOver');
@@ -23,8 +25,10 @@ export function RecoveryDialog({ onClose }: { readonly onClose: () => void }) {
   };
   if (isStartingOver)
     return (
-      <ConfirmDialog isOpen onClose={onClose} title={t('locked.over.title')} confirmLabel={t('locked.over.confirm')} onConfirm={startOver}>
+      <ConfirmDialog isOpen danger onClose={onClose} title={t('locked.over.title')} confirmLabel={t('locked.over.confirm')} onConfirm={startOver}>
         <p>{t('locked.over.text')}</p>
+        {networks.length > 0 && <Notice kind="warning">{t('locked.over.networks')}</Notice>}
+        {profiles.some(({ delegate }) => delegate !== null) && <Notice kind="warning">{t('locked.over.collecting')}</Notice>}
       </ConfirmDialog>
     );
   const footer = (
@@ -59,7 +63,7 @@ export function RecoveryDialog({ onClose }: { readonly onClose: () => void }) {
                 }))}
               />
               <ErrorPanel error={recover.error} />
-              {!mayStartOver && <Text tone="quiet">{t('locked.recover.neither')}</Text>}
+              {mayStartOver && <Text tone="quiet">{t('locked.recover.neither')}</Text>}
             </Stack>
           )
         }

@@ -52,6 +52,7 @@ export function NewPassphrase({ area }: { readonly area: 'passphrase.needed' | '
           giving.clear();
         }}
       />
+      {area === 'backup.new' && <p className={styles.note}>{t('backup.note')}</p>}
     </Frame>
   );
 }

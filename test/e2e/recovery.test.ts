@@ -1,5 +1,5 @@
 /** Forgets the passphrase of a profile of the released app ffa6960. No network runs, so every recovery here is offline. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { unpack } from '../kit/archive.ts';
@@ -41,10 +41,12 @@ test('the prompt opens without a click, and the first unlock makes the spare key
   expect(await ask(window, 'lock.ways', {})).toEqual({ phrase: false, backup: false, startOver: true });
   await answered(page, () => typePassphrase(page, 'released-fixture-passphrase'));
   await showsTheOldData();
-  expect(await ask(window, 'lock.ways', {})).toEqual({ phrase: true, backup: true, startOver: false });
+  expect(await ask(window, 'lock.ways', {})).toEqual({ phrase: true, backup: true, startOver: true });
   const showing = ask(window, 'profile.showPhrase', {});
   const words = await (await secretPage(app)).getByRole('listitem').allTextContents();
   phrase = words.map((word) => word.replace(/^\d+/, '').trim()).join(' ');
+  await (await secretPage(app)).getByText('also unlock all other profiles').waitFor();
+  expect(await checkSecret(running, 'secret-words-warning', await secretPage(app))).toEqual([]);
   await pressInPrompt('Close');
   await showing;
 });
@@ -54,7 +56,6 @@ test('the 24 words replace the passphrase, and other words or a cancelled prompt
   await ask(window, 'lock.lock', {});
   const before = stored();
   await pressInPrompt('Forgot your passphrase?');
-  await expect(ask(window, 'lock.startOver', {})).rejects.toThrow('KEY_NOT_LOST');
   await press('Enter the words');
   const page = await secretPage(app);
   await page.getByRole('textbox').first().focus();
@@ -75,7 +76,10 @@ test('the 24 words replace the passphrase, and other words or a cancelled prompt
 test('a backup and its passphrase replace the passphrase', async () => {
   const { app, window } = running;
   await willSaveTo(app, backup);
-  await Promise.all([ask(window, 'backup.save', {}), choosePassphrase(app, backupPassphrase)]);
+  const saving = ask(window, 'backup.save', {});
+  await (await secretPage(app)).getByText('also unlock all profiles').waitFor();
+  expect(await checkSecret(running, 'secret-backup-warning', await secretPage(app))).toEqual([]);
+  await Promise.all([saving, choosePassphrase(app, backupPassphrase)]);
   await ask(window, 'lock.lock', {});
   await pressInPrompt('Forgot your passphrase?');
   await window.getByText('A backup and its passphrase').click();
@@ -95,4 +99,26 @@ test('the prompt and the ways back in pass axe, and nothing overflows', async ()
   await pressInPrompt('Forgot your passphrase?');
   await running.window.getByRole('button', { name: 'Enter the words' }).waitFor();
   expect([...faults, ...(await checkWindow(running, 'locked-recovery'))]).toEqual([]);
+});
+
+test('a user with neither starts over, and returns to the old data with the passphrase', async () => {
+  const { app, window, userData } = running;
+  const before = stored();
+  await press('Start over…');
+  await window.getByText('Nothing is deleted').waitFor();
+  const faults = await checkWindow(running, 'locked-start-over');
+  await press('Start over');
+  await window.getByText('Locked data was set aside').waitFor();
+  expect([...faults, ...(await checkWindow(running, 'started-over'))]).toEqual([]);
+  await press('Return to that data');
+  const page = await secretPage(app);
+  expect(JSON.parse(stored()).state.keychain).toEqual(JSON.parse(before).state.keychain);
+  await answered(page, () => typePassphrase(page, 'a third passphrase'));
+  await showsTheOldData();
+  expect(await ask(window, 'lock.earlier', {})).toEqual([]);
+
+  writeFileSync(join(userData, 'installation.locked-1.json'), before);
+  await expect(ask(window, 'lock.goBack', { atMs: 1 })).rejects.toThrow('INSTALLATION_NOT_EMPTY');
+  writeFileSync(join(userData, 'installation.locked-1.json'), before.slice(0, 50));
+  await expect(ask(window, 'lock.goBack', { atMs: 1 })).rejects.toThrow('INSTALLATION_DAMAGED');
 });

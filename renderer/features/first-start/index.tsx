@@ -16,6 +16,7 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Notice } from '../../ui/index.ts';
+import { EarlierData } from './earlier-data.tsx';
 import styles from './first-start.module.css';
 import { JoinNetwork } from './join-network.tsx';
 import { KeepKeys } from './keep-keys.tsx';
@@ -72,6 +73,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
                 {t('set-aside.text', { file: app.setAside })}
               </Notice>
             )}
+            {isFirst && <EarlierData />}
             <ul className={styles.ways}>
               {ways.map(({ id, icon: Icon }) => (
                 <li key={id}>

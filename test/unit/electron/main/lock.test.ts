@@ -41,7 +41,6 @@ function installation(system: SystemKeychain) {
   const problems: string[] = [];
   const events: string[] = [];
   const waits: number[] = [];
-  const spare = { exists: true };
   let current = system;
   let isPatient = false;
   let dismiss: (() => void) | undefined;
@@ -53,7 +52,6 @@ function installation(system: SystemKeychain) {
   const state = new Installation({ read: () => emptyInstallation, write: () => undefined, setAside: () => 'kept' }, () => undefined);
   const lock = new Lock(state, {
     system: async () => current,
-    hasSpare: () => spare.exists,
     sealing,
     ask: async (purpose, accept) => {
       asked.push(purpose);
@@ -86,7 +84,7 @@ function installation(system: SystemKeychain) {
   const whileLocking = (step: () => Promise<void>) => {
     locking = step;
   };
-  return { lock, texts, asked, problems, events, state, waits, replace, wait, whileLocking, spare };
+  return { lock, texts, asked, problems, events, state, waits, replace, wait, whileLocking };
 }
 
 test('with a system keychain, the app creates and unlocks its key without a passphrase', async () => {
@@ -226,7 +224,7 @@ test('the app notices each time the screen is locked, even if the system sends n
   expect(lockedAt).toEqual([1, 4]);
 });
 
-test('the user may start over with a new key only if the keychain has lost the old key', async () => {
+test('without a passphrase, the user may start over only if the keychain has lost the old key', async () => {
   const { lock, state, events, replace } = installation(keychain('mine'));
   const notLost = expect.objectContaining({ code: 'KEY_NOT_LOST' });
   await lock.begin(false);
@@ -263,14 +261,20 @@ test('a recovery keeps the key, replaces the passphrase, and changes nothing bef
   expect([lock.key(), problems.length]).toEqual([key, 1]);
 });
 
-test('a passer-by cannot start over while a spare key exists', async () => {
-  const { lock, texts, spare } = installation(keychain('mine'));
+test('a user without the passphrase can start over, and go back while the new installation is empty', async () => {
+  const { lock, texts, state } = installation(keychain('mine'));
   texts.push('the old passphrase');
   await lock.begin(true);
+  const key = lock.key();
+  const earlier = state.state;
   await lock.lock();
-  await expect(lock.startOver()).rejects.toMatchObject({ code: 'KEY_NOT_LOST' });
-  spare.exists = false;
   expect(await lock.startOver()).toBe('kept');
+  await lock.begin(false);
+  await lock.goBack(earlier);
+  expect(lock.state).toBe('locked');
+  texts.push('the old passphrase');
+  await lock.unlock();
+  expect(lock.key()).toEqual(key);
 });
 
 test('an open prompt does not prevent locking', async () => {
