@@ -158,7 +158,7 @@ export const contract = {
    */
   'file.dropped': main.action(z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
   /** Shows a save dialog and writes an account statement. The path is null if the user cancels. */
-  'file.saveStatement': main.action(z.strictObject({ format: z.enum(['csv', 'html']), statement: statementView }), savedFile),
+  'file.saveStatement': main.action(z.strictObject({ format: z.enum(['csv', 'html', 'pdf']), statement: statementView }), savedFile),
   /** Opens the system's file manager at a file that the user has saved. */
   'file.show': main.action(z.strictObject({ path: z.string().max(4096) }), done),
   /** Checks a buyer's sample file against the conditions of a request. */

@@ -228,6 +228,7 @@ export const jsonFields = {
     '`changed` and `behind` appear with `--add` or `--remove`. `behind` lists the services that lack the new network file.',
   ),
   'network settlement': list({ ...omit(settledMonthView, 'lines'), ...settled }),
+  'network letterhead': object({ issuer: text, closing: text, recipients: list({ applicationId: text, address: text }) }),
   'network rate': object(
     { currency: textOrNull, rates: list({ from: text, value: text }), changed: flag, behind: texts },
     '`changed` and `behind` appear with `--set` or `--remove`, as for `network nodes`.',

@@ -4,7 +4,8 @@ import { extname, resolve } from 'node:path';
 import { writeFileAtomically } from '../adapters/system/atomic-file.ts';
 import { utf8 } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
-import { type Sheet, statementCsv, statementPage } from '../operations/statement-file.ts';
+import { type Sheet, statementCsv } from '../operations/statement-file.ts';
+import { statementPage } from '../operations/statement-page.ts';
 import { argumentInvalid } from './arguments.ts';
 import { printMessage } from './output.ts';
 
@@ -12,7 +13,7 @@ import { printMessage } from './output.ts';
 export function checkOut(out: string | undefined, month: string | undefined): void {
   if (out === undefined) return;
   if (month === undefined) throw argumentInvalid('--out needs a month');
-  if (!/^\.(csv|html)$/i.test(extname(out))) throw argumentInvalid('--out takes a file name that ends in .csv or .html');
+  if (!/^\.(csv|html)$/i.test(extname(out))) throw argumentInvalid('--out takes a file name that ends in .csv or .html; for a PDF, print the .html or use the app');
   if (existsSync(out)) throw argumentInvalid(`${out} already exists`);
 }
 

@@ -11,7 +11,7 @@ import { ceremonyView } from './network.ts';
 import { noWindow, operator } from './operation.ts';
 import * as views from './operator-views.ts';
 import { address, applicationIdText, done, fileToken, final, id32, line, nothing, offerRef, path, shortName, wei } from './shapes.ts';
-import { monthText, owedWei, settledMonthView, settlementView } from './statements.ts';
+import { letterheadChange, letterheadView, monthText, owedWei, settledMonthView, settlementView } from './statements.ts';
 import { quotaSettings } from './unattended.ts';
 
 const blockRef = z.strictObject({ number: z.int().min(0) });
@@ -62,6 +62,8 @@ export const operatorOperations = {
   ),
   /** Records a payment that was made outside the network. If `outside` is null, removes that record. */
   'ownNetwork.markPaid': operator.action(applicationRef.extend({ month: monthText, outside: payment.nullable() }), done),
+  'ownNetwork.letterhead': operator.query(nothing, letterheadView),
+  'ownNetwork.setLetterhead': operator.action(letterheadChange, done),
   'ownNetwork.rates': operator.query(nothing, ratesSchema.nullable()),
   'ownNetwork.changeRate': operator.action(z.strictObject({ change: rateChange }), z.strictObject({ isNew: z.boolean() })),
 

@@ -1,10 +1,11 @@
-/** Formats an account statement as CSV or as a printable HTML page. Both formats escape text that users have entered. */
+/** The content of a saved statement, and its CSV format. The CSV escapes text that users have entered. */
 import { z } from 'zod';
 import { formatCoins } from '../base/coins.ts';
 import { visibleLine } from '../base/visible-text.ts';
 import { quoted } from '../dataset/table/csv.ts';
-import { dayOf } from '../sharing/rates.ts';
-import { type Language, languageName, line, seconds } from './shapes.ts';
+import { dayOf, sumOfMoney } from '../sharing/rates.ts';
+import { address, type Language, languageName, line, seconds } from './shapes.ts';
+import { closingLengthMax, statementNumber } from './statements.ts';
 
 /** `seconds` is shown as a local day, and `utcSeconds` as a day in UTC. An unknown `decimal` (null) leaves the cell empty. */
 const cell = z.union([
@@ -18,6 +19,9 @@ const cell = z.union([
   }),
   z.strictObject({ seconds }),
   z.strictObject({ utcSeconds: seconds }),
+  // The CSV has the address, and the page has the name.
+  z.strictObject({ address, name: line(1000) }),
+  z.strictObject({ title: line(200), detail: line(200) }),
 ]);
 export type Cell = z.infer<typeof cell>;
 const row = z.array(cell).max(20);
@@ -32,21 +36,38 @@ const table = z.strictObject({
 });
 export type Table = z.infer<typeof table>;
 
+const field = z.strictObject({ label: line(100), text: line(2001) });
+const letter = z.strictObject({
+  number: statementNumber,
+  issuer: field,
+  recipient: field.nullable(),
+  facts: z.array(field).max(10),
+  sections: z.array(table.extend({ heading: line(200) })),
+  /** The text about tax and payment. */
+  closing: line(closingLengthMax),
+  tradesHeading: line(100),
+});
+export type Letter = z.infer<typeof letter>;
+
 /** An account statement, already translated into `language`. */
 export const statementView = table.extend({
   language: languageName,
   /** The title is also the suggested file name. */
   title: line(200),
-  /** Lines under the title of the page. */
+  /** The small print of the page. */
   notes: z.array(line(1000)).max(20),
   /** A table of totals above the page's main table. The CSV omits it. */
   summary: table.exactOptional(),
+  /** Makes the page a document for bookkeeping. The CSV omits it. */
+  letter: letter.exactOptional(),
 });
 export type StatementView = z.infer<typeof statementView>;
 export type Sheet = Omit<StatementView, 'language'>;
 
-function cellText(value: Cell, language: Language): string {
+export function cellText(value: Cell, language: Language): string {
   if (typeof value === 'string') return value;
+  if ('address' in value) return value.address;
+  if ('title' in value) return value.title;
   if ('utcSeconds' in value) return dayOf(value.utcSeconds);
   if ('seconds' in value) {
     const day = new Date(value.seconds * 1000);
@@ -60,51 +81,16 @@ function cellText(value: Cell, language: Language): string {
 export function statementCsv({ language, columns, rows }: StatementView): string {
   const lines = [columns, ...rows].map((cells) =>
     cells
-      .map((value) => (typeof value === 'string' ? quoted(visibleLine(value)) : cellText(value, language)))
+      .map((value) => (typeof value === 'string' || 'title' in value ? quoted(visibleLine(cellText(value, language))) : cellText(value, language)))
       .join(language === 'de' ? ';' : ','),
   );
   return `\uFEFF${lines.join('\r\n')}\r\n`;
 }
 
-const pageStyle = `body { font: 10pt/1.5 system-ui, sans-serif; max-width: 60em; margin: 2em auto; padding: 0 1em }
-p { margin: 0.2em 0 } table { width: 100%; margin-top: 2em; border-collapse: collapse } tr { break-inside: avoid }
-th, td { padding: 0.4em 0.6em; border-bottom: thin solid silver; text-align: left; vertical-align: top }
-.long { overflow-wrap: anywhere } .day, .amount { white-space: nowrap } .amount { text-align: right } .total { font-weight: bold }
-th.amount { white-space: normal } .narrow { width: auto }`;
-const wideStyle = ' @page { size: landscape } body { max-width: 110em; font-size: 9pt }';
-
-const escaped = (text: string) => visibleLine(text).replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
-
-function kindOf(value: Cell = ''): string {
-  if (typeof value === 'string') return 'text';
-  return 'wei' in value || 'decimal' in value ? 'amount' : 'day';
+export function weiTotal(amounts: readonly string[]): Cell {
+  return { wei: String(amounts.reduce((sum, wei) => sum + BigInt(wei), 0n)) };
 }
 
-/** Only such a cell may break inside a word. Otherwise a narrow column would also break short words and offer ids. */
-const hasLongWord = (value: Cell) => typeof value === 'string' && /\S{21}/.test(value);
-
-/** Returns a self-contained HTML page without scripts. */
-export function statementPage({ language, title, notes, summary, ...main }: StatementView): string {
-  const isWide = main.columns.length > 6;
-  return [
-    `<!doctype html><html lang="${language}"><meta charset="utf-8">`,
-    `<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">`,
-    `<title>${escaped(title)}</title><style>${pageStyle}${isWide ? wideStyle : ''}</style><h1>${escaped(title)}</h1>`,
-    ...notes.map((note) => `<p>${escaped(note)}</p>`),
-    ...(summary === undefined ? [] : [tableHtml(summary, language)]),
-    tableHtml(main, language),
-    '</html>\n',
-  ].join('\n');
-}
-
-function tableHtml({ columns, rows, total }: Table, language: Language): string {
-  const cells = (values: readonly Cell[]) =>
-    values.map((value) => `<td class="${hasLongWord(value) ? 'long' : kindOf(value)}">${escaped(cellText(value, language))}</td>`).join('');
-  const head = columns.map((name, place) => `<th class="${kindOf(rows[0]?.[place])}">${escaped(name)}</th>`).join('');
-  return [
-    `<table${columns.length <= 3 ? ' class="narrow"' : ''}><thead><tr>${head}</tr></thead><tbody>`,
-    ...rows.map((values) => `<tr>${cells(values)}</tr>`),
-    ...(total === null ? [] : [`<tr class="total">${cells(total)}</tr>`]),
-    '</tbody></table>',
-  ].join('\n');
+export function moneyTotal(amounts: readonly (string | null)[]): Cell {
+  return { decimal: amounts.length === 0 ? null : sumOfMoney(amounts, amounts[0]?.split('.')[1]?.length ?? 0) };
 }

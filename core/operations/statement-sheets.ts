@@ -3,12 +3,11 @@
  * Invariant: a statement for one member shows the other side of a trade only as a pseudonym.
  */
 import { type Sentence, say } from '../base/sentence.ts';
-import { dayOf, isZeroMoney, negatedMoney, sumOfMoney } from '../sharing/rates.ts';
-import type { Cell, Sheet, Table } from './statement-file.ts';
+import { isZeroMoney, negatedMoney } from '../sharing/rates.ts';
+import { type Cell, moneyTotal, type Sheet, type Table, weiTotal } from './statement-file.ts';
+import { letterOf, type NameOf, otherRole, pseudonymOf, sectionsOf, type Translate } from './statement-letter.ts';
+import type { RoleName } from './shapes.ts';
 import type { EntryView, OwnStatement, SettlementLineView, SettlementView } from './statements.ts';
-
-/** Translates a sentence into the statement's language. */
-type Translate = (sentence: Sentence) => string;
 
 const kinds = { bought: say`Purchase`, sold: say`Sale`, 'deposit-lost': say`Deposit lost`, 'deposit-received': say`Deposit received` };
 /** These words are the columns of a released CSV format. */
@@ -26,39 +25,60 @@ const ownSums = ['bought', 'sold', 'deposits', 'owed'] as const;
 const printedSums = { ...sums, owed: say`Result`, paid: say`Paid externally` };
 /** The words for a positive sum and for a negative one. They replace the sign. */
 const directedSums: Partial<Record<SumName, readonly [Sentence, Sentence]>> = {
-  owed: [sums.owed, say`Owed by the member`],
-  paid: [say`Paid externally to the member`, say`Paid externally by the member`],
-  open: [say`Still owed to the member`, say`Still owed by the member`],
+  deposits: [say`Deposits received`, say`Deposits lost`],
+  owed: [say`Amount due to you`, say`Amount that you owe`],
+  paid: [say`Already paid to you`, say`Already paid by you`],
+  open: [say`Still due to you`, say`Still to pay`],
 };
 
 /** The operator's statement of a month. If `isOfOne`, it has one line and is meant for that member. */
 export function settlementSheet(statement: SettlementView, isOfOne: boolean, translate: Translate, nowMs: number): Sheet {
-  const { month, currency, lines, network } = statement;
-  const one = isOfOne ? lines[0] : undefined;
+  const one = isOfOne ? statement.lines[0] : undefined;
+  return one === undefined ? networkSheet(statement, translate, nowMs) : memberSheet(statement, one, translate, nowMs);
+}
+
+function memberSheet(statement: SettlementView, line: SettlementView['lines'][number], translate: Translate, nowMs: number): Sheet {
+  const { month, currency, network, letterhead } = statement;
+  const { applicationId, name, contact, note, entries } = line;
+  const nameOf: NameOf = (entry) => translate(pseudonymOf(entry));
+  const parts = {
+    issuer: letterhead.issuer || network,
+    recipient: letterhead.recipients[applicationId] ?? `${name}\n${contact}`,
+    sections: sectionsOf(entries, currency, translate, nameOf),
+    closing: letterhead.closing,
+  };
+  return {
+    title: translate(say`Statement ${month}: ${name.slice(0, 100)}`),
+    letter: letterOf(statement, parts, translate, nowMs),
+    notes: [...(note === '' ? [] : [note]), ...operatorNotes(statement, translate)],
+    summary: sumTable(line.markedAtMs === null ? ownSums : allSums, line, currency, translate),
+    ...tradeTable(entries, currency, translate, (entry) => ({ address: entry.other, name: nameOf(entry) })),
+  };
+}
+
+/** The operator's own copy, which names both sides of each trade. */
+function networkSheet(statement: SettlementView, translate: Translate, nowMs: number): Sheet {
+  const { month, currency, lines, network, letterhead } = statement;
   const entries = lines.flatMap(({ name, entries: own }) => own.map((entry) => ({ name, entry })));
   const all = entries.map(({ entry }) => entry);
-  const title = translate(say`Settlement ${month}: ${(one?.name ?? network).slice(0, 100)}`);
-  const notes = notesOf({ ...statement, isSettled: true, entries: all }, translate, nowMs);
-  if (lines.some(({ markedAtMs, isSettled }) => markedAtMs !== null && !isSettled))
-    notes.push(translate(say`After a payment was recorded, more trades ended or a rate changed. The difference is still to be paid.`));
-  if (one !== undefined) {
-    const about = [one.contact, one.note].filter((text) => text !== '');
-    return {
-      title,
-      notes: [...about, ...notes],
-      summary: sumTable(allSums, one, currency, translate),
-      ...tradeTable(all, currency, translate),
-    };
-  }
   // The two entries of a trade differ in the sign of their amount.
   const sideOf = ({ offerId, atSeconds, wei }: EntryView, sign: bigint) => `${offerId} ${atSeconds} ${sign * BigInt(wei)}`;
   const names = new Map(entries.map(({ name, entry }) => [sideOf(entry, 1n), name]));
-  const trades = tradeTable(all, currency, translate, (entry) => names.get(sideOf(entry, -1n)) ?? entry.other);
+  const nameOf: NameOf = (entry) => names.get(sideOf(entry, -1n)) ?? entry.other;
+  const trades = tradeTable(all, currency, translate, nameOf);
+  const sections = lines.flatMap(({ name, entries: own }) =>
+    sectionsOf(own, currency, translate, nameOf).map((section) => ({ ...section, heading: `${name.slice(0, 100)}: ${section.heading}` })),
+  );
   // Members pay in money. After a change of a rate, an open amount in coins would contradict the one in money.
   const isInMoney = currency !== null && lines.every(({ money }) => money.open !== null);
   return {
-    title,
-    notes,
+    title: translate(say`Settlement ${month}: ${network}`),
+    letter: letterOf(statement, { issuer: letterhead.issuer || network, recipient: null, sections, closing: '' }, translate, nowMs),
+    notes: [
+      translate(say`A result with a minus sign is what the member owes.`),
+      translate(say`Amounts without a currency are in coins.`),
+      ...operatorNotes(statement, translate),
+    ],
     summary: memberTable(statement, translate, printedSums, isInMoney ? ownSums : allSums),
     columns: [translate(say`Member`), ...trades.columns],
     rows: trades.rows.map((row, place) => [entries[place]?.name ?? '', ...row]),
@@ -72,45 +92,58 @@ export function totalsSheet(statement: SettlementView, translate: Translate): Sh
   return { title, notes: [], ...memberTable(statement, translate, sums, allSums) };
 }
 
+interface KnownNames {
+  /** Used if the home has not stored the name with which the member joined. */
+  readonly own?: string | undefined;
+  readonly of?: (address: string, side: RoleName) => string;
+}
+
 /** A member's own statement. It has the same trades and amounts as the operator's, but no payments outside the network. */
-export function ownSheet(statement: OwnStatement, translate: Translate, nowMs: number, fallbackName = statement.network): Sheet {
-  const { month, member, currency, entries, isSettled } = statement;
+export function ownSheet(statement: OwnStatement, translate: Translate, nowMs: number, names: KnownNames = {}): Sheet {
+  const { month, network, currency, entries, isSettled } = statement;
+  const member = statement.member ?? names.own ?? null;
+  const nameOf: NameOf = (entry) => names.of?.(entry.other, otherRole(entry)) ?? translate(pseudonymOf(entry));
+  const parts = {
+    issuer: network,
+    recipient: member,
+    sections: sectionsOf(entries, currency, translate, nameOf),
+    closing: translate(
+      isSettled
+        ? say`This is your own copy, made from the records of the network. The operator's statement has the details of tax and payment.`
+        : say`All trades were paid in the coins of the chain. Its fees are not listed.`,
+    ),
+  };
   return {
-    title: translate(say`Statement ${month}: ${(member ?? fallbackName).slice(0, 100)}`),
-    notes: notesOf(statement, translate, nowMs),
+    title: translate(say`Statement ${month}: ${(member ?? network).slice(0, 100)}`),
+    letter: letterOf(statement, parts, translate, nowMs),
+    notes: notesOf(statement, translate),
     summary: sumTable(ownSums, statement, currency, translate, isSettled ? directedSums : {}),
-    ...tradeTable(entries, currency, translate),
+    ...tradeTable(entries, currency, translate, (entry) => ({ address: entry.other, name: nameOf(entry) })),
   };
 }
 
-function notesOf(
-  statement: Pick<OwnStatement, 'network' | 'isOver' | 'isSettled' | 'currency' | 'entries'>,
-  translate: Translate,
-  nowMs: number,
-): string[] {
-  const { network, isOver, isSettled, currency, entries } = statement;
-  return [
-    say`Network: ${network}`,
-    say`Date of issue: ${dayOf(nowMs / 1000)} (UTC)`,
-    say`Amounts without a currency are in coins.`,
-    say`A trade counts on the day on which it ended, in UTC.`,
-    isSettled ? say`The member pays negative amounts.` : say`All trades were paid in the coins of the chain. Its fees are not listed.`,
-    currency !== null && say`Each trade is converted at the rate of its day, and rounded once. Totals add up the rounded amounts.`,
-    currency !== null &&
-      entries.some(({ money }) => money === null) &&
-      say`Some trades ended before the first rate. They and their totals have no amount in ${currency}.`,
-    !isOver && say`This month is not over yet.`,
-  ].flatMap((note) => (note === false ? [] : translate(note)));
+function operatorNotes({ network, currency, lines }: SettlementView, translate: Translate): string[] {
+  const notes = notesOf({ network, currency, entries: lines.flatMap(({ entries }) => entries) }, translate);
+  if (lines.some(({ markedAtMs, isSettled }) => markedAtMs !== null && !isSettled))
+    notes.push(translate(say`After a payment was recorded, more trades ended or a rate changed. The difference is still to be paid.`));
+  return notes;
 }
 
-function tradeTable(
-  entries: readonly EntryView[],
-  currency: string | null,
-  translate: Translate,
-  nameOf?: (entry: EntryView) => string,
-): Table {
+function notesOf({ network, currency, entries }: Pick<OwnStatement, 'network' | 'currency' | 'entries'>, translate: Translate): string[] {
+  const [rate, ...otherRates] = new Set(entries.flatMap((entry) => entry.rate ?? []));
+  const notes = [say`Network: ${network}`, say`A trade counts on the day on which it ended, in UTC.`];
+  if (currency !== null) {
+    notes.push(say`Each trade is converted at the rate of its day, and rounded once. Totals add up the rounded amounts.`);
+    if (rate !== undefined && otherRates.length === 0) notes.push(say`Rate: 1 coin = ${{ decimal: rate }} ${currency}`);
+    if (entries.some(({ money }) => money === null))
+      notes.push(say`Some trades ended before the first rate. They and their totals have no amount in ${currency}.`);
+  }
+  return notes.map((note) => translate(note));
+}
+
+function tradeTable(entries: readonly EntryView[], currency: string | null, translate: Translate, otherOf: (entry: EntryView) => Cell): Table {
   const ifMoney = <Item>(...items: Item[]) => (currency === null ? [] : items);
-  const others = entries.map((entry) => nameOf?.(entry) ?? entry.other);
+  const others = entries.map(otherOf);
   const names = [say`Day`, say`Kind`, say`Request`, say`Other party`, say`Offer`, say`Coins`];
   return {
     columns: [...names, ...ifMoney(say`Rate`, say`Amount`, say`Currency`)].map((name) => translate(name)),
@@ -140,17 +173,18 @@ function sumTable<Name extends SumName>(
     const isTurned = words !== undefined && (money ?? line[name]).startsWith('-');
     const wei = isTurned ? -BigInt(line[name]) : BigInt(line[name]);
     // Members pay in money. With several rates, an amount in coins can contradict the one in money.
-    const hasCoins = words === undefined || money === null || (name === 'owed' && wei >= 0n);
+    const hasCoins = words === undefined || money === null || ((name === 'owed' || name === 'deposits') && wei >= 0n);
     return [
       translate(words === undefined || isZeroMoney(money ?? line[name]) ? printedSums[name] : words[isTurned ? 1 : 0]),
       hasCoins ? { wei: String(wei) } : { decimal: null },
       ...(currency === null ? [] : [{ decimal: isTurned ? negatedMoney(money) : money }]),
     ];
   };
+  const rows = names.filter((name) => name !== 'deposits' || line[name] !== '0' || !isZeroMoney(line.money[name] ?? '0')).map(rowOf);
   return {
     columns: [translate(say`Total`), translate(say`Coins`), ...(currency === null ? [] : [currency])],
-    rows: names.map(rowOf),
-    total: null,
+    rows: rows.slice(0, -1),
+    total: rows.at(-1) ?? null,
   };
 }
 
@@ -168,12 +202,4 @@ function memberTable({ lines, currency }: SettlementView, translate: Translate, 
     rows: lines.map((line) => [line.name, line.contact, ...figures([line], line.note)]),
     total: [translate(say`Total`), '', ...figures(lines, '')],
   };
-}
-
-function weiTotal(amounts: readonly string[]): Cell {
-  return { wei: String(amounts.reduce((sum, wei) => sum + BigInt(wei), 0n)) };
-}
-
-function moneyTotal(amounts: readonly (string | null)[]): Cell {
-  return { decimal: amounts.length === 0 ? null : sumOfMoney(amounts, amounts[0]?.split('.')[1]?.length ?? 0) };
 }

@@ -3,19 +3,39 @@ import { z } from 'zod';
 import { currencyCode, moneyText, ratesSchema, rateText } from '../sharing/rates.ts';
 import { monthPattern } from '../sharing/settlement.ts';
 import { vault } from './operation.ts';
-import { address, applicationIdText, line, nothing, offerIdText, seconds, wei } from './shapes.ts';
+import { address, applicationIdText, id32, line, nothing, offerIdText, seconds, wei } from './shapes.ts';
 
 export const monthText = z.string().regex(monthPattern);
 /** An amount that is owed to a member. The amount is negative if the member has to pay. */
 export const owedWei = z.string().regex(/^(0|-?[1-9][0-9]{0,77})$/);
+
+/** The month and a checksum of the trades, such as 2026-03-9F3A21C7. */
+export const statementNumber = z.string().regex(/^\d{4}-\d\d-[0-9A-F]{8}$/);
+
+export const addressLengthMax = 1000;
+export const closingLengthMax = 2000;
+/** What the operator writes on statements. Each text can have several lines, and is empty until it is set. */
+export const letterheadView = z.strictObject({
+  issuer: line(addressLengthMax),
+  /** The text about tax and payment. */
+  closing: line(closingLengthMax),
+  /** The names and postal addresses of members, by application. */
+  recipients: z.record(applicationIdText, line(addressLengthMax)),
+});
+export type Letterhead = z.infer<typeof letterheadView>;
+/** What a change does not name stays. */
+export const letterheadChange = letterheadView.partial();
+export type LetterheadChange = z.infer<typeof letterheadChange>;
 
 /** One trade from the side of one member. `rate` and `money` are null if the trade ended before the first rate. */
 const entryView = z.strictObject({
   atSeconds: seconds,
   kind: z.enum(['bought', 'sold', 'deposit-lost', 'deposit-received']),
   offerId: offerIdText,
-  /** The title of the request, or an empty text if it has none. */
+  /** The title of the request, or its columns if it has none. A trade of version 1 has an empty text. */
   subject: line(200),
+  /** The listing that the request names. */
+  listingId: id32.nullable(),
   /** The pseudonym of the other side. */
   other: address,
   wei: owedWei,
@@ -54,6 +74,8 @@ export type SettledMonthView = z.infer<typeof settledMonthView>;
 /** The operator's statement of a month, with every trade. */
 export const settlementView = ofMonth.extend({
   network: line(80),
+  number: statementNumber,
+  letterhead: letterheadView,
   lines: z.array(settlementLineView.extend({ entries: z.array(entryView) })),
 });
 export type SettlementView = z.infer<typeof settlementView>;
@@ -63,6 +85,7 @@ export type OwnMonth = z.infer<typeof ownMonth>;
 /** `isSettled` is false on an external chain, where the coins themselves were the payment. */
 const ownStatement = ownMonth.extend({
   network: line(80),
+  number: statementNumber,
   /** The name with which the member joined, if its home has stored it. */
   member: line(1000).nullable(),
   isSettled: z.boolean(),

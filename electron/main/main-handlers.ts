@@ -8,7 +8,8 @@ import { utf8 } from '../../core/base/bytes.ts';
 import { say } from '../../core/base/sentence.ts';
 import { dataEndings } from '../../core/dataset/import/formats/file-names.ts';
 import type { WatchedFolderView } from '../../core/operations/datasets.ts';
-import { statementCsv, statementPage } from '../../core/operations/statement-file.ts';
+import { statementCsv } from '../../core/operations/statement-file.ts';
+import { statementPage } from '../../core/operations/statement-page.ts';
 import type { SubscriptionView } from '../../core/operations/subscriptions.ts';
 import { endSchedule, scheduleView } from '../../core/services/backup/schedule.ts';
 import type { RequestOf } from '../ipc-contract.ts';
@@ -28,6 +29,7 @@ import { keychainBackend, systemKeychain } from './keychain.ts';
 import type { Lock } from './lock.ts';
 import { viewOfNetworkFile, viewOfValidatorFile } from './network-files.ts';
 import type { Networks } from './networks.ts';
+import { pdfOf } from './pdf.ts';
 import { sampleFile, type UserPlaces } from './places.ts';
 import { type Profiles, proverId } from './profiles.ts';
 import type { Recovery } from './recovery.ts';
@@ -193,7 +195,9 @@ function fileHandlers(parts: HandlerParts): MainHandlers {
     'file.dropped': ({ path }) => files.add(path),
     'file.saveStatement': async ({ format, statement }) => {
       const path = await dialogs.askWhereToSave(`${statement.title.replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.${format}`);
-      if (path !== null) await writeFileAtomically(path, utf8(format === 'csv' ? statementCsv(statement) : statementPage(statement)));
+      if (path === null) return { path };
+      const text = format === 'csv' ? statementCsv(statement) : statementPage(statement, format === 'pdf');
+      await writeFileAtomically(path, format === 'pdf' ? await pdfOf(text) : utf8(text));
       return { path };
     },
     'file.show': async ({ path }) => {

@@ -1,5 +1,5 @@
-/** The button that saves a financial statement as CSV or as printable HTML. */
-import { Download, Printer, Sheet } from 'lucide-react';
+/** The button that saves a financial statement as PDF, CSV or printable HTML. */
+import { Download, FileText, Printer, Sheet } from 'lucide-react';
 import type { StatementView } from '../../electron/views.ts';
 import { useAction } from '../api/client.ts';
 import { useLanguage, useTexts } from '../app/texts.ts';
@@ -25,11 +25,11 @@ export function SaveStatement({
   const t = useTexts('ui');
   const language = useLanguage();
   const saving = useAction('file.saveStatement');
-  const save = (format: 'csv' | 'html', chosen = statement) =>
+  const save = (format: 'csv' | 'html' | 'pdf', chosen = statement) =>
     Promise.resolve(typeof chosen === 'function' ? chosen() : chosen)
       .then((loaded) => saving.run({ format, statement: { ...loaded, language } }))
       .then(({ path }) => {
-        if (path !== null) toast({ kind: 'success', text: t(`statement.saved-${format}`, { path }) });
+        if (path !== null) toast({ kind: 'success', text: t(format === 'html' ? 'statement.saved-html' : 'statement.saved', { path }) });
       }, toastError);
   return (
     <Menu
@@ -40,6 +40,7 @@ export function SaveStatement({
         </Button>
       }
       items={[
+        { id: 'pdf', label: t('statement.pdf'), icon: <FileText />, onAction: () => void save('pdf') },
         { id: 'csv', label: t('statement.csv'), icon: <Sheet />, onAction: () => void save('csv') },
         ...(totals ? [{ id: 'totals', label: totals.label, icon: <Sheet />, onAction: () => void save('csv', totals.statement) }] : []),
         { id: 'html', label: t('statement.html'), icon: <Printer />, onAction: () => void save('html') },

@@ -473,6 +473,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'ownNetwork.file': { networkId },
   'ownNetwork.settlement': { networkId },
   'ownNetwork.statement': { networkId, month: '2026-03' },
+  'ownNetwork.letterhead': { networkId },
+  'ownNetwork.setLetterhead': { networkId },
   'ownNetwork.rates': { networkId },
   'ownNetwork.changeRate': { networkId, change: { from: '2026-03-01', to: null } },
   'statement.rates': {},

@@ -72,8 +72,10 @@ test('a single operator sets a rate, and a member receives it and saves a statem
   const all = join(folder, 'all.html');
   expect(await command(member.home, `statement 2026-03 --out ${own}`)).toContain('0 trades, result 0 coins (0.00 EUR)');
   expect(readFileSync(own, 'utf8')).toContain('Coins,Rate,Amount,Currency');
+  expect(await command(alder, 'network letterhead --issuer Alder Leeds')).toContain('issuer:\n  Alder\n  Leeds');
   await command(alder, `network settlement --month 2026-03 --out ${all}`);
   expect(readFileSync(all, 'utf8')).toContain('<h1>Settlement 2026-03: Alder</h1>');
+  expect(readFileSync(all, 'utf8')).toContain('Alder<br>Leeds');
 });
 
 test('a changed rate breaks the signature, and an authority refuses a file that hides another change', async () => {

@@ -19,6 +19,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'proxy quota': ['ownNetwork.setQuotas'],
   'backup restore': ['backup.restore'],
   'network settlement': ['file.saveStatement', 'ownNetwork.settlement', 'ownNetwork.statement', 'ownNetwork.markPaid'],
+  'network letterhead': ['ownNetwork.letterhead', 'ownNetwork.setLetterhead'],
   'network rate': ['ownNetwork.rates', 'ownNetwork.changeRate', 'statement.rates'],
   statement: ['statement.list', 'statement.get'],
   'request check': ['file.try', 'requirement.check'],

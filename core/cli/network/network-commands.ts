@@ -66,6 +66,12 @@ export function networkCommand(): Command {
     .option('--out <file>', 'save every trade of --month to a new file: .csv, or .html for printing')
     .option('--member <application>', 'with --out: save only the statement of this member')
     .action(async (options) => (await import('./settlement-action.ts')).settlement(options));
+  command('letterhead', 'show or change the addresses and your own text on statements')
+    .option('--issuer <lines...>', "your company's name, address and tax number")
+    .option('--closing <lines...>', 'your text about tax and payment')
+    .option('--recipient <lines...>', 'the name and address of --member')
+    .option('--member <application>', 'the member that --recipient is for')
+    .action(async (options) => (await import('./letterhead-action.ts')).letterhead(options));
   command('rate', 'list or change what a coin is worth in a currency')
     .option('--set <amount>', 'what one coin is worth, such as 2.50')
     .option('--currency <code>', 'with --set: the currency, such as EUR')

@@ -1,30 +1,45 @@
 /** Turns the payments in the index into the entries of a statement. The operator and the members use the same code. */
 
+import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
+import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import type { EntryView } from '../../operations/statements.ts';
 import type { IndexedPayment } from '../../sharing/chain-index.ts';
+import { orderIn } from '../../sharing/listings/order.ts';
 import type { Entry } from '../../sharing/settlement.ts';
 
-const titled = z.object({ title: z.string() });
+const described = z.object({
+  title: z.string().catch(''),
+  slots: z.array(z.object({ asks: z.string(), kind: z.string() })).catch([]),
+});
 
 export function entryViews(index: ChainIndex, entries: readonly Entry<IndexedPayment>[]): Promise<EntryView[]> {
-  return index.read((tables) =>
-    entries.map(({ payment: { atSeconds, offerId, requestId }, kind, other, wei, rate, money }) => ({
-      atSeconds,
-      kind,
-      other,
-      rate,
-      money,
-      offerId: String(offerId),
-      wei: String(wei),
-      subject: titleIn(tables.request(requestId)?.words ?? '{}'),
-    })),
-  );
+  return index.read((tables) => {
+    // All deliveries of a subscription share a few requests.
+    const requests = new Map<Hex, Pick<EntryView, 'subject' | 'listingId'>>();
+    return entries.map(({ payment: { atSeconds, offerId, requestId }, kind, other, wei, rate, money }) => {
+      const request = requests.get(requestId) ?? describeRequest(tables.request(requestId)?.words ?? '{}');
+      requests.set(requestId, request);
+      return { atSeconds, kind, other, rate, money, offerId: String(offerId), wei: String(wei), ...request };
+    });
+  });
 }
 
-function titleIn(words: string): string {
-  return visibleLine(titled.safeParse(tryParseJson(words)).data?.title.slice(0, 200) ?? '');
+function describeRequest(words: string): Pick<EntryView, 'subject' | 'listingId'> {
+  const { title = '', slots = [] } = described.safeParse(tryParseJson(words)).data ?? {};
+  const subject = title.trim() || slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', ');
+  return { subject: visibleLine(subject.slice(0, 200)), listingId: orderIn(words)?.listing ?? null };
+}
+
+/**
+ * The number follows from the trades and their amounts. The operator and the member therefore get the same one, also after a restore,
+ * and a corrected statement gets a new one.
+ */
+export function statementNumberOf(month: string, currency: string | null, entries: readonly EntryView[]): string {
+  const trades = entries.map(({ offerId, kind, wei, money }) => `${offerId} ${kind} ${wei} ${money}`).sort();
+  const checksum = toHex(sha256(utf8(JSON.stringify([currency, trades]))));
+  return `${month}-${checksum.slice(2, 10).toUpperCase()}`;
 }

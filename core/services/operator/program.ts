@@ -93,6 +93,11 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
       await operator.use(({ settlement }) => settlement.mark(month, applicationId as Hex, outside));
       return {};
     },
+    'ownNetwork.letterhead': () => operator.use(({ settlement }) => settlement.letterhead()),
+    'ownNetwork.setLetterhead': async (change) => {
+      await operator.use(({ settlement }) => settlement.setLetterhead(change));
+      return {};
+    },
     'ownNetwork.rates': async () => (await networkIn(home)).network.rates ?? null,
     'ownNetwork.changeRate': async ({ change }) => {
       const { changeRate } = await import('./changes/rate-change.ts');

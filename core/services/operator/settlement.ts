@@ -8,7 +8,7 @@ import type { Hex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
-import type { EntryView, SettledMonthView, SettlementLineView, SettlementView } from '../../operations/statements.ts';
+import { type EntryView, type Letterhead, type LetterheadChange, letterheadView, type SettledMonthView, type SettlementLineView, type SettlementView } from '../../operations/statements.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import { currencyCode, moneyText, type Rates } from '../../sharing/rates.ts';
@@ -24,6 +24,7 @@ import {
   type SettlementLine,
   type TradePayment,
 } from '../../sharing/settlement.ts';
+import { statementNumberOf } from '../network/statement-entries.ts';
 
 const marksDocument = 'settlement';
 const mark = z.strictObject({
@@ -35,6 +36,8 @@ const mark = z.strictObject({
   atMs: z.int(),
 });
 const marksSchema = z.strictObject({ version: z.literal(1), marks: z.array(mark) });
+const letterheadDocument = 'letterhead';
+const letterheadSchema = z.strictObject({ version: z.literal(1), letterhead: letterheadView });
 
 interface SettlementPorts<Payment extends TradePayment> {
   readonly networkName: string;
@@ -94,7 +97,31 @@ export class Settlement<Payment extends TradePayment> {
     const chosen = all.filter((line) => line.applicationId === (applicationId ?? line.applicationId));
     if (applicationId !== undefined && chosen.length === 0) throw lineUnknown(month);
     const lines = await Promise.all(chosen.map(async (line) => ({ ...viewOfLine(line), entries: await entryViews(line.entries) })));
-    return { network, month, isOver: month < monthOf(clock.nowMs()), currency: rates?.currency ?? null, lines };
+    const currency = rates?.currency ?? null;
+    const entries = lines.flatMap((line) => line.entries);
+    const number = statementNumberOf(month, currency, entries);
+    return { network, number, month, isOver: month < monthOf(clock.nowMs()), currency, letterhead: await this.letterhead(), lines };
+  }
+
+  /** @throws AppError `SETTLEMENT_NOT_NEEDED` */
+  async letterhead(): Promise<Letterhead> {
+    const { hasOwnChain, documents } = this.#ports;
+    if (!hasOwnChain) throw noSettlement();
+    return (await documents.load(letterheadDocument, letterheadSchema))?.letterhead ?? { issuer: '', closing: '', recipients: {} };
+  }
+
+  /** An empty text removes the stored one. */
+  setLetterhead(change: LetterheadChange): Promise<void> {
+    return this.#mutex(async () => {
+      const stored = await this.letterhead();
+      const recipients = Object.entries({ ...stored.recipients, ...change.recipients }).filter(([, text]) => text.trim() !== '');
+      const letterhead = {
+        issuer: change.issuer?.trim() ?? stored.issuer,
+        closing: change.closing?.trim() ?? stored.closing,
+        recipients: Object.fromEntries(recipients),
+      };
+      await this.#ports.documents.save(letterheadDocument, letterheadSchema, { version: 1, letterhead });
+    });
   }
 
   /**

@@ -28,6 +28,7 @@ import {
   TitleCell,
 } from '../../ui/index.ts';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { LetterheadButton } from './letterhead.tsx';
 import { LineDetail, LineState, Result } from './line-detail.tsx';
 import { RatesButton } from './rates.tsx';
 import { type Month, monthName } from './statement.ts';
@@ -103,6 +104,7 @@ function Statement({ network, choice, all, shown }: NetworkProps & { readonly al
           <Row wrap>
             {choice}
             <RatesButton networkId={network.id} />
+            <LetterheadButton networkId={network.id} />
             <SaveStatement statement={sheet} totals={totals} kind="primary" />
           </Row>
         )

@@ -24,6 +24,7 @@ import {
   Stack,
   TextField,
 } from '../../ui/index.ts';
+import { LetterheadButton } from './letterhead.tsx';
 import { type Month, monthName } from './statement.ts';
 import { useDebt, useSumRows } from './sums.tsx';
 
@@ -82,6 +83,7 @@ export function LineDetail({ networkId, month, line, onClose }: LineProps) {
               {t('unmark')}
             </Button>
           )}
+          <LetterheadButton networkId={networkId} member={line} />
           <SaveStatement statement={async () => settlementSheet(await call('ownNetwork.statement', which), true, translate, Date.now())} />
         </Row>
       </Stack>

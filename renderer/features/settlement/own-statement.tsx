@@ -6,7 +6,7 @@ import type { OwnMonth } from '../../../core/operations/statements.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Dialog, KeyValueList, Notice, Query, Row, SaveStatement, Select, Stack, Text } from '../../ui/index.ts';
+import { Button, Dialog, KeyValueList, Notice, Query, Row, SaveStatement, Select, Stack, Text, usePersonName } from '../../ui/index.ts';
 import { monthName } from './statement.ts';
 import { Sum, useSumRows } from './sums.tsx';
 
@@ -43,6 +43,7 @@ function MonthSums({ shown }: { readonly shown: OwnMonth }) {
   const t = useTexts('settlement');
   const translate = useLocalizedText();
   const profile = useProfile();
+  const nameOf = usePersonName();
   const { month, currency, money, owed, isOver } = shown;
   const result = { label: t('result'), value: <Sum wei={owed} money={money.owed} currency={currency} />, help: t('own.resultHelp') };
   return (
@@ -53,7 +54,7 @@ function MonthSums({ shown }: { readonly shown: OwnMonth }) {
       <Row>
         <SaveStatement
           kind="primary"
-          statement={async () => ownSheet(await call('statement.get', { month }), translate, Date.now(), profile?.name)}
+          statement={async () => ownSheet(await call('statement.get', { month }), translate, Date.now(), { own: profile?.name, of: nameOf })}
         />
       </Row>
     </>

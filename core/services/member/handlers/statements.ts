@@ -5,7 +5,7 @@ import type { IndexedPayment } from '../../../sharing/chain-index.ts';
 import type { Rates } from '../../../sharing/rates.ts';
 import { type Entry, entriesOf, monthOf, sumsOf } from '../../../sharing/settlement.ts';
 import { networkIn } from '../../network/renewal.ts';
-import { entryViews } from '../../network/statement-entries.ts';
+import { entryViews, statementNumberOf } from '../../network/statement-entries.ts';
 import { ownAddresses } from '../delegates/records.ts';
 import { joinedName } from '../home/member-authorities.ts';
 import type { ReadingHome } from '../home/ports.ts';
@@ -29,12 +29,14 @@ export function statementHandlers({ participant }: Member): Handlers<'statement.
     'statement.get': ({ month }) =>
       fresh(async (rates) => {
         const entries = (await ownEntries(participant, rates)).get(month) ?? [];
+        const views = await entryViews(index, entries);
         return {
           ...monthView(month, entries, rates, participant.clock.nowMs()),
           network: network.name,
           member: await joinedName(participant.documents),
           isSettled: network.chain.genesisHash !== null,
-          entries: await entryViews(index, entries),
+          number: statementNumberOf(month, rates?.currency ?? null, views),
+          entries: views,
         };
       }),
   };

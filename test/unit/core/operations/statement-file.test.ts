@@ -1,6 +1,7 @@
 /** Tests exporting account statements as CSV and HTML. */
 import { expect, test } from 'vitest';
-import { type StatementView, statementCsv, statementPage } from '../../../../core/operations/statement-file.ts';
+import { type StatementView, statementCsv } from '../../../../core/operations/statement-file.ts';
+import { statementPage } from '../../../../core/operations/statement-page.ts';
 
 const statement: StatementView = {
   language: 'en',

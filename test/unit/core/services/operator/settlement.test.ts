@@ -5,7 +5,8 @@
 import { expect, it } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
-import { statementCsv, statementPage } from '../../../../../core/operations/statement-file.ts';
+import { statementCsv, statementView } from '../../../../../core/operations/statement-file.ts';
+import { statementPage } from '../../../../../core/operations/statement-page.ts';
 import { settlementSheet, totalsSheet } from '../../../../../core/operations/statement-sheets.ts';
 import { Settlement } from '../../../../../core/services/operator/settlement.ts';
 import type { Rates } from '../../../../../core/sharing/rates.ts';
@@ -38,6 +39,7 @@ function booksOf(payments: readonly TradePayment[], hasOwnChain = true, rates?: 
         atSeconds: payment.atSeconds,
         offerId: '7',
         subject: '=A1',
+        listingId: payment.to === hex('b') ? hex('f', 32) : null,
       })),
     members: async () => [carl, ada],
     payments: async () => payments,
@@ -135,12 +137,12 @@ it('prints who pays without signs, and leaves only money open after a rate is co
   const at = (value: string) => booksOf([price('c', 'a', COIN)], true, euros({ '2026-03-01': value }), documents);
   await at('2').mark('2026-03', carl.applicationId, { paid: `${-COIN}`, note: '', money: { amount: '-2.00', currency: 'EUR' } });
   const { summary, notes } = settlementSheet(await at('3').statement('2026-03', carl.applicationId), true, english, issuedMs);
-  expect(summary?.rows.slice(3)).toEqual([
-    ['Owed by the member', { wei: `${COIN}` }, { decimal: '3.00' }],
-    ['Paid externally by the member', { decimal: null }, { decimal: '2.00' }],
-    ['Still owed by the member', { decimal: null }, { decimal: '1.00' }],
+  expect(summary?.rows.slice(2)).toEqual([
+    ['Amount that you owe', { wei: `${COIN}` }, { decimal: '3.00' }],
+    ['Already paid by you', { decimal: null }, { decimal: '2.00' }],
   ]);
-  expect(notes.join()).toMatch(/Date of issue: 2026-04-02.*a rate changed/);
+  expect(summary?.total).toEqual(['Still to pay', { decimal: null }, { decimal: '1.00' }]);
+  expect(notes.join()).toContain('a rate changed');
   expect(settlementSheet(await at('3').statement('2026-03'), false, english, issuedMs).summary?.columns).not.toContain('Open');
 });
 
@@ -154,4 +156,44 @@ it('keeps the released columns of the totals, and adds the money after them', as
   expect(columns.join()).toBe(
     'Member,Contact,Bought,Sold,Deposits,Owed to the member,Paid outside,Open,Note,Owed to the member (EUR),Paid outside (EUR),Open (EUR)',
   );
+});
+
+const sheetOf = async (books: Settlement<TradePayment>, { applicationId } = carl) =>
+  statementView.parse({ ...settlementSheet(await books.statement('2026-03', applicationId), true, english, issuedMs), language: 'en' });
+
+it('prints one line for all deliveries of a feed, each at the rate of its day', async () => {
+  const hours = Array.from({ length: 744 }, (_, hour) => price('c', 'b', 2n * COIN, new Date(Date.UTC(2026, 2, 1, hour)).toISOString()));
+  const sheet = await sheetOf(booksOf([...hours, price('c', 'a', COIN)], true, twoRates));
+  expect(sheet.letter?.sections).toMatchObject([
+    {
+      heading: 'Purchases',
+      rows: [
+        [{ detail: '2026-03-01 – 2026-03-31 · Listing 0xffffffff' }, 'Owner BBBB', { decimal: '744' }, {}, { decimal: '1857.12' }],
+        [{ detail: '2026-03-10 · Offer #7' }, 'Owner AAAA', { decimal: '1' }, { wei: `${COIN}` }, { decimal: '0.34' }],
+      ],
+    },
+  ]);
+  expect(statementPage(sheet, true)).toMatch(/Amount that you owe.*>1,489<.*>1,857\.46</);
+  expect(statementPage(sheet, true)).not.toContain('Every trade');
+  expect(statementPage(sheet)).not.toContain(hex('b'));
+});
+
+it("prints the operator's texts as text, and an address only for its member", async () => {
+  const books = booksOf([price('c', 'a', COIN)]);
+  await books.setLetterhead({ issuer: 'Alder <i>\n1 Mill Road', recipients: { [ada.applicationId]: 'Pump Lane' } });
+  await books.setLetterhead({ closing: '<img src=x>', recipients: { [carl.applicationId]: '<b>Carl' } });
+  const page = statementPage(await sheetOf(books));
+  expect(page).toMatch(/Alder &#60;i&#62;<br>1 Mill Road.*&#60;b&#62;Carl.*2026-04-02.*2026-03-01 – 2026-03-31.*&#60;img/s);
+  expect(page).not.toMatch(/Pump Lane|Provisional/);
+  await books.setLetterhead({ recipients: { [carl.applicationId]: ' ' } });
+  expect((await books.letterhead()).recipients).toEqual({ [ada.applicationId]: 'Pump Lane' });
+});
+
+it('gives the same trades the same number, and another member or rate another one', async () => {
+  const payments = [price('c', 'a', COIN), price('a', 'c', 2n * COIN)];
+  const numberOf = async (trades = payments, rates = twoRates, member = carl) =>
+    (await sheetOf(booksOf(trades, true, rates), member)).letter?.number;
+  expect(await numberOf(payments.toReversed())).toBe(await numberOf());
+  expect(await numberOf(payments, twoRates, ada)).not.toBe(await numberOf());
+  expect(await numberOf(payments, euros({ '2026-03-01': '3' }))).not.toBe(await numberOf());
 });

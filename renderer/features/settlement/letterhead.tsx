@@ -1,0 +1,62 @@
+/** The button and the dialog in which the operator writes the addresses and its own text for statements. */
+import { PenLine } from 'lucide-react';
+import { useState } from 'react';
+import { addressLengthMax, closingLengthMax, type Letterhead, type SettlementLineView } from '../../../core/operations/statements.ts';
+import { useAction, useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Dialog, ErrorPanel, Query, Row, Stack, TextField } from '../../ui/index.ts';
+
+interface LetterheadProps {
+  readonly networkId: string;
+  /** Adds a field for this member's address. */
+  readonly member?: SettlementLineView;
+}
+
+export function LetterheadButton(props: LetterheadProps) {
+  const t = useTexts('settlement');
+  const [isOpen, setOpen] = useState(false);
+  const result = useCall('ownNetwork.letterhead', { networkId: props.networkId });
+  const close = () => setOpen(false);
+  return (
+    <>
+      <Button icon={<PenLine />} onPress={() => setOpen(true)}>
+        {t('letterhead.open')}
+      </Button>
+      <Dialog isOpen={isOpen} onClose={close} title={t('letterhead.title')}>
+        <Query result={result}>{(stored) => <LetterheadForm {...props} stored={stored} onSaved={() => result.refetch().then(close)} />}</Query>
+      </Dialog>
+    </>
+  );
+}
+
+interface FormProps extends LetterheadProps {
+  readonly stored: Letterhead;
+  readonly onSaved: () => unknown;
+}
+
+function LetterheadForm({ networkId, member, stored, onSaved }: FormProps) {
+  const t = useTexts('settlement');
+  const saving = useAction('ownNetwork.setLetterhead');
+  const [issuer, setIssuer] = useState(stored.issuer);
+  const [closing, setClosing] = useState(stored.closing);
+  const [recipient, setRecipient] = useState(member ? stored.recipients[member.applicationId] || member.name : '');
+  const save = () => {
+    const recipients = member ? { [member.applicationId]: recipient } : {};
+    saving.run({ networkId, issuer, closing, recipients }).then(onSaved, () => undefined); // the panel shows the error
+  };
+  return (
+    <Stack gap={4}>
+      <TextField label={t('letterhead.issuer')} help={t('letterhead.issuerHelp')} value={issuer} onChange={setIssuer} maxLength={addressLengthMax} multiline autoFocus />
+      {member && (
+        <TextField label={t('letterhead.recipient')} help={t('letterhead.recipientHelp', { name: member.name })} value={recipient} onChange={setRecipient} maxLength={addressLengthMax} multiline />
+      )}
+      <TextField label={t('letterhead.closing')} help={t('letterhead.closingHelp')} value={closing} onChange={setClosing} maxLength={closingLengthMax} multiline />
+      <ErrorPanel error={saving.error} compact />
+      <Row>
+        <Button kind="primary" busy={saving.running} onPress={save}>
+          {t('letterhead.save')}
+        </Button>
+      </Row>
+    </Stack>
+  );
+}
