@@ -2,8 +2,9 @@
 import { z } from 'zod';
 import { currencyCode, moneyText, ratesSchema, rateText } from '../sharing/rates.ts';
 import { monthPattern } from '../sharing/settlement.ts';
+import { periodText } from './offers.ts';
 import { vault } from './operation.ts';
-import { address, applicationIdText, id32, line, nothing, offerIdText, seconds, wei } from './shapes.ts';
+import { address, applicationIdText, id32, line, nothing, offerIdText, roleName, seconds, wei } from './shapes.ts';
 
 export const monthText = z.string().regex(monthPattern);
 /** An amount that is owed to a member. The amount is negative if the member has to pay. */
@@ -96,6 +97,14 @@ export type OwnStatement = z.infer<typeof ownStatement>;
 export const statementOperations = {
   /** This query reads only the network file. */
   'statement.rates': vault.query(nothing, ratesSchema.nullable()),
+  /**
+   * Converts the sum `wei` of the member's sales or purchases: of all, of a local month or year, or `of` one listing or subscription.
+   * `money` is null if a trade has no rate, or if the trades add up to another sum.
+   */
+  'statement.worth': vault.query(
+    z.strictObject({ wei, side: roleName, period: periodText.optional(), of: line(66).optional() }),
+    z.strictObject({ money: moneyText.nullable() }),
+  ),
   /** Lists the months in which the member or its delegates traded, newest first. */
   'statement.list': vault.query(nothing, z.array(ownMonth)),
   'statement.get': vault.query(z.strictObject({ month: monthText }), ownStatement),

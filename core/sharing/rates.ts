@@ -60,6 +60,24 @@ export function worthOf(rates: Rates | null | undefined, wei: bigint, seconds: n
   return moneyOf(wei < 0n ? -units : units, rates.digits);
 }
 
+/** `count` payments of the same price on the day of `atSeconds`. */
+export interface PaidPrices {
+  readonly wei: bigint;
+  readonly atSeconds: number;
+  readonly count: number;
+}
+
+/** Converts and rounds each payment, and adds them up. Returns null if one has no rate. */
+export function worthOfAll(rates: Rates, prices: readonly PaidPrices[]): string | null {
+  let units = 0n;
+  for (const { wei, atSeconds, count } of prices) {
+    const money = worthOf(rates, wei, atSeconds);
+    if (money === null) return null;
+    units += BigInt(count) * BigInt(money.replace('.', ''));
+  }
+  return moneyOf(units, rates.digits);
+}
+
 /** Adds amounts of a currency with `digits` decimal places. The sum is unknown (null) if one amount is. */
 export function sumOfMoney(amounts: readonly (string | null)[], digits: number): string | null {
   let units = 0n;

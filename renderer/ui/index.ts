@@ -25,5 +25,6 @@ export * from './tabs.tsx';
 export * from './timeline.tsx';
 export * from './tooltip.tsx';
 export * from './trend.tsx';
+export * from './total.tsx';
 export * from './values.tsx';
 export * from './worth.tsx';

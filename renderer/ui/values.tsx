@@ -15,7 +15,7 @@ import { type PricedAt, useWorth } from './worth.tsx';
 export interface AmountProps {
   readonly wei: string;
   readonly sign?: boolean;
-  /** Adds what a price is worth at this time. A sum of past trades has no single rate, and takes `worth` instead. */
+  /** Adds what a price is worth at this time. A sum of past trades has no single rate, and uses `Total` or `worth` instead. */
   readonly at?: PricedAt | undefined;
   readonly worth?: string | null;
   /** Puts the money on a second line, for a narrow column. */

@@ -478,6 +478,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'ownNetwork.rates': { networkId },
   'ownNetwork.changeRate': { networkId, change: { from: '2026-03-01', to: null } },
   'statement.rates': {},
+  'statement.worth': { wei: '0', side: 'owner' },
   'statement.list': {},
   'statement.get': { month: '2026-03' },
   'ownNetwork.markPaid': { networkId, month: '2026-03', applicationId: `0x${'11'.repeat(16)}`, outside: null },

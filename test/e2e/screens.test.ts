@@ -3,14 +3,18 @@
  * Dialogs and menus are checked in overlays.test.ts.
  * To check only some screens, run `npm run e2e -- screens -t 'home|dataset'`.
  */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { newFolder } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { launchSample, type SampleApp } from './sample-app.ts';
 import { publishRequirement, type Sample, tradeSample } from './sample-trade.ts';
 import { answered, choosePassphrase, secretPage, typePassphrase } from './secret-page.ts';
 import { settled } from './settled.ts';
+import { willSaveTo } from './system-dialogs.ts';
 import { checkWindow } from './window-checks.ts';
 
 /** The timeout for a complete trade on a busy machine. */
@@ -125,6 +129,14 @@ describe('every screen', () => {
     }
   });
 
+  async function savedStatement(format: string): Promise<string> {
+    const path = join(newFolder(), 'statement');
+    await willSaveTo(running.app, path);
+    await handsAt(running.window).pick('Save statement', format);
+    await running.window.getByText(path).waitFor();
+    return readFileSync(path, 'utf8');
+  }
+
   test('the rates, the question before a payment is marked and the own statement pass axe, and nothing overflows', async () => {
     const { window } = running;
     const { press, type, choose } = handsAt(window);
@@ -138,6 +150,13 @@ describe('every screen', () => {
     await window.getByRole('row', { name: /Owes €/ }).waitFor();
     faults.push(...(await checkWindow(running, 'settlement-money')));
     await choose(/Owes €/);
+    await press('Letterhead…');
+    await type({ Issuer: 'Alder Ltd\n1 Mill Road', Recipient: 'Carl <b>GmbH</b>\nKöln', 'Tax and payment': 'Payable within 30 days.' });
+    faults.push(...(await checkWindow(running, 'settlement-letterhead')));
+    await press('Save');
+    await window.getByRole('dialog').waitFor({ state: 'detached' });
+    expect(await savedStatement('Page to print')).toMatch(/Alder Ltd<br>1 Mill Road.*Köln.*Payable within 30 days/s);
+    expect(await savedStatement('PDF')).toMatch(/^%PDF-.*\/Title \(Statement/s);
     await press('Mark as paid…');
     faults.push(...(await checkWindow(running, 'settlement-mark')));
     await press('Mark as paid');
@@ -149,7 +168,12 @@ describe('every screen', () => {
     await press('Monthly statement…');
     await window.getByRole('dialog').getByText(/−€/).waitFor();
     faults.push(...(await checkWindow(running, 'own-statement')));
+    expect(await savedStatement('PDF')).toMatch(/^%PDF-/);
     await window.keyboard.press('Escape');
+    await show(window, { name: 'home-consumer', route: '/', as: 'consumer' });
+    await window.getByRole('link', { name: /^Balance .* coins €/ }).waitFor();
+    await window.getByRole('link', { name: /^Spent this month .* coins €/ }).waitFor();
+    faults.push(...(await checkWindow(running, 'home-money')));
     expect(faults).toEqual([]);
   });
 

@@ -21,7 +21,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'network settlement': ['file.saveStatement', 'ownNetwork.settlement', 'ownNetwork.statement', 'ownNetwork.markPaid'],
   'network letterhead': ['ownNetwork.letterhead', 'ownNetwork.setLetterhead'],
   'network rate': ['ownNetwork.rates', 'ownNetwork.changeRate', 'statement.rates'],
-  statement: ['statement.list', 'statement.get'],
+  statement: ['statement.list', 'statement.get', 'statement.worth'],
   'request check': ['file.try', 'requirement.check'],
   'network show': ['file.readNetwork', 'ownNetwork.file'],
   'dataset inspect': ['file.inspect'],

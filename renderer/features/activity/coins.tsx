@@ -2,7 +2,7 @@
 import type { ActivityView } from '../../../core/operations/history.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Amount, Figures, formatCoins, usePersonName } from '../../ui/index.ts';
+import { Amount, Figures, formatCoins, Total, usePersonName } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 
@@ -21,9 +21,10 @@ export function Coins() {
   const aside = delegates.some(({ state }) => state !== 'ended') && { aside: String(ofDelegates('balance')) };
   const balance = (identity && balanceOf(identity.pseudonyms)) ?? undefined;
   const figures = { balance, ...aside, ...(buys.enabled && { locked, spent }) };
+  const amountOf = (name: string, wei: string) => name === 'spent' ? <Total wei={wei} side="consumer" stacked /> : <Amount wei={wei} at="now" stacked />;
   const items = Object.entries(figures).map(([name, wei]) => ({
     label: t(`coins.${name}`),
-    value: wei === undefined ? null : <Amount wei={wei} />,
+    value: wei === undefined ? null : amountOf(name, wei),
   }));
   return <Figures label={t('kind.money')} items={items} />;
 }

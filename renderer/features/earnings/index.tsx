@@ -5,7 +5,7 @@ import { useLocation, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
-  Amount,
+  Total,
   type DataColumn,
   DataTable,
   EmptyState,
@@ -40,7 +40,7 @@ export default function Earnings() {
       header: t('period'),
       cell: ({ period, count }) => <TitleCell title={periodName(period)}>{t('sales', { count })}</TitleCell>,
     },
-    { id: 'earned', header: t('earned'), width: '7rem', align: 'end', cell: ({ wei }) => <Amount wei={wei} /> },
+    { id: 'earned', header: t('earned'), width: '7rem', align: 'end', cell: ({ wei, period }) => <Total wei={wei} side="owner" period={period} stacked /> },
   ];
   return (
     <SplitView

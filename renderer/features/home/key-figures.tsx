@@ -4,7 +4,7 @@ import { monthOf } from '../../../core/operations/offer-states.ts';
 import type { RoleName } from '../../../core/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Amount, type Figure, Figures } from '../../ui/index.ts';
+import { Amount, type Figure, Figures, Total } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
 import { useUnderWay } from './under-way.ts';
 
@@ -16,7 +16,7 @@ function useTradeFigures(side: RoleName, roles: readonly RoleName[], nowSeconds:
   const options = { enabled: roles.includes(side) };
   const paid = useCall('offer.payments', { side, period: monthOf(nowSeconds), limit: 0 }, options).data;
   const running = useCall('offer.list', { side, state: side === 'owner' ? 'running' : 'standing', limit: 0 }, options).data;
-  return { thisMonth: paid && <Amount wei={paid.wei} />, running: running?.total ?? null };
+  return { thisMonth: paid && <Total wei={paid.wei} side={side} period={monthOf(nowSeconds)} stacked />, running: running?.total ?? null };
 }
 
 /** An unknown figure appears as a dash, never as 0. */
@@ -42,7 +42,7 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
       { label: t('figure.offered'), value: bought.running, to: '/requirements' },
     ],
   };
-  const shown = balance && <Amount wei={String(BigInt(balance) - (BigInt(balance) % SHOWN_WEI))} />;
+  const shown = balance && <Amount wei={String(BigInt(balance) - (BigInt(balance) % SHOWN_WEI))} at="now" stacked />;
   return (
     <Figures
       label={t('figures')}

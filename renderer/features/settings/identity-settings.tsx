@@ -141,7 +141,7 @@ function PseudonymRow({ pseudonym }: { readonly pseudonym: IdentityView['pseudon
         </Text>
       </Stack>
       <Row gap={4}>
-        {balance === null ? <Text tone="quiet">{t('balance.unknown')}</Text> : <Amount wei={balance} />}
+        {balance === null ? <Text tone="quiet">{t('balance.unknown')}</Text> : <Amount wei={balance} at="now" />}
         <Menu
           label={t('pseudonym.more', { number: pseudonym.index + 1 })}
           items={[{ id: 'pay', label: t('withdraw.title'), isDisabled: credit === '0', onAction: () => setTo(pseudonym.address) }]}

@@ -15,6 +15,7 @@ import type {
   PaymentFilter,
   RequestFilter,
 } from '../../../sharing/chain-index.ts';
+import type { PaidPrices } from '../../../sharing/rates.ts';
 import type { ChainDataRecord, ChainEntity } from '../../../sharing/chain-reader.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import type { DatasetUse, SaleState } from '../../../sharing/trade/market.ts';
@@ -156,14 +157,19 @@ export class IndexTables {
   /** Returns the number and the sum of the prices that an account has received (`to`) or paid (`from`). */
   prices(side: 'to' | 'from', account: Hex, within?: readonly [sinceSeconds: number, beforeSeconds: number]): PriceTotal {
     if (within === undefined) return this.item('prices', side + account) ?? { count: 0, wei: 0n };
-    // SQLite's integers are too small for a sum of wei.
-    const sql = `SELECT wei, COUNT(*) AS count FROM payment
-      WHERE ${side === 'to' ? 'payee' : 'payer'} = ? AND kind = 'price' AND seconds >= ? AND seconds < ? GROUP BY wei`;
-    const rows = this.file.rows(sql, account, ...within) as { wei: string; count: number }[];
+    const rows = this.dailyPrices(side, account, within);
     return {
       count: rows.reduce((sum, { count }) => sum + count, 0),
-      wei: rows.reduce((sum, { count, wei }) => sum + BigInt(count) * BigInt(wei), 0n),
+      wei: rows.reduce((sum, { count, wei }) => sum + BigInt(count) * wei, 0n),
     };
+  }
+
+  /** Counts the same prices for each day in UTC. SQLite's integers are too small for a sum of wei. */
+  dailyPrices(side: 'to' | 'from', account: Hex, within: readonly [number, number] = [0, Number.MAX_SAFE_INTEGER]): PaidPrices[] {
+    const sql = `SELECT wei, MIN(seconds) AS atSeconds, COUNT(*) AS count FROM payment
+      WHERE ${side === 'to' ? 'payee' : 'payer'} = ? AND kind = 'price' AND seconds >= ? AND seconds < ? GROUP BY seconds / 86400, wei`;
+    const rows = this.file.rows(sql, account, ...within) as { wei: string; atSeconds: number; count: number }[];
+    return rows.map((row) => ({ ...row, wei: BigInt(row.wei) }));
   }
 
   payments({ from, to, kind, sinceSeconds, beforeSeconds }: PaymentFilter, page?: IndexPage): Found<IndexedPayment> {

@@ -82,7 +82,7 @@ async function totalWithDelegates(
 }
 
 /** Returns the start and the end of a year or month in the local time zone. */
-function secondsOf(period: string): [number, number] {
+export function secondsOf(period: string): [number, number] {
   const [year = 0, month] = period.split('-').map(Number);
   return [new Date(year, (month ?? 1) - 1).getTime() / 1000, new Date(year, month ?? 12).getTime() / 1000];
 }

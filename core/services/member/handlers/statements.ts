@@ -10,6 +10,7 @@ import { ownAddresses } from '../delegates/records.ts';
 import { joinedName } from '../home/member-authorities.ts';
 import type { ReadingHome } from '../home/ports.ts';
 import type { Handlers, Member } from '../member.ts';
+import { totalWorth } from './total-worth.ts';
 
 export function statementHandlers({ participant }: Member): Handlers<'statement.'> {
   const { index, network } = participant;
@@ -20,6 +21,7 @@ export function statementHandlers({ participant }: Member): Handlers<'statement.
   };
   return {
     'statement.rates': () => network.rates ?? null,
+    'statement.worth': async (asked) => ({ money: await totalWorth(participant, asked) }),
     'statement.list': () =>
       fresh(async (rates) =>
         [...(await ownEntries(participant, rates))]

@@ -1,7 +1,7 @@
 /** Tests the rates: which one applies, how money is rounded, and which changes are possible. */
 import { expect, test } from 'vitest';
 import { parseCoins } from '../../../../core/base/coins.ts';
-import { changedRates, type Rates, rateFrom, sumOfMoney, worthOf } from '../../../../core/sharing/rates.ts';
+import { changedRates, type Rates, rateFrom, sumOfMoney, worthOf, worthOfAll } from '../../../../core/sharing/rates.ts';
 
 const at = (time: string) => Date.parse(time) / 1000;
 const set = (rates: Rates | undefined, from: string, value: string, currency = 'EUR') =>
@@ -12,6 +12,12 @@ const worth = (coins: string, time = '2026-03-01', of = rates) => worthOf(of, pa
 test('a rate begins at midnight UTC, and earlier trades have no amount', () => {
   const times = ['2026-02-28T23:59:59Z', '2026-03-01T00:00:00Z', '2026-03-14T23:59:59Z', '2026-03-15T00:00:00Z'];
   expect(times.map((time) => worth('2', time))).toEqual([null, '2.00', '2.00', '5.00']);
+});
+
+test('a total rounds each payment at the rate of its day, and is unknown if one has no rate', () => {
+  const paid = (day: string) => ({ wei: 5n * 10n ** 15n, atSeconds: at(day), count: 100 });
+  expect(worthOfAll(rates as Rates, [paid('2026-03-01'), { ...paid('2026-03-15'), wei: 10n ** 18n }])).toBe('251.00');
+  expect(worthOfAll(rates as Rates, [paid('2026-03-01'), paid('2026-02-28')])).toBeNull();
 });
 
 test('rounds half away from zero to the smallest unit of the currency, and keeps large amounts exact', () => {
