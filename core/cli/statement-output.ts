@@ -13,7 +13,8 @@ import { printMessage } from './output.ts';
 export function checkOut(out: string | undefined, month: string | undefined): void {
   if (out === undefined) return;
   if (month === undefined) throw argumentInvalid('--out needs a month');
-  if (!/^\.(csv|html)$/i.test(extname(out))) throw argumentInvalid('--out takes a file name that ends in .csv or .html; for a PDF, print the .html or use the app');
+  if (!/^\.(csv|html)$/i.test(extname(out)))
+    throw argumentInvalid('--out takes a file name that ends in .csv or .html; for a PDF, print the .html or use the app');
   if (existsSync(out)) throw argumentInvalid(`${out} already exists`);
 }
 

@@ -81,7 +81,9 @@ export function cellText(value: Cell, language: Language): string {
 export function statementCsv({ language, columns, rows }: StatementView): string {
   const lines = [columns, ...rows].map((cells) =>
     cells
-      .map((value) => (typeof value === 'string' || 'title' in value ? quoted(visibleLine(cellText(value, language))) : cellText(value, language)))
+      .map((value) =>
+        typeof value === 'string' || 'title' in value ? quoted(visibleLine(cellText(value, language))) : cellText(value, language),
+      )
       .join(language === 'de' ? ';' : ','),
   );
   return `\uFEFF${lines.join('\r\n')}\r\n`;

@@ -58,7 +58,12 @@ export function letterOf(
 }
 
 /** Returns one table for each kind of entry. Its heading says who pays, so its amounts have no sign. */
-export function sectionsOf(entries: readonly EntryView[], currency: string | null, translate: Translate, nameOf: NameOf): Letter['sections'] {
+export function sectionsOf(
+  entries: readonly EntryView[],
+  currency: string | null,
+  translate: Translate,
+  nameOf: NameOf,
+): Letter['sections'] {
   const columns = [say`Description`, say`Other party`, say`Deliveries`, say`Coins`].map((name) => translate(name));
   if (currency !== null) columns.push(currency);
   const figuresOf = (some: readonly EntryView[]): Cell[] => [

@@ -66,7 +66,8 @@ function headerHtml({ issuer, recipient, facts }: Letter): string {
 }
 
 function tableHtml({ columns, rows, total }: Table, language: Language): string {
-  const cells = (values: readonly Cell[]) => values.map((value) => `<td class="${kindOf(value)}">${cellHtml(value, language)}</td>`).join('');
+  const cells = (values: readonly Cell[]) =>
+    values.map((value) => `<td class="${kindOf(value)}">${cellHtml(value, language)}</td>`).join('');
   const head = columns.map((name, place) => `<th${kindOf(rows[0]?.[place]) === 'amount' ? ' class="amount"' : ''}>${escaped(name)}</th>`);
   return [
     `<table${columns.length <= 3 ? ' class="narrow"' : ''}><thead><tr>${head.join('')}</tr></thead><tbody>`,

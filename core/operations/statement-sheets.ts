@@ -4,9 +4,9 @@
  */
 import { type Sentence, say } from '../base/sentence.ts';
 import { isZeroMoney, negatedMoney } from '../sharing/rates.ts';
+import type { RoleName } from './shapes.ts';
 import { type Cell, moneyTotal, type Sheet, type Table, weiTotal } from './statement-file.ts';
 import { letterOf, type NameOf, otherRole, pseudonymOf, sectionsOf, type Translate } from './statement-letter.ts';
-import type { RoleName } from './shapes.ts';
 import type { EntryView, OwnStatement, SettlementLineView, SettlementView } from './statements.ts';
 
 const kinds = { bought: say`Purchase`, sold: say`Sale`, 'deposit-lost': say`Deposit lost`, 'deposit-received': say`Deposit received` };
@@ -141,7 +141,12 @@ function notesOf({ network, currency, entries }: Pick<OwnStatement, 'network' | 
   return notes.map((note) => translate(note));
 }
 
-function tradeTable(entries: readonly EntryView[], currency: string | null, translate: Translate, otherOf: (entry: EntryView) => Cell): Table {
+function tradeTable(
+  entries: readonly EntryView[],
+  currency: string | null,
+  translate: Translate,
+  otherOf: (entry: EntryView) => Cell,
+): Table {
   const ifMoney = <Item>(...items: Item[]) => (currency === null ? [] : items);
   const others = entries.map(otherOf);
   const names = [say`Day`, say`Kind`, say`Request`, say`Other party`, say`Offer`, say`Coins`];

@@ -27,7 +27,11 @@ export function pdfOf(html: string): Promise<Uint8Array> {
     } catch (cause) {
       throw new AppError(
         'PDF_FAILED',
-        { what: 'The PDF could not be made.', consequence: 'Nothing was saved.', remedy: 'Save the page to print, and print it from your browser.' },
+        {
+          what: 'The PDF could not be made.',
+          consequence: 'Nothing was saved.',
+          remedy: 'Save the page to print, and print it from your browser.',
+        },
         { cause },
       );
     } finally {

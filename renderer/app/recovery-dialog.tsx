@@ -25,7 +25,14 @@ export function RecoveryDialog({ onClose }: { readonly onClose: () => void }) {
   };
   if (isStartingOver)
     return (
-      <ConfirmDialog isOpen danger onClose={onClose} title={t('locked.over.title')} confirmLabel={t('locked.over.confirm')} onConfirm={startOver}>
+      <ConfirmDialog
+        isOpen
+        danger
+        onClose={onClose}
+        title={t('locked.over.title')}
+        confirmLabel={t('locked.over.confirm')}
+        onConfirm={startOver}
+      >
         <p>{t('locked.over.text')}</p>
         {networks.length > 0 && <Notice kind="warning">{t('locked.over.networks')}</Notice>}
         {profiles.some(({ delegate }) => delegate !== null) && <Notice kind="warning">{t('locked.over.collecting')}</Notice>}

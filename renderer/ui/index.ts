@@ -24,7 +24,7 @@ export * from './sparkline.tsx';
 export * from './tabs.tsx';
 export * from './timeline.tsx';
 export * from './tooltip.tsx';
-export * from './trend.tsx';
 export * from './total.tsx';
+export * from './trend.tsx';
 export * from './values.tsx';
 export * from './worth.tsx';

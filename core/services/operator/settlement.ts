@@ -8,7 +8,15 @@ import type { Hex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
-import { type EntryView, type Letterhead, type LetterheadChange, letterheadView, type SettledMonthView, type SettlementLineView, type SettlementView } from '../../operations/statements.ts';
+import {
+  type EntryView,
+  type Letterhead,
+  type LetterheadChange,
+  letterheadView,
+  type SettledMonthView,
+  type SettlementLineView,
+  type SettlementView,
+} from '../../operations/statements.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import { currencyCode, moneyText, type Rates } from '../../sharing/rates.ts';

@@ -21,7 +21,8 @@ export function Coins() {
   const aside = delegates.some(({ state }) => state !== 'ended') && { aside: String(ofDelegates('balance')) };
   const balance = (identity && balanceOf(identity.pseudonyms)) ?? undefined;
   const figures = { balance, ...aside, ...(buys.enabled && { locked, spent }) };
-  const amountOf = (name: string, wei: string) => name === 'spent' ? <Total wei={wei} side="consumer" stacked /> : <Amount wei={wei} at="now" stacked />;
+  const amountOf = (name: string, wei: string) =>
+    name === 'spent' ? <Total wei={wei} side="consumer" stacked /> : <Amount wei={wei} at="now" stacked />;
   const items = Object.entries(figures).map(([name, wei]) => ({
     label: t(`coins.${name}`),
     value: wei === undefined ? null : amountOf(name, wei),

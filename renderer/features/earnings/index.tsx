@@ -5,7 +5,6 @@ import { useLocation, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
-  Total,
   type DataColumn,
   DataTable,
   EmptyState,
@@ -16,6 +15,7 @@ import {
   Query,
   SplitView,
   TitleCell,
+  Total,
 } from '../../ui/index.ts';
 import { useTradeSearch } from '../my-offers/trade-search.ts';
 import { OwnStatementButton } from '../settlement/own-statement.tsx';
@@ -40,7 +40,13 @@ export default function Earnings() {
       header: t('period'),
       cell: ({ period, count }) => <TitleCell title={periodName(period)}>{t('sales', { count })}</TitleCell>,
     },
-    { id: 'earned', header: t('earned'), width: '7rem', align: 'end', cell: ({ wei, period }) => <Total wei={wei} side="owner" period={period} stacked /> },
+    {
+      id: 'earned',
+      header: t('earned'),
+      width: '7rem',
+      align: 'end',
+      cell: ({ wei, period }) => <Total wei={wei} side="owner" period={period} stacked />,
+    },
   ];
   return (
     <SplitView

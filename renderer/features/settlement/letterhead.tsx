@@ -23,7 +23,9 @@ export function LetterheadButton(props: LetterheadProps) {
         {t('letterhead.open')}
       </Button>
       <Dialog isOpen={isOpen} onClose={close} title={t('letterhead.title')}>
-        <Query result={result}>{(stored) => <LetterheadForm {...props} stored={stored} onSaved={() => result.refetch().then(close)} />}</Query>
+        <Query result={result}>
+          {(stored) => <LetterheadForm {...props} stored={stored} onSaved={() => result.refetch().then(close)} />}
+        </Query>
       </Dialog>
     </>
   );
@@ -46,11 +48,33 @@ function LetterheadForm({ networkId, member, stored, onSaved }: FormProps) {
   };
   return (
     <Stack gap={4}>
-      <TextField label={t('letterhead.issuer')} help={t('letterhead.issuerHelp')} value={issuer} onChange={setIssuer} maxLength={addressLengthMax} multiline autoFocus />
+      <TextField
+        label={t('letterhead.issuer')}
+        help={t('letterhead.issuerHelp')}
+        value={issuer}
+        onChange={setIssuer}
+        maxLength={addressLengthMax}
+        multiline
+        autoFocus
+      />
       {member && (
-        <TextField label={t('letterhead.recipient')} help={t('letterhead.recipientHelp', { name: member.name })} value={recipient} onChange={setRecipient} maxLength={addressLengthMax} multiline />
+        <TextField
+          label={t('letterhead.recipient')}
+          help={t('letterhead.recipientHelp', { name: member.name })}
+          value={recipient}
+          onChange={setRecipient}
+          maxLength={addressLengthMax}
+          multiline
+        />
       )}
-      <TextField label={t('letterhead.closing')} help={t('letterhead.closingHelp')} value={closing} onChange={setClosing} maxLength={closingLengthMax} multiline />
+      <TextField
+        label={t('letterhead.closing')}
+        help={t('letterhead.closingHelp')}
+        value={closing}
+        onChange={setClosing}
+        maxLength={closingLengthMax}
+        multiline
+      />
       <ErrorPanel error={saving.error} compact />
       <Row>
         <Button kind="primary" busy={saving.running} onPress={save}>

@@ -54,7 +54,9 @@ function MonthSums({ shown }: { readonly shown: OwnMonth }) {
       <Row>
         <SaveStatement
           kind="primary"
-          statement={async () => ownSheet(await call('statement.get', { month }), translate, Date.now(), { own: profile?.name, of: nameOf })}
+          statement={async () =>
+            ownSheet(await call('statement.get', { month }), translate, Date.now(), { own: profile?.name, of: nameOf })
+          }
         />
       </Row>
     </>

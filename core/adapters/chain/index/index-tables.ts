@@ -15,9 +15,9 @@ import type {
   PaymentFilter,
   RequestFilter,
 } from '../../../sharing/chain-index.ts';
-import type { PaidPrices } from '../../../sharing/rates.ts';
 import type { ChainDataRecord, ChainEntity } from '../../../sharing/chain-reader.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
+import type { PaidPrices } from '../../../sharing/rates.ts';
 import type { DatasetUse, SaleState } from '../../../sharing/trade/market.ts';
 import type { BlockMark, StoredEvent } from './final-events.ts';
 import { IndexDamaged, IndexFile, pack } from './index-file.ts';

@@ -8,7 +8,10 @@ import { ownAddresses } from '../delegates/records.ts';
 import type { ReadingHome } from '../home/ports.ts';
 import { secondsOf } from './payments.ts';
 
-export async function totalWorth(participant: ReadingHome, { wei, side, period, of }: RequestOf<'statement.worth'>): Promise<string | null> {
+export async function totalWorth(
+  participant: ReadingHome,
+  { wei, side, period, of }: RequestOf<'statement.worth'>,
+): Promise<string | null> {
   const { index, network } = participant;
   if (network.rates === undefined) return null;
   const direction = side === 'owner' ? 'to' : 'from';
