@@ -1,5 +1,6 @@
 /** The steps of each kind of job. */
 
+import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
@@ -24,6 +25,16 @@ const done: Outcome = { kind: 'done' };
 
 /** Advances a job as far as possible. */
 export async function resume(member: Member, job: Job, caller: Attendant): Promise<Outcome> {
+  try {
+    return await advanceJob(member, job, caller);
+  } catch (error) {
+    // A listing forgets an offer that has ended or that it takes back. Another task may have added its job at that moment.
+    if (job.kind === 'offer' && isAppError(error, 'OFFER_UNKNOWN') && !member.agenda.view(job)?.attended) return done;
+    throw error;
+  }
+}
+
+async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<Outcome> {
   const { kind, id, decided } = job;
   // A deletion needs no live pseudonym, and must not wait for the network before it removes the files.
   if (kind === 'deletion') return advanceDeletion(member, id as Hex, caller);
@@ -45,8 +56,6 @@ export async function resume(member: Member, job: Job, caller: Attendant): Promi
     return (await first.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
   const waits = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(participant, id) });
   const sale = kind === 'offer' ? await documents.load(saleDocument(id), saleWorkSchema) : undefined;
-  // A listing forgets an ended offer. A task that has read the document just before may still add its job.
-  if (kind === 'offer' && sale === undefined && !member.agenda.view(job)?.attended) return done;
   if (sale !== undefined && (await deletionOf(documents, sale.datasetId)) !== undefined)
     return sale.state === 'ended' || (await withdrawSale(participant, sale, caller.signal)) ? done : waits();
   if (sale?.state === 'drafted') await recordFirst(member, sale.datasetId, caller);
