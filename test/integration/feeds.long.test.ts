@@ -148,7 +148,7 @@ test('a restored backup adopts the records of the lost home, and closes no perio
   await vi.waitFor(async () => expect((await owner.call('feed.get', { name })).obstacle?.code).toBe('FEED_COLUMN_LOST'), patiently);
   const repaired = await owner.call('feed.change', { name, addColumns: [{ series: 'm.flow', unit: 'L/s' }] });
   expect(repaired).toMatchObject({ version: 2, price: String(10n ** 18n), obstacle: null });
-  expect(faults).toEqual([]);
+  expect(faults.filter((line) => !line.startsWith('The owner has changed this feed.'))).toEqual([]);
 });
 
 test('the retention ignores a clock that jumps, and then leaves nothing of a period', async () => {

@@ -1,7 +1,8 @@
 /** The steps of each kind of job. */
 
-import { isAppError } from '../../../base/app-error.ts';
+import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { isServed } from '../../../sharing/trade/market.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
 import type { Attendant } from '../agenda/agenda.ts';
@@ -17,7 +18,7 @@ import { requireUpgraded } from '../home/trade-tools.ts';
 import type { Member } from '../member.ts';
 import { renewFirst } from '../membership-upkeep.ts';
 import { type Caller, type CallerWatch, watchFor } from '../progress.ts';
-import { advanceBuying, publishRequest } from '../trade/buying.ts';
+import { advanceBuying, boughtNamed, publishRequest } from '../trade/buying.ts';
 import { advanceSale } from '../trade/selling.ts';
 import { withdrawSale } from '../trade/withdrawal.ts';
 
@@ -28,10 +29,19 @@ export async function resume(member: Member, job: Job, caller: Attendant): Promi
   try {
     return await advanceJob(member, job, caller);
   } catch (error) {
-    // A listing forgets an offer that has ended or that it takes back. Another task may have added its job at that moment.
-    if (job.kind === 'offer' && isAppError(error, 'OFFER_UNKNOWN') && !member.agenda.view(job)?.attended) return done;
+    if (isAppError(error) && !member.agenda.view(job)?.attended && (await isObsolete(member.participant, job, error))) return done;
     throw error;
   }
+}
+
+/** Whether a job that has failed can never succeed, and has no money locked. */
+async function isObsolete(participant: ReadingHome, { kind, id }: Job, { code }: AppError): Promise<boolean> {
+  // A listing forgets an offer that has ended or that it takes back. Another task may have added its job at that moment.
+  if (kind === 'offer') return code === 'OFFER_UNKNOWN';
+  if (kind !== 'purchase' || (await boughtNamed(participant, id))?.state !== 'bought') return false;
+  // The key of a paid purchase is given out only for a time. Afterwards, the views show that its data is missing.
+  const offer = await participant.trade.offer(BigInt(id));
+  return offer?.state === 'paid' && !isServed(offer, await participant.trade.blockSeconds());
 }
 
 async function advanceJob(member: Member, job: Job, caller: Attendant): Promise<Outcome> {
