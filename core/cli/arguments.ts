@@ -59,6 +59,12 @@ export function timeArgument(text: string, option: string, edge: 'start' | 'end'
   return accepted(readTime(text, edge, zone), text, option, 'a date or time such as 2027-01-31 or 2027-01-31T08:00+01:00');
 }
 
+/** Returns the first millisecond after a range. A date alone belongs to the range, and a time does not. */
+export function endArgument(text: string, option: string): number {
+  const { atMs } = timeArgument(text, option, 'end');
+  return atMs === timeArgument(text, option, 'start').atMs ? atMs : atMs + 1;
+}
+
 /** Parses `--start`. `importOptions` gives the zone. */
 export function startArgument(text: string, importOptions: ImportOptions): string {
   return accepted(readStart(text, importOptions), text, '--start', 'a time such as 2026-01-30T08:00:00');

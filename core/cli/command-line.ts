@@ -19,6 +19,7 @@ import { addFeesCommand } from './member/fees-command.ts';
 import { personCommands } from './member/person-commands.ts';
 import { runCommand } from './member/run-command.ts';
 import { addStatementCommand } from './member/statement-command.ts';
+import { addViewCommand } from './member/view-command.ts';
 import { demoCommand } from './network/demo-command.ts';
 import { networkCommand } from './network/network-commands.ts';
 import { verifyCommand } from './network/verify-command.ts';
@@ -55,6 +56,7 @@ export function commandLine(): Command {
   addOrderCommands(group('catalogue'));
   addStatementCommand(program);
   addFeesCommand(program);
+  addViewCommand(program);
   program.addCommand(runCommand());
   program.addCommand(completionCommand(program));
   groupCommands(program);

@@ -21,7 +21,7 @@ export const commandGroups = [
   },
   {
     heading: 'For every member:',
-    names: ['history', 'activity', 'statement', 'people', 'outbox', 'fees', 'backup'],
+    names: ['view', 'history', 'activity', 'statement', 'people', 'outbox', 'fees', 'backup'],
     example: 'statement 2026-03 --out march.csv --home ada',
   },
   {

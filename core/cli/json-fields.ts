@@ -34,6 +34,7 @@ import { sourceSeriesView, sourceView } from '../operations/sources.ts';
 import { settledMonthView, statementOperations } from '../operations/statements.ts';
 import { deliveryView, foundSubscriptionView, newVersionView, subscriptionView } from '../operations/subscriptions.ts';
 import { scheduleView } from '../operations/unattended.ts';
+import { viewerOutline, viewerPeriod, viewerPeriods, viewerStatistics } from '../operations/viewer.ts';
 
 type Shape = z.ZodRawShape;
 type Keys<Fields> = (keyof Fields & string)[];
@@ -524,6 +525,23 @@ export const jsonFields = {
   'subscription change': subscription,
   'subscription accept': subscription,
   'subscription export': object({ file: text, periods: int, rows: int, warnings: texts }),
+  view: object(
+    {
+      ...pick(viewerOutline, 'axis'),
+      from: textOrNull,
+      until: textOrNull,
+      periods: list({ start: time, end: time, ...pick(viewerPeriods, 'state', 'count') }),
+      series: list({ title: text, unit: text, ...viewerStatistics.shape }),
+      reason: textOrNull.optional(),
+      cause: viewerPeriod.shape.cause.unwrap().extend({ from: time, to: time }).nullish(),
+      titles: texts.optional(),
+      rows: z.array(texts).optional(),
+      totalRows: int.optional(),
+      file: text.optional(),
+      warnings: texts,
+    },
+    '`reason` and `cause` come with `--period`, `titles` and `rows` with `--rows`, and `file` with `--out`.',
+  ),
   'subscription found': list(
     {
       ...omit(foundSubscriptionView, 'nextMs', 'untilMs'),

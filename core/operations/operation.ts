@@ -17,6 +17,8 @@ export interface WindowRules {
   readonly saveAs?: string;
   /** If the profile has no delegate, the call creates one or returns an empty list. By default it fails. */
   readonly withoutDelegate?: 'create' | 'empty';
+  /** Whether this call of a vault's operation goes to the delegate instead. */
+  readonly inDelegate?: (request: Record<string, unknown>) => boolean;
   /** The call changes how many coins the delegate needs for a feed or a subscription. */
   readonly funds?: 'feed' | 'subscription';
 }

@@ -25,6 +25,7 @@ import { sourceOperations } from './sources.ts';
 import { statementOperations } from './statements.ts';
 import { subscriptionOperations } from './subscriptions.ts';
 import { version1Operations } from './version-1.ts';
+import { viewerOperations } from './viewer.ts';
 
 export const operations = {
   ...datasetOperations,
@@ -41,6 +42,7 @@ export const operations = {
   ...feedOperations,
   ...subscriptionOperations,
   ...delegateOperations,
+  ...viewerOperations,
   ...healthOperations,
   ...historyOperations,
   ...identityOperations,

@@ -6,6 +6,7 @@
 import type { FolderKeys } from '../adapters/datasets/home-folders.ts';
 import type { KeyedFolder } from '../adapters/datasets/keyed-folder.ts';
 import type { OpenCells } from '../adapters/datasets/open-cells.ts';
+import type { TableBlocks } from '../adapters/datasets/table-file.ts';
 import type { FieldHash } from '../dataset/field.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import { noContract } from '../sharing/chain.ts';
@@ -24,6 +25,11 @@ export async function openVersion1(home: OpenHome, openFiles: () => Promise<Firs
 /** Opens the datasets of version 1 in the home folder `home`. */
 export async function openFirstFiles(home: string, hash: FieldHash, keys: FolderKeys): Promise<FirstWorker> {
   return new (await import('./dataset-files.ts')).FirstDatasets(home, hash, keys);
+}
+
+/** Opens the version 1 dataset in `folder` as a table. */
+export async function openFirstBlocks(folder: KeyedFolder): Promise<TableBlocks> {
+  return (await import('./blocks.ts')).openBlocks(folder);
 }
 
 /** Opens the cells of the version 1 dataset in `folder`. */

@@ -132,9 +132,9 @@ export class CallRouting {
   }
 
   async #handle(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown> {
-    const { runsIn, saveAs } = contract[name];
+    const { runsIn, saveAs, inDelegate } = contract[name];
     if (runsIn === 'main') return this.#handleHere(name, request, context);
-    if (runsIn === 'delegate') return this.#ports.askDelegate(name, request, context);
+    if (runsIn === 'delegate' || inDelegate?.(request)) return this.#ports.askDelegate(name, request, context);
     if (runsIn === 'operator') {
       const service = await this.#ports.operatorOf(request.networkId as string);
       const chosen = typeof request.file === 'string' && { path: this.#ports.fileOf(request.file).path };
@@ -143,7 +143,8 @@ export class CallRouting {
     const service = await this.#ports.serviceFor(runsIn);
     if (saveAs !== undefined) {
       const path = await this.#ports.askWhereToSave(await this.#suggestionFor(name, saveAs, service, request, context));
-      return path === null ? { path } : this.#ports.ask(service, name, { ...request, path }, context);
+      if (path === null) return inDelegate === undefined ? { path } : null;
+      return this.#ports.ask(service, name, { ...request, path }, context);
     }
     if (name === 'watch.begin') {
       const path = await this.#ports.askForFolder();
@@ -181,7 +182,7 @@ export class CallRouting {
     context: CallContext,
   ): Promise<string> {
     const ending = String(request.format).replace(/-.*/, '');
-    if (name === 'requirement.export') return `${fallback}.${ending}`;
+    if (name === 'requirement.export' || name === 'viewer.export') return `${fallback}.${ending}`;
     if (!name.startsWith('received.')) return fallback;
     const list = contract['received.list'].response.safeParse(
       await this.#ports.ask(service, 'received.list', { offerId: request.offerId }, context),

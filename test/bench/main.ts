@@ -43,7 +43,13 @@ const benches: Readonly<Record<string, Bench>> = {
   sources: { title: 'MQTT and OPC UA sources, compared with mosquitto_sub', arguments: [] },
   growth: { title: 'Screens and commands as a network grows tenfold', arguments: [] },
   app: { title: 'The app, compared with an empty Electron app', arguments: [], window: true },
-  'app-data': { title: 'Window responsiveness: importing 1 GB and scrolling a million rows', arguments: [], window: true },
+  'app-data-file': {
+    title: 'Window responsiveness: importing 1 GB and scrolling a million rows',
+    arguments: ['file'],
+    file: 'app-data',
+    window: true,
+  },
+  'app-data-viewer': { title: 'The viewer on a month and a year of a subscription', arguments: ['viewer'], file: 'app-data', window: true },
 };
 
 const documentPath = fileURLToPath(new URL('../../docs/benchmarks.md', import.meta.url));

@@ -69,6 +69,18 @@ test('a subscription buys each period of a feed once, and writes its readings in
   expect(await buyer.types('catalogue', 'show', link)).toMatchObject({ trackRecord });
 });
 
+test('the source, the feed and the subscription show the same readings', async () => {
+  const series = [{ count: 2, least: 20.5, mean: 20.875, greatest: 21.25 }];
+  expect(await owner.types('view', 'source', 'press')).toMatchObject({ series, periods: [] });
+  const until = ['--until', startOf(3).toISOString()];
+  const states = (...all: string[]) => all.map((state) => ({ state }));
+  expect(await owner.types('view', 'feed', 'Press', ...until)).toMatchObject({ series, periods: states('sold', 'sold', 'no-data') });
+  const file = join(net.folder, 'view.parquet');
+  const bought = await buyer.types('view', 'subscription', subscriptionId, ...until, '--series', 'heat', '--rows', '1', '--out', file);
+  expect(bought).toMatchObject({ series, periods: states('paid', 'paid', 'missing'), rows: [[expect.any(String), '20.5']], totalRows: 2 });
+  expect(await parquetReadObjects({ file: await asyncBufferFromFile(file) })).toMatchObject([{ heat: 20.5 }, { heat: 21.25 }]);
+});
+
 test('status shows the same health as the source, the feed and the subscription', async () => {
   const { health } = await buyer.types('subscription', 'show', subscriptionId);
   expect(health).toMatchObject({ state: 'stopped', cause: 'used-up', needsAttention: true });
@@ -91,6 +103,30 @@ test('an order waits while a delivery beyond the budget is on offer, and buys it
   const { offerId, order } = await buy('300');
   expect(order).toBe('paid');
   expect(await buyer.types('purchase', 'received')).toContainEqual(expect.objectContaining({ offerId, rows: 40 }));
+  expect(await buyer.types('view', 'purchase', offerId, '--rows', '40')).toEqual(
+    await owner.types('view', 'dataset', datasetId, '--rows', '40'),
+  );
+});
+
+test('a feed shows its open period, and the reading that keeps a period off sale', async () => {
+  const atMs = startOf(5).getTime() + 7000;
+  await sendLines(source, `press heat=140 ${atMs / 1000}\npress heat=-3 ${Math.floor(Date.now() / 1000)}`);
+  await expect
+    .poll(() => owner.types('view', 'feed', 'Press', '--period', startOf(5).toISOString()), patiently)
+    .toMatchObject({
+      periods: [{ state: 'outside' }],
+      cause: { series: 'heat', from: new Date(atMs).toISOString(), value: 140, bound: 100 },
+    });
+  expect(await owner.types('view', 'feed', 'Press')).toMatchObject({ series: [{ count: 5, least: -3 }] });
+});
+
+test("deleting a delivery deletes the subscription's summaries of it", async () => {
+  const folder = join(net.buyer.home, readdirSync(net.buyer.home).find((name) => name.startsWith('summaries-')) as string);
+  expect(readdirSync(folder)).not.toEqual([]);
+  const { periods } = await buyer.types('subscription', 'show', subscriptionId, '--period', startOf(0).toISOString());
+  await buyer.types('purchase', 'delete', periods[0].offerId);
+  expect(readdirSync(folder)).toEqual([]);
+  expect(await buyer.types('view', 'subscription', subscriptionId)).toMatchObject({ series: [{ count: 1, least: 21.25 }] });
 });
 
 test('a feed gets its chart from the first full period that is for sale, only if its owner has agreed', async () => {

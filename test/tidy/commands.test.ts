@@ -114,6 +114,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'subscription found': ['subscription.found'],
   'subscription resume': ['subscription.resume'],
   'subscription stop': ['subscription.stop'],
+  view: ['viewer.describe', 'viewer.read', 'viewer.rows', 'viewer.periods', 'viewer.period', 'viewer.export'],
   'delegate list': ['delegate.list'],
   'delegate change': ['delegate.change'],
   'delegate end': ['delegate.end'],

@@ -65,6 +65,12 @@ export class HomeFolders {
   receivedFiles(offerId: string): KeyedFolder {
     return this.filesAt({ kind: 'received', offerId });
   }
+
+  /** The viewer's summaries of a feed's periods, which this home sells or has bought. */
+  periodSummaries(side: TablePlace['kind'], listingId: string): KeyedFolder {
+    const name = `summaries-${side}-${listingId.slice(2)}`;
+    return { path: join(this.home, name), key: this.keyOf(name) };
+  }
 }
 
 /**

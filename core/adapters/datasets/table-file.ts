@@ -27,6 +27,12 @@ export interface TableShape {
   readonly rows: number;
 }
 
+/** An open table whose blocks can be read in any order. */
+export interface TableBlocks extends TableShape {
+  block(position: number, block: number): Promise<Cells>;
+  close(): Promise<void>;
+}
+
 /** Appends a block of rows. @throws AppError `DATASET_TOO_LARGE` */
 export function appendBlock(file: KeyedFile, block: readonly Cells[]): void {
   for (const cells of block) {
@@ -41,7 +47,7 @@ export function appendBlock(file: KeyedFile, block: readonly Cells[]): void {
 }
 
 /** A table in a file. Close it when done. */
-export class TableFile implements Table {
+export class TableFile implements Table, TableBlocks {
   readonly columns: readonly Column[];
   readonly rows: number;
   readonly #file: KeyedFile;
@@ -94,6 +100,10 @@ export class TableFile implements Table {
 
   async *integers(position: number): AsyncGenerator<BigInt64Array> {
     for (let block = 0; block < blockCount(this.rows); block++) yield this.integerBlock(position, block);
+  }
+
+  block(position: number, block: number): Promise<Cells> {
+    return this.columns[position]?.kind === 'text' ? this.textBlock(position, block) : this.integerBlock(position, block);
   }
 
   /** Reads one block of a number or time column. */

@@ -17,7 +17,9 @@ import {
   type SeriesReadings,
   type SeriesSummary,
 } from '../../dataset/readings/readings.ts';
+import type { KeyedFolder } from '../datasets/keyed-folder.ts';
 import { unlessMissing } from '../system/atomic-file.ts';
+import { summariesIn } from '../viewer/summaries.ts';
 import { type Frame, millisecondsOf, type SetAsideCounts } from './batch.ts';
 import type { CountedGap, Problem } from './problems.ts';
 import {
@@ -39,6 +41,7 @@ const MINUTE_MS = 60_000;
 interface Segment {
   readonly end: number;
   readonly hours: ReadonlySet<number> | null;
+  readonly extent: ReturnType<Summary['extent']>;
   /** Set until the segment is finished. */
   readonly growing?: Summary;
 }
@@ -54,6 +57,26 @@ export interface JournalContents {
   readonly legacy: ReadonlySet<string>;
   readonly origins: ReadonlyMap<string, string>;
   readonly paces: ReadonlyMap<string, Pace | undefined>;
+}
+
+/** A time in which one segment has readings. `bytes` and the `readings` of its fastest series are estimates. */
+export interface JournalSpan {
+  readonly from: number;
+  readonly to: number;
+  readonly bytes: number;
+  readonly readings: number;
+  /** The segment's end. */
+  readonly cursor: Cursor;
+  readonly isGrowing: boolean;
+}
+
+export interface JournalLayout {
+  readonly spans: readonly JournalSpan[];
+  /** The journal's end. */
+  readonly cursor: Cursor;
+  /** Changes when a series starts again. */
+  readonly epochs: string;
+  readonly summaries: KeyedFolder;
 }
 
 interface Stretch {
@@ -112,6 +135,17 @@ export class Journal implements JournalReader {
 
   async series(): Promise<readonly SeriesSummary[]> {
     return (await this.contents()).series;
+  }
+
+  /** Tells where the readings lie, without reading them. */
+  layout(): Promise<JournalLayout> {
+    return this.#mutex(async () => {
+      await this.#catchUp();
+      const spans = [...this.#segments].flatMap(([number, segment]) => spansOf(number, segment));
+      const epochs = [...this.#epochsOf([...this.#finished.series.keys(), ...this.resets.keys()])].filter(([, epoch]) => epoch > 0);
+      const summaries = summariesIn({ path: this.#place.folder, key: this.#place.key });
+      return { spans, cursor: spans.at(-1)?.cursor ?? 0, epochs: JSON.stringify(epochs.sort()), summaries };
+    });
   }
 
   async arrivals(series: readonly string[], since: Cursor, fromMs = 0): ReturnType<JournalReader['arrivals']> {
@@ -223,7 +257,12 @@ export class Journal implements JournalReader {
       const summary = stored ?? segment?.growing ?? new Summary();
       if (stored) this.#finished.merge(stored);
       else for (const { frame, end } of (await this.#framesOf(number, summary.end, Infinity)) ?? []) summary.add(frame, end);
-      this.#segments.set(number, { end: summary.end, hours: summary.hours, ...(stored ? {} : { growing: summary }) });
+      this.#segments.set(number, {
+        end: summary.end,
+        hours: summary.hours,
+        extent: summary.extent(),
+        ...(stored ? {} : { growing: summary }),
+      });
     }
   }
 
@@ -242,6 +281,22 @@ export class Journal implements JournalReader {
       await file.close();
     }
   }
+}
+
+function spansOf(number: number, { end, hours, extent, growing }: Segment): JournalSpan[] {
+  const timeIn = (hour: number) => {
+    const whole = { from: hour * HOUR_MS, to: (hour + 1) * HOUR_MS };
+    const filled = { from: Math.max(whole.from, extent.from), to: Math.min(whole.to, extent.to) };
+    // An hour outside the extent has a withdrawal, which changes the readings too.
+    return filled.from < filled.to ? filled : whole;
+  };
+  const times = hours === null ? [extent] : [...hours].map(timeIn);
+  const lengthMs = times.reduce((sum, { from, to }) => sum + to - from, 0);
+  const cursor = cursorAt(number, end);
+  return times.map(({ from, to }) => {
+    const share = (to - from) / lengthMs;
+    return { from, to, bytes: share * end, readings: share * extent.readings, cursor, isGrowing: growing !== undefined };
+  });
 }
 
 interface Unsorted {

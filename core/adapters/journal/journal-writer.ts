@@ -20,6 +20,7 @@ import { dirname } from 'node:path';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Cursor } from '../../dataset/readings/readings.ts';
 import { cannotFlush, writeFailure } from '../system/atomic-file.ts';
+import { deleteSummaries, summariesIn } from '../viewer/summaries.ts';
 import { Batch, Frame } from './batch.ts';
 import { Problems } from './problems.ts';
 import {
@@ -62,6 +63,15 @@ interface OpenSegment {
   summary: Summary | undefined;
 }
 
+interface FinishedSegment {
+  readonly number: number;
+  readonly end: number;
+  readonly bytes: number;
+  readonly writtenMs: number;
+  /** All its readings lie before this time. */
+  readonly toMs: number;
+}
+
 export class JournalWriter {
   readonly series = new SeriesRegister();
   retention: Retention;
@@ -76,7 +86,7 @@ export class JournalWriter {
   readonly #clocks: JournalClocks;
   readonly #startMs: number;
   readonly #problems = new Problems();
-  readonly #finished: { readonly number: number; readonly end: number; readonly bytes: number; readonly writtenMs: number }[] = [];
+  readonly #finished: FinishedSegment[] = [];
   #finishedBytes = 0;
   #number = 0;
   #open: OpenSegment | null = null;
@@ -229,7 +239,13 @@ export class JournalWriter {
       return summary;
     }
     const fresh = stored ? sealed : summary.seal(this.#place.key, number);
-    this.#finished.push({ number, end: summary.end, bytes: summary.end + fresh.length, writtenMs: summary.writtenMs });
+    this.#finished.push({
+      number,
+      end: summary.end,
+      bytes: summary.end + fresh.length,
+      writtenMs: summary.writtenMs,
+      toMs: summary.extent().to,
+    });
     this.#finishedBytes += summary.end + fresh.length;
     if (stored) return summary;
     try {
@@ -270,9 +286,12 @@ export class JournalWriter {
   #dropWhile(isDue: (writtenMs: number) => boolean): void {
     const { neededFrom } = this.retention;
     for (let [oldest] = this.#finished; oldest !== undefined && isDue(oldest.writtenMs); [oldest] = this.#finished) {
-      const { number, end, bytes } = oldest;
+      const { number, end, bytes, toMs } = oldest;
       if (neededFrom !== null && neededFrom < cursorAt(number, end)) return;
-      this.#writing(() => this.#remove(number));
+      this.#writing(() => {
+        deleteSummaries(summariesIn({ path: this.#place.folder, key: this.#place.key }), 0, toMs / HOUR_MS);
+        this.#remove(number);
+      });
       this.#finished.shift();
       this.#finishedBytes -= bytes;
       this.series.forgetUpTo(number);

@@ -100,6 +100,17 @@ export class Summary {
     }
   }
 
+  /** The time that holds all readings, and how many of them the fastest series has. */
+  extent(): { from: number; to: number; readings: number } {
+    const extent = { from: Infinity, to: 0, readings: 0 };
+    for (const { firstMs, lastMs, readings } of this.series.values()) {
+      extent.from = Math.min(extent.from, firstMs);
+      extent.to = Math.max(extent.to, lastMs + 1);
+      extent.readings = Math.max(extent.readings, readings);
+    }
+    return extent;
+  }
+
   seal(key: Hex, segment: number): Uint8Array {
     const stored = {
       ...this,

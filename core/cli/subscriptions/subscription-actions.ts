@@ -6,7 +6,7 @@ import { english } from '../../base/sentence.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
 import type { DeliveryView, SubscriptionView } from '../../operations/subscriptions.ts';
 import type { Call } from '../../services/member/member.ts';
-import { argumentInvalid, hexArgument, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
+import { argumentInvalid, endArgument, hexArgument, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
 import { coverageJson, coverageLines } from '../feeds/coverage-output.ts';
 import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
@@ -130,7 +130,7 @@ export async function exportStretch(
     format: exportFormatOf(file, decimalComma),
     replaces: false,
     ...(from !== undefined && { fromMs: timeArgument(from, '--from', 'start').atMs }),
-    ...(until !== undefined && { untilMs: exclusiveEnd(until) }),
+    ...(until !== undefined && { untilMs: endArgument(until, '--until') }),
   };
   return withMember(options, async (call) => {
     const { periods, rows, warnings } = await call('subscription.export', asked, { onProgress: printProgress });
@@ -138,12 +138,6 @@ export async function exportStretch(
     printFields({ file, periods, rows });
     warn(...warnings.map(english));
   });
-}
-
-/** A date alone is read as its last millisecond, which belongs to the stretch. */
-function exclusiveEnd(until: string): number {
-  const atMs = untilMsOf(until);
-  return atMs === timeArgument(until, '--until', 'start').atMs ? atMs : atMs + 1;
 }
 
 export function act(step: 'resume' | 'stop', subscriptionId: string, options: HomeOptions): Promise<void> {

@@ -25,7 +25,7 @@ export function overlay(list: Held[], held: Held, isWithdrawn: boolean): void {
 }
 
 /** Joins neighbours with one value. Leaves out the time from a reading with another value until a reading that agrees again. */
-function* uncontradicted({ timesNs, values, held = [] }: SeriesReadings): Generator<Held> {
+export function* uncontradicted({ timesNs, values, held = [] }: SeriesReadings): Generator<Held> {
   let reading = 0;
   for (let place = 0; place < held.length; ) {
     const { fromNs: startNs, value } = held[place] as Held;

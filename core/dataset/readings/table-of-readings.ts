@@ -131,7 +131,7 @@ function grouped(timesNs: BigInt64Array, { every, fromMs }: RowRule): Grouped {
 }
 
 /** Returns each time once, in ascending order. */
-function allTimes(groups: readonly Grouped[]): BigInt64Array {
+export function allTimes(groups: readonly Pick<Grouped, 'timesNs'>[]): BigInt64Array {
   const all = new BigInt64Array(groups.reduce((sum, { timesNs }) => sum + timesNs.length, 0));
   let filled = 0;
   for (const { timesNs } of groups) {

@@ -8,6 +8,7 @@ import { listingOperations, orderOperations } from '../../operations/listings.ts
 import { machineOperations } from '../../operations/machines.ts';
 import { sourceOperations } from '../../operations/sources.ts';
 import { subscriptionOperations } from '../../operations/subscriptions.ts';
+import { viewerOperations } from '../../operations/viewer.ts';
 import type { Handlers, Member } from './member.ts';
 import type { OnFault, Part } from './part.ts';
 import type { Sources } from './sources/sources.ts';
@@ -17,7 +18,8 @@ type Running = Pick<Part<never>, 'begin' | 'close'>;
 export function openStanding(
   member: Member,
   onFault: OnFault,
-): Required<Part<'listing.' | 'order.' | 'source.' | 'feed.' | 'subscription.' | 'delegate.' | 'health.'>> & Pick<Sources, 'journalOf'> {
+): Required<Part<'listing.' | 'order.' | 'source.' | 'feed.' | 'subscription.' | 'delegate.' | 'health.' | 'viewer.'>> &
+  Pick<Sources, 'journalOf'> {
   const all: (() => Promise<Running>)[] = [];
   const opened: Promise<Running>[] = [];
   const lazily = <Opened extends Running>(open: () => Promise<Opened>) => {
@@ -38,6 +40,7 @@ export function openStanding(
   const feeds = lazily(async () => (await import('./feeds/feeds.ts')).openFeeds(member, await sources(), await selling()));
   const subscriptions = lazily(async () => (await import('./subscriptions/subscriptions.ts')).openSubscriptions(member));
   const delegates = lazily(async () => (await import('./delegates/delegates.ts')).openDelegates(member));
+  const viewer = lazily(async () => (await import('./viewer/handlers.ts')).openViewer(member, { sources, feeds, subscriptions }));
   return {
     handlers: {
       ...handledBy(listingOperations, selling),
@@ -47,6 +50,7 @@ export function openStanding(
       ...handledBy(feedOperations, feeds),
       ...handledBy(subscriptionOperations, subscriptions),
       ...handledBy(delegateOperations, delegates),
+      ...handledBy(viewerOperations, viewer),
       'health.list': async () => {
         await Promise.all([sources, feeds, subscriptions].map((open) => open().catch(onFault)));
         return member.health.list();

@@ -29,7 +29,7 @@ export interface ColumnCoverage {
 }
 
 /** A longer time without a value, in usual intervals, counts as a gap. */
-const GAP_INTERVALS = 1.5;
+export const GAP_INTERVALS = 1.5;
 
 export function expectedValues(lengthMs: number, intervalMs: number): number {
   return Math.max(1, Math.floor(lengthMs / intervalMs));

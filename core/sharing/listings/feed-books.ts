@@ -67,6 +67,7 @@ export class FeedBooks {
   readonly payments: PaidPeriod[] = [];
   readonly #byPeriod = new Map<number, PaidPeriod>();
   readonly #paidOffers = new Set<string>();
+  readonly #byOrigin = new Map<string, Set<string>>();
   readonly #paidWei = new Map<Hex, bigint>();
   readonly #freeWei = new Map<Hex, bigint>();
 
@@ -87,6 +88,13 @@ export class FeedBooks {
     const paid = { offerId, subscriptionId, period: delivery.period, price, version: this.versionOf(offer) };
     this.#byPeriod.set(paid.period, paid);
     this.payments.push(paid);
+    const origin = `${offer.owner} ${delivery.listing}`;
+    this.#byOrigin.set(origin, (this.#byOrigin.get(origin) ?? new Set<string>()).add(offerId));
+  }
+
+  /** Returns the payments' offers that come from this owner and feed. A user can buy others by hand. */
+  paidOffersOf(owner: Hex, listingId: Hex): ReadonlySet<string> {
+    return this.#byOrigin.get(`${owner} ${listingId}`) ?? new Set();
   }
 
   /** Returns the version of the listing that an offer's request names. */

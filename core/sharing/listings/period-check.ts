@@ -7,13 +7,23 @@ import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import { type KnownColumn, type TriedClaim, tryColumns } from '../../proofs/conditions/trial.ts';
 import { boundOf } from '../../proofs/conditions/words.ts';
 import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise, rowTimes } from './coverage.ts';
-import { periodRange } from './periods.ts';
+import { type PeriodRange, periodRange } from './periods.ts';
 
 export interface PeriodCheck {
   readonly known: readonly KnownColumn[];
   readonly columns: ColumnCoverage[];
   /** The first condition that the period misses, and when. */
   readonly miss: Sentence | null;
+  readonly cause?: Cause;
+}
+
+/** The reading or the gap in a column that misses a condition. A gap has neither `value` nor `bound`. Times are in milliseconds. */
+interface Cause {
+  readonly position: number;
+  readonly from: number;
+  readonly to: number;
+  readonly value: number | null;
+  readonly bound: number | null;
 }
 
 export async function checkPeriod(table: Table, promised: PeriodPromise, period: number): Promise<PeriodCheck> {
@@ -25,7 +35,7 @@ export async function checkPeriod(table: Table, promised: PeriodPromise, period:
     const missed = claims.find(({ holds }) => !holds);
     if (missed === undefined) continue;
     const column = { ...(known[position] as KnownColumn), ...(columns[position] as ColumnCoverage), position };
-    return { known, columns, miss: await describeMiss(table, column, missed, periodRange(cadence, period).fromMs) };
+    return { known, columns, ...(await describeMiss(table, column, missed, periodRange(cadence, period))) };
   }
   return { known, columns, miss: null };
 }
@@ -34,28 +44,38 @@ async function describeMiss(
   table: Table,
   { title, kind, facts, position, longestGapFromMs, longestGapMs }: KnownColumn & ColumnCoverage & { readonly position: number },
   missed: TriedClaim,
-  fromMs: number,
-): Promise<Sentence> {
+  { fromMs, toMs }: PeriodRange,
+): Promise<{ miss: Sentence; cause: Cause }> {
   const { fact } = missed.claim;
   const found = { decimal: missed.found ?? '' };
   const bound = { decimal: boundOf(missed.claim) };
   const gapStart = new Date(longestGapFromMs);
   const gapEnd = new Date(longestGapFromMs + longestGapMs);
-  if (fact === 'longestGap') return say`There is no row from ${gapStart} to ${gapEnd}, and the feed promises gaps of at most ${bound} s.`;
+  const gap = { position, from: gapStart.getTime(), to: gapEnd.getTime(), value: null, bound: null };
+  if (fact === 'longestGap')
+    return { miss: say`There is no row from ${gapStart} to ${gapEnd}, and the feed promises gaps of at most ${bound} s.`, cause: gap };
   if (fact === 'values') {
     const count =
       kind === 'time'
         ? say`The number of rows is ${found}, and the feed promises at least ${bound}.`
         : say`The number of values of "${title}" is ${found}, and the feed promises at least ${bound}.`;
-    return listed([count, say`The longest gap lasts from ${gapStart} to ${gapEnd}.`], ' ');
+    return { miss: listed([count, say`The longest gap lasts from ${gapStart} to ${gapEnd}.`], ' '), cause: gap };
   }
   const times = await rowTimes(table, fromMs);
-  const timeOf = (row: number) => new Date(fromMs + (times.at(row) as number));
-  if (fact === 'span') return say`The rows reach only from ${timeOf(0)} to ${timeOf(-1)}, and the feed promises at least ${bound} s.`;
-  const at = timeOf(await firstRowWith(table, position, facts[placeOfFact(kind, fact) as number] as bigint));
-  return fact === 'greatest'
-    ? say`"${title}" rises to ${found} at ${at}, and the feed promises at most ${bound}.`
-    : say`"${title}" falls to ${found} at ${at}, and the feed promises at least ${bound}.`;
+  const timeOf = (row: number) => fromMs + (times.at(row) as number);
+  if (fact === 'span') {
+    const first = timeOf(0);
+    const last = timeOf(-1);
+    const miss = say`The rows reach only from ${new Date(first)} to ${new Date(last)}, and the feed promises at least ${bound} s.`;
+    return { miss, cause: first - fromMs > toMs - last ? { ...gap, from: fromMs, to: first } : { ...gap, from: last, to: toMs } };
+  }
+  const atMs = timeOf(await firstRowWith(table, position, facts[placeOfFact(kind, fact) as number] as bigint));
+  const at = new Date(atMs);
+  const miss =
+    fact === 'greatest'
+      ? say`"${title}" rises to ${found} at ${at}, and the feed promises at most ${bound}.`
+      : say`"${title}" falls to ${found} at ${at}, and the feed promises at least ${bound}.`;
+  return { miss, cause: { position, from: atMs, to: atMs, value: Number(found.decimal), bound: Number(bound.decimal) } };
 }
 
 async function firstRowWith(table: Table, position: number, value: bigint): Promise<number> {

@@ -6,11 +6,14 @@
 import { z } from 'zod';
 import { inspectTable } from '../../../core/adapters/import/inspect.ts';
 import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
+import { PATIENCE_MS, viewerMethods } from '../../../core/adapters/viewer/viewer.ts';
 import type { ProgressView } from '../../../core/operations/shapes.ts';
 import { morePaths, path } from '../../../core/operations/shapes.ts';
+import { viewerOperations } from '../../../core/operations/viewer.ts';
 import { FileWorker } from '../../../core/services/data/files.ts';
 import { inspectionOf } from '../../../core/services/data/inspection.ts';
 import { OpenTables } from '../../../core/services/data/open-tables.ts';
+import { OpenViewers } from '../../../core/services/data/open-viewers.ts';
 import { ProgressPace } from '../../../core/services/data/pace.ts';
 import { ReadingsLeft } from '../../../core/services/data/readings-left.ts';
 import { sampleTrials } from '../../../core/services/data/samples.ts';
@@ -21,6 +24,7 @@ import { SAMPLES_MAX } from '../../views.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 
 const folder = z.strictObject({ path, key: hexOfLength(32) });
+const viewShape = z.strictObject({ folder, method: z.enum(viewerMethods), request: z.unknown() });
 
 /**
  * The schemas of the requests that come from a window.
@@ -38,8 +42,10 @@ const windowShapes = {
 export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'peer' | 'log'>): Promise<StartedService> {
   const hash = await loadPoseidon();
   const tables = new OpenTables();
+  const viewers = new OpenViewers();
+  const closeTables = (home: string) => viewers.close(home).then(() => tables.close(home));
   const trySample = sampleTrials(SAMPLES_MAX);
-  const files = new FileWorker({ hash, closeTables: (home) => tables.close(home) });
+  const files = new FileWorker({ hash, closeTables });
   const readings = new ReadingsLeft(hash, () => peer('prover'), log);
   const stepOf = (step: string, { onProgress }: CallContext) =>
     new ProgressPace((done, total) =>
@@ -79,16 +85,22 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
     peerHandlers: {
       ...tableHandlers,
       ...files.handlers,
+      'tables.view': (value: unknown, { signal, onProgress }: CallContext) => {
+        const { folder, method, request } = viewShape.parse(value);
+        const asked = viewerOperations[`viewer.${method}`].request.parse(request);
+        const { report } = new ProgressPace((done, total) => onProgress({ done, total }));
+        return viewers.use(folder, (viewer) => viewer[method](asked as never, { signal, onProgress: report, patienceMs: PATIENCE_MS }));
+      },
       'readings.prove': async (value) => {
         // This process outlives the lock, so it must not keep the keys and cells of the tables that the user has looked at.
-        await tables.close('');
+        await closeTables('');
         return readings.peerHandlers['readings.prove'](value);
       },
     },
     async stop() {
       await readings.stop();
       await files.stop();
-      await tables.close('');
+      await closeTables('');
     },
   };
 }

@@ -73,7 +73,9 @@ async function handlersOf(kept: KeptProgram, call: Call, machine: SampleMachine 
   const pseudonyms = await kept.use(async ({ member }) => member.participant.pseudonyms);
   const { index: pseudonymIndex, address } = pseudonyms[0] as (typeof pseudonyms)[number];
   const cancelTask = (id: string) => kept.use((program) => program.cancelTask(id));
-  const names = Object.entries(operations).flatMap(([name, { runsIn }]) => (runsIn === 'delegate' ? [name as OperationName] : []));
+  const names = Object.entries(operations).flatMap(([name, { runsIn, inDelegate }]) =>
+    runsIn === 'delegate' || inDelegate ? [name as OperationName] : [],
+  );
   const takesPseudonym = (name: OperationName) => 'pseudonymIndex' in (operations[name].request as z.ZodObject).shape;
   return {
     ...operationHandlers({ call, cancelTask }, names, (name, request) => (takesPseudonym(name) ? { ...request, pseudonymIndex } : request)),

@@ -33,6 +33,8 @@ export function remoteWorkers(peer: (kind: 'data' | 'prover') => Promise<Link>):
     },
     openFirstFiles: async (home, keys) =>
       remoteMethods({ channel: 'files.work', work: fileWork, givenTo, foldersOf }, home, keys, data) as unknown as FirstFiles,
+    viewTable: async (folder, method, request, { signal, onProgress }) =>
+      (await data()).call('tables.view', { folder, method, request }, { signal, onProgress: heardBy(onProgress) }),
   };
 }
 

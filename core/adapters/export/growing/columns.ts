@@ -50,6 +50,6 @@ export function fitted(table: Table, columns: readonly HeldColumn[]): BlockTable
   };
 }
 
-function emptyCells(kind: Column['kind'], rows: number): Cells {
+export function emptyCells(kind: Column['kind'], rows: number): Cells {
   return kind === 'text' ? new Array<string>(rows).fill('') : new BigInt64Array(rows).fill(EMPTY);
 }

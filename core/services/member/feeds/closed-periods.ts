@@ -1,6 +1,7 @@
 /** The closed periods of one feed, and their datasets. Invariant: a period's document is saved after its dataset, and removed after it. */
 
 import { createHash } from 'node:crypto';
+import { deleteSummaries } from '../../../adapters/viewer/summaries.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { sentenceOf } from '../../../base/sentence.ts';
@@ -64,7 +65,7 @@ export class ClosedPeriods extends PeriodDocuments {
   }
 
   /** Reads a period's table. Without a readable one, the result has no columns, and `miss` says why if that is known. */
-  async check(period: number, promised: PeriodPromise): Promise<Pick<PeriodCheck, 'miss' | 'columns'>> {
+  async check(period: number, promised: PeriodPromise): Promise<Omit<PeriodCheck, 'known'>> {
     const datasetId = (await this.get(period))?.datasetId;
     if (!datasetId) return { miss: null, columns: [] };
     try {
@@ -143,6 +144,7 @@ export class ClosedPeriods extends PeriodDocuments {
   override async remove(period: number): Promise<void> {
     const datasetId = (await this.get(period))?.datasetId;
     if (datasetId) await deletePeriodDataset(this.#member, datasetId);
+    deleteSummaries(this.#member.participant.folders.periodSummaries('own', this.#listingId), period, period);
     await this.#writing(() => super.remove(period));
     for (const unfit of this.#unfit.values()) unfit.delete(period);
   }

@@ -27,16 +27,21 @@ import { feedViewOf, periodViews } from './views.ts';
 
 type Operation = keyof typeof feedOperations;
 
+export interface OpenFeeds extends Part<Operation> {
+  /** @throws AppError `FEED_UNKNOWN` */
+  find(name: string): [FeedPorts, Feed];
+}
+
 /** Each feed reads every arrival of its source. So an arrival wakes a feed this much later for each other feed of that source. */
 const SHARED_SOURCE_MS = 200;
 
-export async function openFeeds(member: Member, sources: Sources, selling: Selling): Promise<Part<Operation>> {
+export async function openFeeds(member: Member, sources: Sources, selling: Selling): Promise<OpenFeeds> {
   const feeds = new Feeds({ member, sources, selling });
   for (const stored of await member.participant.records(feedDocument('0x'), feedSchema)) await feeds.resume(stored);
   return feeds;
 }
 
-class Feeds implements Part<Operation> {
+class Feeds implements OpenFeeds {
   readonly #ports: FeedPorts;
   /** Oldest first. */
   readonly #all: Feed[] = [];
@@ -73,6 +78,10 @@ class Feeds implements Part<Operation> {
       return addStretch(member, asked, await tableOfStretch(await sources.journalOf(asked.name), asked), signal);
     },
   };
+
+  find(name: string): [FeedPorts, Feed] {
+    return [this.#ports, this.#named(name)];
+  }
 
   begin(): void {
     this.#stopListening = this.#ports.sources.onArrival((source) => {

@@ -50,21 +50,16 @@ export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView
   };
 }
 
-/** Lists the periods within the retention, newest first. Before the retention's span, only those with readings are listed. */
 export async function periodViews(
   { member, selling }: FeedPorts,
   feed: Feed,
   page: Omit<RequestOf<'feed.periods'>, 'name'>,
 ): Promise<Page<FeedPeriodView>> {
   await feed.refresh();
-  const { stored, closed, open, promised } = feed;
-  const { cadence, firstPeriod, goneBefore, state: feedState } = stored;
-  const current = periodAt(cadence, member.participant.clock.nowMs());
-  const newest = feedState === 'ended' ? (closed.numbers.at(-1) ?? -1) : current;
-  const oldest = Math.max(firstPeriod, goneBefore, newest - periodsKept(stored));
-  const recent = Array.from({ length: Math.max(0, newest - oldest + 1) }, (_, place) => newest - place);
-  const older = [...closed.numbers, ...open.numbers()].filter((period) => period < oldest);
-  const kept = [...recent, ...new Set(older.sort((left, right) => right - left))];
+  const { stored, closed, promised } = feed;
+  const { cadence } = stored;
+  const nowMs = member.participant.clock.nowMs();
+  const kept = keptPeriods(feed, nowMs);
   const only = page.atMs === undefined ? undefined : periodAt(cadence, page.atMs);
   const all = only === undefined ? kept : kept.filter((period) => period === only);
   const { offset = 0, limit = all.length } = page;
@@ -76,9 +71,30 @@ export async function periodViews(
     const { rows, late } = known ?? { rows: 0, late: 0 };
     const { reason, coverage, longestGapMs } = await closed.verdict(period, promised);
     const columns = page.withColumns ? (await closed.check(period, promised)).columns : [];
-    const unclosed = open.has(period) || period >= current ? 'open' : 'no-data';
-    const state = sales > 0 ? 'sold' : known === undefined ? unclosed : reason === null ? 'waiting' : 'outside';
+    const state = periodState(feed, period, nowMs, { sales, isClosed: known !== undefined, isOutside: reason !== null });
     return { startMs, endMs, state, rows, sales, late, reason, coverage, longestGapMs, ...(columns.length > 0 && { columns }) };
   });
   return { items, total: all.length };
+}
+
+/** Lists the periods within the retention, newest first. Before the retention's span, only those with readings are listed. */
+export function keptPeriods({ stored, closed, open }: Feed, nowMs: number): number[] {
+  const { cadence, firstPeriod, goneBefore, state: feedState } = stored;
+  const current = periodAt(cadence, nowMs);
+  const newest = feedState === 'ended' ? (closed.numbers.at(-1) ?? -1) : current;
+  const oldest = Math.max(firstPeriod, goneBefore, newest - periodsKept(stored));
+  const recent = Array.from({ length: Math.max(0, newest - oldest + 1) }, (_, place) => newest - place);
+  const older = [...closed.numbers, ...open.numbers()].filter((period) => period < oldest);
+  return [...recent, ...new Set(older.sort((left, right) => right - left))];
+}
+
+export function periodState(
+  { stored, open }: Feed,
+  period: number,
+  nowMs: number,
+  { sales, isClosed, isOutside }: { readonly sales: number; readonly isClosed: boolean; readonly isOutside: boolean },
+): FeedPeriodView['state'] {
+  if (sales > 0) return 'sold';
+  if (isClosed) return isOutside ? 'outside' : 'waiting';
+  return open.has(period) || period >= periodAt(stored.cadence, nowMs) ? 'open' : 'no-data';
 }

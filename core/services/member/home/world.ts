@@ -1,6 +1,7 @@
 /** What a member's program gets from outside. The app passes its worker processes, and the simulator its clock and faults. */
 import { type ChainProvider, providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { type FolderKeys, settleFolders } from '../../../adapters/datasets/home-folders.ts';
+import type { KeyedFolder } from '../../../adapters/datasets/keyed-folder.ts';
 import type { TableWorker } from '../../../adapters/datasets/table-datasets.ts';
 import { PanelClient } from '../../../adapters/http/clients/panel.ts';
 import type { ProxyClient } from '../../../adapters/http/clients/proxy.ts';
@@ -8,12 +9,14 @@ import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { createProver, type FilesOfCircuit } from '../../../adapters/proving/prover.ts';
 import { systemClock, systemTimers } from '../../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
+import type { ViewerMethod } from '../../../adapters/viewer/viewer.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Clock, Random, Timers } from '../../../base/ports.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import type { Prover } from '../../../proofs/proof.ts';
 import type { Panel } from '../../../sharing/authorities/panel.ts';
 import type { Network, NetworkProxy } from '../../../sharing/network-file.ts';
+import type { TransferOptions } from '../../../sharing/service-ports.ts';
 import { type FirstWorker, openFirstFiles } from '../../../version-1/index.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
 
@@ -26,6 +29,8 @@ export interface Workers {
   openTables(home: string, keys: FolderKeys): Promise<TableWorker>;
   /** Opens a home's version 1 datasets. Call {@link openTables} first. */
   openFirstFiles(home: string, keys: FolderKeys): Promise<FirstWorker>;
+  /** Answers one of the viewer's operations for the table in a folder. */
+  viewTable(folder: KeyedFolder, method: ViewerMethod, request: unknown, options: TransferOptions): Promise<unknown>;
 }
 
 export interface World extends Workers {
@@ -56,6 +61,14 @@ export function completeWorld(given: Partial<World> = {}): World {
       return new TableDatasets(home, loadPoseidon, keys);
     },
     openFirstFiles: async (home, keys) => openFirstFiles(home, await loadPoseidon(), keys),
+    async viewTable(folder, method, request, options) {
+      const { viewer, close } = await (await import('../../data/table-viewer.ts')).openTableViewer(folder);
+      try {
+        return await viewer[method](request as never, options);
+      } finally {
+        await close();
+      }
+    },
     ...given,
   };
 }

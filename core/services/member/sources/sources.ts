@@ -7,6 +7,7 @@ import { pinnedChoice } from '../../../adapters/sources/pins.ts';
 import { SourceChild, type SourceWatch } from '../../../adapters/sources/source-child.ts';
 import type { MachineSettings } from '../../../adapters/sources/source-kind.ts';
 import type { SourceOrder } from '../../../adapters/sources/source-process.ts';
+import { forgetSummaries } from '../../../adapters/viewer/summaries.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
@@ -32,7 +33,7 @@ export type { JournalReader };
 
 export interface Sources extends Part<keyof typeof sourceOperations | keyof typeof machineOperations> {
   /** @throws AppError `SOURCE_UNKNOWN` */
-  journalOf(name: string): Promise<JournalReader>;
+  journalOf(name: string): Promise<Journal>;
   /** Says whether the source's readings arrive. @throws AppError `SOURCE_UNKNOWN` */
   reportOf(name: string, nowMs: number): Promise<SourceReport>;
   /** Calls `listener` after readings have reached the disk, at most once a second for each source. Returns a function that ends this. */
@@ -130,7 +131,7 @@ class HomeSources implements Sources {
     'source.remove': ({ name }) => this.#mutex(() => this.#remove(name)),
   };
 
-  async journalOf(name: string): Promise<JournalReader> {
+  async journalOf(name: string): Promise<Journal> {
     return this.#journal(await sourceNamed(this.#documents, name));
   }
 
@@ -287,7 +288,9 @@ class HomeSources implements Sources {
     await this.#stop(source);
     this.#journals.delete(source.id);
     // The journal goes first. After a crash between the two steps, the source is still listed and can be removed again.
-    await rm(placeOf(this.#member.participant.home, source).folder, { recursive: true, force: true, maxRetries: 5 });
+    const { folder } = placeOf(this.#member.participant.home, source);
+    forgetSummaries(folder);
+    await rm(folder, { recursive: true, force: true, maxRetries: 5 });
     const others = (await storedSources(this.#documents)).filter(({ id }) => id !== source.id);
     await saveSources(this.#documents, others);
     this.#reports.delete(source.id);

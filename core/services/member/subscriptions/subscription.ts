@@ -53,6 +53,7 @@ const HEALTH_WARNINGS = /^(ended|paused|used-up)\b/;
 export class Subscription {
   readonly subscriptionId: Hex;
   record: SubscriptionRecord;
+  lastSnapshot: Snapshot | undefined;
   readonly task: Task;
   readonly collector: Collector;
   readonly versions: Versions;
@@ -115,7 +116,7 @@ export class Subscription {
         if (hasPassed(work)) cleared.add(offerId);
         else if (work?.state === 'refused') refused.add(offerId);
       }
-      return {
+      this.lastSnapshot = {
         subscribed: subscribedIn(this.record),
         books,
         cleared,
@@ -127,6 +128,7 @@ export class Subscription {
         isFeedEnded: this.versions.newest.ended,
         gaps: this.collector.gaps,
       };
+      return this.lastSnapshot;
     });
   }
 

@@ -25,7 +25,13 @@ import { failedDeliveries, holdsFeed } from './snapshot.ts';
 import { Subscription } from './subscription.ts';
 import { periodsOf, refreshedView, viewOf } from './views.ts';
 
-export async function openSubscriptions(member: Member): Promise<Part<'subscription.'>> {
+export interface OpenSubscriptions extends Part<'subscription.'> {
+  readonly all: readonly Subscription[];
+  /** @throws AppError `SUBSCRIPTION_UNKNOWN` */
+  find(id: string): Subscription;
+}
+
+export async function openSubscriptions(member: Member): Promise<OpenSubscriptions> {
   const records = await member.participant.records(recordDocument('0x'), recordSchema);
   const all = records.sort((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record));
   member.health.watch(() => all.map((subscription) => subscriptionSubject(member, subscription)));
@@ -43,6 +49,8 @@ export async function openSubscriptions(member: Member): Promise<Part<'subscript
     return viewOf(member, subscription);
   };
   return {
+    all,
+    find: (id) => named(all, id),
     handlers: {
       'subscription.add': (asked, caller) => start(() => add(member, asked, all, caller)),
       'subscription.continue': (asked, caller) => start(() => continueFound(member, asked, all, caller)),

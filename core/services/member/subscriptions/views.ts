@@ -145,16 +145,18 @@ async function measure({ collector, contents, record }: Subscription, snapshot: 
   }
 }
 
-async function pageIn(member: Member, subscription: Subscription, snapshot: Snapshot, page: PageRequest): Promise<Page<DeliveryView>> {
+export async function pageIn(
+  member: Member,
+  subscription: Subscription,
+  snapshot: Snapshot,
+  page: PageRequest,
+): Promise<Page<DeliveryView>> {
   const { offset = 0, limit = PAGE_MAX } = page;
   const { subscribed, books } = snapshot;
   const only = page.atMs === undefined ? undefined : periodAt(subscribed.cadence, page.atMs);
-  const newest = Math.min(lastEnded(snapshot), stoppedIn(snapshot), only ?? Number.POSITIVE_INFINITY);
+  const newest = Math.min(lastShown(snapshot), only ?? Number.POSITIVE_INFINITY);
   const total = Math.max(0, newest - Math.max(subscribed.first, only ?? 0) + 1);
-  const bought = books.unpaidOf(subscribed.subscriptionId).filter(({ state }) => state !== 'open');
-  // Of several offers for one period, the view shows the last in this list.
-  const offers = [...openOffers(snapshot).filter(({ owner }) => owner === subscribed.owner), ...bought];
-  const byPeriod = new Map(offers.map((offer) => [offer.delivery?.period, offer]));
+  const byPeriod = unpaidOffers(snapshot);
   const later = laterSubscriptions(snapshot);
   const items: DeliveryView[] = [];
   for (let place = offset; place < Math.min(total, offset + Math.min(limit, PAGE_MAX)); place++) {
@@ -172,6 +174,17 @@ async function pageIn(member: Member, subscription: Subscription, snapshot: Snap
   return { items, total };
 }
 
+/** By period. */
+export function unpaidOffers(snapshot: Snapshot): Map<number | undefined, FeedOffer> {
+  const { subscribed, books } = snapshot;
+  const bought = books.unpaidOf(subscribed.subscriptionId).filter(({ state }) => state !== 'open');
+  // Of several offers for one period, the view shows the last in this list.
+  const offers = [...openOffers(snapshot).filter(({ owner }) => owner === subscribed.owner), ...bought];
+  return new Map(offers.map((offer) => [offer.delivery?.period, offer]));
+}
+
+export const lastShown = (snapshot: Snapshot): number => Math.min(lastEnded(snapshot), stoppedIn(snapshot));
+
 /** Periods after a stop are not missing. */
 function stoppedIn({ subscribed, books }: Snapshot): number {
   const newest = books.requestsOf(subscribed.subscriptionId).at(-1);
@@ -188,7 +201,7 @@ async function paidOutcome({ participant }: Member, { collector }: Subscription,
   return { state: 'paid', reason: collector.gaps.get(period) ?? reason };
 }
 
-function unpaidOutcome({ setAside }: Subscription, snapshot: Snapshot, offer: FeedOffer | undefined): Outcome {
+export function unpaidOutcome({ setAside }: Subscription, snapshot: Snapshot, offer: FeedOffer | undefined): Outcome {
   if (offer === undefined) return { state: 'missing', reason: say`The owner has not offered this period.` };
   if (offer.state === 'at-fault')
     return { state: 'refused', reason: say`The data was faulty. You have the price back, and the owner's deposit.` };

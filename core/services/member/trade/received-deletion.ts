@@ -1,16 +1,19 @@
 /** Deletes received data from a buyer's computer. */
 
 import { existsSync } from 'node:fs';
+import { deleteSummaries } from '../../../adapters/viewer/summaries.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { OfferView } from '../../../operations/offers.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
+import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import { boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
-import type { LocalHome } from '../home/ports.ts';
+import { whileOnline } from '../../../sharing/while-online.ts';
+import type { LocalHome, ReadingHome } from '../home/ports.ts';
 import { boughtNamed, boughtOffers } from './buying.ts';
 
 /** Safe to repeat. @throws AppError `PURCHASE_NOT_ENDED`, `PURCHASE_NOT_RECEIVED` */
-export async function deleteReceived(participant: LocalHome, { offerId, side, workState, ...offer }: OfferView): Promise<void> {
+export async function deleteReceived(participant: ReadingHome, { offerId, side, workState, ...offer }: OfferView): Promise<void> {
   const { documents } = participant;
   const datasetId = offer.datasetId as Hex;
   if (side !== 'consumer' || (workState !== 'ended' && !existsSync(participant.receivedFolder(offerId))))
@@ -28,9 +31,17 @@ export async function deleteReceived(participant: LocalHome, { offerId, side, wo
   const isNeeded = (await boughtOffers(participant)).some((work) => work.datasetId === datasetId && work.state !== 'ended');
   const isOwn = (await documents.list(datasetDocument(datasetId))).length > 0;
   await (await participant.tables).removeReceived(offerId, isNeeded || isOwn ? null : datasetId);
+  await deletePeriodSummaries(participant, offerId);
   // The lists remember an ended purchase until its document is saved.
   const work = await boughtNamed(participant, offerId);
   if (work !== undefined) await documents.save(boughtDocument(offerId), boughtWorkSchema, work);
+}
+
+/** The viewer's summaries of a subscription span several deliveries, so they lie outside a delivery's folder. */
+async function deletePeriodSummaries({ index, folders }: ReadingHome, offerId: string): Promise<void> {
+  const read = () => index.read((tables) => tables.offer(BigInt(offerId))?.words ?? '');
+  const delivery = deliveryIn(await whileOnline(() => index.reading(read, { orOld: true, freshMs: Infinity }), ''));
+  if (delivery !== null) deleteSummaries(folders.periodSummaries('received', delivery.listing), delivery.period, delivery.period);
 }
 
 /** Deleted data cannot be received again, so the usual advice for missing data would not work. @throws AppError `PURCHASE_NOT_RECEIVED` */

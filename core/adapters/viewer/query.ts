@@ -1,0 +1,175 @@
+/**
+ * Walks a subject's tree for one request. It uses the widest summaries that are fine enough, and makes those that are missing.
+ * A chunk that cannot be read is left out with a warning. No summary that lacks it is cached.
+ */
+import { isAppError } from '../../base/app-error.ts';
+import { type LocalizedText, say, sentenceOf } from '../../base/sentence.ts';
+import { BLOCK_ROWS } from '../../dataset/table/constants.ts';
+import type { KeyedFolder } from '../datasets/keyed-folder.ts';
+import type { Piece } from '../export/pieces.ts';
+import { Bins, binWidth } from './bins.ts';
+import { rateOf } from './rate.ts';
+import { type Block, type Chunk, isUnlimited, overlaps, type Range, rowsWithin, type Series } from './subject.ts';
+import { Summaries } from './summaries.ts';
+import type { TreeNode } from './tree.ts';
+
+const SUMMARY_BINS = 512;
+/** A query makes this many summaries however long they take, so repeating it always gets further. */
+const MADE_MIN = 4;
+
+export interface QueryOptions {
+  readonly signal?: AbortSignal;
+  /** After this time, the query throws {@link Unfinished} instead of making another summary. */
+  readonly patienceMs?: number;
+  /** Background work keeps nothing in memory. */
+  readonly isBackground?: boolean;
+}
+
+export class Unfinished extends Error {
+  /** The place on the axis up to which the summaries exist. */
+  readonly at: number;
+
+  constructor(at: number) {
+    super('the summaries are not complete');
+    this.at = at;
+  }
+}
+
+const topicOf = ({ id, title, unit, promisedInterval }: Series) => JSON.stringify([id, title, unit, promisedInterval]);
+
+export class Query {
+  readonly #summaries: Summaries;
+  readonly #signal: AbortSignal | undefined;
+  readonly #deadlineMs: number;
+  readonly #failures: { readonly chunk: Chunk; readonly reason: LocalizedText }[] = [];
+  #made = 0;
+
+  constructor(folder: KeyedFolder, { signal, patienceMs = Infinity, isBackground = false }: QueryOptions) {
+    this.#summaries = new Summaries(folder, !isBackground);
+    this.#signal = signal;
+    this.#deadlineMs = performance.now() + patienceMs;
+  }
+
+  get warnings(): LocalizedText[] {
+    const count = new Set(this.#failures.map(({ chunk }) => chunk)).size;
+    return this.#failures
+      .slice(0, 1)
+      .map(({ reason }) => say`Some readings are left out (unreadable sections: ${count}). ${sentenceOf(reason)}`);
+  }
+
+  /** Adds the readings of the range to the bins of each series, which have this `width`. */
+  async collect(node: TreeNode, targets: ReadonlyMap<Series, Bins>, width: number, range: Range): Promise<void> {
+    if (!overlaps(node, range)) return;
+    const own = binWidth(node, SUMMARY_BINS);
+    const from = range.from <= node.from ? range.from : Math.ceil(range.from / own) * own;
+    const to = range.to >= node.to ? range.to : Math.floor(range.to / own) * own;
+    const isCutChunk = !('children' in node) && (from > range.from || to < range.to);
+    if (own > width || isCutChunk || !overlaps(node, { from, to })) return this.#collectBelow(node, targets, width, range);
+    for (const [series, summary] of await this.#summarise(node, [...targets.keys()]))
+      targets.get(series)?.addSummary(summary, { from, to });
+    await this.#collectBelow(node, targets, width, { from: range.from, to: from });
+    await this.#collectBelow(node, targets, width, { from: to, to: range.to });
+  }
+
+  async countRows(node: TreeNode, series: readonly Series[], range: Range): Promise<number> {
+    if (!overlaps(node, range)) return 0;
+    const isWhole = range.from <= node.from && range.to >= node.to;
+    const topic = JSON.stringify([
+      'rows',
+      node.isJournal ? series.map(({ id }) => id) : node.hasUntimedRows === true && isUnlimited(range),
+    ]);
+    const known = isWhole ? this.#summaries.get(node, topic)?.[0] : undefined;
+    if (known !== undefined) return known;
+    const failures = this.#failures.length;
+    let count = 0;
+    if ('children' in node) for (const child of node.children) count += await this.countRows(child, series, range);
+    else
+      for await (const [first, end] of this.#read(node, series, range, (block) => rowsWithin(block.times(), range))) count += end - first;
+    if (isWhole && failures === this.#failures.length) await this.#keep(node, topic, Float64Array.of(count), count);
+    return count;
+  }
+
+  async rows(node: TreeNode, series: readonly Series[], range: Range, offset: number, count: number): Promise<string[][]> {
+    const rows: string[][] = [];
+    let skipped = offset;
+    /** Takes what the page needs of the next `length` rows. */
+    const take = async (length: number, read: (first: number, wanted: number) => Promise<string[][]>) => {
+      if (skipped < length) rows.push(...(await read(skipped, Math.min(length - skipped, count - rows.length))));
+      skipped = Math.max(0, skipped - length);
+      return rows.length === count;
+    };
+    if ('children' in node) {
+      for (const child of node.children)
+        if (await take(await this.countRows(child, series, range), (first, wanted) => this.rows(child, series, range, first, wanted)))
+          break;
+      return rows;
+    }
+    const takeBlock = (block: Block) => {
+      const [start, end] = rowsWithin(block.times(), range);
+      return take(end - start, (first, wanted) => block.texts(start + first, start + first + wanted));
+    };
+    for await (const isFull of this.#read(node, series, range, takeBlock)) if (isFull) break;
+    return rows;
+  }
+
+  async *pieces(chunks: readonly Chunk[], series: readonly Series[], range: Range): AsyncGenerator<Piece> {
+    const cut = async (block: Block): Promise<Piece[]> => {
+      const [first, end] = rowsWithin(block.times(), range);
+      return first === end ? [] : [await block.piece(first, end)];
+    };
+    for (const chunk of chunks) for await (const pieces of this.#read(chunk, series, range, cut)) yield* pieces;
+  }
+
+  async #collectBelow(node: TreeNode, targets: ReadonlyMap<Series, Bins>, width: number, range: Range): Promise<void> {
+    if ('children' in node) {
+      for (const child of node.children) await this.collect(child, targets, width, range);
+      return;
+    }
+    const series = [...targets.keys()];
+    const within = { from: Math.max(range.from, node.from), to: Math.min(range.to, node.to) };
+    for await (const all of this.#read(node, series, range, (block) => block.readings()))
+      for (const [place, readings] of all.entries()) {
+        const one = series[place] as Series;
+        targets.get(one)?.addReadings(readings, rateOf(readings, one, node), within);
+      }
+  }
+
+  async #summarise(node: TreeNode, series: readonly Series[]): Promise<Map<Series, Float64Array>> {
+    const width = binWidth(node, SUMMARY_BINS);
+    const summaries = new Map<Series, Float64Array>();
+    const missing = new Map<Series, Bins>();
+    for (const one of series) {
+      const known = this.#summaries.get(node, topicOf(one));
+      if (known === undefined) missing.set(one, new Bins(width));
+      else summaries.set(one, known);
+    }
+    if (missing.size === 0) return summaries;
+    if (this.#made >= MADE_MIN && performance.now() > this.#deadlineMs) throw new Unfinished(node.from);
+    const failures = this.#failures.length;
+    await this.#collectBelow(node, missing, width, node);
+    const isComplete = failures === this.#failures.length;
+    for (const [one, bins] of missing) {
+      const summary = bins.summary();
+      summaries.set(one, summary);
+      if (isComplete) await this.#keep(node, topicOf(one), summary, bins.count);
+    }
+    if (isComplete) this.#made++;
+    return summaries;
+  }
+
+  /** A small table is read about as fast as its summary. */
+  #keep(node: TreeNode, topic: string, summary: Float64Array, rows: number): Promise<void> {
+    return this.#summaries.set(node, topic, summary, 'children' in node || node.isJournal === true || rows > BLOCK_ROWS);
+  }
+
+  async *#read<Result>(chunk: Chunk, series: readonly Series[], range: Range, use: (block: Block) => Result | Promise<Result>) {
+    if (!overlaps(chunk, range)) return;
+    this.#signal?.throwIfAborted();
+    try {
+      for await (const block of chunk.blocks(series, range)) yield await use(block);
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      this.#failures.push({ chunk, reason: error.sentences.what });
+    }
+  }
+}

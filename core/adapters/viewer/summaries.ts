@@ -1,0 +1,110 @@
+/**
+ * Caches the summaries of chunks and groups, in memory and in encrypted files (docs/spec/viewer.md).
+ * A file's key depends on the stamp of its data, so an outdated file counts as missing, like a damaged one.
+ */
+import { createHmac } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import type { KeyedFolder } from '../datasets/keyed-folder.ts';
+import { ifWritable, unlessMissing } from '../system/atomic-file.ts';
+import { openBytes, sealBytes, subkey } from '../system/keyed-file.ts';
+import type { TreeNode } from './tree.ts';
+
+/** Raise it when the content of a summary changes. */
+const FORMAT = 1;
+const MEMORY_BYTES_MAX = 48 * 2 ** 20;
+const ENTRY_BYTES = 1000;
+
+/** By path, least recently used first. All subjects of a process share the limit. */
+const memory = new Map<string, { readonly stamp: string; readonly summary: Float64Array }>();
+let memoryBytes = 0;
+/** Counts the deletions. A query that began before one must not bring the deleted data back. */
+let deletions = 0;
+
+/** Returns the folder for the summaries of the data in a folder. It goes when that folder goes. */
+export function summariesIn({ path, key }: KeyedFolder): KeyedFolder {
+  return { path: join(path, 'summaries'), key };
+}
+
+/** The cache as one query uses it. `topic` says what a summary is of, such as one series. */
+export class Summaries {
+  readonly #folder: KeyedFolder;
+  readonly #usesMemory: boolean;
+  readonly #deletions = deletions;
+
+  constructor(folder: KeyedFolder, usesMemory: boolean) {
+    this.#folder = folder;
+    this.#usesMemory = usesMemory;
+  }
+
+  get(node: TreeNode, topic: string): Float64Array | undefined {
+    const path = this.#pathOf(node, topic);
+    const known = memory.get(path);
+    const summary = known?.stamp === node.stamp ? known.summary : this.#read(path, node, topic);
+    if (summary !== undefined) this.#remember(path, node, summary);
+    return summary;
+  }
+
+  async set(node: TreeNode, topic: string, summary: Float64Array, isWorthFile: boolean): Promise<void> {
+    const path = this.#pathOf(node, topic);
+    this.#remember(path, node, summary);
+    if (!isWorthFile || node.isTransient || this.#deletions !== deletions) return;
+    const write = async () => {
+      // This fails if the data's folder has just been deleted.
+      if (!existsSync(this.#folder.path)) mkdirSync(this.#folder.path, { mode: 0o700 });
+      writeFileSync(path, sealBytes(this.#keyOf(node, topic), zstdCompressSync(summary)), { mode: 0o600 });
+    };
+    await ifWritable(write).catch(unlessMissing);
+  }
+
+  #read(path: string, node: TreeNode, topic: string): Float64Array | undefined {
+    try {
+      const sealed = readFileSync(path);
+      const plain = openBytes(this.#keyOf(node, topic), sealed);
+      return plain && new Float64Array(new Uint8Array(zstdDecompressSync(plain)).buffer);
+    } catch (error) {
+      return unlessMissing(error as NodeJS.ErrnoException);
+    }
+  }
+
+  #remember(path: string, { stamp }: TreeNode, summary: Float64Array): void {
+    if (!this.#usesMemory || this.#deletions !== deletions) return;
+    forget(path);
+    memory.set(path, { stamp, summary });
+    memoryBytes += ENTRY_BYTES + summary.byteLength;
+    while (memoryBytes > MEMORY_BYTES_MAX) forget(memory.keys().next().value as string);
+  }
+
+  #pathOf(node: TreeNode, topic: string): string {
+    const name = createHmac('sha256', this.#folder.key).update(`summary name:${topic}`).digest('hex').slice(0, 16);
+    return join(this.#folder.path, `${node.number}_${'children' in node ? node.endNumber : node.number}_${name}`);
+  }
+
+  #keyOf({ number, stamp }: TreeNode, topic: string): Hex {
+    return toHex(subkey(fromHex(this.#folder.key), `summary:${FORMAT}`, Buffer.from(JSON.stringify([number, stamp, topic]))));
+  }
+}
+
+function forget(path: string): void {
+  const known = memory.get(path);
+  if (known === undefined) return;
+  memory.delete(path);
+  memoryBytes -= ENTRY_BYTES + known.summary.byteLength;
+}
+
+/** Erases from memory the summaries whose paths begin with `folder`. */
+export function forgetSummaries(folder: string): void {
+  deletions++;
+  for (const path of memory.keys()) if (path.startsWith(folder)) forget(path);
+}
+
+/** Deletes all summaries that may hold a chunk with a number from `first` to `last`. */
+export function deleteSummaries({ path }: KeyedFolder, first: number, last: number): void {
+  forgetSummaries(path);
+  for (const name of existsSync(path) ? readdirSync(path) : []) {
+    const [number = 0, endNumber = 0] = name.split('_').map(Number);
+    if (number <= last && endNumber >= first) rmSync(join(path, name), { force: true });
+  }
+}

@@ -1,0 +1,154 @@
+/** Implements `vouchsafe view`. */
+import { resolve } from 'node:path';
+import { english, type LocalizedText } from '../../base/sentence.ts';
+import { nameForPeople } from '../../dataset/table/exported.ts';
+import { requireLocalPath } from '../../operations/destination.ts';
+import type { RequestOf } from '../../operations/table.ts';
+import { ROWS_READ_MAX, SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, viewerSubject } from '../../operations/viewer.ts';
+import type { Call } from '../../services/member/member.ts';
+import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../arguments.ts';
+import { iso } from '../json-views.ts';
+import { addResult, print, printFields, warn } from '../output.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+
+interface ViewOptions extends HomeOptions {
+  readonly series?: readonly string[];
+  readonly from?: string;
+  readonly until?: string;
+  readonly period?: string;
+  readonly rows?: string;
+  readonly out?: string;
+  readonly decimalComma?: boolean;
+}
+
+type View = RequestOf<'viewer.periods'>;
+
+const TITLES_NAMED = 20;
+const MEAN_DIGITS = 10;
+/** With fewer steps, the first view of a short time would summarise much of the data around it. */
+const BUCKETS = 512;
+
+export async function view(kind: string, id: string, options: ViewOptions): Promise<void> {
+  const subject = subjectOf(kind, id);
+  const count = options.rows === undefined ? null : wholeNumber(options.rows, '--rows', 1, ROWS_READ_MAX);
+  const file = options.out === undefined ? null : await fileOf(options.out, options.decimalComma === true);
+  if (options.period !== undefined && (options.from ?? options.until) !== undefined)
+    throw argumentInvalid('--period cannot be used with --from or --until');
+  await withMember(options, async (call) => {
+    const outline = await call('viewer.describe', { subject });
+    const chosen = options.series === undefined ? outline.series : [...new Set(options.series.flatMap((title) => named(outline, title)))];
+    const range = options.period === undefined ? rangeOf(outline, options) : await showPeriod(call, subject, outline, options.period);
+    const shown = { subject, ...range };
+    const table = { ...shown, ...(options.series && { series: chosen.map((series) => series.id) }) };
+    showRange(outline, shown);
+    await showPeriods(call, shown);
+    const warnings = await showStatistics(call, shown, chosen);
+    if (count !== null) {
+      const page = await call('viewer.rows', { ...table, offset: 0, count });
+      const titles = [...(outline.axis === 'time' ? ['time'] : []), ...chosen.map((series) => nameForPeople(series))];
+      addResult<'view'>({ titles, rows: page.rows, totalRows: page.totalRows });
+      print('', ...aligned([titles, ...page.rows]), `${page.rows.length} of ${page.totalRows} rows`);
+      warnings.push(...page.warnings);
+    }
+    if (file !== null) {
+      const written = await call('viewer.export', { ...table, ...file, replaces: false });
+      addResult<'view'>({ file: file.path, totalRows: written.rows });
+      print('');
+      printFields({ file: file.path, rows: written.rows });
+      warnings.push(...written.warnings);
+    }
+    const texts = [...new Set(warnings.map(english))];
+    addResult<'view'>({ warnings: texts });
+    warn(...texts);
+  });
+}
+
+function subjectOf(kind: string, id: string): View['subject'] {
+  if (kind === 'dataset') return { kind, id: id32(id, 'dataset') };
+  if (kind === 'purchase') return { kind, id: String(offerIdArgument(id)) };
+  const subject = viewerSubject.safeParse({ kind, id }).data;
+  if (subject === undefined) throw argumentInvalid(`"${id}" does not name a ${kind}`);
+  return subject;
+}
+
+async function fileOf(out: string, decimalComma: boolean) {
+  const { exportFormatOf } = await import('../../adapters/export/export-table.ts');
+  requireLocalPath(out);
+  return { path: resolve(out), format: exportFormatOf(out, decimalComma) };
+}
+
+function named({ series }: ViewerOutline, title: string): ViewerSeries[] {
+  const found = series.filter((each) => each.title === title || nameForPeople(each) === title);
+  if (found.length > 0) return found;
+  const titles = series.slice(0, TITLES_NAMED).map((each) => `"${each.title}"`);
+  throw argumentInvalid(`there is no series "${title}". The first titles are: ${titles.join(', ') || 'none'}`);
+}
+
+function rangeOf({ axis }: ViewerOutline, options: ViewOptions): Omit<View, 'subject'> {
+  const start = (text: string) => (axis === 'time' ? timeArgument(text, '--from', 'start').atMs : wholeNumber(text, '--from', 1));
+  const end = (text: string) => (axis === 'time' ? endArgument(text, '--until') : wholeNumber(text, '--until', 1) + 1);
+  const from = options.from === undefined ? null : start(options.from);
+  const to = options.until === undefined ? null : end(options.until);
+  if (from !== null && to !== null && to <= from) throw argumentInvalid('--until must lie after --from');
+  return { from, to };
+}
+
+function showRange({ axis, extent }: ViewerOutline, shown: View): void {
+  const textOf = (at: number | undefined, rowsBack: number) => {
+    if (at === undefined) return null;
+    return axis === 'time' ? iso(at) : String(at - rowsBack);
+  };
+  const from = textOf(shown.from ?? extent?.from, 0);
+  const until = textOf(shown.to ?? extent?.to, 1);
+  addResult<'view'>({ axis, from, until });
+  print(extent === null ? 'There are no readings yet.' : `${axis === 'time' ? 'From' : 'Rows'} ${from} to ${until}`);
+}
+
+/** Returns the period's range. */
+async function showPeriod(call: Call, subject: View['subject'], outline: ViewerOutline, time: string): Promise<Omit<View, 'subject'>> {
+  const period = await call('viewer.period', { subject, atMs: timeArgument(time, '--period', 'start').atMs });
+  if (period === null) throw argumentInvalid(`this ${subject.kind} has no period at ${time}`);
+  const reason = period.reason && english(period.reason);
+  const { cause } = period;
+  const series = outline.series.find(({ id }) => id === cause?.series)?.title ?? null;
+  addResult<'view'>({ reason, cause: cause && { ...cause, series, from: iso(cause.from), to: iso(cause.to) } });
+  if (reason !== null) print(reason);
+  return { from: period.startMs, to: period.endMs };
+}
+
+async function showPeriods(call: Call, shown: View): Promise<void> {
+  const { items } = await call('viewer.periods', shown);
+  addResult<'view'>({ periods: items.map(({ startMs, endMs, ...run }) => ({ start: iso(startMs), end: iso(endMs), ...run })) });
+  const byState = [...Map.groupBy(items, ({ state }) => state)];
+  const counts = byState.map(([state, runs]) => `${runs.reduce((sum, { count }) => sum + count, 0)} ${state}`);
+  if (counts.length > 0) print(`Periods: ${counts.join(', ')}`);
+}
+
+/** Returns the warnings. */
+async function showStatistics(call: Call, shown: View, chosen: readonly ViewerSeries[]): Promise<LocalizedText[]> {
+  const numbers = chosen.filter(({ kind }) => kind === 'number');
+  const warnings: LocalizedText[] = [];
+  const series = [];
+  for (let first = 0; first < numbers.length; first += SERIES_READ_MAX) {
+    const some = numbers.slice(first, first + SERIES_READ_MAX);
+    const read = await call('viewer.read', { ...shown, series: some.map(({ id }) => id), buckets: BUCKETS });
+    warnings.push(...read.warnings);
+    for (const [place, { statistics }] of read.series.entries()) {
+      const { title, unit } = some[place] as ViewerSeries;
+      series.push({ title, unit, ...statistics });
+    }
+  }
+  addResult<'view'>({ series });
+  const lines = series.map(({ count, least, mean, greatest, coverage, ...column }) => {
+    const figures = [count, least, mean && Number(mean.toPrecision(MEAN_DIGITS)), greatest, coverage === null ? null : `${coverage} %`];
+    return [nameForPeople(column), ...figures.map((figure) => String(figure ?? '-'))];
+  });
+  if (lines.length > 0) print('', ...aligned([['series', 'readings', 'least', 'mean', 'greatest', 'coverage'], ...lines]));
+  return warnings;
+}
+
+function aligned(rows: readonly (readonly string[])[]): string[] {
+  const widths = (rows[0] ?? []).map((_, place) => rows.reduce((most, row) => Math.max(most, row[place]?.length ?? 0), 0));
+  const padded = (cell: string, place: number) => cell.padEnd(widths[place] ?? 0);
+  return rows.map((row) => row.map(padded).join('  ').trimEnd());
+}

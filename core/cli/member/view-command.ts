@@ -1,0 +1,17 @@
+/** Defines `vouchsafe view`, which does what the app's viewer does. */
+import { Argument, type Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
+
+export function addViewCommand(program: Command): void {
+  homeCommand(program, 'view', 'show the statistics and rows of your data for any time, or export them')
+    .addArgument(new Argument('<kind>', 'what to show').choices(['dataset', 'purchase', 'source', 'feed', 'subscription']))
+    .argument('<id>', 'its id, or the name of the source or feed')
+    .option('--series <titles...>', 'only these series (default: all)')
+    .option('--from <time>', 'begin at this date or time; without a time column, at this row')
+    .option('--until <time>', 'end before this time, or with this date or row')
+    .option('--period <time>', 'show the period that holds this time, and why it was not sold')
+    .option('--rows <number>', 'also print this many rows, at most 1000')
+    .option('--out <file>', 'write all rows to a new file that ends in .csv, .xlsx or .parquet')
+    .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
+    .action(async (kind, id, options) => (await import('./view-action.ts')).view(kind, id, options));
+}

@@ -1,0 +1,35 @@
+/** Opens a dataset or received data of either version for the viewer. */
+import type { KeyedFolder } from '../../adapters/datasets/keyed-folder.ts';
+import { holdsTable, openCells, readTableDocument } from '../../adapters/datasets/table-folder.ts';
+import { tableSubject } from '../../adapters/viewer/tables.ts';
+import { Viewer } from '../../adapters/viewer/viewer.ts';
+import type { Cells } from '../../dataset/table/exported.ts';
+import { openFirstBlocks } from '../../version-1/index.ts';
+
+/** A block holds cells of one column. Scrolling through rows asks for the same blocks many times. */
+const BLOCKS_MAX = 64;
+
+export interface TableViewer {
+  readonly viewer: Viewer;
+  close(): Promise<void>;
+}
+
+export async function openTableViewer(folder: KeyedFolder): Promise<TableViewer> {
+  const table = holdsTable(folder.path) ? await openCells(folder, await readTableDocument(folder)) : await openFirstBlocks(folder);
+  const recent = new Map<string, Cells>();
+  const block = async (position: number, number: number) => {
+    const name = `${position} ${number}`;
+    const cells = recent.get(name) ?? (await table.block(position, number));
+    recent.delete(name);
+    recent.set(name, cells);
+    if (recent.size > BLOCKS_MAX) recent.delete(recent.keys().next().value as string);
+    return cells;
+  };
+  try {
+    const subject = await tableSubject({ columns: table.columns, rows: table.rows, block }, folder);
+    return { viewer: new Viewer(subject), close: () => table.close() };
+  } catch (error) {
+    await table.close();
+    throw error;
+  }
+}

@@ -1,0 +1,39 @@
+/** Reads a dataset of version 1 like a table. Numbers and times come from its stored integers, and texts from the original file. */
+import type { KeyedFolder } from '../adapters/datasets/keyed-folder.ts';
+import type { TableBlocks } from '../adapters/datasets/table-file.ts';
+import { BLOCK_ROWS } from '../dataset/table/constants.ts';
+import { blockRows } from '../dataset/table/payload.ts';
+import { EMPTY } from '../dataset/table/table.ts';
+import { storedValues } from './canonical-column.ts';
+import { columnView } from './column-view.ts';
+import { STORED_MIN } from './constants.ts';
+import { CsvRowIndex } from './csv-row-index.ts';
+import { DatasetFolder } from './dataset-folder.ts';
+import { type Column, promisedColumns } from './schema.ts';
+import { storedOffset } from './stored-integer.ts';
+
+const MILLISECONDS = 3;
+
+export async function openBlocks(place: KeyedFolder): Promise<TableBlocks> {
+  const folder = await DatasetFolder.open(place);
+  const { schema, rows, reading, file } = folder.document;
+  let index: CsvRowIndex | undefined;
+  return {
+    rows,
+    columns: schema.columns.map(columnView).map(({ type: kind, name: title, unit, scale }) => {
+      return { kind, title, unit, decimals: kind === 'time' ? MILLISECONDS : scale, rounded: false };
+    }),
+    async block(position, number) {
+      const column = schema.columns[position] as Column;
+      const firstRow = number * BLOCK_ROWS;
+      if (column.type === 'text' || column.type === 'category') {
+        index ??= await CsvRowIndex.build(folder.source, reading, file.size, {});
+        return (await index.rows(firstRow, blockRows(rows, number))).map((cells) => cells[column.source] ?? '');
+      }
+      const bytes = await folder.read(promisedColumns(schema).indexOf(column), firstRow, blockRows(rows, number));
+      const offset = storedOffset(column.width);
+      return BigInt64Array.from(storedValues(column.width, bytes), (stored) => (stored < STORED_MIN ? EMPTY : stored - offset));
+    },
+    close: () => folder.close(),
+  };
+}
