@@ -39,8 +39,9 @@ function outlineOf(ranges: readonly Range[]): string {
   let back: string[] = [];
   for (const [part, range] of [...ranges, null].entries()) {
     if (range !== null) {
-      // Give each bucket a width, so that a single bucket between gaps is visible.
-      const ends = [part * step, (part + 1) * step].map((place) => place.toFixed(1));
+      // The band joins the middles of the buckets. It reaches the edge beside a gap, so that a single bucket is visible.
+      const places = [...(ranges[part - 1] ? [] : [part]), part + 0.5, ...(ranges[part + 1] ? [] : [part + 1])];
+      const ends = places.map((place) => (place * step).toFixed(2));
       way.push(...ends.map((end) => `${end} ${height(range[1])}`));
       back.unshift(...ends.toReversed().map((end) => `${end} ${height(range[0])}`));
     } else if (way.length > 0) {

@@ -38,7 +38,7 @@ import { useSamplingText } from './track-record.tsx';
 
 /** The catalogue is polled, because storage nodes do not announce changes. */
 const REFRESH_MS = 60_000;
-const COLUMNS_SHOWN = 6;
+const COLUMNS_SHOWN = 4;
 const kinds = ['all', 'dataset', 'feed'] as const;
 
 const keyOf = ({ priced, owner, datasetId }: EntryView) => priced?.listingId ?? listedKey({ owner, datasetId: datasetId ?? '' });
@@ -133,8 +133,10 @@ function Entries({ items, pager, isSearched, selected }: EntriesProps) {
   const priceOf = usePriceText();
   const language = useLanguage();
   const samplingText = useSamplingText();
-  const firstColumns = ({ columns }: EntryView) =>
-    [...columns.slice(0, COLUMNS_SHOWN).map(columnName), ...(columns.length > COLUMNS_SHOWN ? ['…'] : [])].join(', ');
+  const firstColumns = ({ columns }: EntryView) => {
+    const names = columns.filter(({ kind }) => kind !== 'time').map(columnName);
+    return [...names.slice(0, COLUMNS_SHOWN), ...(names.length > COLUMNS_SHOWN ? ['…'] : [])].join(', ');
+  };
   const sizeOf = ({ rows, priced }: EntryView) => {
     if (!priced?.feed) return ofListings('rows.count', { count: rows, rows: formatCount(rows, language) });
     return priced.sampleMs === null ? t('feed') : `${t('feed')} · ${samplingText(priced.sampleMs)}`;
@@ -175,7 +177,7 @@ function Entries({ items, pager, isSearched, selected }: EntriesProps) {
     {
       id: 'price',
       header: ofListings('price'),
-      width: '6.5rem',
+      width: '7rem',
       align: 'end',
       cell: ({ priced }) => (
         <span className={styles.price}>{priced === null ? ofListings('price.ask') : priceOf(priced.price, priced.feed)}</span>

@@ -6,6 +6,7 @@ import { type DatasetView, resumesAutomatically } from '../../../core/operations
 import { errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
+  Badge,
   Button,
   DetailPane,
   ErrorPanel,
@@ -68,7 +69,12 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   return (
     <DetailPane
       title={name}
-      badge={<StateBadge state={state} />}
+      badge={
+        <>
+          <StateBadge state={state} />
+          {listed?.obstacle === null && <Badge tone="success">{ofListings('sell.running')}</Badge>}
+        </>
+      }
       lead={dataset.part === null ? undefined : <SourceLink part={dataset.part} />}
       onClose={onClose}
       actions={

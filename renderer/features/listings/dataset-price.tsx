@@ -19,6 +19,7 @@ import {
 } from '../../ui/index.ts';
 import styles from '../catalogue/catalogue.module.css';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Buyers } from './buyers.tsx';
 import { useFacts, usePriceText } from './facts.tsx';
 import { CoinsField } from './fields.tsx';
@@ -66,7 +67,7 @@ export function DatasetPrice({ dataset }: { readonly dataset: DatasetView }) {
 
 function Listed({ listed: { priced, buyers, earned } }: { readonly listed: OwnListingView }) {
   const t = useTexts('listings');
-  const facts = useFacts();
+  const promises = useFacts().promises(priced.conditions);
   const [limit, setLimit] = useState<string | null>(null);
   const { listingId, admits, link } = priced;
   return (
@@ -75,7 +76,6 @@ function Listed({ listed: { priced, buyers, earned } }: { readonly listed: OwnLi
         items={[
           { label: t('admits'), value: t(`admits.${admits}`) },
           { label: t('link'), value: <ListingLink link={link} /> },
-          facts.promises(priced.conditions),
           { label: t('earned'), value: <Amount wei={earned} /> },
           { label: t('deposits'), value: <Deposits onChange={setLimit} /> },
         ]}
@@ -87,6 +87,7 @@ function Listed({ listed: { priced, buyers, earned } }: { readonly listed: OwnLi
           <Buyers buyers={buyers} onDecide={(decision) => call('listing.approve', { listingId, ...decision })} />
         </div>
       )}
+      <Disclosure title={promises.label}>{promises.value}</Disclosure>
     </>
   );
 }

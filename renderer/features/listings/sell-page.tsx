@@ -4,7 +4,7 @@ import { previewLevels } from '../../../core/dataset/table/preview-shape.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OwnListingView } from '../../../core/operations/listings.ts';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
-import { useCall, useTask } from '../../api/client.ts';
+import { type Task, useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
@@ -61,13 +61,19 @@ function usePlannedPreview({ datasetId }: DatasetView, { preview }: SaleDraft) {
 function SaleForm(sale: Sale) {
   const language = useLanguage();
   const [draft, setDraft] = useState(() => saleDraftOf(sale.dataset.name, sale.suggested, sale.listed, language));
+  const adding = useTask('listing.add');
+  const change = (changed: Partial<SaleDraft>) => {
+    // The error covers a part of the form, so it goes once the owner corrects something.
+    if (adding.error !== null) adding.reset();
+    setDraft((before) => ({ ...before, ...changed }));
+  };
   return (
     <div>
       <div className={styles.columns}>
-        <SaleFields {...sale} draft={draft} change={(changed) => setDraft((before) => ({ ...before, ...changed }))} />
+        <SaleFields {...sale} draft={draft} change={change} />
         <BuyersView {...sale} draft={draft} />
       </div>
-      <Publish {...sale} draft={draft} />
+      <Publish {...sale} draft={draft} adding={adding} />
     </div>
   );
 }
@@ -95,7 +101,7 @@ function SaleFields({ dataset, suggested, listed, draft, change }: Drafted & { r
         value={level}
         onChange={(id) => change({ preview: previewLevels.find((each) => each === id) ?? null })}
         options={['none', ...previewLevels].map((id) => ({ id, label: ofPreviews(`level.${id}`) }))}
-        help={ofPreviews(`level.${level}.text`)}
+        help={[ofPreviews(`level.${level}.text`), ...(level === 'none' ? [] : [t('sell.times')])].join(' ')}
       />
       {together && <Together together={together} />}
       <TextField
@@ -164,10 +170,9 @@ function BuyersView({ dataset, suggested: { entry, outliers }, listed, draft }: 
   );
 }
 
-function Publish({ dataset, draft }: Drafted) {
+function Publish({ dataset, draft, adding }: Drafted & { readonly adding: Task<'listing.add'> }) {
   const t = useTexts('listings');
   const openNext = useNextScreen();
-  const adding = useTask('listing.add');
   const planned = usePlannedPreview(dataset, draft);
   const sale = saleOf(draft, useLanguage());
   const { datasetId } = dataset;

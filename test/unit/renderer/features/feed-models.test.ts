@@ -2,7 +2,14 @@
 
 import { describe, expect, test } from 'vitest';
 import { conditionsDraftOf, correctionOf, promisedIn } from '../../../../renderer/features/feeds/conditions-draft.ts';
-import { type ColumnDraft, emptyFeed, plannedChoice, withRanges } from '../../../../renderer/features/feeds/feed-draft.ts';
+import {
+  type ColumnDraft,
+  columnChoiceOf,
+  emptyFeed,
+  plannedChoice,
+  withRanges,
+  withTitles,
+} from '../../../../renderer/features/feeds/feed-draft.ts';
 import { withoutShortGaps } from '../../../../renderer/features/feeds/short-gaps.ts';
 import { telegrafConfiguration } from '../../../../renderer/features/feeds/telegraf.ts';
 import { typedBound, withBounds } from '../../../../renderer/features/listings/bounds.ts';
@@ -104,4 +111,12 @@ test('a typed bound replaces only its own claim, and an empty one promises nothi
   ]);
   expect(withBounds(slot, { greatest: '1.000' }, ',')).toBeNull();
   expect(slot.claims).toHaveLength(3);
+});
+
+test('suggested titles follow the ticks, a typed title stays, and an erased one publishes no topic', () => {
+  const ticked = (series: string, title = '') => ({ series, title, kind: 'number' as const, unit: '', low: '', high: '' });
+  const before = withTitles([ticked('plant/left/force'), ticked('plant/left/temp', 'Oil')], 'mqtt');
+  const after = withTitles([...before, ticked('plant/right/force')], 'mqtt');
+  expect(after.map(({ title }) => title)).toEqual(['Left force', 'Oil', 'Right force']);
+  expect(before.slice(0, 1).map((column) => columnChoiceOf({ ...column, title: ' ' }).title)).toEqual(['Force']);
 });

@@ -6,6 +6,7 @@ import { type Hex, toBigEndian, toHex } from '../../../../../core/base/bytes.ts'
 import { newestCopies, newestListings } from '../../../../../core/services/member/listings/reading.ts';
 import type { ProxyConfig } from '../../../../../core/services/proxy/proxy.ts';
 import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
+import { onlyAddsChart } from '../../../../../core/sharing/listings/later-chart.ts';
 import {
   type Listing,
   listingIdOf,
@@ -117,4 +118,14 @@ test('a reader gets all pages, and the newest version although a node is behind'
   const sources = sourcesOf(behind.others, ahead.others);
   expect((await newestListings(sources, 'all')).map(({ version }) => version)).toEqual(Array(PAGE_LISTINGS + 1).fill(2));
   expect(await newestCopies(sources, listingId)).toEqual([await signed({ version: 2 })]);
+});
+
+test("a version counts as a feed's added chart only if nothing else has changed", () => {
+  const feed = { cadence: { periodSeconds: 3600, zone: null, every: null }, firstPeriod: 0, columns: id(2) };
+  const before = { ...first, feed };
+  const next: Listing = { ...before, version: 2, sinceSeconds: 9, rows: 60, preview: { version: 1, level: 'chart', hash: id(3) } };
+  expect(onlyAddsChart(before, next)).toBe(true);
+  const changes = [{ price: '51' }, { terms: id(4) }, { everyReading: false }, { ended: true }, { version: 3 }, { preview: null }];
+  expect(changes.filter((change) => onlyAddsChart(before, { ...next, ...change }))).toEqual([]);
+  expect(onlyAddsChart(first, { ...next, feed: null })).toBe(false);
 });
