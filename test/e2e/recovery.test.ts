@@ -41,7 +41,7 @@ test('the prompt opens without a click, and the first unlock makes the spare key
   expect(await ask(window, 'lock.ways', {})).toEqual({ phrase: false, backup: false, startOver: true });
   await answered(page, () => typePassphrase(page, 'released-fixture-passphrase'));
   await showsTheOldData();
-  expect(await ask(window, 'lock.ways', {})).toEqual({ phrase: true, backup: true, startOver: true });
+  expect(await ask(window, 'lock.ways', {})).toEqual({ phrase: true, backup: true, startOver: false });
   const showing = ask(window, 'profile.showPhrase', {});
   const words = await (await secretPage(app)).getByRole('listitem').allTextContents();
   phrase = words.map((word) => word.replace(/^\d+/, '').trim()).join(' ');
