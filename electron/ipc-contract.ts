@@ -159,6 +159,11 @@ export const contract = {
   'file.dropped': main.action(z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
   /** Shows a save dialog and writes an account statement. The path is null if the user cancels. */
   'file.saveStatement': main.action(z.strictObject({ format: z.enum(['csv', 'html', 'pdf']), statement: statementView }), savedFile),
+  /** Shows a save dialog and writes a picture of the viewer. The prefix is the signature of PNG files. */
+  'file.savePicture': main.action(
+    z.strictObject({ name: z.string().max(60), png: z.string().max(50_000_000).startsWith('iVBORw0KGg') }),
+    savedFile,
+  ),
   /** Opens the system's file manager at a file that the user has saved. */
   'file.show': main.action(z.strictObject({ path: z.string().max(4096) }), done),
   /** Checks a buyer's sample file against the conditions of a request. */

@@ -136,9 +136,8 @@ export const requestOperations = {
   'requirement.open': vault.query(
     searchRequest.extend({
       filter: z.enum(['can-meet', 'offered']).optional(),
-      /** Matches only this dataset. With `column`, lists only the requests that would get that column. */
+      /** Matches only this dataset. */
       datasetId: id32.optional(),
-      column: z.int().optional(),
       /** Matches nothing, and lists the oldest request first. Requests that contradict their hash are included, without `words`. */
       unranked: z.boolean().optional(),
     }),

@@ -205,6 +205,11 @@ function fileHandlers(parts: HandlerParts): MainHandlers {
         parts.installation.state.activeProfile === null ? [] : deliveredInto(profiles.activeId()),
       );
     },
+    'file.savePicture': async ({ name, png }) => {
+      const path = await dialogs.askWhereToSave(`${name.replaceAll(/[^\p{L}\p{N} _-]/gu, '_')}.png`);
+      if (path !== null) await writeFileAtomically(path, Buffer.from(png, 'base64'));
+      return { path };
+    },
     'file.sample': () => files.add(sampleFile),
     'file.watched': async ({ name }) => {
       const watched = await services.call<WatchedFolderView>(await profiles.vault(), 'watch.get', {});

@@ -270,7 +270,11 @@ export function useRunning<Name extends ChannelName>({
   channel,
   running,
   startedAtMs,
-}: Task<Name>): { readonly task: TaskView | null; readonly progress: ProgressView | null; readonly cancel: () => void } {
+}: Omit<Task<Name>, 'run' | 'start'>): {
+  readonly task: TaskView | null;
+  readonly progress: ProgressView | null;
+  readonly cancel: () => void;
+} {
   const tasks = useCall('app.tasks', {}, { enabled: running });
   // Take this channel's newest task that began at `startedAtMs` or later, with one second of tolerance.
   // This finds the right task only if a window runs one task per channel at a time.

@@ -3,20 +3,18 @@
  * The chart shows either one line, or a band between the minimum and the maximum at each x value.
  */
 
-import { ZoomIn, ZoomOut } from 'lucide-react';
-import { type ReactNode, useEffect, useRef, useState } from 'react';
+import { type ReactNode, useEffect, useRef } from 'react';
 import uPlot from 'uplot';
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 import type { Language } from '../../core/operations/shapes.ts';
 import { localeOf } from '../../electron/language.ts';
-import { columnName } from '../model/column-name.ts';
-import { momentLabel, timeLabels } from './chart-times.ts';
-import 'uplot/dist/uPlot.min.css';
 import { useLanguage, useTexts } from '../app/texts.ts';
-import { Button, IconButton } from './button.tsx';
+import { columnName } from '../model/column-name.ts';
 import styles from './chart.module.css';
+import { ALONG_LABEL_WIDTH, chartAxes, mountPlot, shade, token, valuesShown } from './chart-drawing.ts';
+import { momentLabel } from './chart-times.ts';
 import { classNames } from './class-names.ts';
-import { formatComputed, formatCount, formatNumber } from './format.ts';
+import { formatCount, formatNumber } from './format.ts';
 
 export interface ChartProps {
   readonly label: string;
@@ -31,26 +29,27 @@ export interface ChartProps {
   /** A line within the band. */
   readonly mean?: readonly (number | null)[];
   readonly unit?: string;
-  /** Called with the range that the user zoomed to, or with nulls when the zoom is reset. */
-  readonly onRange?: (from: number | null, to: number | null) => void;
-  /** The lower and upper bound of a request. The chart shades the area between them. Null means that there is no bound on that side. */
-  readonly asked?: readonly [number | null, number | null] | undefined;
 }
 
 type Range = readonly [from: number, to: number];
-/** The width in pixels of the widest label of the x axis, which is a date or a row number. */
-const ALONG_LABEL_WIDTH = 80;
-/** The distance in pixels between the plot and a label of the y axis. */
-const TICK_AND_GAP = 10;
 
 const captionOf = ({ label, unit = '' }: Pick<ChartProps, 'label' | 'unit'>) => columnName({ title: label, unit });
 
-/** The chart is as wide as its parent. Changing `label` resets the zoom history. */
+/** The chart is as wide as its parent. */
 export function Chart(props: ChartProps) {
-  return <ZoomableChart key={props.label} {...props} caption={captionOf(props)} unit={unitForPeople(props.unit ?? '')} />;
+  const { place, legend } = usePlot({ ...props, unit: unitForPeople(props.unit ?? '') });
+  return (
+    <figure className={styles.chart}>
+      <figcaption className={styles.caption}>{captionOf(props)}</figcaption>
+      <div role="img" aria-label={props.description}>
+        <div ref={place} className={styles.place} />
+        <div ref={legend} className={styles.legend} />
+      </div>
+    </figure>
+  );
 }
 
-export interface PeriodChartProps extends Omit<ChartProps, 'onRange' | 'asked'> {
+export interface PeriodChartProps extends ChartProps {
   /** The time zone of the x axis. */
   readonly zone: string;
   /** The chart shades this period. Null means that it is open on that side. */
@@ -67,71 +66,16 @@ export function PeriodChart({ onPeriod, action, ...props }: PeriodChartProps) {
     <figure className={styles.chart}>
       <figcaption className={styles.caption}>
         <span>{captionOf(props)}</span>
-        <span className={styles.zoom}>{action}</span>
+        <span className={styles.action}>{action}</span>
       </figcaption>
       <div ref={place} className={classNames(styles.place, styles.low)} role="img" aria-label={props.description} />
     </figure>
   );
 }
 
-function ZoomableChart(props: ChartProps & { readonly caption: string; readonly unit: string }) {
-  const { caption, description, at, unit, onRange, asked } = props;
-  const t = useTexts('ui');
-  const language = useLanguage();
-  const [steps, setSteps] = useState<readonly Range[]>([]);
-  const zoom = (next: readonly Range[]) => {
-    setSteps(next);
-    onRange?.(next.at(-1)?.[0] ?? null, next.at(-1)?.[1] ?? null);
-  };
-  const { place, legend } = usePlot(props, (range) => zoom([...steps, range]));
-  const [from, to] = steps.at(-1) ?? [at[0] ?? 0, at.at(-1) ?? 0];
-  const quarter = (to - from) / 4;
-  const spread = asked?.[0] == null || asked[1] === null ? 0 : asked[1] - asked[0];
-  const [low, high] = (asked ?? []).map((end) => (end === null ? null : `${formatComputed(end, language, spread)} ${unit}`.trim()));
-  return (
-    <figure className={styles.chart}>
-      <figcaption className={styles.caption}>
-        <span>{caption}</span>
-        {asked !== undefined && (
-          <span className={styles.asked}>
-            {t(low === null ? 'chart.askedMost' : high === null ? 'chart.askedLeast' : 'chart.asked', { low, high })}
-          </span>
-        )}
-        {onRange !== undefined && (
-          <span className={styles.zoom}>
-            {steps.length > 0 && (
-              <Button size="small" onPress={() => zoom([])}>
-                {t('chart.whole')}
-              </Button>
-            )}
-            <IconButton
-              size="small"
-              label={t('chart.out')}
-              icon={<ZoomOut />}
-              isDisabled={steps.length === 0}
-              onPress={() => zoom(steps.slice(0, -1))}
-            />
-            <IconButton
-              size="small"
-              label={t('chart.in')}
-              icon={<ZoomIn />}
-              isDisabled={quarter < 1}
-              onPress={() => zoom([...steps, [from + quarter, to - quarter]])}
-            />
-          </span>
-        )}
-      </figcaption>
-      <div role="img" aria-label={description}>
-        <div ref={place} className={styles.place} />
-        <div ref={legend} className={styles.legend} />
-      </div>
-    </figure>
-  );
-}
-
 /** Draws the chart and its legend into the elements that have the returned refs. Redraws when the size or the theme changes. */
-function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'period'>>, onSelect: (range: Range) => void) {
-  const { label, axis, at, minimum, maximum, mean, unit = '', asked, onRange, zone, period } = props;
+function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'period'>>, onSelect?: (range: Range) => void) {
+  const { label, axis, at, minimum, maximum, mean, unit = '', zone, period } = props;
   const t = useTexts('ui');
   const language = useLanguage();
   const place = useRef<HTMLDivElement>(null);
@@ -140,9 +84,8 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'pe
   useEffect(() => {
     select.current = onSelect;
   });
-  const [low = null, high = null] = asked ?? [];
   const [start = null, end = null] = period ?? [];
-  const drags = (onRange ?? period) !== undefined;
+  const drags = period !== undefined;
   useEffect(() => {
     const element = place.current;
     if (element === null) return;
@@ -154,48 +97,31 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'pe
     ];
     // A line cannot show a single value between two gaps. If most values are missing, the chart therefore also draws each value as a point.
     const isSparse = maximum.filter((value) => value !== null).length < maximum.length / 2;
-    const size = () => ({ width: Math.max(1, element.clientWidth), height: Math.max(1, element.clientHeight) });
-    const token = (name: string) => getComputedStyle(element).getPropertyValue(name).trim();
     const selected = (self: uPlot) => {
       const { left, width } = self.select;
       self.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
-      if (width >= 4) select.current([self.posToVal(left, 'x') * scale, self.posToVal(left + width, 'x') * scale]);
+      if (width >= 4) select.current?.([self.posToVal(left, 'x') * scale, self.posToVal(left + width, 'x') * scale]);
     };
-    let plot: uPlot | undefined;
-    const draw = () => {
-      plot?.destroy();
+    return mountPlot(element, (size) => {
       const options: uPlot.Options = {
-        ...size(),
-        ...appearance({ isTime: axis === 'time', names, unit, language, isSparse, zone, token }),
+        ...size,
+        ...appearance({ isTime: axis === 'time', names, unit, language, isSparse, zone }),
         ...(zone !== undefined && { tzDate: (seconds: number) => uPlot.tzDate(new Date(seconds * 1000), zone) }),
         legend: { mount: (_, table) => legend.current?.append(table) },
         cursor: { drag: { x: drags, y: false, setScale: false }, points: { size: 6 } },
-        scales: { x: { time: axis === 'time' }, y: { range: (_, least, greatest) => valuesShown(least, greatest, [low, high]) } },
+        scales: { x: { time: axis === 'time' }, y: { range: (_, least, greatest) => valuesShown(least, greatest, []) } },
         hooks: {
           setSelect: [selected],
-          drawClear: [
-            (self) => shade(self, 'y', [low, high], token('--success-soft')),
-            (self) => shade(self, 'x', [start && start / scale, end && end / scale], token('--accent-soft')),
-          ],
+          drawClear: [(self) => shade(self, 'x', [start && start / scale, end && end / scale], token('--accent-soft'))],
         },
       };
-      plot = new uPlot(
+      return new uPlot(
         options,
         [at.map((value) => value / scale), ...[maximum, minimum, mean].flatMap((values) => (values === undefined ? [] : [[...values]]))],
         element,
       );
-    };
-    draw();
-    const sizes = new ResizeObserver(() => plot?.setSize(size()));
-    sizes.observe(element);
-    const theme = new MutationObserver(draw);
-    theme.observe(document.documentElement, { attributes: true, attributeFilter: ['data-theme'] });
-    return () => {
-      sizes.disconnect();
-      theme.disconnect();
-      plot?.destroy();
-    };
-  }, [label, axis, at, minimum, maximum, mean, unit, low, high, start, end, zone, drags, language, t]);
+    });
+  }, [label, axis, at, minimum, maximum, mean, unit, start, end, zone, drags, language, t]);
   return { place, legend };
 }
 
@@ -208,7 +134,6 @@ interface Appearance {
   readonly isSparse: boolean;
   /** The default is the zone of this computer. */
   readonly zone: string | undefined;
-  readonly token: (name: string) => string;
 }
 
 function appearance({
@@ -218,11 +143,8 @@ function appearance({
   language,
   isSparse,
   zone,
-  token,
 }: Appearance): Omit<uPlot.Options, 'width' | 'height'> {
   const locale = localeOf[language];
-  const grid = { stroke: token('--chart-grid'), width: 1 };
-  const axis = { stroke: token('--text-quiet'), grid, ticks: { ...grid, size: 4 }, font: `${token('--size-1')} ${token('--font-text')}` };
   const line = (label: string, index: number): uPlot.Series => ({
     label,
     stroke: token('--chart-line'),
@@ -234,21 +156,7 @@ function appearance({
   return {
     // The last label of the x axis is centred on its tick, so half of the label may lie beyond the plot.
     padding: [12, ALONG_LABEL_WIDTH / 2, 0, 4],
-    axes: [
-      {
-        ...axis,
-        space: ALONG_LABEL_WIDTH,
-        values: (_, ticks, _axis, _space, step) =>
-          isTime
-            ? timeLabels(ticks, step, locale, zone)
-            : ticks.map((tick) => (Number.isInteger(tick) ? formatCount(tick, language) : null)),
-      },
-      {
-        ...axis,
-        size: (plot, labels) => widthOf(plot, labels, axis.font),
-        values: (_, ticks) => ticks.map((tick) => formatNumber(tick, language)),
-      },
-    ],
+    axes: chartAxes(isTime, language, zone),
     series: [
       {
         label: along,
@@ -258,42 +166,4 @@ function appearance({
     ],
     bands: lines.length === 1 ? [] : [{ series: [1, 2], fill: token('--chart-band') }],
   };
-}
-
-/** Returns the width that the y axis needs for its longest label. uPlot first asks without labels. */
-function widthOf({ ctx }: uPlot, labels: readonly string[] | null, font: string): number {
-  ctx.save();
-  ctx.font = font;
-  const longest = Math.max(0, ...(labels ?? []).map((label) => ctx.measureText(label).width));
-  ctx.restore();
-  // The first label of the x axis needs room below the y axis.
-  return Math.max(ALONG_LABEL_WIDTH / 2, Math.ceil(longest) + TICK_AND_GAP);
-}
-
-/**
- * Returns the range of the y axis. `asked` holds a request's bounds. The range includes a bound only if that bound is near the data.
- * A distant bound would stretch the axis so much that the line would look flat.
- */
-function valuesShown(least: number | null, greatest: number | null, asked: readonly (number | null)[]): uPlot.Range.MinMax {
-  if (least === null || greatest === null) return [null, null];
-  const reach = 2 * (greatest - least);
-  const near = asked.filter((end) => end !== null).filter((end) => end >= least - reach && end <= greatest + reach);
-  return uPlot.rangeNum(Math.min(least, ...near), Math.max(greatest, ...near), 0.1, true);
-}
-
-/** Shades the plot between two values of one axis. Null reaches to the edge. */
-function shade(plot: uPlot, axis: 'x' | 'y', ends: readonly [number | null, number | null], colour: string): void {
-  if (ends.every((end) => end === null)) return;
-  const { ctx, bbox } = plot;
-  const [first, length] = axis === 'x' ? [bbox.left, bbox.width] : [bbox.top, bbox.height];
-  // The y axis points upwards, but pixels count downwards.
-  const [near, far] = axis === 'x' ? ends : [ends[1], ends[0]];
-  const from = near === null ? first : Math.max(first, plot.valToPos(near, axis, true));
-  const to = far === null ? first + length : Math.min(first + length, plot.valToPos(far, axis, true));
-  const size = Math.max(0, to - from);
-  ctx.save();
-  ctx.fillStyle = colour;
-  if (axis === 'x') ctx.fillRect(from, bbox.top, size, bbox.height);
-  else ctx.fillRect(bbox.left, from, bbox.width, size);
-  ctx.restore();
 }

@@ -223,7 +223,13 @@ export function useStepText(): (step: string) => string {
 }
 
 /** Shows a running task's step, progress and cancel button. If the task fails, the component shows the error instead. */
-export function TaskProgress<Name extends ChannelName>({ task, title }: { readonly task: Task<Name>; readonly title?: string }) {
+export function TaskProgress<Name extends ChannelName>({
+  task,
+  title,
+}: {
+  readonly task: Omit<Task<Name>, 'run' | 'start'>;
+  readonly title?: string;
+}) {
   const t = useTexts('ui');
   const stepText = useStepText();
   const inWords = useLocalizedText();

@@ -171,6 +171,8 @@ export interface DetailPaneProps {
   readonly children: ReactNode;
   /** Makes the content fill the available space. Use this if the content has its own scrollbar, as a table does. */
   readonly fills?: boolean;
+  /** Makes the pane replace the list, however wide the window is. */
+  readonly wide?: boolean;
   /** Stays in view between the header and the content. */
   readonly summary?: ReactNode;
 }
@@ -184,10 +186,10 @@ const closeIcons = (
 );
 
 /** The right side of a SplitView. */
-export function DetailPane({ title, badge, lead, actions, onClose, children, fills = false, summary }: DetailPaneProps) {
+export function DetailPane({ title, badge, lead, actions, onClose, children, fills = false, wide = false, summary }: DetailPaneProps) {
   const t = useTexts('ui');
   return (
-    <div className={classNames(styles.pane, fills && styles.filled)}>
+    <div className={classNames(styles.pane, fills && styles.filled, wide && styles.wide)}>
       <div className={classNames(styles.paneHeader, styles.detailHeader)}>
         <div className={styles.detailHeading}>
           <div className={styles.pageHeaderText}>

@@ -15,13 +15,12 @@ import {
   useState,
   type WheelEvent,
 } from 'react';
-import { useLanguage, useTexts } from '../app/texts.ts';
+import { useLanguage } from '../app/texts.ts';
 import { localDecimal, localIsoTime } from '../model/figures.ts';
 import { classNames } from './class-names.ts';
 import styles from './data-table.module.css';
 import { useDistinctNames } from './distinct-names.ts';
 import { ErrorPanel } from './feedback.tsx';
-import { formatCount } from './format.ts';
 import { rowOfKey } from './grid-keys.ts';
 
 export interface PagedHeader {
@@ -37,9 +36,6 @@ export interface PagedTableProps {
   readonly headers: readonly PagedHeader[];
   readonly totalRows: number;
   readonly loadPage: (offset: number, count: number) => Promise<readonly (readonly string[])[]>;
-  /** Identifies the table. Changing it discards the loaded pages. */
-  readonly tableKey: string;
-  readonly rowNumbers?: boolean;
 }
 
 const rowHeight = 32;
@@ -52,17 +48,13 @@ const charactersMax = 40;
 /** How many characters longer than its ISO 8601 form a shown time can be. */
 const timeGrowth = 5;
 
-/** The table fills its parent. */
+/** The table fills its parent. It keeps the pages that it has loaded, so other rows need another `key`. */
 export function PagedTable({ headers, ...props }: PagedTableProps) {
   const labels = useDistinctNames()(headers.map(({ label }, place) => ({ name: label, number: place + 1 })));
-  return (
-    <Pages key={props.tableKey} {...props} headers={headers.map((header, place) => ({ ...header, label: labels[place] as string }))} />
-  );
+  return <Pages {...props} headers={headers.map((header, place) => ({ ...header, label: labels[place] as string }))} />;
 }
 
-function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: PagedTableProps) {
-  const t = useTexts('ui');
-  const language = useLanguage();
+function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
   const scroller = useRef<HTMLDivElement>(null);
   const [viewHeight, setViewHeight] = useState(480);
   const [first, setFirst] = useState(0);
@@ -115,8 +107,7 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
     go(target);
   };
 
-  const ofNumbers = rowNumbers ? [Math.max(t('table.row').length, formatCount(totalRows, language).length)] : [];
-  const { template, atLeast } = gridOf(headers, longest, ofNumbers);
+  const { template, atLeast } = gridOf(headers, longest);
   // Position the rendered rows so that row `first` is at the top of the viewport.
   const hang = (lastFirst === 0 ? 0 : (first / lastFirst) * travel) - (first - drawnFirst) * rowHeight;
   return (
@@ -139,12 +130,6 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
         <div role="rowgroup" className={styles.head} style={{ minWidth: atLeast }}>
           {/* biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid. */}
           <div role="row" aria-rowindex={1} className={styles.headRow} style={template}>
-            {rowNumbers && (
-              // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
-              <div role="columnheader" className={classNames(styles.cell, styles.end)}>
-                {t('table.row')}
-              </div>
-            )}
             {headers.map((header) => (
               // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
               <div key={header.label} role="columnheader" className={classNames(styles.cell, header.align === 'end' && styles.end)}>
@@ -159,7 +144,7 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
           {Array.from({ length: Math.max(0, drawnEnd - drawnFirst) }, (_, offset) => drawnFirst + offset).map((index) => {
             const row = rowAt(index);
             const style = { ...template, minWidth: atLeast, top: hang + (index - drawnFirst) * rowHeight, height: rowHeight };
-            return <PagedRow key={index} index={index} row={row} headers={headers} rowNumbers={rowNumbers} style={style} />;
+            return <PagedRow key={index} index={index} row={row} headers={headers} style={style} />;
           })}
         </div>
       </div>
@@ -168,7 +153,7 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
 }
 
 /** Computes each column's width from the length of its header and of its longest value. */
-function gridOf(headers: readonly PagedHeader[], longest: readonly number[], ofNumbers: readonly number[]) {
+function gridOf(headers: readonly PagedHeader[], longest: readonly number[]) {
   const characters = headers.map(({ label: name, detail = '', align, isTime }, column) => {
     // A number may gain a separator for every three digits.
     const cell = Math.floor((longest[column] ?? 0) * (align === 'end' ? 4 / 3 : 1)) + (isTime ? timeGrowth : 0);
@@ -177,11 +162,10 @@ function gridOf(headers: readonly PagedHeader[], longest: readonly number[], ofN
   });
   const width = (count: number) => `calc(${count} * var(--character))`;
   const template = {
-    gridTemplateColumns: [...ofNumbers.map(width), ...characters.map((count) => `minmax(${width(count)}, ${count}fr)`)].join(' '),
+    gridTemplateColumns: characters.map((count) => `minmax(${width(count)}, ${count}fr)`).join(' '),
   };
-  const all = [...ofNumbers, ...characters];
   // Each row is a separate CSS grid. All rows get the same minimum width, which keeps the columns aligned.
-  const atLeast = `calc(${all.reduce((sum, count) => sum + count, 0)} * var(--character) + ${all.length - 1} * var(--column-gap) + 2 * var(--row-padding))`;
+  const atLeast = `calc(${characters.reduce((sum, count) => sum + count, 0)} * var(--character) + ${characters.length - 1} * var(--column-gap) + 2 * var(--row-padding))`;
   return { template, atLeast };
 }
 
@@ -190,25 +174,17 @@ function PagedRow({
   index,
   row,
   headers,
-  rowNumbers,
   style,
 }: {
   readonly index: number;
   readonly row: readonly string[] | undefined;
   readonly headers: readonly PagedHeader[];
-  readonly rowNumbers: boolean;
   readonly style: CSSProperties;
 }) {
   const language = useLanguage();
   return (
     // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the virtualized grid takes the focus.
     <div role="row" aria-rowindex={index + 2} className={styles.row} style={style}>
-      {rowNumbers && (
-        // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
-        <div role="rowheader" className={classNames(styles.cell, styles.end, styles.rowNumber)}>
-          {formatCount(index + 1, language)}
-        </div>
-      )}
       {headers.map((header, column) => (
         // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
         <div key={header.label} role="gridcell" className={classNames(styles.cell, styles.figure, header.align === 'end' && styles.end)}>

@@ -128,9 +128,9 @@ test('the buyer compares two offers, and can buy only after agreeing to the term
 });
 
 test('the chart shades the requested range, and zooms in and out', async () => {
-  const described = () => running.window.getByRole('img', { name: /lies between/ }).getAttribute('aria-label');
-  await tab('Chart');
-  await sees('Asked for: 50 to 110');
+  const described = () => running.window.getByRole('table', { name: 'Statistics' }).innerText();
+  await running.window.getByRole('img', { name: /lies between/ }).waitFor();
+  await sees('Promised: 50 to 110');
   const whole = await described();
   await hands.press('Zoom in');
   await until('a part of the chart', described, (text) => text !== whole, 60_000);
@@ -310,6 +310,7 @@ test('the owner renames, archives and deletes datasets, and sees what each stora
   await hands.agree('Rename');
   await hands.pick('More actions', 'Archive');
   await sees('is archived.');
+  await hands.open('My data');
   await window.getByRole('row', { name: /press 5|Old press/i }).waitFor({ state: 'detached' });
   await shelf('Archived');
   await hands.choose(/Old press/);

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { newFolder, picture, remove } from './app.ts';
 import { ask } from './bridge.ts';
 import { drop } from './drop.ts';
+import { handsAt } from './hands.ts';
 import { launchSample, type SampleApp } from './sample-app.ts';
 import type { Sample } from './sample-trade.ts';
 import { settled } from './settled.ts';
@@ -116,16 +117,19 @@ test('charts, figures and tables show large, tiny, negative and nearly equal num
     ['vacuum', '0.0000001', '0.000000078'],
     ['counter', '1,000,000.12', '1,000,000.1'],
   ] as const) {
-    await window.getByRole('button', { name: /Column in the chart/ }).click();
-    const drawn = await drawnAfter(() => window.getByRole('option', { name: column }).click());
+    await window.getByRole('button', { name: /of 5 series/ }).click();
+    await handsAt(window).agree('Choose none');
+    await window.getByRole('dialog').getByText(column).click();
+    const drawn = await drawnAfter(() => handsAt(window).agree('Show'));
     await picture(app, `chart-${column}`);
     expect.soft(drawn).toContain(tick);
     expect.soft(drawn.filter((text, place) => text.startsWith('cut') || drawn.indexOf(text) < place)).toEqual([]);
-    expect.soft(await window.getByRole('listitem').filter({ hasText: 'Minimum' }).innerText()).toContain(least);
+    expect.soft(await window.getByRole('table', { name: 'Statistics' }).innerText()).toContain(least);
   }
   expect.soft(await checkWindow(running, 'chart')).toEqual([]);
 
   await window.getByRole('tab', { name: 'Rows' }).click();
+  await window.getByText('All columns').click();
   await window.getByRole('gridcell', { name: '1.234' }).first().waitFor();
   await window.getByRole('grid').last().press('End');
   await window.getByRole('gridcell', { name: '−1,234,567.125' }).waitFor();

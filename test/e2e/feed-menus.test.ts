@@ -182,6 +182,7 @@ test('a source can be removed only after its feed has ended', async () => {
   await hands.pick('More for this feed', 'End the feed');
   await snap('end-feed');
   await confirm('End the feed');
+  await hands.press('Close details');
   await row(/Oven heat.*Ended/).waitFor();
   await askToRemove();
   await confirm('Remove the source');

@@ -380,6 +380,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'market.pastTrades': { owner: `0x${'11'.repeat(20)}` },
   'market.stated': { offerId: '1' },
   'market.origin': { offerId: '1' },
+  'file.savePicture': { name: 'Press', png: 'iVBORw0KGgo=' },
   'file.show': { path: '/saved.csv' },
   'file.try': { file, words },
   'received.list': {},

@@ -52,6 +52,8 @@ afterAll(async () => {
 
 const check = async (name: string) => void faults.push(...(await checkWindow(running, `machine-${name}`)));
 const snap = (name: string) => picture(running.app, `machine-${name}`, running.window);
+/** Waits for the state beside the title of the open feed or source. */
+const badge = (state: RegExp) => running.window.locator('h2 + *').getByText(state).filter({ visible: true }).waitFor();
 const see = (text: string | RegExp) => running.window.getByText(text).first().waitFor();
 const item = (name: RegExp) => running.window.getByRole('treeitem', { name });
 const failsAt = (step: string) =>
@@ -140,7 +142,7 @@ test('ticked values become a feed, with their units', async () => {
   await hands.type({ 'Price per period': '0.5' });
   await snap('feed-form');
   await hands.press('Start the feed');
-  await hands.row(/Press 4.*(Working|Waiting)/, 'Feeds').waitFor();
+  await badge(/^(Working|Waiting)$/);
   expect((await ask(window, 'feed.get', { name: 'Press 4' })).columns.map(({ unit }) => unit)).toEqual(['kN', 'Cel']);
   expect(server.calls.filter((name) => !readingServices.test(name))).toEqual([]);
 });
@@ -191,7 +193,7 @@ test("a source's page leads to the cure for a new certificate and a new password
   await window.getByText('Show only the ticked').click();
   await snap('change');
   await hands.press('Save the changes');
-  await hands.row(/Press 4.*Working/, 'Sources').waitFor();
+  await badge(/^Working$/);
   await see('Door panel');
   await window.getByText(/^Gaps/).click();
   await snap('source');
@@ -229,7 +231,7 @@ test('a question leads to a rule, and the series goes on at another broker and t
   await see(/^41\.5\s*$/);
   await check('rule');
   await hands.agree('Save the rule');
-  await window.getByRole('row', { name: /Yard.*Working/ }).waitFor();
+  await badge(/^Working$/);
   const tank = async () => (await ask(window, 'source.series', { name: 'Yard', search: 'tank.value' })).items[0];
   await expect.poll(tank, { timeout: 60_000 }).toMatchObject({ last: '41.5' });
 
@@ -260,6 +262,7 @@ test('the warning about a missed birth offers rebirth requests', async () => {
   const sending = setInterval(() => void broker.publish('spBv1.0/hall/NDATA/saw', data), 500);
   onTestFinished(() => clearInterval(sending));
   await ask(running.window, 'source.add', { name: 'Saw', url: `${broker.url}/spBv1.0/#` });
+  await hands.press('Close details');
   await hands.choose(/Saw.*Question/);
   await hands.press('Allow rebirth requests');
   await snap('rebirth');
@@ -271,6 +274,7 @@ test('the warning about a missed birth offers rebirth requests', async () => {
 
 test('a listener moves to another port', async () => {
   await ask(running.window, 'source.add', { name: 'Gateway', url: 'influx://127.0.0.1:0' });
+  await hands.press('Close details');
   await hands.choose(/Gateway/);
   await hands.pick('More for this source', 'Change address or certificate');
   const address = `127.0.0.1:${await freePort()}`;

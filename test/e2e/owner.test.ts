@@ -57,7 +57,7 @@ async function search(text: string, found: RegExp): Promise<void> {
   await window.keyboard.press('Enter');
 }
 
-test('an imported file opens with its chart, statistics and gaps', async () => {
+test('an imported file opens with its chart, statistics and coverage', async () => {
   const path = join(newFolder(), 'North pump.csv');
   const hours = Array.from({ length: 48 }, (_, hour) => hour).filter((hour) => hour < 20 || hour > 23);
   const rows = hours.map((hour) => `${new Date(Date.UTC(2026, 0, 1, hour)).toISOString()},${2 + (hour % 4) / 2}`);
@@ -67,10 +67,9 @@ test('an imported file opens with its chart, statistics and gaps', async () => {
   await willChoose(running.app, path);
   await hands.press('Choose files');
   await hands.press('Import 44 rows');
-  await window.getByRole('img', { name: /^outlet/ }).waitFor();
-  await see(/^5 hours without a reading/);
-  const figures = await window.getByRole('list', { name: 'Statistics' }).getByRole('listitem').allTextContents();
-  expect(figures).toEqual(['Readings 44', 'Minimum 2', 'Mean 2.75', 'Maximum 3.5', 'Missing 0']);
+  await window.getByRole('img', { name: /^outlet.* lies between/ }).waitFor();
+  const figures = await window.getByRole('table', { name: 'Statistics' }).locator('tbody td').allTextContents();
+  expect(figures.slice(0, 5)).toEqual(['2', '2.75', '3.5', '44', expect.stringMatching(/^91\./)]);
   await check('dataset');
 });
 
@@ -343,6 +342,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await check('part-dialog');
   await hands.agree('Make the part');
   await see('Part of “Plant”');
+  await hands.press('Close details');
   await window.getByRole('row', { name: /Five days Part · 120 rows/ }).waitFor();
   await check('part');
   const boxes = await window

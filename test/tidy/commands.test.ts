@@ -177,6 +177,7 @@ const withoutCommand = {
   'a command takes or writes the file itself': [
     'file.choose',
     'file.dropped',
+    'file.savePicture',
     'file.show',
     'file.sample',
     'file.watched',

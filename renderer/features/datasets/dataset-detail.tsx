@@ -26,7 +26,6 @@ import { AskingBuyers } from '../listings/buyers.tsx';
 import { useOwnListing } from '../listings/dataset-price.tsx';
 import { MakePart } from '../parts/make-part.tsx';
 import { SourceLink } from '../parts/part-names.tsx';
-import { DatasetData } from './dataset-data.tsx';
 import { DatasetFacts } from './dataset-facts.tsx';
 import { DatasetMenu } from './dataset-menu.tsx';
 import { datasetSteps, nextAction } from './dataset-progress.ts';
@@ -44,7 +43,7 @@ export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
     return <DeletionDetail datasetId={datasetId} onClose={close} />;
   if (dataset.data === undefined) {
     return (
-      <DetailPane title={t('detail')} onClose={close}>
+      <DetailPane wide title={t('detail')} onClose={close}>
         <Query result={dataset}>{() => null}</Query>
       </DetailPane>
     );
@@ -68,6 +67,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   const offers = useCall('offer.list', { side: 'owner', datasetId, limit: 0 }).data?.total ?? dataset.offers;
   return (
     <DetailPane
+      wide
       title={name}
       badge={
         <>
@@ -123,7 +123,6 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
           onSelect={setTab}
           tabs={[
             { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} /> },
-            { id: 'data', label: t('tab.data'), content: <DatasetData dataset={dataset} /> },
             { id: 'sharing', label: t('tab.sharing'), count: offers, content: <DatasetSharing dataset={dataset} /> },
             { id: 'terms', label: t('tab.terms'), content: <Sale dataset={dataset} publish={publish} /> },
             { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },

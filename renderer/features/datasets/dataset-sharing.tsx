@@ -6,7 +6,7 @@ import type { OfferView } from '../../../core/operations/offers.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Amount, DataTable, EmptyState, LinkButton, PersonName, Query, StateBadge, usePage } from '../../ui/index.ts';
 import { rateDayOf } from '../my-offers/rate-day.ts';
-import styles from './dataset-data.module.css';
+import styles from './dataset-sharing.module.css';
 
 export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');

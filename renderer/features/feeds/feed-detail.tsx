@@ -32,20 +32,18 @@ import { ListingLink } from '../listings/dataset-price.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
 import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
-import { PeriodList, PeriodStrip } from '../listings/period-strip.tsx';
+import { PeriodList } from '../listings/period-strip.tsx';
+import { Viewer, type ViewForSale } from '../viewer/viewer.tsx';
 import { ChangeConditions } from './change-conditions.tsx';
 import { AddSeries, ChangeFeed } from './change-feed.tsx';
 import { useSettingFacts } from './feed-settings.tsx';
-import { LiveChart } from './live-chart.tsx';
+import { MakeDataset } from './make-dataset.tsx';
 import { shownPeriod } from './periods.ts';
 import { SuggestedRanges } from './suggested-ranges.tsx';
 
 interface Shown {
   readonly feed: FeedView;
 }
-
-/** The chart covers this many periods, up to a day. */
-const PERIODS_DRAWN = 4;
 
 export function activeSubscribers({ subscribers }: FeedView): number {
   return subscribers.filter(({ state, isActive }) => state === 'admitted' && isActive).length;
@@ -64,6 +62,7 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
     );
   return (
     <DetailPane
+      wide
       title={name}
       badge={<HealthBadge health={feed.health} />}
       onClose={onClose}
@@ -134,6 +133,19 @@ function Actions({ feed }: Shown) {
   );
 }
 
+function Readings({ feed: { name, listingId, source, state, columns, cadence, recent } }: Shown) {
+  const sell = ({ series, range }: ViewForSale, onClose: () => void) => {
+    const shown = series.flatMap(({ id }) => columns[Number(id) - 1] ?? []);
+    const drafts = shown.map((column) => ({ ...column, low: '', high: '' }));
+    // A dataset counts its intervals from its start, which must therefore be the start of one of the feed's rows.
+    const rowMs = cadence.every?.ms ?? 1;
+    const nextRow = (ms: number) => cadence.firstMs + Math.ceil((ms - cadence.firstMs) / rowMs) * rowMs;
+    const forSale = { columns: drafts, range: { from: nextRow(range.from), to: nextRow(range.to) }, every: cadence.every };
+    return <MakeDataset source={{ name: source, firstMs: null, lastMs: null }} forSale={forSale} onClose={onClose} />;
+  };
+  return <Viewer subject={{ kind: 'feed', id: listingId }} name={name} recent={recent} sell={state === 'ended' ? undefined : sell} />;
+}
+
 function Overview({ feed }: Shown) {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
@@ -145,9 +157,9 @@ function Overview({ feed }: Shown) {
   const language = useLanguage();
   const { coverage } = feed.promise;
   const sold = feed.subscribers.reduce((sum, { paid }) => sum + paid, 0);
-  const spanMs = Math.min(86_400, PERIODS_DRAWN * cadence.periodSeconds) * 1000;
   return (
     <Stack gap={5}>
+      <Readings feed={feed} />
       <Figures
         small
         label={ofListings('overview')}
@@ -157,8 +169,6 @@ function Overview({ feed }: Shown) {
           { label: ofListings('earned'), value: <Amount wei={feed.earned} /> },
         ]}
       />
-      <PeriodStrip periods={feed.recent.map(shownPeriod)} />
-      {state !== 'ended' && <LiveChart source={source} columns={columns.filter(({ kind }) => kind === 'number')} spanMs={spanMs} />}
       {state !== 'ended' && <KeepRunning />}
       <KeyValueList
         items={[

@@ -1,22 +1,34 @@
 /** The dialog that makes an ordinary dataset from a stretch of a source's readings. */
 
 import { useState } from 'react';
+import type { CadenceView } from '../../../core/operations/listings.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Select, shortHex, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Fields } from '../listings/fields.tsx';
 import { rangeOf, type Stretch, StretchFields } from '../listings/stretch-fields.tsx';
-import { typedDay } from '../listings/typed.ts';
+import { computerZone, typedDay } from '../listings/typed.ts';
+import { typedTime } from '../parts/part-draft.ts';
+import type { Range } from '../viewer/ranges.ts';
 import { type ColumnDraft, columnChoiceOf } from './feed-draft.ts';
 import { RowFields, type Rows } from './feed-settings.tsx';
 import { SeriesPicker } from './series-picker.tsx';
 
 const rowsMs = [1000, 10_000, 60_000, 300_000, 900_000, 3_600_000];
 
-export function MakeDataset({ source, onClose }: { readonly source: SourceView; readonly onClose: () => void }) {
+interface MakeDatasetProps {
+  readonly source: Pick<SourceView, 'name' | 'firstMs' | 'lastMs'>;
+  /** What the owner wants to sell. The dialog starts with it, and leads to the page that sells the dataset. */
+  readonly forSale?: { readonly columns: readonly ColumnDraft[]; readonly range: Range; readonly every: CadenceView['every'] };
+  readonly onClose: () => void;
+}
+
+export function MakeDataset({ source, forSale, onClose }: MakeDatasetProps) {
+  const language = useLanguage();
+  const ofParts = useTexts('parts');
   const t = useTexts('feeds');
   const ofDatasets = useTexts('datasets');
   const openNext = useNextScreen();
@@ -24,12 +36,12 @@ export function MakeDataset({ source, onClose }: { readonly source: SourceView; 
   const pseudonyms = useCall('identity.get', {}).data?.pseudonyms ?? [];
   const [pseudonym, setPseudonym] = useState('0');
   const [name, setName] = useState('');
-  const [columns, setColumns] = useState<readonly ColumnDraft[]>([]);
+  const [columns, setColumns] = useState<readonly ColumnDraft[]>(forSale?.columns ?? []);
   const [stretch, setStretch] = useState<Stretch & Rows>(() => ({
-    from: typedDay(source.firstMs ?? Date.now()),
-    to: typedDay(source.lastMs ?? Date.now()),
-    everyMs: 0,
-    take: 'mean',
+    from: forSale ? typedTime(forSale.range.from, computerZone(), language) : typedDay(source.firstMs ?? Date.now()),
+    to: forSale ? typedTime(forSale.range.to, computerZone(), language) : typedDay(source.lastMs ?? Date.now()),
+    everyMs: forSale?.every?.ms ?? 0,
+    take: forSale?.every?.take ?? 'mean',
   }));
   const change = (changed: Partial<Stretch & Rows>) => setStretch({ ...stretch, ...changed });
   const range = rangeOf(stretch);
@@ -43,10 +55,15 @@ export function MakeDataset({ source, onClose }: { readonly source: SourceView; 
       ...(name.trim() !== '' && { datasetName: name.trim() }),
     });
     if (rounded.length > 0) toast({ text: t('dataset.rounded', { titles: rounded.join(', ') }), stays: true });
-    openNext(`/datasets/${datasetId}`);
+    openNext(`/datasets/${datasetId}${forSale ? '/sell' : ''}`);
   };
   return (
-    <DecisionDialog title={t('dataset')} confirmLabel={t('dataset.confirm')} onConfirm={range && (() => make(range))} onClose={onClose}>
+    <DecisionDialog
+      title={t('dataset')}
+      confirmLabel={forSale ? ofParts('make.sell') : t('dataset.confirm')}
+      onConfirm={range && (() => make(range))}
+      onClose={onClose}
+    >
       {importing.running && <TaskProgress task={importing} />}
       <TextField label={t('name')} value={name} onChange={setName} maxLength={200} help={t('dataset.name.help')} />
       <Fields>

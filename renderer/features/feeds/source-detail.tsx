@@ -8,6 +8,7 @@ import { call } from '../../api/client.ts';
 import { machineRoute } from '../../app/places.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
+import { readableTitles } from '../../model/readable-titles.ts';
 import { routePart } from '../../model/route-part.ts';
 import {
   Button,
@@ -28,6 +29,7 @@ import {
 } from '../../ui/index.ts';
 import { HealthBadge } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
+import { Viewer, type ViewForSale } from '../viewer/viewer.tsx';
 import type { AddedSource } from './add-source.tsx';
 import styles from './feeds.module.css';
 import { MakeDataset } from './make-dataset.tsx';
@@ -84,11 +86,12 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
     </>
   );
   return (
-    <DetailPane title={name} badge={<HealthBadge health={source.health} />} onClose={onClose} actions={actions}>
+    <DetailPane wide title={name} badge={<HealthBadge health={source.health} />} onClose={onClose} actions={actions}>
       <Stack gap={5}>
         <SourceProblems source={source} />
         {kind === 'influx' && (token !== null || series === 0) && <Configuration source={source} token={token} />}
         {isStarting(source) && <Notice>{t(`source.waiting.${kind}`)}</Notice>}
+        {series > 0 && <Readings source={source} />}
         <Facts source={source} onRepair={setRepair} />
         <KeepRunning />
         <GapList gaps={source.gaps} />
@@ -113,6 +116,25 @@ export function SourceDetail({ source, token, onToken, onClose }: DetailProps) {
       ))}
     </DetailPane>
   );
+}
+
+function Readings({ source }: { readonly source: SourceView }) {
+  const sell = ({ series, range }: ViewForSale, onClose: () => void) => {
+    const titles = readableTitles(
+      series.map(({ id }) => id),
+      source.kind,
+    );
+    const columns = series.map(({ id, kind, unit }, place) => ({
+      series: id,
+      kind,
+      unit,
+      title: titles[place] as string,
+      low: '',
+      high: '',
+    }));
+    return <MakeDataset source={source} forSale={{ columns, range, every: null }} onClose={onClose} />;
+  };
+  return <Viewer subject={{ kind: 'source', id: source.name }} name={source.name} sell={sell} />;
 }
 
 function Configuration({ source, token }: { readonly source: SourceView; readonly token: string | null }) {

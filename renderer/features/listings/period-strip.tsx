@@ -1,4 +1,4 @@
-/** Shows the periods of a feed or a subscription: the latest as a strip, and all of them as a list. */
+/** Shows periods: those of a planned feed as a strip, and those of a feed or a subscription as a list. */
 import { type ReactNode, useState } from 'react';
 import type { LocalizedText } from '../../../electron/language.ts';
 import { localeOf } from '../../../electron/language.ts';
@@ -10,7 +10,7 @@ import shared from './listings.module.css';
 import styles from './period-strip.module.css';
 
 /** The look of each state, in the order of the legend. `unsold` is a closed period of a feed that nobody has bought. */
-const appearances = {
+export const appearances = {
   sold: 'done',
   paid: 'done',
   unsold: 'waiting',
@@ -38,8 +38,8 @@ export interface ShownPeriod {
   readonly reason: LocalizedText | null;
 }
 
-function useRangeText(): (period: ShownPeriod) => string {
-  const format = new Intl.DateTimeFormat(localeOf[useLanguage()], { dateStyle: 'medium', timeStyle: 'short' });
+export function useRangeText(timeZone?: string): (period: Pick<ShownPeriod, 'startMs' | 'endMs'>) => string {
+  const format = new Intl.DateTimeFormat(localeOf[useLanguage()], { dateStyle: 'medium', timeStyle: 'short', timeZone });
   return ({ startMs, endMs }) => format.formatRange(startMs, endMs);
 }
 

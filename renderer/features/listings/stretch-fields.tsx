@@ -1,8 +1,9 @@
 /** The two fields of a stretch of time. */
+import type { Zone } from '../../../core/dataset/import/time/zones.ts';
 import { useTexts } from '../../app/texts.ts';
 import { TextField } from '../../ui/index.ts';
 import { useProblem } from './fields.tsx';
-import { endOf, localZone, readBeginning, readEnd } from './typed.ts';
+import { computerZone, endOf, readBeginning, readEnd } from './typed.ts';
 
 export interface Stretch {
   readonly from: string;
@@ -10,31 +11,33 @@ export interface Stretch {
 }
 
 /** Returns null if a time is unclear, or if the end is not after the start. */
-export function rangeOf({ from, to }: Stretch) {
-  const start = readBeginning(from);
-  const toMs = endOf(to);
+export function rangeOf({ from, to }: Stretch, zone = computerZone()) {
+  const start = readBeginning(from, zone);
+  const toMs = endOf(to, zone);
   return start.ok && toMs !== null && start.value.atMs < toMs ? { fromMs: start.value.atMs, toMs } : null;
 }
 
 export function StretchFields({
   stretch,
+  zone = computerZone(),
   onChange,
 }: {
   readonly stretch: Stretch;
+  readonly zone?: Zone;
   readonly onChange: (changed: Partial<Stretch>) => void;
 }) {
   const t = useTexts('feeds');
   const problemOf = useProblem();
   const { from, to } = stretch;
-  const start = readBeginning(from);
-  const end = readEnd(to);
+  const start = readBeginning(from, zone);
+  const end = readEnd(to, zone);
   return (
     <>
       <TextField
         label={t('dataset.from')}
         value={from}
         onChange={(typed) => onChange({ from: typed })}
-        help={t('dataset.from.help', { zone: localZone() })}
+        help={t('dataset.from.help', { zone: zone.place })}
         problem={problemOf(start, 'day')}
       />
       <TextField
@@ -42,7 +45,7 @@ export function StretchFields({
         value={to}
         onChange={(typed) => onChange({ to: typed })}
         help={t('dataset.to.help')}
-        problem={start.ok && end.ok && rangeOf(stretch) === null ? t('dataset.to.early') : problemOf(end, 'day')}
+        problem={start.ok && end.ok && rangeOf(stretch, zone) === null ? t('dataset.to.early') : problemOf(end, 'day')}
       />
     </>
   );

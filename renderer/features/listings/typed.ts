@@ -17,23 +17,23 @@ export function weiOf(typed: string, language: string): string | null {
 }
 
 export const localZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
+export const computerZone = () => (Zone.named(localZone()) ?? Zone.named('UTC')) as Zone;
 
 /** Returns the day of `ms` in this computer's zone, as the user would type it. */
 export function typedDay(ms: number): string {
   return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
 }
 
-/** Reads a start in this computer's zone. */
-export function readBeginning(typed: string) {
-  return readTime(typed, 'start', Zone.named(localZone()) ?? undefined);
+export function readBeginning(typed: string, zone = computerZone()) {
+  return readTime(typed, 'start', zone);
 }
 
-/** Reads an end in this computer's zone. A day ends at its last midnight. */
-export function readEnd(typed: string) {
-  return readTime(typed, 'end', Zone.named(localZone()) ?? undefined);
+/** A day ends at its last midnight. */
+export function readEnd(typed: string, zone = computerZone()) {
+  return readTime(typed, 'end', zone);
 }
 
-export function endOf(typed: string): number | null {
-  const read = readEnd(typed);
+export function endOf(typed: string, zone = computerZone()): number | null {
+  const read = readEnd(typed, zone);
   return read.ok ? read.value.atMs + (read.value.isDay ? 1 : 0) : null;
 }

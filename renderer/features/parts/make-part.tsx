@@ -9,7 +9,7 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, TaskProgress, TextField, toast } from '../../ui/index.ts';
 import { fixedColumns, PartDialog } from './part-dialog.tsx';
-import { emptyPartDraft } from './part-draft.ts';
+import { emptyPartDraft, type PartDraft } from './part-draft.ts';
 
 export function MakePart({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('parts');
@@ -24,7 +24,14 @@ export function MakePart({ dataset }: { readonly dataset: DatasetView }) {
   );
 }
 
-function NewPart({ dataset, onClose }: { readonly dataset: DatasetView; readonly onClose: () => void }) {
+interface NewPartProps {
+  readonly dataset: DatasetView;
+  /** The part that the owner wants to sell. The dialog starts with it, and leads to the page that sells it. */
+  readonly forSale?: PartDraft;
+  readonly onClose: () => void;
+}
+
+export function NewPart({ dataset, forSale, onClose }: NewPartProps) {
   const t = useTexts('parts');
   const openNext = useNextScreen();
   const [name, setName] = useState('');
@@ -35,7 +42,7 @@ function NewPart({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       (part) => {
         toast({ kind: 'success', text: t(part.isNew ? 'make.done' : 'make.exists', { name: part.name }) });
         onClose();
-        openNext(`/datasets/${part.datasetId}`);
+        openNext(`/datasets/${part.datasetId}${forSale ? '/sell' : ''}`);
       },
       () => undefined, // TaskProgress shows the error
     );
@@ -44,8 +51,8 @@ function NewPart({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       title={t('make.title', { name: dataset.name })}
       lead={t('make.lead')}
       dataset={dataset}
-      first={{ ...emptyPartDraft, columns: dataset.columns.flatMap(({ source }) => (fixed.includes(source) ? [] : source)) }}
-      confirmLabel={t('make.confirm')}
+      first={forSale ?? { ...emptyPartDraft, columns: dataset.columns.flatMap(({ source }) => (fixed.includes(source) ? [] : source)) }}
+      confirmLabel={t(forSale ? 'make.sell' : 'make.confirm')}
       busy={cutting.running}
       onConfirm={(_, cut) => void make(cut)}
       onClose={onClose}

@@ -70,6 +70,19 @@ export function readPart(draft: PartDraft, zone: Zone, fixed: readonly number[])
   return { cut: Object.keys(problems).length === 0 ? cut : null, problems };
 }
 
+/** Writes a time exactly, and as briefly as the user would type it. It always has a time of day, so it means the same as a start and an end. */
+export function typedTime(ms: number, zone: Zone, language: string): string {
+  const offset = zone.offsetAt(Math.floor(ms / 1000));
+  const clock = new Date(ms + offset * 1000).toISOString().replace(/(?:(?::00)?\.000)?Z$/, '');
+  return typedClock(clock, offset, zone, language);
+}
+
+function typedClock(iso: string, offset: number, zone: Zone, language: string): string {
+  const text = typedDate(iso.replace('T', ' '), language);
+  // A time in the hour in which the clocks change needs its offset.
+  return readTime(text, 'start', zone).ok ? text : `${text}${offsetText(offset)}`;
+}
+
 /** The steps to which a dragged time is rounded, each with the length of its text. */
 const steps = [
   [DAY_MS, 10],
@@ -85,9 +98,7 @@ export function draggedPeriod(fromMs: number, toMs: number, zone: Zone, language
   const textOf = (ms: number) => {
     const offset = zone.offsetAt(Math.floor(ms / 1000));
     const clock = new Date(Math.round((ms + offset * 1000) / step) * step).toISOString();
-    const text = typedDate(clock.slice(0, length).replace('T', ' '), language);
-    // A time in the hour in which the clocks change needs its offset.
-    return readTime(text, 'start', zone).ok ? text : `${text}${offsetText(offset)}`;
+    return typedClock(clock.slice(0, length), offset, zone, language);
   };
   return { from: textOf(fromMs), before: textOf(toMs) };
 }

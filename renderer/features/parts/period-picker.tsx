@@ -2,15 +2,15 @@
 import { type CutChoice, takes } from '../../../core/dataset/table/cut-choice.ts';
 import { DAY_MS } from '../../../core/dataset/table/intervals.ts';
 import type { ColumnView, DatasetView } from '../../../core/operations/datasets.ts';
-import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { Button, PeriodChart, Query, Select, Text, TextField, useSettled } from '../../ui/index.ts';
+import { Button, PeriodChart, Query, Select, Skeleton, Text, TextField, useSettled } from '../../ui/index.ts';
+import { useReadings } from '../viewer/use-readings.ts';
 import { draggedPeriod, type PartDraft, type PartReading, zoneName, zoneOfDataset } from './part-draft.ts';
 import styles from './parts.module.css';
 
 const intervalsMs = [1, 10, 60, 300, 600, 900, 1800, 3600, 6 * 3600].map((seconds) => seconds * 1000).concat(DAY_MS);
-const BUCKETS = 400;
+const BUCKETS = 600;
 
 interface PickerProps {
   readonly dataset: DatasetView;
@@ -84,28 +84,35 @@ function Readings({ dataset, drawn, draft, reading, limited, hasRows, onChange }
   const [fromMs, toMs] = useSettled([cut?.fromMs ?? null, ends.length === 0 ? null : Math.min(...ends)] as const);
   const margin = fromMs === null || toMs === null || !hasRows ? null : (toMs - fromMs) / 2;
   const range = margin === null ? { from: null, to: null } : { from: (fromMs ?? 0) - margin, to: (toMs ?? 0) + margin };
-  const place = { kind: 'own', datasetId: dataset.datasetId } as const;
-  const series = useCall('table.series', { place, source: drawn.source, ...range, buckets: BUCKETS }, { keepPrevious: true });
+  const subject = { kind: 'dataset', id: dataset.datasetId } as const;
+  const { result } = useReadings([{ subject, series: [String(drawn.source)], ...range, buckets: BUCKETS }], false);
   return (
-    <Query result={series}>
-      {({ column, ...values }) => (
-        <PeriodChart
-          label={column.name}
-          description={t('period.chart', { column: column.name })}
-          unit={column.unit}
-          {...values}
-          zone={zoneName(zone)}
-          period={[fromMs, toMs]}
-          onPeriod={(from, to) => onChange(draggedPeriod(from, to, zone, language))}
-          action={
-            `${draft.from}${draft.before}` !== '' && (
-              <Button size="small" onPress={() => onChange({ from: '', before: '' })}>
-                {t('period.whole')}
-              </Button>
-            )
-          }
-        />
-      )}
+    <Query result={result}>
+      {({ traces: [trace] }) =>
+        trace === undefined ? (
+          <Skeleton lines={4} />
+        ) : (
+          <PeriodChart
+            label={drawn.name}
+            description={t('period.chart', { column: drawn.name })}
+            unit={drawn.unit}
+            axis="time"
+            at={trace.at}
+            minimum={trace.least}
+            maximum={trace.greatest}
+            zone={zoneName(zone)}
+            period={[fromMs, toMs]}
+            onPeriod={(from, to) => onChange(draggedPeriod(from, to, zone, language))}
+            action={
+              `${draft.from}${draft.before}` !== '' && (
+                <Button size="small" onPress={() => onChange({ from: '', before: '' })}>
+                  {t('period.whole')}
+                </Button>
+              )
+            }
+          />
+        )
+      }
     </Query>
   );
 }

@@ -1,10 +1,8 @@
-/** The detail pane of a received file: rows, chart, checks and origin. The buyer can save the file and release the payment. */
-import { useCallback, useMemo, useState } from 'react';
+/** The detail pane of a received file: its readings, checks and origin. The buyer can save the file and release the payment. */
+import { useState } from 'react';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
-import type { TablePlace } from '../../../core/operations/tables.ts';
-import { call, useCall, useTask } from '../../api/client.ts';
+import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { unitDetail } from '../../model/column-name.ts';
 import { localInteger } from '../../model/figures.ts';
 import {
   Button,
@@ -13,7 +11,7 @@ import {
   ErrorPanel,
   formatTime,
   Notice,
-  PagedTable,
+  Stack,
   Tabs,
   TaskProgress,
   toast,
@@ -21,9 +19,9 @@ import {
 } from '../../ui/index.ts';
 import { buyerTurn, isDone } from '../my-requests/buyer-turn.ts';
 import { useNowSeconds } from '../my-requests/now.ts';
+import { Viewer } from '../viewer/viewer.tsx';
+import { askedRange } from './asked-range.ts';
 import { PaymentBadge } from './payment-badge.tsx';
-import styles from './received.module.css';
-import { ReceivedChart } from './received-chart.tsx';
 import { ReceivedChecks } from './received-checks.tsx';
 import { ReceivedMenu } from './received-menu.tsx';
 import { receivedName } from './received-name.ts';
@@ -34,8 +32,7 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
   const t = useTexts('received');
   const language = useLanguage();
   const { offerId, rows, state } = received;
-  const [tab, setTab] = useState('table');
-  const place = useMemo<TablePlace>(() => ({ kind: 'received', offerId }), [offerId]);
+  const [tab, setTab] = useState('overview');
   const saving = useSaving(received);
   return (
     <DetailPane
@@ -43,7 +40,7 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
       badge={<PaymentBadge state={state} />}
       lead={t('rowsCount', { count: rows, rows: localInteger(rows, language) })}
       onClose={onClose}
-      fills
+      wide
       actions={
         <>
           {saving.menu}
@@ -51,7 +48,7 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
         </>
       }
     >
-      <div className={styles.detail}>
+      <Stack gap={3}>
         {saving.status}
         <OriginWarnings offerId={offerId} />
         <Payment offerId={offerId} />
@@ -60,13 +57,12 @@ export function ReceivedDetail({ received, onClose }: { readonly received: Recei
           selected={tab}
           onSelect={setTab}
           tabs={[
-            { id: 'table', label: t('table'), fills: true, content: <Rows received={received} place={place} /> },
-            { id: 'chart', label: t('chart'), content: <ReceivedChart received={received} place={place} /> },
+            { id: 'overview', label: t('overview'), content: <Readings received={received} /> },
             { id: 'checks', label: t('checks'), content: <ReceivedChecks offerId={offerId} /> },
             { id: 'about', label: t('about'), content: <ReceivedOrigin received={received} /> },
           ]}
         />
-      </div>
+      </Stack>
     </DetailPane>
   );
 }
@@ -121,21 +117,13 @@ function Payment({ offerId }: { readonly offerId: string }) {
   );
 }
 
-function Rows({ received, place }: { readonly received: ReceivedView; readonly place: TablePlace }) {
-  const loadPage = useCallback(async (offset: number, count: number) => (await call('table.rows', { place, offset, count })).rows, [place]);
+function Readings({ received }: { readonly received: ReceivedView }) {
+  const { data: offer } = useCall('offer.get', { offerId: received.offerId });
   return (
-    <PagedTable
-      label={receivedName(received)}
-      tableKey={received.offerId}
-      totalRows={received.rows}
-      rowNumbers
-      headers={received.columns.map(({ name, unit, type }) => ({
-        label: name,
-        detail: unitDetail(name, unit),
-        isTime: type === 'time',
-        align: type === 'number' ? 'end' : 'start',
-      }))}
-      loadPage={loadPage}
+    <Viewer
+      subject={{ kind: 'purchase', id: received.offerId }}
+      name={receivedName(received)}
+      bandOf={({ title, unit }) => offer && askedRange(offer, { name: title, unit })}
     />
   );
 }

@@ -40,13 +40,13 @@ export function ExportDialog({ subscription: { subscriptionId, fromMs, untilMs }
   );
 }
 
-export function ExportStatus({ exporting }: Pick<ExportProps, 'exporting'>) {
+export function ExportStatus({ exporting }: { readonly exporting: Omit<Task<'subscription.export' | 'viewer.export'>, 'run' | 'start'> }) {
   const { running, error, value } = exporting;
   if (!running && error === null && !value) return null;
   return <div ref={running ? null : reveal}>{value ? <Saved {...value} /> : <TaskProgress task={exporting} />}</div>;
 }
 
-function Saved({ path, rows, warnings }: NonNullable<ExportProps['exporting']['value']>) {
+function Saved({ path, rows, warnings }: NonNullable<Task<'viewer.export'>['value']>) {
   const ofReceived = useTexts('received');
   const ofListings = useTexts('listings');
   const language = useLanguage();

@@ -1,4 +1,4 @@
-/** The detail pane of a subscription: its deliveries, its cost and its table. */
+/** The detail pane of a subscription: its readings, its deliveries, its cost and its table. */
 
 import { useQueryClient } from '@tanstack/react-query';
 import { FolderDown, FolderOpen } from 'lucide-react';
@@ -36,8 +36,9 @@ import { CoverageTable } from '../listings/coverage.tsx';
 import { useFacts, usePriceText } from '../listings/facts.tsx';
 import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
-import { PeriodList, PeriodStrip, type ShownPeriod } from '../listings/period-strip.tsx';
+import { PeriodList, type ShownPeriod } from '../listings/period-strip.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { Viewer } from '../viewer/viewer.tsx';
 import { AcceptDialog } from './accept-dialog.tsx';
 import { Destination, DestinationDialog } from './destination.tsx';
 import { ExportDialog, ExportStatus } from './export-dialog.tsx';
@@ -71,6 +72,7 @@ export function SubscriptionDetail({ subscription, onClose }: Shown & { readonly
   );
   return (
     <DetailPane
+      wide
       title={title}
       badge={<HealthBadge health={health} />}
       onClose={onClose}
@@ -204,12 +206,16 @@ function Overview({ subscription, saving }: Saving) {
   ];
   return (
     <Stack gap={5}>
+      <Viewer
+        subject={{ kind: 'subscription', id: subscription.subscriptionId }}
+        name={subscription.title}
+        recent={subscription.recent.map(shownPeriod)}
+      />
       <Figures
         small
         label={ofListings('overview')}
         items={[{ label: t('deliveries'), value: <Count value={paid} /> }, ...(price === '0' ? [] : money)]}
       />
-      <PeriodStrip periods={subscription.recent.map(shownPeriod)} />
       <KeyValueList
         items={[
           { label: ofListings('price'), value: priceOf(price, cadence) },

@@ -30,7 +30,7 @@ const opens = remembered<Open>();
 const rankings = { all: remembered<readonly Row[]>(), ofDataset: remembered<readonly Row[]>() };
 
 export async function openRequests(member: Member, asked: RequestOf<'requirement.open'>): Promise<ResponseOf<'requirement.open'>> {
-  const { search, filter, column, unranked } = asked;
+  const { search, filter, unranked } = asked;
   const now = await timeNow(member);
   const open = await openAt(member, now);
   const rows = unranked
@@ -38,10 +38,9 @@ export async function openRequests(member: Member, asked: RequestOf<'requirement
     : await ranking(member, open, now, asked.datasetId as Hex | undefined);
   const { items, total } = pageOf(
     rows.filter(
-      ({ request, requirement, fit, best, isOffered }) =>
+      ({ request, requirement, fit, isOffered }) =>
         (filter !== 'offered' || isOffered) &&
         (filter !== 'can-meet' || fit === 'fits' || fit === 'nearly') &&
-        (column === undefined || best?.columns.includes(column)) &&
         (!search || matches(search, ...requestTexts(request.requestId, requirement))),
     ),
     asked,

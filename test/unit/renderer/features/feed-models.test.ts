@@ -10,7 +10,6 @@ import {
   withRanges,
   withTitles,
 } from '../../../../renderer/features/feeds/feed-draft.ts';
-import { withoutShortGaps } from '../../../../renderer/features/feeds/short-gaps.ts';
 import { telegrafConfiguration } from '../../../../renderer/features/feeds/telegraf.ts';
 import { typedBound, withBounds } from '../../../../renderer/features/listings/bounds.ts';
 import { endOf, typedCoins, typedDay, weiOf } from '../../../../renderer/features/listings/typed.ts';
@@ -77,11 +76,6 @@ describe('the form of a subscription', () => {
     const amounts = ['0', '1', '1125000000000000000', '2500000000000000000000'];
     expect(amounts.map((wei) => weiOf(typedCoins(wei, language), language))).toEqual(amounts);
   });
-});
-
-test('the live chart joins the readings of a slow machine, and keeps a real gap', () => {
-  const mean = [1, null, 2, null, 3, ...Array(8).fill(null), 4];
-  expect(withoutShortGaps([...mean.keys()], { name: 'oil', least: mean, mean, greatest: mean }).mean).toEqual([1, 2, 3, null, 4]);
 });
 
 test.each([

@@ -1,4 +1,4 @@
-/** Tests the calculations behind the screens for activity, networks, storage nodes and received data. */
+/** Tests the calculations behind the screens for activity, networks and storage nodes. */
 import { describe, expect, test } from 'vitest';
 import type { ActivityView } from '../../../../core/operations/history.ts';
 import type { NetworkStatusView } from '../../../../core/operations/network.ts';
@@ -6,7 +6,6 @@ import type { ProxyStorageView } from '../../../../core/operations/operator-view
 import { accountIn, activityEntries } from '../../../../renderer/features/activity/activity-entries.ts';
 import { networkProblems } from '../../../../renderer/features/network/network-health.ts';
 import { operatorPlace } from '../../../../renderer/features/network/operator-paths.ts';
-import { seriesFacts } from '../../../../renderer/features/received/series-facts.ts';
 import { isNearlyFull, storageShares } from '../../../../renderer/features/storage/storage-shares.ts';
 
 describe('activity', () => {
@@ -126,20 +125,6 @@ describe('the storage of a proxy', () => {
     expect(isNearlyFull(storage({}))).toBe(true);
     expect(isNearlyFull(storage({ reachable: false }))).toBe(false);
     expect(isNearlyFull(storage({ freeBytes: 50_000_000_000 }))).toBe(false);
-  });
-});
-
-describe('a series', () => {
-  const column = { source: 1, name: 'Pressure', unit: 'bar', type: 'number' as const, scale: 2, width: 32 as const };
-
-  test('has a value range, and runs from the first point with a value to the last such point', () => {
-    const series = { column, axis: 'row' as const, at: [0, 1, 2, 3], minimum: [null, -2, 1, null], maximum: [null, 0, 5, null] };
-    expect(seriesFacts(series)).toEqual({ least: -2, greatest: 5, from: 1, to: 2 });
-  });
-
-  test('has no range if it has no values', () => {
-    const series = { column, axis: 'row' as const, at: [0], minimum: [null], maximum: [null] };
-    expect(seriesFacts(series)).toEqual({ least: null, greatest: null, from: null, to: null });
   });
 });
 

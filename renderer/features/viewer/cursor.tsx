@@ -1,0 +1,157 @@
+/** Lies over all panels. It shows their values at one time, and zooms with the mouse and the keyboard. */
+import { type KeyboardEvent, type PointerEvent, useEffect, useEffectEvent, useRef, useState } from 'react';
+import { useTexts } from '../../app/texts.ts';
+import { type Line, valuesAt } from './lines.ts';
+import { LineName } from './panel.tsx';
+import { areaOf, hasProblem, periodAt } from './periods.tsx';
+import { between, clamp, covers, fractionOf, moved, zoomed } from './ranges.ts';
+import type { View } from './use-view.ts';
+import { useWords } from './use-words.ts';
+import styles from './viewer.module.css';
+
+/** A shorter drag is a click. */
+const DRAG_PIXELS_MIN = 4;
+/** Turning the wheel by this many pixels doubles or halves the range. */
+const WHEEL_PIXELS = 240;
+/** The part of the range that an arrow key passes, and within which the cursor finds a single point. */
+const STEP = 0.01;
+
+interface Position {
+  readonly at: number;
+  /** From 0 at the top to 1 at the bottom. Null if the keyboard has set the position. */
+  readonly height: number | null;
+}
+
+export function Cursor({ view }: { readonly view: View }) {
+  const t = useTexts('viewer');
+  const { range, extent, change } = view;
+  const span = range.to - range.from;
+  const surface = useRef<HTMLDivElement>(null);
+  const [position, setPosition] = useState<Position | null>(null);
+  const [drag, setDrag] = useState<{ readonly at: number; readonly clientX: number } | null>(null);
+  const cursor = position !== null && position.at >= range.from && position.at <= range.to ? position : null;
+
+  const positionOf = ({ clientX, clientY }: { clientX: number; clientY: number }) => {
+    const { left, top, width, height } = (surface.current as HTMLElement).getBoundingClientRect();
+    return { at: range.from + span * clamp((clientX - left) / width, 0, 1), height: clamp((clientY - top) / height, 0, 1) };
+  };
+  const explain = (at: number) => {
+    const period = periodAt(view, at);
+    change({ periodAtMs: period && hasProblem(period) ? at : null });
+  };
+  const press = (event: PointerEvent) => {
+    if (event.button !== 0) return;
+    event.currentTarget.setPointerCapture(event.pointerId);
+    setDrag({ at: positionOf(event).at, clientX: event.clientX });
+  };
+  const release = (event: PointerEvent) => {
+    if (drag === null) return;
+    if (Math.abs(event.clientX - drag.clientX) < DRAG_PIXELS_MIN) explain(drag.at);
+    else change({ choice: between(drag.at, positionOf(event).at) });
+  };
+
+  const turnWheel = useEffectEvent((event: WheelEvent) => {
+    const { deltaX, deltaY, shiftKey } = event;
+    const isSideways = shiftKey || Math.abs(deltaX) > Math.abs(deltaY);
+    // The page scrolls instead if it is scrolling already, or if there is no more to show.
+    if (!event.cancelable || (covers(range, extent) && (isSideways || deltaY > 0))) return;
+    event.preventDefault();
+    if (isSideways) change({ choice: moved(range, extent, (deltaX || deltaY) / (4 * WHEEL_PIXELS)) });
+    else change({ choice: zoomed(range, extent, 2 ** (deltaY / WHEEL_PIXELS), positionOf(event).at) });
+  });
+  // React's own listener for the wheel cannot prevent scrolling.
+  useEffect(() => {
+    const element = surface.current;
+    const listener = (event: WheelEvent) => turnWheel(event);
+    element?.addEventListener('wheel', listener, { passive: false });
+    return () => element?.removeEventListener('wheel', listener);
+  }, []);
+
+  const pressKey = (event: KeyboardEvent) => {
+    const at = cursor?.at ?? range.from + span / 2;
+    const goTo = (place: number) => setPosition({ at: place, height: null });
+    const step = (direction: number) =>
+      event.shiftKey ? change({ choice: moved(range, extent, direction / 2) }) : goTo(nextPlace(view, at, direction));
+    const zoom = (factor: number) => change({ choice: zoomed(range, extent, factor, at) });
+    const actions: Record<string, () => void> = {
+      ArrowLeft: () => step(-1),
+      ArrowRight: () => step(1),
+      Home: () => goTo(range.from),
+      End: () => goTo(range.to - 1),
+      '+': () => zoom(0.5),
+      '=': () => zoom(0.5),
+      '-': () => zoom(2),
+      0: () => change({ choice: 'all' }),
+      Enter: () => explain(at),
+    };
+    const action = actions[event.key];
+    if (action === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+    event.preventDefault();
+    action();
+  };
+
+  return (
+    <div
+      ref={surface}
+      role="application"
+      aria-label={t('chart')}
+      aria-description={t('hint.keys')}
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: the chart has its own keys
+      tabIndex={0}
+      className={styles.surface}
+      onPointerDown={press}
+      onPointerMove={(event) => setPosition(positionOf(event))}
+      onPointerUp={release}
+      onLostPointerCapture={() => setDrag(null)}
+      onPointerLeave={() => setPosition(null)}
+      onBlur={() => setPosition(null)}
+      onDoubleClick={() => change({ choice: 'all', periodAtMs: null })}
+      onKeyDown={pressKey}
+    >
+      {cursor && <div className={styles.cursor} style={areaOf(drag?.at ?? cursor.at, cursor.at, range)} />}
+      <div aria-live={cursor?.height == null ? 'polite' : 'off'} aria-atomic>
+        {cursor && <Readout view={view} {...cursor} />}
+      </div>
+    </div>
+  );
+}
+
+/** Goes from reading to reading if there are few. */
+function nextPlace({ lines, range }: View, at: number, direction: number): number {
+  const places = [...new Set(lines.flatMap(({ trace }) => trace?.at.filter((_, index) => trace.mean[index] !== null) ?? []))];
+  const ahead = places.filter((place) => (place - at) * direction > 0).toSorted((one, other) => (one - other) * direction);
+  const reading = places.length <= 1 / STEP ? ahead[0] : undefined;
+  return clamp(reading ?? at + direction * STEP * (range.to - range.from), range.from, range.to);
+}
+
+function Readout({ view, at, height }: Position & { readonly view: View }) {
+  const t = useTexts('viewer');
+  const words = useWords(view);
+  const { range } = view;
+  const pointOf = (line: Line) => {
+    const values = line.trace && valuesAt(line.trace, at, STEP * (range.to - range.from));
+    if (values === undefined) return { line, at: undefined, text: t('cursor.none') };
+    const { least, greatest } = values;
+    const high = words.value(greatest, line.unit);
+    return { line, at: values.at, text: least === greatest ? high : t('band.between', { low: words.value(least, ''), high }) };
+  };
+  const points = view.lines.map(pointOf);
+  const [nearest = at] = points.flatMap((point) => point.at ?? []).toSorted((one, other) => Math.abs(one - at) - Math.abs(other - at));
+  const left = 100 * fractionOf(at, range);
+  const top = 100 * (height ?? 0.2);
+  const side = left < 50 ? { left: `${left}%` } : { right: `${100 - left}%` };
+  return (
+    <div className={styles.readout} style={{ ...side, top: `${top}%`, translate: `0 -${top}%` }}>
+      <strong>{words.place(nearest)}</strong>
+      {points.map(({ line, at: own = nearest, text }) => (
+        <div key={line.key}>
+          <LineName line={line} />
+          <span>
+            {text}
+            {line.trace?.isExact && own !== nearest && <small> {words.place(own)}</small>}
+          </span>
+        </div>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,92 @@
+/** One panel of the viewer: the lines that share a unit, under their names. */
+import { replaceEqualDeep } from '@tanstack/react-query';
+import { useEffectEvent, useLayoutEffect, useRef } from 'react';
+import uPlot from 'uplot';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { mountPlot } from '../../ui/chart-drawing.ts';
+import { classNames } from '../../ui/index.ts';
+import { zoneName } from '../parts/part-draft.ts';
+import { keyOf, type Line } from './lines.ts';
+import { isFailed } from './periods.tsx';
+import { type Drawing, plotOf, scaleOf } from './plot.ts';
+import type { Range } from './ranges.ts';
+import type { View } from './use-view.ts';
+import { useWords } from './use-words.ts';
+import styles from './viewer.module.css';
+
+export function LineName({ line: { colour, isDashed, label } }: { readonly line: Line }) {
+  return (
+    <span className={styles.name}>
+      <span className={classNames(styles.swatch, isDashed && styles.dashed)} style={{ borderColor: `var(${colour})` }} />
+      <bdi>{label}</bdi>
+    </span>
+  );
+}
+
+interface PanelProps extends Pick<Drawing, 'lines' | 'isLowest' | 'gutter'> {
+  readonly view: View;
+  readonly onGutter: (width: number) => void;
+}
+
+export function Panel({ view, lines, isLowest, gutter, onGutter }: PanelProps) {
+  const t = useTexts('viewer');
+  const words = useWords(view);
+  const cause = view.period?.cause;
+  const hasCause = lines.some(({ key }) => key === keyOf(view.own.subject, cause?.series ?? ''));
+  const drawing = {
+    lines,
+    isLowest,
+    gutter,
+    isTime: view.outline.axis === 'time',
+    zone: zoneName(view.zone),
+    language: useLanguage(),
+    failedPeriods: view.periods.filter(isFailed).map(({ startMs, endMs }) => ({ from: startMs, to: endMs })),
+    marked: hasCause && cause?.value != null ? { at: cause.from, value: cause.value } : null,
+  };
+  const place = usePlot(drawing, view.range, onGutter);
+  const describe = (line: Line) =>
+    t(line.trace?.statistics.count ? 'panel' : 'panel.empty', {
+      name: line.label,
+      least: words.statistics(line).least,
+      greatest: words.statistics(line).greatest,
+    });
+  return (
+    <figure className={styles.panel}>
+      <figcaption className={styles.caption}>
+        {lines.map((line) => (
+          <span key={line.key}>
+            <LineName line={line} /> {line.band && <span className={styles.band}>{words.band(line)}</span>}
+          </span>
+        ))}
+      </figcaption>
+      <div
+        ref={place}
+        role="img"
+        aria-label={lines.map(describe).join(' ')}
+        className={classNames(styles.plot, isLowest && styles.lowest)}
+      />
+      {lines.every(({ trace }) => trace?.statistics.count === 0) && <span className={styles.nothing}>{t('nothing')}</span>}
+    </figure>
+  );
+}
+
+/** A new range moves the present lines at once. The plot is created again only when finer ones arrive. */
+function usePlot(latest: Drawing, { from, to }: Range, onGutter: PanelProps['onGutter']) {
+  const place = useRef<HTMLDivElement>(null);
+  const plot = useRef<uPlot>(null);
+  const drawn = useRef(latest);
+  const drawing = replaceEqualDeep(drawn.current, latest);
+  const currentPlot = useEffectEvent(() => plotOf(drawing, { from, to }, onGutter));
+  useLayoutEffect(() => {
+    const element = place.current;
+    if (element === null) return;
+    drawn.current = drawing;
+    return mountPlot(element, (size) => {
+      const { options, data } = currentPlot();
+      plot.current = new uPlot({ ...options, ...size }, data, element);
+      return plot.current;
+    });
+  }, [drawing]);
+  useLayoutEffect(() => plot.current?.setScale('x', scaleOf({ from, to }, drawing.isTime)), [from, to, drawing.isTime]);
+  return place;
+}

@@ -1,0 +1,139 @@
+/** Shows the periods of a feed or a subscription on the viewer's time axis, and explains the one that the user picks. */
+import { X } from 'lucide-react';
+import type { MouseEvent } from 'react';
+import type { ViewerPeriod, ViewerPeriods } from '../../../core/operations/viewer.ts';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Button, classNames, formatCount, IconButton, Notice, Row, Stack, Text } from '../../ui/index.ts';
+import { reveal } from '../catalogue/decision-dialog.tsx';
+import looks from '../listings/period-strip.module.css';
+import { appearances, useRangeText } from '../listings/period-strip.tsx';
+import { zoneName } from '../parts/part-draft.ts';
+import { between, clamp, fractionOf, overlaps, type Range } from './ranges.ts';
+import type { View } from './use-view.ts';
+import { useWords } from './use-words.ts';
+import styles from './viewer.module.css';
+
+type Period = Omit<ViewerPeriods, 'count'>;
+
+export const isFailed = ({ state }: Period) => appearances[state] === 'failed';
+export const hasProblem = (period: Period) => isFailed(period) || appearances[period.state] === 'absent';
+export const periodAt = ({ periods }: View, atMs: number) => periods.find(({ startMs, endMs }) => startMs <= atMs && atMs < endMs);
+
+function stateOf({ own, notInTable }: View, { state, startMs, endMs }: Period) {
+  if (notInTable.some((period) => period.startMs === startMs && period.endMs === endMs)) return 'not-in-table';
+  return own.subject.kind === 'feed' && state === 'waiting' ? 'unsold' : state;
+}
+
+/** Returns the style of an element that lies between two places of the axis. */
+export function areaOf(one: number, other: number, range: Range) {
+  const left = fractionOf(Math.min(one, other), range);
+  return { left: `${100 * left}%`, '--width': `${100 * (fractionOf(Math.max(one, other), range) - left)}%` };
+}
+
+export function PeriodLane({ view }: { readonly view: View }) {
+  const t = useTexts('viewer');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  const rangeText = useRangeText(zoneName(view.zone));
+  const { range, period: picked, change } = view;
+  const periods = view.periods.filter(({ startMs, endMs }) => overlaps({ from: startMs, to: endMs }, range));
+  const legend = Object.entries(appearances).flatMap(([state, look]) => {
+    const runs = periods.filter((run) => stateOf(view, run) === state);
+    const count = runs.reduce((sum, run) => sum + run.count, 0);
+    return count === 0 ? [] : { state, look, runs, text: `${ofListings(`period.${state}`)}: ${formatCount(count, language)}` };
+  });
+  // A failed period may be drawn wider than it is, so the element decides which one is meant.
+  const pick = ({ target, currentTarget, clientX }: MouseEvent) => {
+    const { left, width } = currentTarget.getBoundingClientRect();
+    const atMs = range.from + ((clientX - left) / width) * (range.to - range.from);
+    const run = periods[[...currentTarget.children].indexOf(target as Element)] ?? periodAt(view, atMs);
+    change({ periodAtMs: run ? clamp(atMs, run.startMs, run.endMs - 1) : null });
+  };
+  /** Each press goes one period back, from the newest. */
+  const pickPrevious = (runs: readonly Period[]) => {
+    const goesOn = picked !== null && runs.some(({ state, startMs }) => state === picked.state && startMs < picked.startMs);
+    const beforeMs = goesOn ? picked.startMs : range.to;
+    change({ periodAtMs: Math.min(beforeMs, runs.findLast(({ startMs }) => startMs < beforeMs)?.endMs ?? beforeMs) - 1 });
+  };
+  return (
+    <div className={classNames(styles.periods, looks.strip)}>
+      {/* biome-ignore lint/a11y/useKeyWithClickEvents: the buttons of the legend reach each period */}
+      <div
+        role="img"
+        aria-label={t('periods', { states: legend.map(({ text }) => text).join(', ') })}
+        className={styles.lane}
+        onClick={pick}
+      >
+        {periods.map((run) => (
+          <span
+            key={run.startMs}
+            title={`${rangeText(run)}\n${ofListings(`period.${stateOf(view, run)}`)}`}
+            className={classNames(looks[appearances[stateOf(view, run)]], isFailed(run) && styles.failed)}
+            style={areaOf(run.startMs, run.endMs, range)}
+          />
+        ))}
+        {picked && overlaps({ from: picked.startMs, to: picked.endMs }, range) && (
+          <span className={styles.picked} style={areaOf(picked.startMs, picked.endMs, range)} />
+        )}
+      </div>
+      <Row wrap gap={1}>
+        {legend.map(({ state, look, runs, text }) => (
+          <Button
+            key={state}
+            kind="quiet"
+            size="small"
+            icon={<span className={classNames(looks.swatch, looks[look])} />}
+            onPress={() => pickPrevious(runs)}
+          >
+            {text}
+          </Button>
+        ))}
+        {periods.some(hasProblem) && (
+          <Text size="small" tone="quiet">
+            {t('periods.hint')}
+          </Text>
+        )}
+      </Row>
+    </div>
+  );
+}
+
+export function PeriodNotice({ view, period }: { readonly view: View; readonly period: ViewerPeriod }) {
+  const t = useTexts('viewer');
+  const ofListings = useTexts('listings');
+  const inWords = useLocalizedText();
+  const words = useWords(view);
+  const { startMs, endMs, reason, cause } = period;
+  const state = stateOf(view, period);
+  const { title = view.own.name, unit = '' } = view.own.all.find(({ id }) => id === cause?.series) ?? {};
+  const causeText = ({ from, to, value }: NonNullable<typeof cause>) =>
+    value === null
+      ? t('cause.gap', { title, from: words.place(from), to: words.place(to) })
+      : t('cause.reading', { title, value: words.value(value, unit), time: words.place(from) });
+  const margin = (endMs - startMs) / 12;
+  return (
+    <div ref={reveal}>
+      <Notice
+        kind={isFailed(period) ? 'warning' : 'info'}
+        title={`${words.range({ from: startMs, to: endMs })}: ${ofListings(`period.${state}`)}`}
+        action={<IconButton size="small" label={t('period.close')} icon={<X />} onPress={() => view.change({ periodAtMs: null })} />}
+      >
+        <Stack gap={1}>
+          {reason !== null && <p>{inWords(reason)}</p>}
+          {reason === null && state === 'unsold' && <p>{t('period.unsold')}</p>}
+          {cause !== null && <p>{causeText(cause)}</p>}
+          <Row wrap>
+            {cause !== null && (
+              <Button size="small" onPress={() => view.change({ choice: between(cause.from - margin, cause.to + margin) })}>
+                {t(cause.value === null ? 'cause.zoomGap' : 'cause.zoom')}
+              </Button>
+            )}
+            <Button size="small" onPress={() => view.change({ choice: { from: startMs, to: endMs } })}>
+              {t('period.zoom')}
+            </Button>
+          </Row>
+        </Stack>
+      </Notice>
+    </div>
+  );
+}

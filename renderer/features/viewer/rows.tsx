@@ -1,0 +1,119 @@
+/** The rows of the shown range, as a table. */
+import { useQuery } from '@tanstack/react-query';
+import { useCallback, useState } from 'react';
+import { call } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { unitDetail } from '../../model/column-name.ts';
+import {
+  Button,
+  Checkbox,
+  formatCount,
+  Notice,
+  type PagedHeader,
+  PagedTable,
+  Query,
+  Row,
+  Select,
+  Stack,
+  Text,
+  useSettled,
+} from '../../ui/index.ts';
+import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { zoneOfDataset } from '../parts/part-draft.ts';
+import { isLive } from './lines.ts';
+import { isoInZone } from './ranges.ts';
+import { tablesOf, type View } from './use-view.ts';
+import styles from './viewer.module.css';
+
+type Table = ReturnType<typeof tablesOf>[number];
+
+export function Rows({ view }: { readonly view: View }) {
+  const t = useTexts('viewer');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  const [chosen, setChosen] = useState('');
+  const tables = tablesOf(view);
+  const table = tables.find(({ key }) => key === chosen) ?? (tables[0] as Table);
+  const zone = view.outline.axis === 'time' ? view.zone.name : null;
+  // The key has the choice and not its range, so new readings do not move the rows that the user is reading.
+  const counted = useQuery({
+    queryKey: ['rows', table.key, table.columns, zone, useSettled(view.choice)],
+    queryFn: async () => ({ table, ...(await call('viewer.rows', { ...table.request, offset: 0, count: 1 })) }),
+    gcTime: 0,
+    staleTime: Number.POSITIVE_INFINITY,
+  });
+  const { totalRows, warnings = [] } = counted.data ?? {};
+  const hasMore = view.lines.length > 0 && view.selections.some(({ all, shown }) => all.length > shown.length);
+  return (
+    <Stack gap={3}>
+      <Row wrap gap={4}>
+        {tables.length > 1 && (
+          <Select
+            label={t('rows.of')}
+            hideLabel
+            value={table.key}
+            onChange={setChosen}
+            options={tables.map(({ key, name }) => ({ id: key, label: name }))}
+          />
+        )}
+        {hasMore && (
+          <Checkbox isSelected={view.allColumns} onChange={(allColumns) => view.change({ allColumns })}>
+            {t('rows.allColumns')}
+          </Checkbox>
+        )}
+        {isLive(table.request.subject) && (
+          <Button size="small" onPress={() => void counted.refetch()}>
+            {t('rows.reload')}
+          </Button>
+        )}
+        {totalRows !== undefined && (
+          <Text tone="quiet">{ofListings('rows.count', { count: totalRows, rows: formatCount(totalRows, language) })}</Text>
+        )}
+      </Row>
+      {warnings.length > 0 && (
+        <Notice kind="warning">
+          <LocalizedLines lines={warnings} />
+        </Notice>
+      )}
+      <div className={styles.rows}>
+        <Query result={counted}>
+          {(data) => <Pages key={counted.dataUpdatedAt} table={data.table} totalRows={data.totalRows} zone={zone} />}
+        </Query>
+      </div>
+    </Stack>
+  );
+}
+
+/** `zone` is null for a table without times. Its rows then begin with their numbers. */
+function Pages({
+  table: { request, columns },
+  totalRows,
+  zone,
+}: {
+  readonly table: Table;
+  readonly totalRows: number;
+  readonly zone: string | null;
+}) {
+  const t = useTexts('viewer');
+  const ui = useTexts('ui');
+  const loadPage = useCallback(
+    async (offset: number, count: number) => {
+      const { rows } = await call('viewer.rows', { ...request, offset, count });
+      if (zone === null) return rows.map((row, place) => [String(Math.max(1, request.from ?? 1) + offset + place), ...row]);
+      const shownZone = zoneOfDataset({ zone });
+      return rows.map(([time = '', ...cells]) => [isoInZone(time, shownZone), ...cells]);
+    },
+    [request, zone],
+  );
+  const headers: PagedHeader[] = [
+    zone === null ? { label: ui('table.row'), align: 'end' } : { label: ui('chart.time'), isTime: true },
+    ...columns.map(
+      ({ title, unit, kind }): PagedHeader => ({
+        label: title,
+        detail: unitDetail(title, unit),
+        align: kind === 'number' ? 'end' : 'start',
+      }),
+    ),
+  ];
+  return <PagedTable label={t('rows.table')} headers={headers} totalRows={totalRows} loadPage={loadPage} />;
+}

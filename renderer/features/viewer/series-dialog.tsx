@@ -1,0 +1,153 @@
+/** The dialogs that choose the viewer's series: those of its own data, and those of other data to compare with. */
+import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import { SERIES_READ_MAX, type ViewerSubject } from '../../../core/operations/viewer.ts';
+import { useCall } from '../../api/client.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { columnName } from '../../model/column-name.ts';
+import {
+  Button,
+  Checkbox,
+  DataTable,
+  Dialog,
+  ErrorPanel,
+  formatCount,
+  matches,
+  Notice,
+  PersonName,
+  Query,
+  Row,
+  SearchField,
+  Skeleton,
+  Text,
+  TitleCell,
+  useDistinctNames,
+  useSettled,
+} from '../../ui/index.ts';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { useTradeSearch } from '../my-offers/trade-search.ts';
+import { receivedName } from '../received/received-name.ts';
+import { firstIds, keyOf, type NamedSubject, panelOf } from './lines.ts';
+import { outlineQuery, type View } from './use-view.ts';
+import styles from './viewer.module.css';
+
+/** The search finds the others. */
+const LISTED_MAX = 100;
+
+interface DialogProps {
+  readonly view: View;
+  readonly onClose: () => void;
+}
+
+export function SeriesDialog({ view, of: { subject, name }, onClose }: DialogProps & { readonly of: NamedSubject }) {
+  const t = useTexts('viewer');
+  const language = useLanguage();
+  const outline = useQuery(outlineQuery(subject));
+  const [search, setSearch] = useState('');
+  const [ticked, setTicked] = useState(view.selections.find((each) => keyOf(each.subject) === keyOf(subject))?.ids);
+  const fits = outline.data?.axis === view.outline.axis;
+  const numbers = outline.data?.series.filter(({ kind }) => kind === 'number') ?? [];
+  const room = Math.max(0, SERIES_READ_MAX - view.lines.filter((line) => keyOf(line.subject) !== keyOf(subject)).length);
+  const panels = new Set(view.lines.map(panelOf));
+  const alike = numbers.filter((series) => panels.has(panelOf(series)));
+  const ids = ticked ?? firstIds(alike.length > 0 ? alike : numbers).slice(0, room);
+  const labels = useDistinctNames()(numbers.map((series) => ({ name: columnName(series), number: Number(series.id) + 1 || null })));
+  const found = numbers.map(({ id }, place) => ({ id, label: labels[place] as string })).filter(({ label }) => matches(search, label));
+  const show = () => view.select({ subject, name, ids });
+  const choices = (
+    <>
+      <SearchField label={t('series.search')} value={search} onChange={setSearch} autoFocus />
+      <Row justify="between" wrap>
+        <Text tone="quiet">{t('series.chosen', { chosen: ids.length, room })}</Text>
+        <Button size="small" onPress={() => setTicked([])}>
+          {t('series.clear')}
+        </Button>
+      </Row>
+      <div className={styles.choices}>
+        {found.slice(0, LISTED_MAX).map(({ id, label }) => (
+          <Checkbox
+            key={id}
+            isSelected={ids.includes(id)}
+            isDisabled={!ids.includes(id) && ids.length >= room}
+            onChange={(isTicked) => setTicked(isTicked ? [...ids, id] : ids.filter((other) => other !== id))}
+          >
+            {label}
+          </Checkbox>
+        ))}
+      </div>
+      {found.length === 0 && <Text tone="quiet">{t('series.none')}</Text>}
+      {found.length > LISTED_MAX && <Text tone="quiet">{t('unlisted', { number: formatCount(found.length - LISTED_MAX, language) })}</Text>}
+    </>
+  );
+  return (
+    <DecisionDialog title={t('series.of', { name })} confirmLabel={t('show')} onConfirm={fits ? show : null} onClose={onClose}>
+      <Query result={outline}>{() => (fits ? choices : <Notice>{t('compare.axis')}</Notice>)}</Query>
+    </DecisionDialog>
+  );
+}
+
+interface Candidate extends NamedSubject {
+  /** The seller of bought data. */
+  readonly owner: string | undefined;
+}
+
+function useCandidates(search: string) {
+  const subscriptions = useCall('subscription.list', {});
+  const feeds = useCall('feed.list', {});
+  const sources = useCall('source.list', {});
+  const purchases = useCall('received.list', { search: useTradeSearch(search, 'owner'), limit: LISTED_MAX }, { keepPrevious: true });
+  const datasets = useCall('dataset.list', { search: useSettled(search), limit: LISTED_MAX }, { keepPrevious: true });
+  const candidate = (kind: ViewerSubject['kind'], id: string, name: string, owner?: string): Candidate => ({
+    subject: { kind, id },
+    name,
+    owner,
+  });
+  const live = [
+    ...(subscriptions.data ?? []).map(({ subscriptionId, title, owner }) => candidate('subscription', subscriptionId, title, owner)),
+    ...(feeds.data ?? []).map(({ listingId, name }) => candidate('feed', listingId, name)),
+    ...(sources.data ?? []).map(({ name }) => candidate('source', name, name)),
+  ];
+  const tables = [
+    ...(purchases.data?.items ?? []).map((each) => candidate('purchase', each.offerId, receivedName(each), each.owner)),
+    ...(datasets.data?.items ?? []).map(({ datasetId, name }) => candidate('dataset', datasetId, name)),
+  ];
+  const results = [subscriptions, feeds, sources, purchases, datasets];
+  return {
+    candidates: [...live.filter(({ name }) => matches(search, name)), ...tables],
+    unlisted: (purchases.data?.total ?? 0) + (datasets.data?.total ?? 0) - tables.length,
+    isPending: results.some(({ isPending }) => isPending),
+    error: results.find(({ isError }) => isError)?.error,
+  };
+}
+
+export function CompareDialog({ view, onClose }: DialogProps) {
+  const t = useTexts('viewer');
+  const language = useLanguage();
+  const [search, setSearch] = useState('');
+  const [chosen, setChosen] = useState<NamedSubject | null>(null);
+  const { candidates, unlisted, isPending, error } = useCandidates(search);
+  if (chosen !== null) return <SeriesDialog view={view} of={chosen} onClose={onClose} />;
+  const nameOf = ({ name, owner }: Candidate) => (
+    <TitleCell title={name}>{owner && <PersonName address={owner} side="owner" plain />}</TitleCell>
+  );
+  return (
+    <Dialog isOpen title={t('compare.title')} onClose={onClose}>
+      <SearchField label={t('compare.search')} value={search} onChange={setSearch} autoFocus />
+      <ErrorPanel error={error} compact />
+      <div className={styles.candidates}>
+        <DataTable
+          label={t('compare.title')}
+          rows={candidates.filter(({ subject }) => keyOf(subject) !== keyOf(view.own.subject))}
+          rowKey={({ subject }) => keyOf(subject)}
+          onOpen={setChosen}
+          empty={isPending ? <Skeleton lines={3} /> : <Text tone="quiet">{t('compare.none')}</Text>}
+          columns={[
+            { id: 'name', header: t('compare.name'), cell: nameOf },
+            { id: 'kind', header: t('compare.kind'), width: '7rem', cell: ({ subject }) => t(`kind.${subject.kind}`) },
+          ]}
+        />
+      </div>
+      {unlisted > 0 && <Text tone="quiet">{t('unlisted', { number: formatCount(unlisted, language) })}</Text>}
+    </Dialog>
+  );
+}

@@ -1,0 +1,53 @@
+/** The least, mean and greatest value and the coverage of each series in the shown range. */
+import { X } from 'lucide-react';
+import { useTexts } from '../../app/texts.ts';
+import { IconButton } from '../../ui/index.ts';
+import { WideTable } from '../datasets/wide-table.tsx';
+import type { Line } from './lines.ts';
+import { LineName } from './panel.tsx';
+import type { View } from './use-view.ts';
+import { statisticNames, useWords } from './use-words.ts';
+import styles from './viewer.module.css';
+
+export function Statistics({ view }: { readonly view: View }) {
+  const t = useTexts('viewer');
+  const words = useWords(view);
+  const hide = (line: Line) => {
+    const { subject, name, ids } = view.selections.find((each) => each.subject === line.subject) ?? view.own;
+    view.select({ subject, name, ids: ids.filter((id) => id !== line.id) });
+  };
+  return (
+    <WideTable label={t('statistics')}>
+      <table aria-label={t('statistics')} className={styles.statistics}>
+        <thead>
+          <tr>
+            <th scope="col">{t('statistics.series')}</th>
+            {statisticNames.map((name) => (
+              <th key={name} scope="col">
+                {t(`statistics.${name}`)}
+              </th>
+            ))}
+            <td />
+          </tr>
+        </thead>
+        <tbody>
+          {view.lines.map((line) => (
+            <tr key={line.key}>
+              <th scope="row">
+                <LineName line={line} />
+              </th>
+              {Object.entries(words.statistics(line)).map(([name, text]) => (
+                <td key={name}>{text}</td>
+              ))}
+              <td>
+                {view.lines.length > 1 && (
+                  <IconButton size="small" label={t('series.hide', { name: line.label })} icon={<X />} onPress={() => hide(line)} />
+                )}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </WideTable>
+  );
+}

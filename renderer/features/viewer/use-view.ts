@@ -1,0 +1,161 @@
+/** Holds what the user has chosen in the viewer, and loads what that choice shows. */
+import { useQueries, useQueryClient } from '@tanstack/react-query';
+import { useEffect, useState } from 'react';
+import { SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, type ViewerSubject } from '../../../core/operations/viewer.ts';
+import { call, useCall } from '../../api/client.ts';
+import { columnName } from '../../model/column-name.ts';
+import { useDistinctNames } from '../../ui/index.ts';
+import { localZone } from '../listings/typed.ts';
+import { zoneOfDataset } from '../parts/part-draft.ts';
+import type { AskedRange } from '../received/asked-range.ts';
+import { firstIds, isLive, keyOf, type Line, type NamedSubject, type Selection, strokeOf } from './lines.ts';
+import { namedRanges, type RangeChoice, union } from './ranges.ts';
+import { REFRESH_MS, usePeriods, useReadings } from './use-readings.ts';
+
+/** About one for each pixel. */
+const BUCKETS = 1200;
+
+export interface ViewOptions extends NamedSubject {
+  /** The latest periods. The viewer opens with them. */
+  readonly recent?: readonly { readonly startMs: number; readonly endMs: number; readonly state: string }[];
+  /** Returns the band of a table's series. Feeds and subscriptions bring their own. */
+  readonly bandOf?: (series: ViewerSeries) => AskedRange | undefined;
+}
+
+interface Choices {
+  readonly choice: RangeChoice;
+  /** Null shows the first series. */
+  readonly ownIds: readonly string[] | null;
+  readonly compared: readonly Selection[];
+  readonly isLocalTime: boolean;
+  /** Whether rows and exports also have the columns that are not drawn. */
+  readonly allColumns: boolean;
+  /** A time in the period that is explained. */
+  readonly periodAtMs: number | null;
+}
+
+/** The query cache keeps the choices while another tab is open. It forgets them at the lock and for another profile. */
+function useChoices(subject: ViewerSubject) {
+  const queries = useQueryClient();
+  const key = keyOf(subject);
+  const [choices, setChoices] = useState<Choices>(
+    queries.getQueryData<Choices>(['choices', key]) ?? {
+      choice: isLive(subject) ? 'newest' : 'all',
+      ownIds: null,
+      compared: [],
+      isLocalTime: isLive(subject),
+      allColumns: false,
+      periodAtMs: null,
+    },
+  );
+  useEffect(() => void queries.setQueryData(['choices', key], choices), [queries, key, choices]);
+  return [choices, (changed: Partial<Choices>) => setChoices((earlier) => ({ ...earlier, ...changed }))] as const;
+}
+
+export const outlineQuery = (subject: ViewerSubject) => ({
+  queryKey: ['viewer.describe', { subject }],
+  queryFn: () => call('viewer.describe', { subject }),
+  refetchInterval: isLive(subject) && REFRESH_MS,
+  staleTime: 0,
+});
+
+export type View = ReturnType<typeof useView>;
+
+/** `nowMs` is the time at which the outline was loaded. */
+export function useView({ subject, name, recent = [], bandOf }: ViewOptions, outline: ViewerOutline, nowMs: number) {
+  const [choices, change] = useChoices(subject);
+  const { choice, compared, periodAtMs } = choices;
+  const period = useCall('viewer.period', { subject, atMs: periodAtMs ?? 0 }, { enabled: periodAtMs !== null, everyMs: REFRESH_MS });
+  const numbers = outline.series.filter(({ kind }) => kind === 'number');
+  const chosenIds = choices.ownIds ?? firstIds(numbers);
+  const cause = numbers.find(({ id }) => id === period.data?.cause?.series && !chosenIds.includes(id));
+  const ownIds = cause ? [...chosenIds.slice(0, SERIES_READ_MAX - 1), cause.id] : chosenIds;
+
+  const others = useQueries({ queries: compared.map((other) => outlineQuery(other.subject)) });
+  const own = resolved({ subject, name, ids: ownIds }, outline);
+  const selections = [own, ...compared.map((other, place) => resolved(other, others[place]?.data))];
+
+  const periodRanges = recent.map(({ startMs, endMs }) => ({ from: startMs, to: endMs }));
+  const extent = union([...selections.flatMap((each) => each.extent ?? []), ...periodRanges]);
+  const zone = zoneOfDataset({ zone: choices.isLocalTime ? localZone() : outline.zone });
+  const context = { extent, recent: recent.length === 0 ? null : union(periodRanges), nowMs, zone };
+  const range = typeof choice === 'string' ? namedRanges[choice](context) : choice;
+
+  const drawn = selections.filter(({ ids }) => ids.length > 0);
+  const requests = drawn.map((each) => ({ subject: each.subject, series: each.ids, ...range, buckets: BUCKETS }));
+  const readings = useReadings(
+    requests,
+    drawn.some((each) => isLive(each.subject)),
+  );
+  const periods = usePeriods(subject, range);
+
+  const shown = drawn.flatMap((selection) => selection.shown.map((series) => ({ selection, series })));
+  const labels = useDistinctNames()(
+    shown.map(({ selection, series }) => ({
+      name: compared.length === 0 ? columnName(series) : `${selection.name}: ${columnName(series)}`,
+      number: Number(series.id) + 1 || null,
+    })),
+  );
+  const lines = shown.map(({ selection, series }, place): Line => {
+    const key = keyOf(selection.subject, series.id);
+    const ownBand = selection === own ? bandOf?.(series) : undefined;
+    return {
+      ...series,
+      ...strokeOf(place),
+      key,
+      subject: selection.subject,
+      label: labels[place] as string,
+      band: series.promised ? [series.promised.low, series.promised.high] : ownBand,
+      trace: readings.result.data?.traces.find((trace) => trace.key === key),
+    };
+  });
+
+  /** Replaces the series of one subject. */
+  const select = (selection: Selection) => {
+    const rest = compared.filter((other) => keyOf(other.subject) !== keyOf(selection.subject));
+    const isNameTaken = [own, ...rest].some((other) => other.name === selection.name);
+    const named = isNameTaken ? { ...selection, name: `${selection.name} (${rest.length + 2})` } : selection;
+    if (keyOf(selection.subject) === keyOf(subject)) change({ ownIds: selection.ids, periodAtMs: null });
+    else change({ compared: selection.ids.length === 0 ? rest : [...rest, named] });
+  };
+
+  return {
+    ...choices,
+    ...context,
+    outline,
+    own,
+    selections,
+    range,
+    lines,
+    readings: readings.result.data,
+    periods: periods.result.data?.items ?? [],
+    notInTable: recent.filter(({ state }) => state === 'not-in-table'),
+    period: period.data ?? null,
+    failed: [readings.result, periods.result, period, ...others].find(({ isError }) => isError),
+    isLoading: readings.isLoading,
+    change,
+    select,
+  };
+}
+
+/** Looks up the series of a selection. A series that has gone, for example from a source, is left out. */
+function resolved({ subject, name, ids }: Selection, outline: ViewerOutline | undefined) {
+  const all = outline?.series ?? [];
+  const shown = ids.flatMap((id) => all.find((series) => series.id === id) ?? []);
+  return { subject, name, ids: shown.map(({ id }) => id), shown, all, extent: outline?.extent };
+}
+
+/** Returns a table for each subject of the view: its columns, and the request for its rows. */
+export function tablesOf({ selections, lines, allColumns, choice, range }: View) {
+  const hasAll = allColumns || lines.length === 0;
+  // Only a range without limits holds the rows that have no time.
+  const limits = choice === 'all' ? { from: null, to: null } : range;
+  return selections
+    .filter(({ ids }) => hasAll || ids.length > 0)
+    .map(({ subject, name, ids, shown, all }) => ({
+      key: keyOf(subject),
+      name,
+      columns: hasAll ? all : shown,
+      request: { subject, ...limits, ...(!hasAll && { series: ids }) },
+    }));
+}

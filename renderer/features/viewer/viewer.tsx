@@ -1,0 +1,150 @@
+/** Shows the readings of a source, feed, dataset, purchase or subscription (docs/manual/view.md). */
+import { useQuery } from '@tanstack/react-query';
+import { ChartLine, Plus, Tag } from 'lucide-react';
+import { type CSSProperties, type ReactNode, useRef, useState } from 'react';
+import type { ViewerOutline, ViewerSeries } from '../../../core/operations/viewer.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, formatCount, Notice, ProgressBar, Query, Row, Tabs, Text } from '../../ui/index.ts';
+import { reveal } from '../catalogue/decision-dialog.tsx';
+import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { Cursor } from './cursor.tsx';
+import { keyOf, panelOf } from './lines.ts';
+import { Panel } from './panel.tsx';
+import { PeriodLane, PeriodNotice } from './periods.tsx';
+import { MARGIN } from './plot.ts';
+import { RangePicker } from './range-picker.tsx';
+import type { Range } from './ranges.ts';
+import { Rows } from './rows.tsx';
+import { CompareDialog, SeriesDialog } from './series-dialog.tsx';
+import { Statistics } from './statistics.tsx';
+import { useExport } from './use-export.tsx';
+import { outlineQuery, useView, type View, type ViewOptions } from './use-view.ts';
+import { useWords } from './use-words.ts';
+import styles from './viewer.module.css';
+
+/** What "Sell this view" sells. It never has the series of compared data. */
+export interface ViewForSale {
+  readonly series: readonly ViewerSeries[];
+  readonly range: Range;
+  /** Whether the range holds all rows, or cannot limit them because they have no times. */
+  readonly hasAllRows: boolean;
+}
+
+interface ViewerProps extends ViewOptions {
+  /** Returns the dialog of "Sell this view". Only an owner has one. */
+  readonly sell?: ((view: ViewForSale, onClose: () => void) => ReactNode) | undefined;
+}
+
+export function Viewer(props: ViewerProps) {
+  const t = useTexts('viewer');
+  const result = useQuery(outlineQuery(props.subject));
+  return (
+    <Query result={result}>
+      {(outline) =>
+        outline.extent === null && !props.recent?.length ? (
+          <Text tone="quiet">{t('empty')}</Text>
+        ) : (
+          <OpenViewer key={keyOf(props.subject)} {...props} outline={outline} nowMs={Math.ceil(result.dataUpdatedAt / 1000) * 1000} />
+        )
+      }
+    </Query>
+  );
+}
+
+function OpenViewer({ outline, nowMs, sell, ...options }: ViewerProps & { readonly outline: ViewerOutline; readonly nowMs: number }) {
+  const t = useTexts('viewer');
+  const language = useLanguage();
+  const view = useView(options, outline, nowMs);
+  const { own, range, lines, readings, period, failed } = view;
+  const element = useRef<HTMLElement>(null);
+  const [dialog, setDialog] = useState<'series' | 'compare' | 'sell' | null>(null);
+  const [tab, setTab] = useState('statistics');
+  const close = () => setDialog(null);
+  const rangeText = `${useWords(view).range(range)}${outline.axis === 'time' ? ` (${view.zone.place})` : ''}`;
+  const exporting = useExport(view, element, rangeText);
+  const numbers = own.all.filter(({ kind }) => kind === 'number').length;
+  const rows = <Rows view={view} />;
+  return (
+    <section ref={element} aria-label={t('viewer')} aria-busy={view.isLoading} className={styles.viewer}>
+      <Row wrap justify="between">
+        <RangePicker view={view} />
+        <Row wrap>
+          {(numbers > 1 || own.ids.length < numbers) && (
+            <Button icon={<ChartLine />} onPress={() => setDialog('series')}>
+              {t('series', { shown: own.ids.length, all: formatCount(numbers, language) })}
+            </Button>
+          )}
+          <Button icon={<Plus />} onPress={() => setDialog('compare')}>
+            {t('compare')}
+          </Button>
+          {exporting.menu}
+          {sell && (
+            <Button icon={<Tag />} isDisabled={own.ids.length === 0} onPress={() => setDialog('sell')}>
+              {t('sell')}
+            </Button>
+          )}
+        </Row>
+      </Row>
+      {exporting.status}
+      <ErrorPanel error={failed?.error} compact onRetry={() => void failed?.refetch()} />
+      {failed && view.compared.length > 0 && (
+        <Row>
+          <Button onPress={() => view.change({ compared: [] })}>{t('compare.end')}</Button>
+        </Row>
+      )}
+      {readings?.isComplete === false && <ProgressBar label={t('preparing')} value={readings.progress} />}
+      {readings !== undefined && readings.warnings.length > 0 && (
+        <Notice kind="warning">
+          <LocalizedLines lines={readings.warnings} />
+        </Notice>
+      )}
+      <Charts view={view} rangeText={rangeText} />
+      <div aria-live="polite" className={styles.explanation}>
+        {period && <PeriodNotice key={period.startMs} view={view} period={period} />}
+      </div>
+      {lines.length === 0 ? (
+        rows
+      ) : (
+        <Tabs
+          label={t('viewer')}
+          selected={tab}
+          onSelect={setTab}
+          tabs={[
+            { id: 'statistics', label: t('statistics'), content: <Statistics view={view} /> },
+            { id: 'rows', label: t('rows'), content: <div ref={reveal}>{rows}</div> },
+          ]}
+        />
+      )}
+      {dialog === 'series' && <SeriesDialog view={view} of={own} onClose={close} />}
+      {dialog === 'compare' && <CompareDialog view={view} onClose={close} />}
+      {dialog === 'sell' && sell?.({ series: own.shown, range, hasAllRows: view.choice === 'all' || outline.axis === 'row' }, close)}
+    </section>
+  );
+}
+
+function Charts({ view, rangeText }: { readonly view: View; readonly rangeText: string }) {
+  const t = useTexts('viewer');
+  const [gutter, setGutter] = useState(MARGIN);
+  const widen = (needed: number) => setGutter((width) => Math.max(width, needed));
+  const panels = [...Map.groupBy(view.lines, panelOf)];
+  const sizes = { '--gutter': `${gutter}px`, '--margin': `${MARGIN}px`, '--panels': panels.length } as CSSProperties;
+  return (
+    <div className={styles.charts} style={sizes}>
+      <div className={styles.heading}>
+        <p>{rangeText}</p>
+        <span className={styles.loading}>{t('loading')}</span>
+        {panels.length > 0 && <span className={styles.mouseHint}>{t('hint.mouse')}</span>}
+        <span className={styles.keysHint}>{t('hint.keys')}</span>
+      </div>
+      {panels.length > 0 && (
+        <div className={styles.panels}>
+          {panels.map(([key, lines], place) => (
+            <Panel key={key} view={view} lines={lines} isLowest={place === panels.length - 1} gutter={gutter} onGutter={widen} />
+          ))}
+          <Cursor view={view} />
+        </div>
+      )}
+      {view.periods.length > 0 && <PeriodLane view={view} />}
+    </div>
+  );
+}
