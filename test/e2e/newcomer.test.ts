@@ -58,14 +58,19 @@ test("a newcomer sells Ada's data to Carl", async () => {
   });
   await step('Ada offers', async () => {
     await press(await reach(guide, 'Ada'));
-    await waitForText('Step 3 of 3');
+    await open('Home');
+    // A fast machine may have finished the proof already.
+    await guide.getByText(/working on this step|2 of 3 done/).first().waitFor({ timeout: PATIENCE_MS });
+    await picture(app, 'newcomer-proving');
+    expect(await window.getByRole('link', { name: 'Continue the offer' }).count()).toBe(0);
+    await waitForText('2 of 3 done');
   });
   await step('Carl buys', async () => {
     const buy = await reach(guide, 'Carl');
     await press(buy);
     await agree(buy);
     await waitForText('Your first trade is complete.');
-    await window.getByRole('heading', { name: 'Temperature', exact: true }).first().waitFor();
+    await window.getByRole('region', { name: 'Viewer' }).waitFor();
   });
   await step('Ada is paid', async () => {
     await become('Ada');

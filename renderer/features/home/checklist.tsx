@@ -116,7 +116,7 @@ function GuideLine({ onClose }: { readonly onClose: () => void }) {
             : t('first.step', { number: steps.indexOf(next) + 1, all: steps.length, step: t(textOf(trade, next), { name: next.by.name }) })}
         </Text>
         {next !== undefined && isThere && <Text tone="quiet">{t(helpOf(trade, next))}</Text>}
-        {next === undefined && isThere && trade.isSample && <Text tone="quiet">{t('first.sample.complete')}</Text>}
+        {next === undefined && path === target.to && trade.isSample && <Text tone="quiet">{t('first.sample.complete')}</Text>}
       </div>
       {!isThere && !trade.isInProgress && <StepButton step={target} label={t(`first.${target.id}.go`)} kind="secondary" />}
       <IconButton label={t('first.hide')} icon={<X />} onPress={onClose} />

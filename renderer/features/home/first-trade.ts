@@ -53,7 +53,7 @@ export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
     isSample,
     steps,
     next,
-    isInProgress: next?.by.id === profile.id && world.offers.some(({ isInProgress }) => isInProgress),
+    isInProgress: next?.by.id === profile.id && next.id !== 'ask' && world.offers.some(({ isInProgress }) => isInProgress),
     result:
       isSample || buysFirst
         ? { id: 'received', to: `/received/${world.paidOfferId}`, by: playing('consumer') }

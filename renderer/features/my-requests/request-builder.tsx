@@ -46,6 +46,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
   const inWords = useLocalizedText();
   const [draft, setDraft] = useState<RequestDraft>(first?.draft ?? emptyDraft);
   const [start, setStart] = useState(first);
+  const isGuided = first?.source === 'sample';
   const [samples, setSamples] = useState<readonly FileView[]>([]);
   const addSamples = (files: readonly FileView[]) =>
     setSamples([...new Map([...samples, ...files].map((file) => [file.path, file])).values()].slice(-SAMPLES_MAX));
@@ -78,7 +79,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
       <PageHeader title={t('builderTitle')} lead={t('builderLead')} back={{ to: '/requirements', label: t('title') }} />
       <div className={styles.columns}>
         <Stack gap={6}>
-          {start?.source !== 'sample' && <StartFrom start={start} onStart={begin} />}
+          {!isGuided && <StartFrom start={start} onStart={begin} />}
           {/* The preview stays in view only if the request has one column. A longer preview would cover the fields. */}
           <div className={draft.columns.length === 1 ? styles.preview : undefined}>
             <Text size="small" tone="quiet">
@@ -100,19 +101,20 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
           <Deadline draft={draft} problemAt={problemAt} onChange={change} />
         </Stack>
         <aside className={styles.summary} aria-label={t('summary')}>
-          <Cost draft={draft} reading={reading} publication={publication} wasTried={wasTried} onPublish={tryToPublish}>
-            <Price draft={draft} problemAt={problemAt} onChange={change} />
-          </Cost>
-          <div aria-live="polite">
-            {verdict.problem !== null && <Notice kind="danger">{inWords(verdict.problem)}</Notice>}
-            {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
-          </div>
-          <SampleFiles
+{!isGuided && (          <SampleFiles
             files={samples}
             words={verdict.checked}
             onAdd={addSamples}
             onRemove={(file) => setSamples(samples.filter((other) => other !== file))}
           />
+)}
+          <div aria-live="polite">
+            {verdict.problem !== null && <Notice kind="danger">{inWords(verdict.problem)}</Notice>}
+            {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
+          </div>
+          <Cost draft={draft} reading={reading} publication={publication} wasTried={wasTried} onPublish={tryToPublish}>
+            <Price draft={draft} problemAt={problemAt} onChange={change} />
+          </Cost>
         </aside>
       </div>
       {isAsking && reading.request !== null && (
