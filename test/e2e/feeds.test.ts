@@ -169,6 +169,15 @@ test('an owner sees feeds and sources on one page, and the search finds them bef
   await window.getByRole('region', { name: 'Feed', exact: true }).waitFor();
 });
 
+test('Home draws the readings of a feed', async () => {
+  await hands.open('Home');
+  await running.window
+    .getByRole('figure')
+    .filter({ hasText: /Temperature[\d.]+ to [\d.]+/ })
+    .waitFor();
+  await check('home');
+});
+
 test('an owner adds a source, and starts a feed', async () => {
   const { window } = running;
   await hands.become('Ada');

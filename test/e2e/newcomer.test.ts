@@ -60,7 +60,10 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await press(await reach(guide, 'Ada'));
     await open('Home');
     // A fast machine may have finished the proof already.
-    await guide.getByText(/working on this step|2 of 3 done/).first().waitFor({ timeout: PATIENCE_MS });
+    await guide
+      .getByText(/working on this step|2 of 3 done/)
+      .first()
+      .waitFor({ timeout: PATIENCE_MS });
     await picture(app, 'newcomer-proving');
     expect(await window.getByRole('link', { name: 'Continue the offer' }).count()).toBe(0);
     await waitForText('2 of 3 done');

@@ -7,11 +7,16 @@ import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Card, LinkButton, Notice, Row, Time } from '../../ui/index.ts';
 import { HealthBadge } from '../listings/health.tsx';
 import { setKeepRunning } from '../listings/keep-running.tsx';
+import { FlowChart } from './flow-chart.tsx';
 import styles from './home.module.css';
 
 const SHOWN_MAX = 5;
 
-const rankOf = ({ health }: HealthEntryView) => (health.needsAttention ? 0 : health.state === 'working' ? 2 : 1);
+function rankOf({ about, health }: HealthEntryView): number {
+  if (health.needsAttention) return 0;
+  if (health.state !== 'working') return 1;
+  return about.kind === 'source' ? 3 : 2;
+}
 
 export function DataFlow({ entries }: { readonly entries: readonly HealthEntryView[] }) {
   const t = useTexts('home');
@@ -67,6 +72,7 @@ function Entry({ about, name, health }: HealthEntryView) {
         {!isWorking && <span>{words(health.why)}</span>}
         {health.remedy !== null && <span className={styles.sentence}>{words(health.remedy)}</span>}
       </div>
+      {about.kind !== 'source' && <FlowChart subject={{ kind: about.kind, id: about.id }} />}
       <LinkButton to={routeOf(about)}>{t('go.show')}</LinkButton>
     </li>
   );

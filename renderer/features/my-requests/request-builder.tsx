@@ -101,13 +101,14 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
           <Deadline draft={draft} problemAt={problemAt} onChange={change} />
         </Stack>
         <aside className={styles.summary} aria-label={t('summary')}>
-{!isGuided && (          <SampleFiles
-            files={samples}
-            words={verdict.checked}
-            onAdd={addSamples}
-            onRemove={(file) => setSamples(samples.filter((other) => other !== file))}
-          />
-)}
+          {!isGuided && (
+            <SampleFiles
+              files={samples}
+              words={verdict.checked}
+              onAdd={addSamples}
+              onRemove={(file) => setSamples(samples.filter((other) => other !== file))}
+            />
+          )}
           <div aria-live="polite">
             {verdict.problem !== null && <Notice kind="danger">{inWords(verdict.problem)}</Notice>}
             {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
