@@ -8,7 +8,7 @@ body { font: 9.5pt/1.45 system-ui, sans-serif; color: #111618; max-width: 62em; 
 h1 { font-size: 16pt; margin: 0 0 1.4em; overflow-wrap: anywhere }
 h2 { font-size: 11pt; margin: 2em 0 0.3em; break-after: avoid; overflow-wrap: anywhere }
 p, dl, dd { margin: 0; overflow-wrap: anywhere }
-header { display: grid; grid-template-columns: 1fr 1fr auto; gap: 2em }
+header { display: grid; grid-template-columns: 1fr 1fr 14em; gap: 2em }
 dd { margin-bottom: 0.6em }
 dt, th, small, footer { color: #545f64; font-size: 8pt; font-weight: normal }
 small { display: block }
@@ -32,8 +32,8 @@ td.amount, td.day { white-space: nowrap }
 const escaped = (text: string) => visibleLine(text).replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 const escapedLines = (text: string) => text.split(/\r?\n/).map(escaped).join('<br>');
 
-/** Returns a self-contained HTML page without scripts. `isBrief` leaves out the single trades that follow a letter. */
-export function statementPage({ language, title, notes, summary, letter, ...trades }: StatementView, isBrief = false): string {
+/** Returns a self-contained HTML page without scripts. */
+export function statementPage({ language, title, notes, summary, letter, ...trades }: StatementView): string {
   const isWide = (summary ?? trades).columns.length > 6;
   const parts = [
     `<!doctype html><html lang="${language}"><meta charset="utf-8">`,
@@ -48,7 +48,8 @@ export function statementPage({ language, title, notes, summary, letter, ...trad
     // The table of all members is an overview, and comes first. One member's sums follow its lines, as on an invoice.
     parts.push(headerHtml(letter), isWide ? sums + sections : sections + sums);
     parts.push(`<p class="closing">${escapedLines(letter.closing)}</p>`, footer);
-    if (!isBrief) parts.push(`<h2>${escaped(letter.tradesHeading)}</h2><div class="trades">${tableHtml(trades, language)}</div>`);
+    if (trades.rows.length > 0)
+      parts.push(`<h2>${escaped(letter.tradesHeading)}</h2><div class="trades">${tableHtml(trades, language)}</div>`);
   }
   return `${parts.join('\n')}\n</html>\n`;
 }

@@ -196,7 +196,7 @@ function fileHandlers(parts: HandlerParts): MainHandlers {
     'file.saveStatement': async ({ format, statement }) => {
       const path = await dialogs.askWhereToSave(`${statement.title.replaceAll(/[^\p{L}\p{N} _-]/gu, '')}.${format}`);
       if (path === null) return { path };
-      const text = format === 'csv' ? statementCsv(statement) : statementPage(statement, format === 'pdf');
+      const text = format === 'csv' ? statementCsv(statement) : statementPage(statement);
       await writeFileAtomically(path, format === 'pdf' ? await pdfOf(text) : utf8(text));
       return { path };
     },

@@ -27,6 +27,8 @@ export function SaveStatement({
   const saving = useAction('file.saveStatement');
   const save = (format: 'csv' | 'html' | 'pdf', chosen = statement) =>
     Promise.resolve(typeof chosen === 'function' ? chosen() : chosen)
+      // A PDF has one line for each feed. The single trades could fill a thousand pages.
+      .then((loaded) => (format === 'pdf' && loaded.letter ? { ...loaded, rows: [] } : loaded))
       .then((loaded) => saving.run({ format, statement: { ...loaded, language } }))
       .then(({ path }) => {
         if (path !== null) toast({ kind: 'success', text: t(format === 'html' ? 'statement.saved-html' : 'statement.saved', { path }) });

@@ -138,6 +138,19 @@ test('the lock screen, Home and the sidebar show a dead machine', async () => {
   await check('home');
 });
 
+test('the feed and the subscription show their totals in money', async () => {
+  const { window } = running;
+  await hands.open('Feeds');
+  await window.getByRole('row', { name: /Oven heat.*CHF\s[1-9]/ }).waitFor({ timeout: patient.timeout });
+  await check('feeds-money');
+  await hands.become('Carl');
+  const spentInMoney = async () => {
+    const [subscription] = await ask(window, 'subscription.list', {});
+    return ask(window, 'statement.worth', { side: 'consumer', wei: subscription?.spent ?? '0', of: subscription?.subscriptionId });
+  };
+  await expect.poll(spentInMoney, patient).toEqual({ money: expect.stringMatching(/^[1-9]/) });
+});
+
 test('without the setting, the lock screen says what has stopped, and the computer may sleep', async () => {
   await ask(running.window, 'app.settings', { keepRunning: false });
   await ask(running.window, 'lock.lock', {});

@@ -9,7 +9,6 @@ import { sourceRoute } from '../../app/places.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import {
-  Amount,
   Button,
   ConfirmDialog,
   Count,
@@ -22,6 +21,7 @@ import {
   Stack,
   Tabs,
   Text,
+  Total,
   toastError,
   usePage,
 } from '../../ui/index.ts';
@@ -166,7 +166,7 @@ function Overview({ feed }: Shown) {
         items={[
           { label: t('subscribers'), value: <Count value={activeSubscribers(feed)} /> },
           { label: t('deliveries'), value: <Count value={sold} /> },
-          { label: ofListings('earned'), value: <Amount wei={feed.earned} /> },
+          { label: ofListings('earned'), value: <Total wei={feed.earned} side="owner" of={feed.listingId} /> },
         ]}
       />
       {state !== 'ended' && <KeepRunning />}

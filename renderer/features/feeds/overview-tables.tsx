@@ -4,7 +4,7 @@ import type { FeedView } from '../../../core/operations/feeds.ts';
 import type { SourceView } from '../../../core/operations/sources.ts';
 import { feedRoute, sourceRoute } from '../../app/places.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Amount, Count, type DataColumn, DataTable, matches, Time, TitleCell } from '../../ui/index.ts';
+import { Count, type DataColumn, DataTable, matches, Time, TitleCell, Total } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
 import { HealthBadge } from '../listings/health.tsx';
 import { activeSubscribers } from './feed-detail.tsx';
@@ -33,7 +33,13 @@ export function FeedTable({ feeds, search }: { readonly feeds: readonly FeedView
           secondary: true,
           cell: (feed) => <Count value={activeSubscribers(feed)} />,
         },
-        { id: 'earned', header: ofListings('earned'), width: '10rem', secondary: true, cell: ({ earned }) => <Amount wei={earned} /> },
+        {
+          id: 'earned',
+          header: ofListings('earned'),
+          width: '10rem',
+          secondary: true,
+          cell: ({ earned, listingId }) => <Total wei={earned} side="owner" of={listingId} stacked />,
+        },
       ]}
     />
   );

@@ -5,7 +5,6 @@ import type { OwnListingView } from '../../../core/operations/listings.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
-  Amount,
   Button,
   ConfirmDialog,
   ErrorPanel,
@@ -14,6 +13,7 @@ import {
   Row,
   Stack,
   Text,
+  Total,
   toast,
   toastError,
 } from '../../ui/index.ts';
@@ -76,7 +76,7 @@ function Listed({ listed: { priced, buyers, earned } }: { readonly listed: OwnLi
         items={[
           { label: t('admits'), value: t(`admits.${admits}`) },
           { label: t('link'), value: <ListingLink link={link} /> },
-          { label: t('earned'), value: <Amount wei={earned} /> },
+          { label: t('earned'), value: <Total wei={earned} side="owner" of={listingId} /> },
           { label: t('deposits'), value: <Deposits onChange={setLimit} /> },
         ]}
       />

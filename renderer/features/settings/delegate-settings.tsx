@@ -5,7 +5,7 @@ import type { DelegateView } from '../../../core/operations/delegates.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, ConfirmDialog, ErrorPanel, formatCoins, Stack, Text } from '../../ui/index.ts';
+import { Amount, Button, ConfirmDialog, ErrorPanel, formatCoins, Stack } from '../../ui/index.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
 export function DelegateSettings() {
@@ -72,7 +72,7 @@ function DelegateRow({ delegate: { number, name, balance, workingBalance, obstac
         title={isHere ? t('aside.here') : t('aside.elsewhere', { name })}
         help={t(isHere ? 'aside.here.help' : 'aside.elsewhere.help')}
       >
-        <Text>{t('aside.amount', { amount: formatCoins(balance, language) })}</Text>
+        <Amount wei={balance} at="now" />
         {obstacle !== null && obstacle.code !== 'DELEGATE_ENDED' && BigInt(balance) < BigInt(workingBalance) && (
           <Button busy={fill.running} onPress={fillUp}>
             {t('aside.fill', { amount: formatCoins(workingBalance, language) })}

@@ -18,6 +18,7 @@ import {
   Stack,
   TextField,
   Time,
+  Total,
 } from '../../ui/index.ts';
 import { SubscribeDialog } from './subscribe-dialog.tsx';
 
@@ -50,8 +51,8 @@ export function FoundDetail({ found: listed, onClose }: FoundProps) {
         <KeyValueList
           items={[
             { label: t('deliveries'), value: <Count value={paid} /> },
-            { label: t('spent'), value: <Amount wei={spent} /> },
-            { label: t('found.left'), value: <Amount wei={budgetLeft} /> },
+            { label: t('spent'), value: <Total wei={spent} side="consumer" of={listed.subscriptionId} /> },
+            { label: t('found.left'), value: <Amount wei={budgetLeft} at="now" /> },
             ...(nextMs === null ? [] : [{ label: t('found.next'), value: <Time ms={nextMs} /> }]),
           ]}
         />

@@ -27,6 +27,7 @@ import {
   Tabs,
   TaskProgress,
   Time,
+  Total,
   toastError,
   usePage,
 } from '../../ui/index.ts';
@@ -201,7 +202,7 @@ function Overview({ subscription, saving }: Saving) {
   const monthName = new Intl.DateTimeFormat(localeOf[useLanguage()], { month: 'long', year: 'numeric', timeZone: 'UTC' });
   const { price, cadence, paid, spent, budget, months } = subscription;
   const money = [
-    { label: t('spent'), value: <Amount wei={spent} /> },
+    { label: t('spent'), value: <Total wei={spent} side="consumer" of={subscription.subscriptionId} /> },
     { label: t('budget'), value: <Amount wei={budget} at="now" /> },
   ];
   return (

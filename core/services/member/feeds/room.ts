@@ -72,7 +72,7 @@ function byteWarnings(nodes: Nodes, feed: FeedSize, others: readonly FeedSize[])
   const decisive = shortages.sort((left, right) => left.free - right.free)[nodes.spare];
   if (decisive === undefined) return [];
   return [
-    say`Your feeds may need about ${megabytes(decisive.needed)} MB more at each storage node, and ${megabytes(decisive.free)} MB are free. Deliveries stop when the nodes are full. Keep the periods for fewer days, or ask the operator for a higher quota.`,
+    say`Your feeds may need about ${megabytes(decisive.needed)} MB more at each storage node, and ${megabytes(decisive.free)} MB are free. Deliveries stop when the nodes are full. Keep the periods for fewer days, or ask the operator for more room.`,
   ];
 }
 

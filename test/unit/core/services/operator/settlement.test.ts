@@ -173,8 +173,8 @@ it('prints one line for all deliveries of a feed, each at the rate of its day', 
       ],
     },
   ]);
-  expect(statementPage(sheet, true)).toMatch(/Amount that you owe.*>1,489<.*>1,857\.46</);
-  expect(statementPage(sheet, true)).not.toContain('Every trade');
+  expect(statementPage({ ...sheet, rows: [] })).toMatch(/Amount that you owe.*>1,489<.*>1,857\.46</);
+  expect(statementPage({ ...sheet, rows: [] })).not.toContain('Every trade');
   expect(statementPage(sheet)).not.toContain(hex('b'));
 });
 
