@@ -118,8 +118,7 @@ export class SecretWindow {
 
 function heightFor(kind: SecretPurpose['kind']): number {
   if (kind === 'unlock') return 420;
-  if (kind === 'backup-passphrase') return 560;
-  return kind.endsWith('phrase') && !kind.endsWith('passphrase') ? 660 : 500;
+  return kind.endsWith('phrase') && !kind.endsWith('passphrase') ? 640 : 500;
 }
 
 let prepared: Electron.Session | undefined;

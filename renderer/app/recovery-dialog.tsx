@@ -2,7 +2,7 @@
 import { Archive, ScrollText } from 'lucide-react';
 import { useState } from 'react';
 import { useAction, useCall } from '../api/client.ts';
-import { Button, ConfirmDialog, Dialog, ErrorPanel, Notice, Query, RadioCards, Stack, Text, toast } from '../ui/index.ts';
+import { Button, ConfirmDialog, Dialog, ErrorPanel, Notice, Query, RadioCards, Stack, Text } from '../ui/index.ts';
 import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
 
@@ -19,10 +19,6 @@ export function RecoveryDialog({ onClose }: { readonly onClose: () => void }) {
   const [isStartingOver, setStartingOver] = useState(false);
   const ways = (['phrase', 'backup'] as const).filter((way) => found.data?.[way]);
   const way = chosen ?? ways[0];
-  const startOver = async () => {
-    const { keptAs } = await over.run({});
-    toast({ text: t('locked.over.kept', { path: keptAs }), kind: 'success', stays: true });
-  };
   if (isStartingOver)
     return (
       <ConfirmDialog
@@ -31,7 +27,7 @@ export function RecoveryDialog({ onClose }: { readonly onClose: () => void }) {
         onClose={onClose}
         title={t('locked.over.title')}
         confirmLabel={t('locked.over.confirm')}
-        onConfirm={startOver}
+        onConfirm={() => over.run({})}
       >
         <p>{t('locked.over.text')}</p>
         {networks.length > 0 && <Notice kind="warning">{t('locked.over.networks')}</Notice>}

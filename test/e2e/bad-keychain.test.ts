@@ -95,7 +95,7 @@ test('after a keychain reset, the app keeps the unreadable key, and a backup res
   const [aside, ...more] = setAside();
   expect(more).toEqual([]);
   expect(kept(aside).state).toEqual(before.state);
-  await window.getByText(join(userData, aside as string), { exact: false }).waitFor();
+  await window.getByText('Locked data was set aside').waitFor();
   await picture(app, 'keychain-begun-anew');
   for (const { id } of before.state.profiles) expect(existsSync(join(userData, 'profiles', id))).toBe(true);
 

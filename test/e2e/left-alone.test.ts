@@ -140,7 +140,10 @@ test('the lock screen, Home and the sidebar show a dead machine', async () => {
 
 test('the feed and the subscription show their totals in money', async () => {
   const { window } = running;
-  await hands.open('Feeds');
+  await window
+    .getByRole('navigation')
+    .getByRole('link', { name: /^Feeds/ })
+    .click();
   await window.getByRole('row', { name: /Oven heat.*CHF\s[1-9]/ }).waitFor({ timeout: patient.timeout });
   await check('feeds-money');
   await hands.become('Carl');
