@@ -127,7 +127,7 @@ test('a buyer buys the sample dataset at its price', async () => {
   await hands.open('Catalogue');
   await window.getByRole('row', { name: /Machine temperature/ }).waitFor(patient);
   await hands.choose(/Sample machine/);
-  await window.getByText(/^[1-9]\d* of \d+ delivered$/).waitFor();
+  await window.getByText(/^[1-9]\d* of \d+ delivered$/).waitFor(patient);
   await check('feed-entry');
   await hands.press('Subscribe');
   await check('subscribe');
