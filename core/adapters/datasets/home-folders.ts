@@ -1,6 +1,6 @@
 /** Locates, moves and deletes the dataset folders of a home. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join, parse } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
@@ -70,6 +70,11 @@ export class HomeFolders {
   periodSummaries(side: TablePlace['kind'], listingId: string): KeyedFolder {
     const name = `summaries-${side}-${listingId.slice(2)}`;
     return { path: join(this.home, name), key: this.keyOf(name) };
+  }
+
+  ownPeriodSummaries(): KeyedFolder[] {
+    const names = readdirSync(this.home).filter((name) => name.startsWith('summaries-own-'));
+    return names.map((name) => ({ path: join(this.home, name), key: this.keyOf(name) }));
   }
 }
 

@@ -6,6 +6,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { deleteSummaries } from '../../../adapters/viewer/summaries.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -44,6 +45,8 @@ export async function beginDeletion(participant: Participant, datasetId: Hex): P
   const work = await datasetNamed(participant, datasetId);
   if (work.version === 1) await requireNoFirstTrade(participant, work);
   const { name, pseudonymIndex } = work;
+  // A period's dataset does not name its feed, and a user rarely deletes one.
+  if (work.ofFeed) for (const folder of participant.folders.ownPeriodSummaries()) deleteSummaries(folder, 0, Infinity);
   // A buyer's exclusive right outlasts the dataset, and a watched folder must recognise its file.
   await keepLineage(participant, datasetId);
   await saveDeletion(documents, newDeletion({ datasetId, name, pseudonymIndex, askedAtMs: clock.nowMs(), sent: null }));
