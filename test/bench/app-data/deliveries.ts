@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { readTableDocument, writeTableFolder } from '../../../core/adapters/datasets/table-folder.ts';
 import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
 import { fromHex, type Hex, toHex } from '../../../core/base/bytes.ts';
+import { mapConcurrently } from '../../../core/base/task-queue.ts';
 import { openDocument } from '../../../core/crypto/sealed-document.ts';
 import type { TableRoom } from '../../../core/dataset/import/rows/filled-table.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
@@ -33,8 +34,8 @@ export async function addDeliveries({ index, documents, folders }: Participant, 
   assert(offer && work?.state === 'ended', 'one period must have been bought');
   const { columns } = await readTableDocument(folders.receivedFiles(work.offerId));
   const described = JSON.parse(offer.words);
-  const offers: (typeof offer)[] = [];
-  for (let period = first; period < end; period++) {
+  const periods = Array.from({ length: end - first }, (_, place) => first + place);
+  const offers = await mapConcurrently(periods, 32, async (period) => {
     const offerId = String(BigInt(toHex(randomBytes(32))));
     const fill = async ({ put }: TableRoom) => {
       put(columns.map((_, position) => cellsOf(period, position)));
@@ -43,8 +44,8 @@ export async function addDeliveries({ index, documents, folders }: Participant, 
     await writeTableFolder(folders.receivedFiles(offerId), fill, null, undefined);
     await documents.save(boughtDocument(offerId), boughtWorkSchema, { ...work, offerId });
     const delivery = { ...described.delivery, period, from: period * HOUR_MS, to: (period + 1) * HOUR_MS };
-    offers.push({ ...offer, offerId: BigInt(offerId), words: JSON.stringify({ ...described, delivery }) });
-  }
+    return { ...offer, offerId: BigInt(offerId), words: JSON.stringify({ ...described, delivery }) };
+  });
   await index.read((tables) =>
     tables.file.inTransaction(() => {
       for (const each of offers) tables.putOffer(each);

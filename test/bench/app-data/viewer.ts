@@ -17,7 +17,7 @@ const sizes = { month: 730, year: 8760 };
 /** Halving a year this often reaches single readings. */
 const ZOOMS = 16;
 /** After an unlock, the app starts its services and loads Home. */
-const SETTLE_MS = 10_000;
+const SETTLE_MS = 5000;
 const VIEWER = 'section[aria-label=Viewer]';
 
 export async function measureViewer(running: RunningApp, sample: Sample, passphrase: string): Promise<void> {
@@ -47,16 +47,21 @@ export async function measureViewer(running: RunningApp, sample: Sample, passphr
     // The window loads the screen's code once, which must not count against the month alone.
     await open(window, id);
     await restartDelegate();
+    const beforeOpenMs = await processorMs(running);
     const openMs = await open(window, id);
+    const openCpuMs = (await processorMs(running)) - beforeOpenMs;
     await window.getByRole('button', { name: /^Time range/ }).click();
-    const zoomsMs = [await timeClick(window.getByRole('menuitem', { name: /^(All|Whole|Everything)/ }))];
+    const zoomsMs = [await timeClick(window.getByRole('menuitem', { name: 'All data' }))];
     await savePicture(app, `bench-viewer-${name}`);
+    const beforeZoomsMs = await processorMs(running);
     for (let zoom = 0; zoom < ZOOMS; zoom++) zoomsMs.push(await timeClick(window.getByRole('button', { name: 'Zoom in' })));
+    const zoomCpuMs = Math.round(((await processorMs(running)) - beforeZoomsMs) / ZOOMS);
     peaks.push(...(await peakMegabytes(running)));
     const sorted = zoomsMs.toSorted((left, right) => left - right);
     const result = [
       `opens in ${openMs} ms`,
       `a zoom takes ${sorted[ZOOMS / 2]} ms, at most ${sorted.at(-1)} ms`,
+      `processor time ${openCpuMs} and ${zoomCpuMs} ms`,
       `largest process ${Math.max(...peaks.map(({ megabytes }) => megabytes))} MB`,
       `summarising ${hours - filled} new periods ${(summarisedMs / 1000).toFixed(1)} s`,
     ].join('; ');
@@ -133,4 +138,11 @@ function timeClick(target: Locator): Promise<number> {
 async function peakMegabytes({ app }: RunningApp) {
   const metrics = await app.evaluate((electron) => electron.app.getAppMetrics());
   return metrics.map(({ name, type, memory }) => ({ kind: name ?? type, megabytes: Math.round((1024 * memory.peakWorkingSetSize) / 1e6) }));
+}
+
+/** The processor time of main, the window and the delegates. A busy machine changes it less than the waiting time. */
+async function processorMs({ app }: RunningApp): Promise<number> {
+  const metrics = await app.evaluate((electron) => electron.app.getAppMetrics());
+  const involved = metrics.filter(({ type, name = '' }) => type === 'Browser' || type === 'Tab' || name.includes('delegate'));
+  return Math.round(1000 * involved.reduce((sum, { cpu }) => sum + (cpu.cumulativeCPUUsage ?? 0), 0));
 }
