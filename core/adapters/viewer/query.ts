@@ -13,9 +13,9 @@ import { type Block, type Chunk, isUnlimited, overlaps, type Range, rowsWithin, 
 import { Summaries } from './summaries.ts';
 import type { TreeNode } from './tree.ts';
 
-const SUMMARY_BINS = 512;
+const SUMMARY_BINS = 1024;
 /** A query makes this many summaries however long they take, so repeating it always gets further. */
-const MADE_MIN = 4;
+const MADE_MIN = 2;
 
 export interface QueryOptions {
   readonly signal?: AbortSignal;
@@ -146,14 +146,19 @@ export class Query {
     if (missing.size === 0) return summaries;
     if (this.#made >= MADE_MIN && performance.now() > this.#deadlineMs) throw new Unfinished(node.from);
     const failures = this.#failures.length;
-    await this.#collectBelow(node, missing, width, node);
+    for (const part of 'children' in node ? node.children : [node]) {
+      // A stored group reads its tables only once, so their own summaries would save nothing.
+      const isDirect = part === node || !('children' in part || part.isJournal || node.isTransient);
+      await (isDirect ? this.#collectBelow(part, missing, width, node) : this.collect(part, missing, width, node));
+    }
     const isComplete = failures === this.#failures.length;
     for (const [one, bins] of missing) {
       const summary = bins.summary();
       summaries.set(one, summary);
       if (isComplete) await this.#keep(node, topicOf(one), summary, bins.count);
     }
-    if (isComplete) this.#made++;
+    // A transient summary may be outdated at the next call, so it is no progress.
+    if (isComplete && !node.isTransient) this.#made++;
     return summaries;
   }
 

@@ -13,7 +13,7 @@ import { openBytes, sealBytes, subkey } from '../system/keyed-file.ts';
 import type { TreeNode } from './tree.ts';
 
 /** Raise it when the content of a summary changes. */
-const FORMAT = 1;
+const FORMAT = 2;
 const MEMORY_BYTES_MAX = 48 * 2 ** 20;
 const ENTRY_BYTES = 1000;
 

@@ -26,7 +26,7 @@ type View = RequestOf<'viewer.periods'>;
 const TITLES_NAMED = 20;
 const MEAN_DIGITS = 10;
 /** With fewer steps, the first view of a short time would summarise much of the data around it. */
-const BUCKETS = 512;
+const BUCKETS = 1024;
 
 export async function view(kind: string, id: string, options: ViewOptions): Promise<void> {
   const subject = subjectOf(kind, id);

@@ -163,7 +163,7 @@ describe('periods', () => {
       expect(progress).toBeGreaterThan(before);
       before = progress;
     }
-    expect(before).toBeGreaterThan(0.8);
+    expect(before).toBeGreaterThan(0.5);
     expect(existsSync(join(root, 'deleted'))).toBe(false);
   });
 
