@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { networkNameMax, proxiesMax } from '../core/base/limits.ts';
 import { importOptionsSchema } from '../core/dataset/import/options.ts';
 import { listingName } from '../core/operations/listings.ts';
-import { type Operation, operationsIn, vault } from '../core/operations/operation.ts';
+import { type Operation, operationsIn } from '../core/operations/operation.ts';
 import { authorityAddresses, operatorOperations } from '../core/operations/operator.ts';
 import { listedValidatorView } from '../core/operations/operator-views.ts';
 import { dryRunView, requirementWordsView } from '../core/operations/requests.ts';
@@ -31,7 +31,6 @@ import {
   topicName,
 } from '../core/operations/shapes.ts';
 import { operations } from '../core/operations/table.ts';
-import { seriesView, statisticsView, tablePlace, tableView } from '../core/operations/tables.ts';
 import { backupRhythm, daySpans, scheduleView } from '../core/operations/unattended.ts';
 import {
   appView,
@@ -176,20 +175,6 @@ export const contract = {
   'file.inspect': data.task(
     z.strictObject({ file: fileToken, more: moreFiles, answers: importOptionsSchema.exactOptional() }),
     inspectionView,
-  ),
-
-  // The active profile's tables
-  'table.rows': vault.query(z.strictObject({ place: tablePlace, offset: z.int().min(0), count: z.int().min(1).max(1000) }), tableView),
-  'table.statistics': vault.query(z.strictObject({ place: tablePlace, source: z.int().min(0) }), statisticsView),
-  'table.series': vault.query(
-    z.strictObject({
-      place: tablePlace,
-      source: z.int().min(0),
-      from: z.number().nullable(),
-      to: z.number().nullable(),
-      buckets: z.int().min(10).max(4000),
-    }),
-    seriesView,
   ),
 
   // Operating a network

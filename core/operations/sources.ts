@@ -82,14 +82,6 @@ export const sourceSeriesView = z.strictObject({
 });
 export type SourceSeriesView = z.infer<typeof sourceSeriesView>;
 
-/** Equal steps of time, with the least, mean and greatest value of each series in each step. A step without readings has null. */
-const values = z.array(z.number().nullable());
-export const recentView = z.strictObject({
-  timesMs: z.array(z.int()),
-  series: z.array(z.strictObject({ name: line(300), least: values, mean: values, greatest: values })),
-});
-export type RecentView = z.infer<typeof recentView>;
-
 /** A machine needs this token to write to a source. It gives no right to read. */
 const withToken = sourceView.extend({ token: line(200).nullable() });
 
@@ -139,11 +131,6 @@ export const sourceOperations = {
   /** Replaces a source's token. Only a hash of it is stored, so it cannot be shown again. */
   'source.renewToken': delegate.action(sourceRef, withToken),
   'source.series': delegate.query(searchRequest.extend(sourceRef.shape), pageView(sourceSeriesView)),
-  /** The last `spanMs` before the newest reading, for a chart. */
-  'source.recent': delegate.query(
-    sourceRef.extend({ series: z.array(seriesName).max(16), spanMs: z.int().min(1000), steps: z.int().min(1).max(1000) }),
-    recentView,
-  ),
   /** Deletes the source and its journal. Fails while a feed uses the source. */
   'source.remove': delegate.action(sourceRef, done),
 } as const;

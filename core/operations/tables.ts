@@ -1,9 +1,9 @@
-/** The views of a file before its import, and of the rows, charts and statistics of a table (core/services/data). */
+/** The views of a file before its import, and the place of a table (core/services/data). */
 
 import { z } from 'zod';
 import { importOptionsSchema } from '../dataset/import/options.ts';
 import { columnView, titleLengthMax, unitLengthMax } from './datasets.ts';
-import { id32, line, localizedText, offerIdText } from './shapes.ts';
+import { line, localizedText } from './shapes.ts';
 
 const figure = line(100).nullable();
 /** A row of the import preview. A cell is `odd` if it holds text in a column of numbers, or if it holds an invalid time. */
@@ -76,33 +76,4 @@ export const contentView = z.strictObject({
 });
 export type ContentView = z.infer<typeof contentView>;
 /** Identifies a table: one of the profile's datasets, or received data. */
-export const tablePlace = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('own'), datasetId: id32 }),
-  z.strictObject({ kind: z.literal('received'), offerId: offerIdText }),
-]);
-export type TablePlace = z.infer<typeof tablePlace>;
-export const tableView = z.strictObject({
-  totalRows: z.int(),
-  columns: z.array(columnView),
-  offset: z.int(),
-  rows: z.array(z.array(line(1024))),
-});
-export type TableView = z.infer<typeof tableView>;
-/** Chart data: the minimum and maximum of each bucket (an interval of the x axis). Both are null for a bucket without values. */
-export const seriesView = z.strictObject({
-  column: columnView,
-  /** The unit of `at`: milliseconds if the data has a time column, otherwise row numbers. */
-  axis: z.enum(['time', 'row']),
-  at: z.array(z.number()),
-  minimum: z.array(z.number().nullable()),
-  maximum: z.array(z.number().nullable()),
-});
-export type SeriesView = z.infer<typeof seriesView>;
-const timeSpan = z.strictObject({ from: z.number(), to: z.number() });
-/** Statistics of a number column (core/dataset/table/statistics.ts). Times are in milliseconds. */
-export const statisticsView = z.strictObject({
-  values: z.int(),
-  missing: z.int(),
-  range: z.strictObject({ least: z.number(), mean: z.number(), greatest: z.number() }).nullable(),
-  time: timeSpan.extend({ step: z.number(), gaps: z.int(), longest: z.array(timeSpan) }).nullable(),
-});
+export type TablePlace = { readonly kind: 'own'; readonly datasetId: string } | { readonly kind: 'received'; readonly offerId: string };

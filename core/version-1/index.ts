@@ -5,7 +5,6 @@
 
 import type { FolderKeys } from '../adapters/datasets/home-folders.ts';
 import type { KeyedFolder } from '../adapters/datasets/keyed-folder.ts';
-import type { OpenCells } from '../adapters/datasets/open-cells.ts';
 import type { TableBlocks } from '../adapters/datasets/table-file.ts';
 import type { FieldHash } from '../dataset/field.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
@@ -30,11 +29,6 @@ export async function openFirstFiles(home: string, hash: FieldHash, keys: Folder
 /** Opens the version 1 dataset in `folder` as a table. */
 export async function openFirstBlocks(folder: KeyedFolder): Promise<TableBlocks> {
   return (await import('./blocks.ts')).openBlocks(folder);
-}
-
-/** Opens the cells of the version 1 dataset in `folder`. */
-export async function openFirstCells(folder: KeyedFolder): Promise<OpenCells> {
-  return (await import('./cells.ts')).FirstCells.open(folder);
 }
 
 /** Converts the content of a request file of version 1. Returns null if it asks for more columns than version 2 allows. */

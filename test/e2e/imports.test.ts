@@ -183,7 +183,13 @@ test("a folder's files are imported in turn, and files with the same columns reu
   await window.getByRole('button', { name: 'Other files' }).click();
   const [{ datasetId = '', columns = [] } = {}] = (await ask(window, 'dataset.list', {})).items;
   expect(columns).toMatchObject([{ type: 'time' }, { name: 'level', unit: 'm' }]);
-  const { rows: imported } = await ask(window, 'table.rows', { place: { kind: 'own', datasetId }, offset: 0, count: 1 });
+  const { rows: imported } = await ask(window, 'viewer.rows', {
+    subject: { kind: 'dataset', id: datasetId },
+    from: null,
+    to: null,
+    offset: 0,
+    count: 1,
+  });
   expect(imported[0]?.[0]).toContain('2026-04-03');
 
   await drop(window, dropData, join(folder, 'tanks', 'tank 2.csv'));
@@ -204,7 +210,13 @@ test('columns with equal names are told apart and renamed, and the preset repeat
     await start.click();
     await window.getByRole('heading', { name: 'inverter', exact: true }).waitFor();
     const [{ datasetId = '', columns = [] } = {}] = (await ask(window, 'dataset.list', {})).items;
-    const { rows } = await ask(window, 'table.rows', { place: { kind: 'own', datasetId }, offset: 0, count: 1 });
+    const { rows } = await ask(window, 'viewer.rows', {
+      subject: { kind: 'dataset', id: datasetId },
+      from: null,
+      to: null,
+      offset: 0,
+      count: 1,
+    });
     return [columns.map(({ name }) => name), rows[0]?.slice(1)];
   };
   await openImport();

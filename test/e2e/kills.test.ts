@@ -61,9 +61,10 @@ describe('kill -9', () => {
     expect(await ask(window, 'dataset.list', {})).toEqual(before);
     const { datasetId: imported } = await ask(window, 'dataset.import', request);
     expect(await ask(window, 'dataset.get', { datasetId: imported })).toMatchObject({ rows: 22_695, state: 'imported' });
-    expect((await ask(window, 'table.rows', { place: { kind: 'own', datasetId: imported }, offset: 22_690, count: 10 })).rows).toHaveLength(
-      5,
-    );
+    expect(
+      (await ask(window, 'viewer.rows', { subject: { kind: 'dataset', id: imported }, from: null, to: null, offset: 22_690, count: 10 }))
+        .rows,
+    ).toHaveLength(5);
   });
 
   test('killing the vault process of a profile while it publishes a dataset: publishing resumes automatically', async () => {

@@ -29,8 +29,8 @@ test('the app unlocks a profile of ffa6960, encrypts and shows its dataset, and 
   await open('My data');
   await window.getByRole('row', { name: /Pump 7/ }).waitFor();
   const [dataset] = (await ask(window, 'dataset.list', {})).items;
-  const place = { kind: 'own', datasetId: dataset?.datasetId ?? '' } as const;
-  expect((await ask(window, 'table.rows', { place, offset: 0, count: 1 })).rows).toHaveLength(1);
+  const subject = { kind: 'dataset', id: dataset?.datasetId ?? '' } as const;
+  expect((await ask(window, 'viewer.rows', { subject, from: null, to: null, offset: 0, count: 1 })).rows).toHaveLength(1);
   await willSaveTo(app, join(folder, 'copy.csv'));
   await ask(window, 'received.save', { offerId: offers.paidByApp });
   expect(readFileSync(join(folder, 'copy.csv'), 'utf8')).toBe(readFileSync(join(folder, 'paid.csv'), 'utf8'));

@@ -200,7 +200,13 @@ describe('backup and restore', () => {
 
     expect(await ask(window, 'identity.get', {})).toMatchObject({ state: 'enrolled', pseudonyms: [{}, {}, {}, {}] });
     expect((await ask(window, 'dataset.list', {})).items).toMatchObject([{ datasetId, state: 'ready', rows: 40 }]);
-    const { rows } = await ask(window, 'table.rows', { place: { kind: 'own', datasetId }, offset: 0, count: 3 });
+    const { rows } = await ask(window, 'viewer.rows', {
+      subject: { kind: 'dataset', id: datasetId },
+      from: null,
+      to: null,
+      offset: 0,
+      count: 3,
+    });
     expect(rows[0]?.[0]).toContain('2013-12-02');
     expect(await ask(window, 'terms.attached', { datasetId })).toMatchObject({ licence: 'CC0-1.0' });
     expect((await ask(window, 'requirement.mine', {})).items).toMatchObject([{ requestId, state: 'open' }]);

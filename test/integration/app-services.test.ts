@@ -170,15 +170,13 @@ describe('two profiles of the app', () => {
       ['value', '[degF]'],
     ]);
     const { datasetId } = imported;
-    const place = { kind: 'own', datasetId } as const;
-    const page = await owner.ask('table.rows', { place, offset: 290, count: 100 });
+    const view = { subject: { kind: 'dataset', id: datasetId }, from: null, to: null } as const;
+    const page = await owner.ask('viewer.rows', { ...view, offset: 290, count: 100 });
     expect(page.rows).toHaveLength(10);
     expect(page.rows[0]?.[0]).toMatch(/^2013-12-.*Z$/);
     expect(page.totalRows).toBe(ROWS);
-    const series = await owner.ask('table.series', { place, source: 1, from: null, to: null, buckets: 10 });
-    expect(series.axis).toBe('time');
-    expect(new Date(series.at[0] as number).getUTCFullYear()).toBe(2013);
-    expect(series.at.length).toBeLessThanOrEqual(10);
+    const { series } = await owner.ask('viewer.read', { ...view, series: ['1'], buckets: 10 });
+    expect(series).toMatchObject([{ statistics: { count: ROWS } }]);
     const steps: unknown[] = [];
     const ready = await owner.ask('dataset.publish', { datasetId }, { onProgress: (progress) => steps.push(progress) });
     expect(ready).toMatchObject({ state: 'ready', publishing: false, obstacle: null });
@@ -242,7 +240,7 @@ describe('two profiles of the app', () => {
     expect(checks.map(({ what }) => what)).toEqual(['dataset-root', 'file-sha256']);
     expect(await consumer.ask('received.save', { offerId, path: at('copy.csv') })).toMatchObject({ path: at('copy.csv') });
     expect(readFileSync(at('copy.csv'))).toEqual(readFileSync(at('data.csv')));
-    const copy = await consumer.ask('table.rows', { place: { kind: 'received', offerId }, offset: 290, count: 100 });
+    const copy = await consumer.ask('viewer.rows', { ...view, subject: { kind: 'purchase', id: offerId }, offset: 290, count: 100 });
     expect(copy.rows).toEqual(page.rows);
 
     owner = await openVault('Ada');

@@ -9,7 +9,6 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { english } from '../../core/base/sentence.ts';
 import { operations } from '../../core/operations/table.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
-import { DataTable } from '../../core/services/data/table.ts';
 import { advanceTable, tableOfDataset } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { requireUpgraded } from '../../core/services/member/home/trade-tools.ts';
@@ -152,9 +151,15 @@ test('the owner sees a dataset of version 1 with its rows, and a restore finds i
   const program = await openProgram(owner, host);
   const dataset = await program.call('dataset.get', { datasetId });
   expect(dataset).toMatchObject({ fileName: 'readings.csv', obstacle: null, offers: Object.keys(offers).length });
-  const table = await DataTable.open((await owner.tables).ownFiles(datasetId));
-  const page = await table.rows(0, 2, {}).finally(() => table.close());
-  expect(page).toMatchObject({ totalRows: dataset.rows, columns: dataset.columns, rows: { length: 2 } });
+  const page = await program.call('viewer.rows', {
+    subject: { kind: 'dataset', id: datasetId },
+    from: null,
+    to: null,
+    offset: 0,
+    count: 2,
+  });
+  expect(page.totalRows).toBe(dataset.rows);
+  expect(page.rows.map(({ length }) => length)).toEqual([dataset.columns.length, dataset.columns.length]);
   await owner.documents.remove(offerDocument(offers.paid));
   const { restored } = await restoreParticipant(owner);
   expect(restored).toContainEqual({ kind: 'offer', id: offers.paid, state: 'ended', known: false });

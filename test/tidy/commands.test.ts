@@ -193,14 +193,7 @@ const withoutCommand = {
     'validator.stop',
     'validator.remove',
   ],
-  'only shows a table, a chart or progress': [
-    'table.',
-    'source.recent',
-    'ownNetwork.blocks',
-    'ownNetwork.pace',
-    'ownNetwork.lastDay',
-    'validator.follow',
-  ],
+  'only shows a table, a chart or progress': ['ownNetwork.blocks', 'ownNetwork.pace', 'ownNetwork.lastDay', 'validator.follow'],
 };
 
 const sourceOf = (folder: string) =>

@@ -12,7 +12,6 @@ import { morePaths, path } from '../../../core/operations/shapes.ts';
 import { viewerOperations } from '../../../core/operations/viewer.ts';
 import { FileWorker } from '../../../core/services/data/files.ts';
 import { inspectionOf } from '../../../core/services/data/inspection.ts';
-import { OpenTables } from '../../../core/services/data/open-tables.ts';
 import { OpenViewers } from '../../../core/services/data/open-viewers.ts';
 import { ProgressPace } from '../../../core/services/data/pace.ts';
 import { ReadingsLeft } from '../../../core/services/data/readings-left.ts';
@@ -29,23 +28,17 @@ const viewShape = z.strictObject({ folder, method: z.enum(viewerMethods), reques
 /**
  * The schemas of the requests that come from a window.
  * The main process has replaced each file token (a random id) with the file's path.
- * The `table.*` requests come through the vault, which has added the folder and its key.
  */
 const windowShapes = {
   'file.inspect': contract['file.inspect'].request.omit({ file: true, more: true }).extend({ path, morePaths }),
   'file.try': contract['file.try'].request.omit({ file: true }).extend({ path }),
-  'table.rows': contract['table.rows'].request.extend({ folder }),
-  'table.statistics': contract['table.statistics'].request.extend({ folder }),
-  'table.series': contract['table.series'].request.extend({ folder }),
 } as const;
 
 export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'peer' | 'log'>): Promise<StartedService> {
   const hash = await loadPoseidon();
-  const tables = new OpenTables();
   const viewers = new OpenViewers();
-  const closeTables = (home: string) => viewers.close(home).then(() => tables.close(home));
   const trySample = sampleTrials(SAMPLES_MAX);
-  const files = new FileWorker({ hash, closeTables });
+  const files = new FileWorker({ hash, closeTables: (home) => viewers.close(home) });
   const readings = new ReadingsLeft(hash, () => peer('prover'), log);
   const stepOf = (step: string, { onProgress }: CallContext) =>
     new ProgressPace((done, total) =>
@@ -65,25 +58,10 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
       return trySample(path, words);
     },
   } satisfies Handlers;
-  const tableHandlers = {
-    'table.rows': async (value: unknown, context: CallContext) => {
-      const { folder, offset, count } = windowShapes['table.rows'].parse(value);
-      return (await tables.open(folder)).rows(offset, count, { signal: context.signal, onProgress: stepOf('index', context).report });
-    },
-    'table.statistics': async (value: unknown, { signal }: CallContext) => {
-      const { folder, source } = windowShapes['table.statistics'].parse(value);
-      return (await tables.open(folder)).statistics(source, signal);
-    },
-    'table.series': async (value: unknown, { signal }: CallContext) => {
-      const { folder, place: _, ...request } = windowShapes['table.series'].parse(value);
-      return (await tables.open(folder)).series(request, signal);
-    },
-  } satisfies Handlers;
 
   return {
     handlers: { ...handlers, ...readings.handlers },
     peerHandlers: {
-      ...tableHandlers,
       ...files.handlers,
       'tables.view': (value: unknown, { signal, onProgress }: CallContext) => {
         const { folder, method, request } = viewShape.parse(value);
@@ -93,14 +71,14 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
       },
       'readings.prove': async (value) => {
         // This process outlives the lock, so it must not keep the keys and cells of the tables that the user has looked at.
-        await closeTables('');
+        await viewers.close('');
         return readings.peerHandlers['readings.prove'](value);
       },
     },
     async stop() {
       await readings.stop();
       await files.stop();
-      await closeTables('');
+      await viewers.close('');
     },
   };
 }

@@ -10,7 +10,6 @@ import { AppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import { shortName, wei } from '../../../core/operations/shapes.ts';
 import { type OperationName, operations } from '../../../core/operations/table.ts';
-import { tablePlace } from '../../../core/operations/tables.ts';
 import { madeTable } from '../../../core/services/data/table-work.ts';
 import type { CallContext, Link } from '../../../core/services/hosting/link.ts';
 import type { Agenda } from '../../../core/services/member/agenda/agenda.ts';
@@ -53,17 +52,9 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
 function serve(program: MemberProgram, surroundings: Surroundings): StartedService {
   const { member } = program;
   const { participant, agenda } = member;
-  /** Passes a window's question about a table to the data process, with the key of that table alone. */
-  const withFolder = (name: string) => async (value: unknown, context: CallContext) => {
-    const request = z.looseObject({ place: tablePlace }).parse(value);
-    return (await connected(surroundings, 'data')).call(name, { ...request, folder: participant.folders.filesAt(request.place) }, context);
-  };
   return {
     handlers: {
       ...operationHandlers(program, Object.keys(operations) as OperationName[]),
-      'table.rows': withFolder('table.rows'),
-      'table.statistics': withFolder('table.statistics'),
-      'table.series': withFolder('table.series'),
       refresh: () => {
         member.changed('offers', 'requirements', 'identity', 'activity');
         return {};

@@ -6,10 +6,8 @@ import { sourceKinds } from '../../../adapters/sources/kinds.ts';
 import { failedStep } from '../../../adapters/sources/machine-errors.ts';
 import type { SourceChild } from '../../../adapters/sources/source-child.ts';
 import { say } from '../../../base/sentence.ts';
-import { samplesOf } from '../../../dataset/readings/held-values.ts';
-import { type JournalReader, NS_PER_MS, textOfReading } from '../../../dataset/readings/readings.ts';
 import type { HealthView } from '../../../operations/health.ts';
-import type { RecentView, SourceView } from '../../../operations/sources.ts';
+import type { SourceView } from '../../../operations/sources.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import type { SourceFacts } from '../health/rules.ts';
 import { type SeriesFlow, seriesFlow } from '../health/silence.ts';
@@ -118,33 +116,3 @@ export function healthFactsOf(
     question: problem?.isOpen ? viewOfError(questionError(problem)) : null,
   };
 }
-
-/** Returns a chart of the last `spanMs` before the newest reading of these series. */
-export async function recentOf(journal: JournalReader, names: readonly string[], spanMs: number, steps: number): Promise<RecentView> {
-  const known = (await journal.series()).filter(({ name }) => names.includes(name));
-  if (known.length === 0) return { timesMs: [], series: names.map((name) => ({ name, least: [], mean: [], greatest: [] })) };
-  const stepMs = Math.ceil(spanMs / steps);
-  // The steps lie on a fixed grid, so a live chart does not flicker.
-  const toMs = (Math.floor(Math.max(...known.map(({ lastMs }) => lastMs)) / stepMs) + 1) * stepMs;
-  const fromMs = toMs - steps * stepMs;
-  const series = (await journal.read(names, fromMs, toMs)).map((read) => {
-    const { name } = read;
-    const { timesNs, values } = samplesOf(read, { originNs: BigInt(fromMs) * NS_PER_MS, stepNs: BigInt(stepMs) * NS_PER_MS });
-    const [least, mean, greatest] = [0, 1, 2].map(() => new Array<number | null>(steps).fill(null)) as [Steps, Steps, Steps];
-    const counts = new Uint32Array(steps);
-    for (const [index, value] of values.entries()) {
-      if (typeof value === 'string') continue;
-      const number = typeof value === 'number' ? value : Number(textOfReading(value));
-      const step = Math.floor((Number((timesNs[index] as bigint) / NS_PER_MS) - fromMs) / stepMs);
-      const count = (counts[step] as number) + 1;
-      counts[step] = count;
-      least[step] = Math.min(least[step] ?? number, number);
-      greatest[step] = Math.max(greatest[step] ?? number, number);
-      mean[step] = (mean[step] ?? 0) * (1 - 1 / count) + number / count;
-    }
-    return { name, least, mean, greatest };
-  });
-  return { timesMs: Array.from({ length: steps }, (_, step) => fromMs + step * stepMs), series };
-}
-
-type Steps = (number | null)[];

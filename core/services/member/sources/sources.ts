@@ -26,7 +26,7 @@ import { Connections } from './connections.ts';
 import { problemsOf, questionError, withRepairs } from './questions.ts';
 import { answersTo, type SoldColumn, withAnswers, withContinuation, withReset, withUse } from './series-choice.ts';
 import { changedSource, newSource, newToken, type SourceChange } from './source-choice.ts';
-import { healthFactsOf, recentOf, sourceViewOf } from './source-views.ts';
+import { healthFactsOf, sourceViewOf } from './source-views.ts';
 import { placeOf, type StoredSource, saveSources, soldOf, sourceNamed, storedSources } from './stored-sources.ts';
 
 export type { JournalReader };
@@ -127,7 +127,6 @@ class HomeSources implements Sources {
       const { items, total } = pageOf(found, page);
       return { items: items.map(({ firstMs: _, ...series }) => series), total };
     },
-    'source.recent': async ({ name, series, spanMs, steps }) => recentOf(await this.journalOf(name), series, spanMs, steps),
     'source.remove': ({ name }) => this.#mutex(() => this.#remove(name)),
   };
 

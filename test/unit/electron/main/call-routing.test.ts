@@ -109,12 +109,13 @@ test('the main process turns a file token into a path for the service, and retur
   expect(tasks.views()).toMatchObject([{ kind: 'file.inspect', subject: 'pump.csv', state: 'done' }]);
 });
 
-test('a table page is read through the vault, which holds the key', async () => {
-  const table = { totalRows: 0, columns: [], offset: 0, rows: [] };
-  const { perform, asked } = routing({}, () => table);
-  const request = { place: { kind: 'own', datasetId: id }, offset: 0, count: 10 };
-  expect(await perform('table.rows', request)).toMatchObject({ ok: true });
-  expect(asked).toEqual([{ service: 'the-vault', method: 'table.rows', value: request }]);
+test.each([
+  ['dataset', 'the-vault'],
+  ['subscription', 'the-delegate'],
+])('the rows of a %s come from %s, which holds the key', async (kind, holder) => {
+  const { perform } = routing({}, (service) => ({ totalRows: 1, rows: [[service]], warnings: [] }));
+  const request = { subject: { kind, id }, from: null, to: null, offset: 0, count: 10 };
+  expect(await perform('viewer.rows', request)).toMatchObject({ value: { rows: [[holder]] } });
 });
 
 test('the save dialog opens before the main process asks the vault (the process with the keys) to save the file', async () => {

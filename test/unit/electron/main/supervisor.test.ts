@@ -142,7 +142,7 @@ test('a service is not restarted after its fourth crash, and other services cont
   expect(services.stateOf('prover')).toBe('failing');
   expect(services.views()[1]?.error?.code).toBe('SERVICE_FAILING');
   await expect(services.call('prover', 'perform', {})).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
-  expect(await services.call('data', 'table.rows', {})).toBe('table.rows');
+  expect(await services.call('data', 'file.try', {})).toBe('file.try');
   // Calls from a window do not restart a failed service. Only an explicit restart does.
   await expect(services.start(plan({ id: 'prover', kind: 'prover' }))).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
   expect(forked.length).toBe(1 + 4);
@@ -216,7 +216,7 @@ test('the error of a failed service includes the reason that the service reporte
   const error = services.views()[0]?.error;
   expect(error?.code).toBe('SERVICE_FAILING');
   expect(english(error?.what ?? '')).toMatch(/not restarted\. The disk is full\.$/);
-  await expect(services.call('data', 'table.rows', {})).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
+  await expect(services.call('data', 'file.try', {})).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
 });
 
 test('two connected services get a new message channel whenever one of them starts', async () => {
@@ -241,7 +241,7 @@ test('a stopped service exits, is removed from the list and refuses calls', asyn
   expect(services.stateOf('data')).toBe('stopped');
   await vi.advanceTimersByTimeAsync(60_000);
   expect(forked).toHaveLength(1);
-  await expect(services.call('data', 'table.rows', {})).rejects.toMatchObject({ code: 'SERVICE_STOPPED' });
+  await expect(services.call('data', 'file.try', {})).rejects.toMatchObject({ code: 'SERVICE_STOPPED' });
 });
 
 test('if a service is still stopping, it starts again only after its old process has exited', async () => {

@@ -8,7 +8,7 @@ import { plainDescription, readNote } from '../../../../../core/adapters/dataset
 import { writeFailure } from '../../../../../core/adapters/system/atomic-file.ts';
 import { KeyedFile } from '../../../../../core/adapters/system/keyed-file.ts';
 import type { AppError } from '../../../../../core/base/app-error.ts';
-import { DataTable } from '../../../../../core/services/data/table.ts';
+import { openTableViewer } from '../../../../../core/services/data/table-viewer.ts';
 import { unpack } from '../../../../kit/archive.ts';
 import { originalIn, testKeys } from '../../../../kit/folder-keys.ts';
 
@@ -26,8 +26,10 @@ function homeWith(released: string, kind: string) {
 }
 
 async function contentOf({ folder }: ReturnType<typeof homeWith>) {
-  const table = await DataTable.open(folder);
-  const page = await table.rows(0, 1000, {}).finally(() => table.close());
+  const { viewer, close } = await openTableViewer(folder);
+  const page = await viewer.rows({ from: null, to: null, offset: 0, count: 1000 }).finally(close);
+  expect(page.warnings).toEqual([]);
+  expect(page.rows[0]).not.toContain('');
   return { page, original: String(await originalIn(folder)), commitment: readNote(folder, 'commitment.json') };
 }
 
@@ -102,7 +104,7 @@ test('an encrypted folder refuses a plaintext file, a file under another name, a
   const plain = await originalIn(folder);
   const refused = { code: 'STORED_DATA_DAMAGED' };
   await sealFolders(home, testKeys, {});
-  await expect(DataTable.open({ ...folder, key: testKeys(`datasets/${basename(folder.path)}`) })).rejects.toMatchObject(refused);
+  await expect(openTableViewer({ ...folder, key: testKeys(`datasets/${basename(folder.path)}`) })).rejects.toMatchObject(refused);
   writeFileSync(join(folder.path, 'original'), plain);
   await expect(originalIn(folder)).rejects.toMatchObject(refused);
   renameSync(join(folder.path, 'table'), join(folder.path, 'original'));

@@ -32,10 +32,6 @@ test('takes plain and compressed writes of both versions, and shows them', async
     firstMs: S * 1000,
   });
   expect((await scene.call('source.series', { name: 'press', search: 'M.T' })).items).toMatchObject([{ name: 'm.t a', last: '22.5' }]);
-  expect(await scene.call('source.recent', { name: 'press', series: ['m.t a'], spanMs: 4000, steps: 2 })).toEqual({
-    timesMs: [(S - 2) * 1000, S * 1000],
-    series: [{ name: 'm.t a', least: [null, 21.5], mean: [null, 22], greatest: [null, 22.5] }],
-  });
 });
 
 test('refuses bad requests with the status that Telegraf needs, and stores nothing of them', async () => {
