@@ -26,9 +26,11 @@ export async function measureViewer(running: RunningApp, sample: Sample, passphr
   const id = await subscribe(window, sample, endHour);
   const restartDelegate = async (meanwhile?: () => Promise<void>) => {
     await go(window, '/');
+    // The lock screen asks for the passphrase by itself.
+    const opened = app.waitForEvent('window', { timeout: 0 });
     await ask(window, 'lock.lock', {});
     await meanwhile?.();
-    const typing = app.waitForEvent('window').then(async (secretWindow) => {
+    const typing = opened.then(async (secretWindow) => {
       await secretWindow.locator('input').fill(passphrase);
       await secretWindow.locator('button[type=submit]').click();
     });
