@@ -47,7 +47,7 @@ export function FlowChart({ subject }: { readonly subject: ViewerSubject }) {
       </div>
       <figcaption>
         <Row justify="between" wrap>
-          <span>{series.title}</span>
+          <span>{t('flow.chart.title', { title: series.title })}</span>
           <span>{t('flow.chart.range', { least: format(least), greatest: format(greatest), unit: unitForPeople(series.unit) })}</span>
         </Row>
       </figcaption>

@@ -54,7 +54,8 @@ export function Cursor({ view }: { readonly view: View }) {
     const { deltaX, deltaY, shiftKey } = event;
     const isSideways = shiftKey || Math.abs(deltaX) > Math.abs(deltaY);
     // The page scrolls instead if it is scrolling already, or if there is no more to show.
-    if (!event.cancelable || (covers(range, extent) && (isSideways || deltaY > 0))) return;
+    const isWidest = range.to - range.from >= extent.to - extent.from;
+    if (!event.cancelable || (isSideways ? covers(range, extent) : isWidest && deltaY > 0)) return;
     event.preventDefault();
     if (isSideways) change({ choice: moved(range, extent, (deltaX || deltaY) / (4 * WHEEL_PIXELS)) });
     else change({ choice: zoomed(range, extent, 2 ** (deltaY / WHEEL_PIXELS), positionOf(event).at) });

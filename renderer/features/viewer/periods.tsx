@@ -110,7 +110,9 @@ export function PeriodNotice({ view, period }: { readonly view: View; readonly p
     value === null
       ? t('cause.gap', { title, from: words.place(from), to: words.place(to) })
       : t('cause.reading', { title, value: words.value(value, unit), time: words.place(from) });
-  const margin = (endMs - startMs) / 12;
+  // A slow series needs a wider range to show the reading's neighbours.
+  const count = view.lines.find(({ id }) => id === cause?.series)?.trace?.statistics.count ?? 0;
+  const margin = clamp((3 * (view.range.to - view.range.from)) / count, (endMs - startMs) / 12, (endMs - startMs) / 2);
   return (
     <div ref={reveal}>
       <Notice
@@ -119,6 +121,7 @@ export function PeriodNotice({ view, period }: { readonly view: View; readonly p
         action={<IconButton size="small" label={t('period.close')} icon={<X />} onPress={() => view.change({ periodAtMs: null })} />}
       >
         <Stack gap={1}>
+          {state === 'outside' && <p>{t('period.outside', { name: view.own.name })}</p>}
           {reason !== null && <p>{inWords(reason)}</p>}
           {reason === null && state === 'unsold' && <p>{t('period.unsold')}</p>}
           {cause !== null && <p>{causeText(cause)}</p>}

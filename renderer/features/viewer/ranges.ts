@@ -63,6 +63,12 @@ export const clamp = (value: number, least: number, greatest: number) => Math.ma
 export const covers = (outer: Range, inner: Range) => outer.from <= inner.from && outer.to >= inner.to;
 export const overlaps = (one: Range, other: Range) => one.from < other.to && other.from < one.to;
 
+/** Returns the part of the range that lies within the data, if it lacks more than a twentieth. The future does not count. */
+export function partWithData(range: Range, extent: Range, nowMs: number): Range | null {
+  const part = { from: Math.max(range.from, extent.from), to: Math.min(range.to, extent.to) };
+  return overlaps(range, extent) && part.to - part.from < 0.95 * (Math.min(range.to, nowMs) - range.from) ? part : null;
+}
+
 /** Returns how far `at` lies along the range, from 0 to 1. */
 export const fractionOf = (at: number, { from, to }: Range) => clamp((at - from) / (to - from), 0, 1);
 

@@ -1,10 +1,12 @@
 /** The least, mean and greatest value and the coverage of each series in the shown range. */
+
 import { X } from 'lucide-react';
 import { useTexts } from '../../app/texts.ts';
-import { IconButton } from '../../ui/index.ts';
+import { IconButton, Text } from '../../ui/index.ts';
 import { WideTable } from '../datasets/wide-table.tsx';
 import type { Line } from './lines.ts';
 import { LineName } from './panel.tsx';
+import { partWithData } from './ranges.ts';
 import type { View } from './use-view.ts';
 import { statisticNames, useWords } from './use-words.ts';
 import styles from './viewer.module.css';
@@ -17,37 +19,56 @@ export function Statistics({ view }: { readonly view: View }) {
     view.select({ subject, name, ids: ids.filter((id) => id !== line.id) });
   };
   return (
-    <WideTable label={t('statistics')}>
-      <table aria-label={t('statistics')} className={styles.statistics}>
-        <thead>
-          <tr>
-            <th scope="col">{t('statistics.series')}</th>
-            {statisticNames.map((name) => (
-              <th key={name} scope="col">
-                {t(`statistics.${name}`)}
-              </th>
-            ))}
-            <td />
-          </tr>
-        </thead>
-        <tbody>
-          {view.lines.map((line) => (
-            <tr key={line.key}>
-              <th scope="row">
-                <LineName line={line} />
-              </th>
-              {Object.entries(words.statistics(line)).map(([name, text]) => (
-                <td key={name}>{text}</td>
+    <>
+      <PartialData view={view} />
+      <WideTable label={t('statistics')}>
+        <table aria-label={t('statistics')} className={styles.statistics}>
+          <thead>
+            <tr>
+              <th scope="col">{t('statistics.series')}</th>
+              {statisticNames.map((name) => (
+                <th key={name} scope="col">
+                  {t(`statistics.${name}`)}
+                </th>
               ))}
-              <td>
-                {view.lines.length > 1 && (
-                  <IconButton size="small" label={t('series.hide', { name: line.label })} icon={<X />} onPress={() => hide(line)} />
-                )}
-              </td>
+              <td />
             </tr>
-          ))}
-        </tbody>
-      </table>
-    </WideTable>
+          </thead>
+          <tbody>
+            {view.lines.map((line) => (
+              <tr key={line.key}>
+                <th scope="row">
+                  <LineName line={line} />
+                </th>
+                {Object.entries(words.statistics(line)).map(([name, text]) => (
+                  <td key={name}>{text}</td>
+                ))}
+                <td>
+                  {view.lines.length > 1 && (
+                    <IconButton size="small" label={t('series.hide', { name: line.label })} icon={<X />} onPress={() => hide(line)} />
+                  )}
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </WideTable>
+    </>
   );
+}
+
+/** A coverage of 100 % must not hide that the data begins or ends within the range. */
+function PartialData({ view }: { readonly view: View }) {
+  const t = useTexts('viewer');
+  const words = useWords(view);
+  return view.selections.map(({ subject, name, extent }) => {
+    const part = extent && partWithData(view.range, extent, view.nowMs);
+    if (!part) return null;
+    return (
+      <Text key={name} tone="quiet">
+        {t('statistics.partial', { name, range: words.range(part) })}{' '}
+        {subject.kind === 'feed' && view.range.from < part.from && t('statistics.older')}
+      </Text>
+    );
+  });
 }

@@ -1,10 +1,19 @@
 /** Tests the calculations behind the viewer: its ranges, its panels and its cursor. */
+
 import { expect, test } from 'vitest';
 import { Zone } from '../../../../core/dataset/import/time/zones.ts';
 import { readTime } from '../../../../core/dataset/typed/times.ts';
 import { typedTime } from '../../../../renderer/features/parts/part-draft.ts';
 import { firstIds, panelOf, valuesAt } from '../../../../renderer/features/viewer/lines.ts';
-import { isoInZone, moved, namedRanges, type Range, type RangeChoice, zoomed } from '../../../../renderer/features/viewer/ranges.ts';
+import {
+  isoInZone,
+  moved,
+  namedRanges,
+  partWithData,
+  type Range,
+  type RangeChoice,
+  zoomed,
+} from '../../../../renderer/features/viewer/ranges.ts';
 
 const zone = Zone.named('Europe/Berlin') as Zone;
 const extent = { from: Date.parse('2026-01-01'), to: Date.parse('2027-01-01') };
@@ -64,4 +73,12 @@ test('the cursor finds the nearest reading, but none within a gap', () => {
   const statistics = { count: 3, least: 1, mean: 2, greatest: 3, coverage: null };
   const trace = { id: '1', at: [0, 10, 11, 100], least: mean, mean, greatest: mean, isExact: true, statistics };
   expect([-9, 4, 6, 12, 50, 99].map((at) => valuesAt(trace, at, 2)?.least)).toEqual([undefined, 1, 2, 2, undefined, 3]);
+});
+
+test('names the part of a range that has data, unless only the future is missing', () => {
+  const week = { from: 0, to: 700 };
+  expect(partWithData(week, { from: 500, to: 900 }, 900)).toEqual({ from: 500, to: 700 });
+  expect(partWithData(week, { from: -50, to: 300 }, 900)).toEqual({ from: 0, to: 300 });
+  expect(partWithData(week, { from: -50, to: 300 }, 301)).toBeNull();
+  expect(partWithData(week, { from: 800, to: 900 }, 900)).toBeNull();
 });
