@@ -158,10 +158,10 @@ test('an owner changes, extends, pauses and resumes a feed', async () => {
   await confirm('Publish');
   await see('heat, fan');
   await hands.pick('More for this feed', 'Pause');
-  await row(/Oven heat.*Paused/).waitFor();
+  await hands.button('Resume').waitFor();
   await snap('paused');
   await hands.press('Resume');
-  await row(/Oven heat.*Paused/).waitFor({ state: 'detached' });
+  await hands.button('Resume').waitFor({ state: 'detached' });
   expect(await ask(window, 'feed.get', { name })).toMatchObject({ state: 'running', version: 3, price: String(coin / 4n) });
 });
 
@@ -219,6 +219,7 @@ test('a subscriber changes the budget and the end, and stops the subscription', 
   await hands.pick('More for this subscription', 'Stop the subscription');
   await snap('stop-subscription');
   await confirm('Stop the subscription');
+  await hands.press('Close details');
   await row(/Sample machine.*Ended/).waitFor();
   expect(await ask(window, 'delegate.list', {})).toMatchObject([{ workingBalance: String(coin) }]);
 });
@@ -291,6 +292,7 @@ describe('a feed that promises completeness', () => {
     await addKiln();
     await hands.open('Feeds');
     await hands.choose(/Kiln/, 'Sources');
+    await hands.button('Close details').waitFor();
     await hands.press('New feed');
     for (const series of ['kiln.heat', 'kiln.fan']) await window.getByText(series, { exact: true }).click();
     await hands.type({ 'Price per period': '0.5' });
@@ -300,7 +302,7 @@ describe('a feed that promises completeness', () => {
     await check('split-rows');
     await hands.press('Use one row per 1 minute');
     await hands.press('Start the feed');
-    await hands.row(/Kiln/, 'Sources').waitFor(patient);
+    await window.getByRole('region', { name: 'Feed', exact: true }).waitFor(patient);
     await strip(/For sale: 6, Outside the conditions/);
     await snap('feed');
     expect(await ask(window, 'feed.get', { name: 'Kiln' })).toMatchObject({

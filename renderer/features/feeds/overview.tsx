@@ -45,7 +45,7 @@ export function Overview({ view, name }: { readonly view: string | undefined; re
       <Button icon={<Plus />} onPress={() => setAdding(true)}>
         {t('source.add')}
       </Button>
-      {!isEmpty && (
+      {!isEmpty && !sources.isPending && (
         <LinkButton to="/feeds/new" kind={detail ? 'secondary' : 'primary'} icon={<Plus />}>
           {t('new')}
         </LinkButton>

@@ -35,13 +35,13 @@ export function usePurchaseRows() {
       size: ofSubscriptions('deliveries.count', { count: entry.paid }),
       state: 'health' in entry ? <HealthBadge health={entry.health} /> : notHere,
     }),
-    ofOrder: ({ requestId, title, owner, state }: OrderView): PurchaseRow => ({
+    ofOrder: ({ requestId, title, owner, state, obstacle }: OrderView): PurchaseRow => ({
       route: `/received/order/${requestId}`,
       title,
       origin: t('kind.order'),
       owner,
       size: null,
-      state: state === 'paid' ? notHere : <StateBadge state={orderStates[state]} />,
+      state: state === 'paid' ? notHere : <StateBadge state={orderStates[state]} tone={obstacle === null ? 'neutral' : 'warning'} />,
     }),
     ofReceived: (received: ReceivedView): PurchaseRow => ({
       route: `/received/${received.offerId}`,
