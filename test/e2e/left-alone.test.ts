@@ -65,6 +65,7 @@ test('an owner starts a feed with all defaults, and the computer stays awake', a
   await hands.button('Keep running while locked').waitFor();
   await check('home-warning');
   await window.getByRole('listitem').filter({ hasText: 'Oven' }).getByRole('link', { name: 'Show' }).click();
+  await window.getByRole('region', { name: 'Viewer' }).waitFor();
   await hands.press('New feed');
   await window.getByText('oven.heat', { exact: true }).click();
   await hands.type({ Name: 'Oven heat', 'Price per period': '0.5' });
