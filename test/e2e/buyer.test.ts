@@ -21,7 +21,8 @@ let hands: ReturnType<typeof handsAt>;
 const datasets: string[] = [];
 const faults: string[] = [];
 const check = async (name: string) => faults.push(...(await checkWindow(running, `buyer-${name}`)));
-const sees = (text: string | RegExp, timeout = 60_000) => running.window.getByText(text).first().waitFor({ timeout });
+const sees = (text: string | RegExp, timeout = 60_000) =>
+  running.window.getByText(text).filter({ visible: true }).first().waitFor({ timeout });
 const field = (name: string) => running.window.getByRole('textbox', { name, exact: true }).inputValue();
 const tab = (name: string) => running.window.getByRole('tab', { name }).click();
 

@@ -50,7 +50,7 @@ afterAll(() => running.close());
 
 const check = async (name: string) => void faults.push(...(await checkWindow(running, `menus-${name}`)));
 const snap = (name: string) => picture(running.app, `menus-${name}`);
-const see = (text: string) => running.window.getByText(text, { exact: true }).first().waitFor();
+const see = (text: string) => running.window.getByText(text, { exact: true }).filter({ visible: true }).first().waitFor();
 const row = (name: RegExp) => running.window.getByRole('row', { name });
 const waitFor = <Value>(what: string, read: () => Promise<Value>, wanted: (value: Value) => boolean) =>
   until(what, read, wanted, PATIENCE_MS);

@@ -114,7 +114,11 @@ test('a paid period that the table lacks is marked, with its reason', async () =
   await hands.pick('More for this subscription', 'Change the destination');
   await hands.select('Destination', 'CSV file');
   await hands.agree('Choose the file');
-  await window.getByText('Your table lacks 1 of the paid periods. The data of this purchase is deleted').first().waitFor();
+  await window
+    .getByText('Your table lacks 1 of the paid periods. The data of this purchase is deleted')
+    .filter({ visible: true })
+    .first()
+    .waitFor();
   await window.getByText('Paid, not in the table', { exact: true }).scrollIntoViewIfNeeded();
   await check('gap-periods');
   await tab('Overview');

@@ -41,7 +41,8 @@ afterAll(async () => {
 });
 
 const check = async (name: string) => void faults.push(...(await checkWindow(running, `left-alone-${name}`)));
-const shows = (text: string | RegExp) => running.window.getByText(text).first().waitFor({ timeout: patient.timeout });
+const shows = (text: string | RegExp) =>
+  running.window.getByText(text).filter({ visible: true }).first().waitFor({ timeout: patient.timeout });
 const rowsInCsv = () => (existsSync(csv) ? readFileSync(csv, 'utf8').trim().split('\n').length - 1 : 0);
 const lineAt = (seconds: number) => `oven heat=${200 + (seconds % 7)}.5 ${seconds}`;
 const lineOfNow = () => lineAt(Math.floor(Date.now() / 1000 / STEP) * STEP);

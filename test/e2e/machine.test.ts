@@ -54,7 +54,7 @@ const check = async (name: string) => void faults.push(...(await checkWindow(run
 const snap = (name: string) => picture(running.app, `machine-${name}`, running.window);
 /** Waits for the state beside the title of the open feed or source. */
 const badge = (state: RegExp) => running.window.locator('h2 + *').getByText(state).filter({ visible: true }).waitFor();
-const see = (text: string | RegExp) => running.window.getByText(text).first().waitFor();
+const see = (text: string | RegExp) => running.window.getByText(text).filter({ visible: true }).first().waitFor();
 const item = (name: RegExp) => running.window.getByRole('treeitem', { name });
 const failsAt = (step: string) =>
   running.window.getByRole('listitem').filter({ hasText: step }).getByRole('img', { name: 'Failed' }).waitFor();

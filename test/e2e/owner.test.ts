@@ -34,7 +34,7 @@ beforeAll(async () => {
 }, PATIENCE_MS);
 afterAll(() => running.close());
 
-const see = (text: string | RegExp) => window.getByText(text).first().waitFor();
+const see = (text: string | RegExp) => window.getByText(text).filter({ visible: true }).first().waitFor();
 const check = async (name: string) => expect.soft(await checkWindow(running, `owner-${name}`)).toEqual([]);
 const balance = async () => Number((await window.getByRole('link', { name: /^Balance \d/ }).innerText()).replaceAll(/[^\d.]/g, ''));
 

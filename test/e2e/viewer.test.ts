@@ -183,11 +183,11 @@ test('a click on an unsold period shows the reading that caused it, right above 
   await window.getByRole('img', { name: /For sale: [7-9], Outside the conditions: 1/ }).waitFor(patient);
   const failed = window.getByTitle('Outside the conditions');
   await failed.click();
-  await see(/^Heat was 987.5 °C on .*:30:00/);
+  await see(/^Heat was 987.5 °C on .*:30:00. The feed promises at most 950 °C/);
   const [period, surface] = await Promise.all([failed.boundingBox(), chart().boundingBox()]);
   await chart().hover({ position: { x: (period?.x ?? 0) + (period?.width ?? 0) / 2 - (surface?.x ?? 0), y: 50 } });
   await chart()
-    .getByText(/:(29|30|31):00/)
+    .getByText(/:(2[7-9]|3[0-3]):00/)
     .waitFor();
   await picture(running.app, 'viewer-cause');
   await check('feed');

@@ -138,12 +138,13 @@ function Readout({ view, at, height }: Position & { readonly view: View }) {
   };
   const points = view.lines.map(pointOf);
   const [nearest = at] = points.flatMap((point) => point.at ?? []).toSorted((one, other) => Math.abs(one - at) - Math.abs(other - at));
+  const isExact = view.lines.every(({ trace }) => trace?.isExact);
   const left = 100 * fractionOf(at, range);
   const top = 100 * (height ?? 0.2);
   const side = left < 50 ? { left: `${left}%` } : { right: `${100 - left}%` };
   return (
     <div className={styles.readout} style={{ ...side, top: `${top}%`, translate: `0 -${top}%` }}>
-      <strong>{words.place(nearest)}</strong>
+      <strong>{isExact ? words.place(nearest) : t('cursor.around', { place: words.place(nearest) })}</strong>
       {points.map(({ line, at: own = nearest, text }) => (
         <div key={line.key}>
           <LineName line={line} />

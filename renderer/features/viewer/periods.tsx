@@ -106,10 +106,15 @@ export function PeriodNotice({ view, period }: { readonly view: View; readonly p
   const { startMs, endMs, reason, cause } = period;
   const state = stateOf(view, period);
   const { title = view.own.name, unit = '' } = view.own.all.find(({ id }) => id === cause?.series) ?? {};
-  const causeText = ({ from, to, value }: NonNullable<typeof cause>) =>
-    value === null
+  const causeText = ({ from, to, value, bound }: NonNullable<typeof cause>) =>
+    value === null || bound === null
       ? t('cause.gap', { title, from: words.place(from), to: words.place(to) })
-      : t('cause.reading', { title, value: words.value(value, unit), time: words.place(from) });
+      : t(value > bound ? 'cause.above' : 'cause.below', {
+          title,
+          bound: words.value(bound, unit),
+          value: words.value(value, unit),
+          time: words.place(from),
+        });
   // A slow series needs a wider range to show the reading's neighbours.
   const count = view.lines.find(({ id }) => id === cause?.series)?.trace?.statistics.count ?? 0;
   const margin = clamp((3 * (view.range.to - view.range.from)) / count, (endMs - startMs) / 12, (endMs - startMs) / 2);
@@ -122,7 +127,7 @@ export function PeriodNotice({ view, period }: { readonly view: View; readonly p
       >
         <Stack gap={1}>
           {state === 'outside' && <p>{t('period.outside', { name: view.own.name })}</p>}
-          {reason !== null && <p>{inWords(reason)}</p>}
+          {reason !== null && cause?.value == null && <p>{inWords(reason)}</p>}
           {reason === null && state === 'unsold' && <p>{t('period.unsold')}</p>}
           {cause !== null && <p>{causeText(cause)}</p>}
           <Row wrap>
