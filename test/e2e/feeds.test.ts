@@ -177,7 +177,7 @@ test('Home draws the readings of a feed', async () => {
   await hands.open('Home');
   await running.window
     .getByRole('figure')
-    .filter({ hasText: /Temperature[\d.]+ to [\d.]+/ })
+    .filter({ hasText: /Temperature, latest day[\d.]+ to [\d.]+/ })
     .waitFor();
   await check('home');
 });
