@@ -714,7 +714,7 @@ test('a buyer saves all purchases of a request as one table, and learns which ar
   const requestId = await asked({ everyReading: false, requirement: { version: 2, slots, keywords: [] } });
   const inProcess = () =>
     exportPurchases(
-      { participant: buyer } as Member,
+      { participant: buyer, agenda: { view: () => undefined } } as unknown as Member,
       { requestId, path: at('some.csv'), format: 'csv' },
       { signal: new AbortController().signal, onProgress: () => undefined },
     );

@@ -194,7 +194,7 @@ test('few modules use the index of version 1', () => {
     'core/cli/requests/requirement-options.ts',
     'core/services/data/file-work.ts',
     'core/services/data/files.ts',
-    'core/services/data/table.ts',
+    'core/services/data/table-viewer.ts',
     'core/services/member/handlers/version-1-overlay.ts',
     'core/services/member/home/participant.ts',
     'core/services/member/home/world.ts',

@@ -10,6 +10,7 @@ import { renamedColumns } from '../../../sharing/trade/as-requested.ts';
 import type { Handlers, Member } from '../member.ts';
 import { watchFor } from '../progress.ts';
 import { checkBought, exportReceived, saveBought } from '../trade/buying.ts';
+import { orderDocument, orderRecordSchema } from '../trade/order-record.ts';
 import { columnNotes, originOf, type SavedFile, writeOriginNote } from '../trade/origin.ts';
 import { requireReceivedKept } from '../trade/received-deletion.ts';
 import { termsView } from './catalogue.ts';
@@ -69,7 +70,6 @@ export async function listReceived(
     ({ view }) => view.received && view.workState !== null,
   );
   const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
-  const { orderDocument, orderRecordSchema } = await import('../orders/order.ts');
   const orders = await member.participant.records(orderDocument('0x'), orderRecordSchema);
   const titles = new Map<string, string>(orders.map(({ requestId, listing }) => [requestId, listing.title]));
   const viewsOf = async (entries: typeof all) => {

@@ -5,23 +5,14 @@ import type { Hex } from '../../../base/bytes.ts';
 import { formatCoins } from '../../../base/coins.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { acceptedListing } from '../../../operations/listings.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { onlyAddsChart } from '../../../sharing/listings/later-chart.ts';
-import { type Listing, listingSchema } from '../../../sharing/listings/listing.ts';
+import { type Listing } from '../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../sharing/listings/order.ts';
 import type { StoredTerms } from '../../../sharing/trade/request-workflow.ts';
 import { requireUpgraded } from '../home/trade-tools.ts';
 import { type KnownListing, readListing } from '../listings/reading.ts';
 import type { Member } from '../member.ts';
 import { renewFirst } from '../membership-upkeep.ts';
-
-/** The fields of a stored order or subscription that hold its version of the listing. */
-export const acceptedShape = {
-  listing: listingSchema,
-  owner: hexOfLength(20),
-  secret: hexOfLength(32).nullable(),
-  pseudonymIndex: z.int().min(0),
-};
 
 function otherPrice(listedWei: string, acceptedWei: string): AppError {
   const listed = { decimal: formatCoins(BigInt(listedWei)) };

@@ -3,13 +3,11 @@
  * Its state is read from the chain, so a restored backup buys nothing twice.
  */
 
-import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import type { LocalizedText } from '../../../base/sentence.ts';
 import { say } from '../../../base/sentence.ts';
 import type { OrderView } from '../../../operations/listings.ts';
 import type { IndexedOffer } from '../../../sharing/chain-index.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { offerReplaced, refusalOfOrdered } from '../../../sharing/listings/buyer-rules.ts';
 import { chainPrice, orderIn } from '../../../sharing/listings/order.ts';
 import { hasPaidFor, roomForOffers } from '../../../sharing/listings/owner-rules.ts';
@@ -19,19 +17,9 @@ import type { Member } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import type { Task } from '../scheduler/task.ts';
 import { boughtNamed, publishRequest } from '../trade/buying.ts';
+import { type OrderRecord, orderDocument, orderRecordSchema } from '../trade/order-record.ts';
 import { closeRequest } from '../trade/request-closing.ts';
-import { acceptedShape } from './accepted.ts';
 import { collect, guardOf, hasPassed, runPurchase, unlessObjected, whyAbsent } from './by-rule.ts';
-
-export const orderRecordSchema = z.strictObject({
-  version: z.literal(1),
-  ...acceptedShape,
-  requestId: hexOfLength(32),
-  deadline: z.int(),
-  isCancelled: z.boolean(),
-});
-export type OrderRecord = z.infer<typeof orderRecordSchema>;
-export const orderDocument = (requestId: Hex) => `order-${requestId.slice(2)}`;
 
 const POLL_MS = 10 * 60_000;
 

@@ -1,4 +1,5 @@
 /** Handles the operations on orders of listed datasets, and keeps the orders going. */
+
 import { existsSync } from 'node:fs';
 import { poll } from '../../../adapters/system/polling.ts';
 import { say } from '../../../base/sentence.ts';
@@ -15,9 +16,10 @@ import type { Member } from '../member.ts';
 import type { Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
 import { askFor, boughtNamed, boughtOffers } from '../trade/buying.ts';
+import { type OrderRecord, orderDocument, orderRecordSchema } from '../trade/order-record.ts';
 import { cannotBuy, readAccepted, termsFor } from './accepted.ts';
 import { hasPassed, isStillServed } from './by-rule.ts';
-import { failedCheck, Order, type OrderRecord, orderDocument, orderRecordSchema } from './order.ts';
+import { failedCheck, Order } from './order.ts';
 
 /** While a user waits, the chain is asked at this pace. */
 const waitingPace = { everyMs: 250, mostMs: 2000 };

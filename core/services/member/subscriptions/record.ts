@@ -10,7 +10,7 @@ import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { Subscribed } from '../../../sharing/listings/buyer-rules.ts';
 import { periodNumber } from '../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../sharing/listings/order.ts';
-import { acceptedShape } from '../orders/accepted.ts';
+import { acceptedShape } from '../trade/order-record.ts';
 
 export const recordSchema = z.strictObject({
   version: z.literal(1),
