@@ -163,7 +163,8 @@ function statisticsOf([first, ...others]: readonly Bin[], range: Range, extent: 
 }
 
 function coveredShare({ count, steady, covered, held, last }: Bin, range: Range, extent: Range): number | null {
-  const lengthUntil = (end: number) => Math.min(range.to, Math.max(extent.to, end)) - Math.max(range.from, extent.from);
+  // The last reading counts with its whole interval, also if the range ends right after it.
+  const lengthUntil = (end: number) => (range.to < extent.to ? range.to : Math.max(extent.to, end)) - Math.max(range.from, extent.from);
   if (held > 0) return (held + covered) / lengthUntil(last);
   if (steady < STEADY_SHARE * count) return null;
   const interval = covered / steady;

@@ -1,12 +1,12 @@
 /** Reads the listing that a buyer orders or subscribes to, and compares it with what the buyer has accepted. */
-import { z } from 'zod';
+import type { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { formatCoins } from '../../../base/coins.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { acceptedListing } from '../../../operations/listings.ts';
 import { onlyAddsChart } from '../../../sharing/listings/later-chart.ts';
-import { type Listing } from '../../../sharing/listings/listing.ts';
+import type { Listing } from '../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../sharing/listings/order.ts';
 import type { StoredTerms } from '../../../sharing/trade/request-workflow.ts';
 import { requireUpgraded } from '../home/trade-tools.ts';
