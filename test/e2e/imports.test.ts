@@ -322,6 +322,7 @@ test('new files in a watched folder are imported and recorded, but only while th
   await window.getByRole('link', { name: 'See why' }).click();
   await window.getByRole('button', { name: 'Import by hand: february.csv' }).click();
   await window.getByRole('button', { name: 'Import 3 rows' }).click();
+  await window.getByRole('button', { name: 'Close details' }).click();
   await window.getByRole('link', { name: 'Watched folder' }).click();
   await entry('february.csv', 'The dataset “february” has some of the same rows.');
   await window.getByRole('button', { name: 'Tasks' }).click();
