@@ -182,7 +182,7 @@ export const appPlaces: readonly AllowedPlace[] = [
 
   // A dataset's readings, key and seed are allowed in the processes and messages that work with the dataset.
   {
-    file: /^recorded\/ports\/(vault-(owner|consumer|[a-z0-9]+)--data|data--vault)\/(tables\.work|table\.\w+)\/(request|answer)$/,
+    file: /^recorded\/ports\/(vault-(owner|consumer|[a-z0-9]+)--data|data--vault)\/tables\.(work|view)\/(request|answer)$/,
     secret: /^(the seed of the dataset|the data-encryption key|the folder key of .*|a reading as text)$/,
     reason: 'a job for the data process carries the seed or keys of one dataset; its answer may hold rows or the bounds of a dry run',
     mustHold: true,
