@@ -3,7 +3,7 @@
  * Each prompt gets its own renderer process and uses an in-memory session.
  * The window is hidden from screenshots and screen recordings if the operating system supports that.
  */
-import { BrowserWindow, session } from 'electron';
+import { app, BrowserWindow, session } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
 import type { LocalizedText } from '../../core/base/sentence.ts';
 import type { CallResponse } from '../../core/operations/shapes.ts';
@@ -31,6 +31,7 @@ export class SecretWindow {
   readonly #parent: () => BrowserWindow | undefined;
   readonly #language: () => SettingsView['language'];
   #question: Question | undefined;
+  #isQuitting = false;
 
   constructor(parent: () => BrowserWindow | undefined, language: () => SettingsView['language']) {
     this.#parent = parent;
@@ -41,6 +42,9 @@ export class SecretWindow {
       perform: (channel, value) => this.#perform(channel, value),
     };
     handleWindowCalls('secret', () => calls);
+    app.once('before-quit', () => {
+      this.#isQuitting = true;
+    });
   }
 
   /**
@@ -48,6 +52,8 @@ export class SecretWindow {
    * @throws AppError `SECRET_WINDOW_BUSY`
    */
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean> {
+    // Quitting closes the open prompt. One that waited behind it would open now, and keep the app alive.
+    if (this.#isQuitting) return Promise.resolve(false);
     if (this.#question !== undefined) {
       this.#question.window.focus();
       return Promise.reject(

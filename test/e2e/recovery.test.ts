@@ -122,3 +122,13 @@ test('a user with neither starts over, and returns to the old data with the pass
   writeFileSync(join(userData, 'installation.locked-1.json'), before.slice(0, 50));
   await expect(ask(window, 'lock.goBack', { atMs: 1 })).rejects.toThrow('INSTALLATION_DAMAGED');
 });
+
+test('the app quits while a second prompt waits behind the first', async () => {
+  const { app, window } = running;
+  await ask(window, 'lock.lock', {});
+  await secretPage(app);
+  const unlocking = Promise.allSettled([ask(window, 'lock.unlock', {})]);
+  await ask(window, 'app.get', {});
+  await Promise.all([app.waitForEvent('close'), app.evaluate((electron) => electron.app.quit())]);
+  expect(await unlocking).toMatchObject([{ status: 'rejected' }]);
+});
