@@ -4,9 +4,10 @@ import { parseTimestamp } from '../../core/dataset/timestamp.ts';
 const formats = new Map<string, Intl.NumberFormat>();
 
 /** Creating a format is slow, and a table formats thousands of cells while it scrolls. */
-function formatOf(language: string): Intl.NumberFormat {
-  const format = formats.get(language) ?? new Intl.NumberFormat(language);
-  formats.set(language, format);
+export function numberFormat(language: string, options: Intl.NumberFormatOptions = {}): Intl.NumberFormat {
+  const key = language + JSON.stringify(options);
+  const format = formats.get(key) ?? new Intl.NumberFormat(language, options);
+  formats.set(key, format);
   return format;
 }
 
@@ -15,7 +16,7 @@ export function localDecimal(text: string, language: string): string {
   const match = /^(-?)(\d+)(?:\.(\d+))?(e[+-]?\d+)?$/i.exec(text);
   if (match === null) return text;
   const [, minus = '', whole = '', fraction, exponent = ''] = match;
-  const grouped = formatOf(language).format(BigInt(whole));
+  const grouped = numberFormat(language).format(BigInt(whole));
   return `${minus === '' ? '' : '−'}${grouped}${fraction === undefined ? '' : `${decimalMark(language)}${fraction}`}${exponent}`;
 }
 
@@ -27,7 +28,7 @@ export function localInteger(value: number | bigint, language: string): string {
 /** Returns the language's decimal separator. */
 export function decimalMark(language: string): string {
   return (
-    formatOf(language)
+    numberFormat(language)
       .formatToParts(1.5)
       .find(({ type }) => type === 'decimal')?.value ?? '.'
   );

@@ -2,7 +2,7 @@
 import { formatCoins as coinsOf } from '../../core/base/coins.ts';
 import type { Language } from '../../core/operations/shapes.ts';
 import { localeOf } from '../../electron/language.ts';
-import { localDecimal } from '../model/figures.ts';
+import { localDecimal, numberFormat } from '../model/figures.ts';
 
 /** Formats an amount in wei as coins, without trailing zeros. */
 export function formatCoins(amount: string, language: Language = 'en'): string {
@@ -11,13 +11,13 @@ export function formatCoins(amount: string, language: Language = 'en'): string {
 
 /** Formats an integer with thousands separators. */
 export function formatCount(value: number | bigint, language: Language = 'en'): string {
-  return new Intl.NumberFormat(localeOf[language]).format(value);
+  return numberFormat(localeOf[language]).format(value);
 }
 
 /** Formats a reading with all its digits. Digits after the 15th are only the noise of floating point, unless the value is an integer. */
 export function formatNumber(value: number, language: Language): string {
   const maximumSignificantDigits = Number.isSafeInteger(value) ? 16 : 15;
-  return new Intl.NumberFormat(localeOf[language], { maximumSignificantDigits, signDisplay: 'negative' }).format(value).replace('-', '−');
+  return numberFormat(localeOf[language], { maximumSignificantDigits, signDisplay: 'negative' }).format(value).replace('-', '−');
 }
 
 /**
@@ -43,7 +43,7 @@ export function formatBytes(value: number, language: Language = 'en'): string {
     size /= 1000;
     unit += 1;
   }
-  return new Intl.NumberFormat(localeOf[language], {
+  return numberFormat(localeOf[language], {
     style: 'unit',
     unit: units[unit] ?? 'byte',
     unitDisplay: unit === 0 ? 'long' : 'short',
