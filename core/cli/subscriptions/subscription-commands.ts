@@ -28,7 +28,7 @@ export function subscriptionCommand(): Command {
     .option('--budget <coins>', 'the most that all periods together may cost; a free feed needs none')
     .requiredOption('--until <time>', 'buy the periods that have ended by this date or time')
     .option('--from <time>', 'begin with the period that holds this time (default: the current period)')
-    .option('--pay-again', 'also buy the periods that a lost or ended delegate of yours has bought')
+    .option('--pay-again', 'also buy the periods that another delegate of yours has bought')
     .option(...into)
     .action(async (listing, options) => (await actions()).add(listing, options));
   homeCommand(subscription, 'list', 'list your subscriptions').action(async (options) => (await actions()).list(options));
