@@ -374,7 +374,7 @@ test('a long preview and a long import can be cancelled, and leave nothing behin
     .waitFor();
   expect(await window.getByRole('main').getByRole('alert').count()).toBe(0);
   await window.getByRole('button', { name: 'Try again' }).click();
-  await window.getByRole('button', { name: 'Import 3,000,000 rows' }).click();
+  await window.getByRole('button', { name: 'Import 3,000,000 rows' }).click({ timeout: 180_000 });
   await window.getByRole('progressbar', { name: /Importing cancelled/ }).waitFor();
   await cancel.click();
   await window

@@ -1,9 +1,10 @@
 /** Uses the viewer with mouse and keyboard: on a wide file, on a feed with a period that was not sold, and as a subscriber. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
+import { exportedCells } from '../kit/exported-cells.ts';
 import { newFolder, picture, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
@@ -114,13 +115,19 @@ test('the rows and the export hold the chosen series of a typed day', async () =
   await hands.agree('Show');
   await window.getByRole('tab', { name: 'Rows' }).click();
   await see('1,440 rows');
-  const path = join(folder, 'view.csv');
-  await willSaveTo(running.app, path);
-  await hands.press('Export this view');
-  await window.getByRole('menuitem', { name: /^CSV/ }).first().click();
-  await see('Saved as view.csv');
-  const [header, ...rows] = readFileSync(path, 'utf8').trim().split('\n');
-  expect([header?.split(',').length, rows.length]).toEqual([2, 1440]);
+  for (const [format, name] of [
+    ['csv', /^CSV/],
+    ['xlsx', /^Excel/],
+    ['parquet', /^Parquet/],
+  ] as const) {
+    const path = join(folder, `view.${format}`);
+    await willSaveTo(running.app, path);
+    await hands.press('Export this view');
+    await window.getByRole('menuitem', { name }).first().click();
+    await see(`Saved as view.${format}`);
+    const [header, ...rows] = await exportedCells(path, format);
+    expect([header?.length, rows.length, Number(rows[720]?.[1])]).toEqual([2, 1440, 95]);
+  }
   await window.getByText('All columns').click();
   await window.getByRole('gridcell', { name: 'running' }).first().scrollIntoViewIfNeeded();
   await check('rows');
@@ -222,6 +229,21 @@ test('a subscriber sees the readings of the delivered periods, and cannot sell t
   await expect.poll(() => statisticsOf(/^Heat/), patient).toMatchObject({ count: 120, greatest: 908 });
   expect(await hands.button('Sell this view').count()).toBe(0);
   await check('subscription');
+});
+
+test('a subscription, a feed and a dataset open without the network', async () => {
+  const subscription = new URL(window.url()).hash;
+  await ask(window, 'ownNetwork.stop', { networkId: (await ask(window, 'app.get', {})).networks[0]?.id ?? '' });
+  await open('/');
+  await window.reload();
+  await open(subscription);
+  expect(await statisticsOf(/^Heat/)).toMatchObject({ count: 120 });
+  await picture(running.app, 'viewer-offline');
+  await hands.become('Ada');
+  await open('/feeds/feed/Firing');
+  expect(await statisticsOf(/^Heat/)).toMatchObject({ greatest: 987.5 });
+  await open(`/datasets/${await importPress('Press 3', 50)}`);
+  expect(await statisticsOf(/^Oil/)).toMatchObject({ greatest: 85 });
 });
 
 test('the screens are accessible, and nothing overflows', () => {

@@ -42,6 +42,11 @@ describe.each([
     await expect.poll(() => readFileSync(table, 'utf8').match(/(?<=,).+/g), patiently).toEqual(lines);
   }
 
+  function sendMinutes(machine: string, hour: number, minutes: number) {
+    const line = (minute: number) => `${machine} heat=${hour} ${(firstMs + hour * HOUR_MS) / 1000 + 60 * minute}`;
+    return sendLines(source, Array.from({ length: minutes }, (_, minute) => line(minute)).join('\n'));
+  }
+
   beforeAll(async () => {
     await typist(programs.released)('network', 'create', '--home', network, '--first-port', '0');
     await startNetwork(programs.released);
@@ -97,12 +102,8 @@ describe.each([
   // Only the current program can promise coverage.
   if (ownerProgram === 'current')
     test('deliver only the periods that have the promised coverage, also after the promise is lowered', async () => {
-      const send = (hour: number, minutes: number) => {
-        const line = (minute: number) => `oven heat=${hour} ${(firstMs + hour * HOUR_MS) / 1000 + 60 * minute}`;
-        return sendLines(source, Array.from({ length: minutes }, (_, minute) => line(minute)).join('\n'));
-      };
-      await send(2, 40);
-      await send(3, 60);
+      await sendMinutes('oven', 2, 40);
+      await sendMinutes('oven', 3, 60);
       const columns = ['--source', 'press', '--columns', 'oven.heat=heat', '--coverage', '95', '--max-gap', '5m'];
       const { link } = await owner.types('feed', 'add', 'Oven', ...columns, '--period', '1h', '--grace', '1s', '--price', '0.5');
       const into = join(folder, 'oven.csv');
@@ -111,9 +112,25 @@ describe.each([
       await expect.poll(hours, patiently).toEqual(['3']);
 
       await owner.types('feed', 'change', 'Oven', '--coverage', '60', '--no-max-gap');
-      await send(4, 58);
+      await sendMinutes('oven', 4, 58);
       await expect.poll(hours, patiently).toEqual(['3', '4']);
       expect(await buyer.types('subscription', 'stop', added.subscriptionId)).toMatchObject({ paid: 2, spent: '1' });
+    });
+
+  if (ownerProgram === 'current')
+    test('go on delivering after the feed has added its chart', async () => {
+      await sendMinutes('kiln', 5, 3);
+      const columns = ['--source', 'press', '--columns', 'kiln.heat=heat', '--chart-later'];
+      const { link } = await owner.types('feed', 'add', 'Kiln', ...columns, '--period', '1h', '--grace', '1s', '--price', '0.5');
+      const into = join(folder, 'kiln.csv');
+      const added = await buyer.types('subscription', 'add', link, '--budget', '5', '--from', from, '--until', until, '--into', into);
+      const hours = () => [...new Set(readFileSync(into, 'utf8').match(/(?<=,)\d+/g))];
+      await expect.poll(hours, patiently).toEqual(['5']);
+      await sendMinutes('kiln', 6, 60);
+      await expect.poll(() => buyer.types('catalogue', 'show', link), patiently).toMatchObject({ version: 2 });
+      await sendMinutes('kiln', 7, 60);
+      await expect.poll(hours, patiently).toEqual(['5', '6', '7']);
+      expect(await buyer.types('subscription', 'stop', added.subscriptionId)).toMatchObject({ paid: 3, spent: '1.5' });
     });
 
   test('trade a listed dataset with a preview', async () => {
