@@ -5,6 +5,11 @@ import { say } from '../../base/sentence.ts';
 import { connectionFault } from '../http/connection/connection-reason.ts';
 import { NodeBusyError } from './busy-responses.ts';
 
+/** The node lacks a block that it, or another node, has shown before. It may be honest. */
+export class NodeBehind extends Error {
+  override name = 'NodeBehind';
+}
+
 /**
  * Converts a connection failure, an RPC error or an invalid answer to an AppError. Returns all other errors unchanged.
  * Typical causes are a lagging or overloaded node, or a login page that answers instead of the node.

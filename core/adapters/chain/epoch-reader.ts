@@ -1,22 +1,12 @@
-/** Fetches the current validator list from a node. */
+/** Reads the current validator list. */
 
 import { makeError } from 'ethers';
-import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
-import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
-import { listedValidatorSchema } from '../../ledger/validators.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { chainFailure } from './chain-failure.ts';
+import { ledgerEpochSchema } from './epoch-schema.ts';
 import type { ChainProvider } from './ethers-provider.ts';
-
-export const ledgerEpochSchema: z.ZodType<LedgerEpoch> = z.object({
-  number: z.int().min(0),
-  startHeight: z.int().min(0),
-  validators: z.array(z.array(listedValidatorSchema).max(groupMembersMax)).max(groupsMax),
-  authorities: hexOfLength(20).exactOptional(),
-});
 
 /** Throws if the network uses an external chain, and so has no validators of its own. @throws AppError `CHAIN_WITHOUT_VALIDATORS` */
 export function requireValidators({ chain }: Network): void {
@@ -28,7 +18,7 @@ export function requireValidators({ chain }: Network): void {
     });
 }
 
-/** Asks one node for the current epoch and its validator list. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_WITHOUT_VALIDATORS` */
+/** Returns the current epoch and its validator list. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_WITHOUT_VALIDATORS` */
 export async function askValidators(provider: ChainProvider, network: Network): Promise<LedgerEpoch> {
   requireValidators(network);
   try {

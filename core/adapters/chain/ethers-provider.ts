@@ -1,5 +1,6 @@
 /** An Ethereum JSON-RPC connection to a chain, with failover between its nodes. */
 
+import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   Network as EthersNetwork,
@@ -10,6 +11,7 @@ import {
   makeError,
   type PerformActionRequest,
 } from 'ethers';
+import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
@@ -19,6 +21,23 @@ import { systemClock } from '../system/system-clock.ts';
 import { NodeBusyError } from './busy-responses.ts';
 import { ChainNode, closed, type Payload } from './chain-node.ts';
 import { failoverFrom, forgetFailover, rememberFailover, respondingNode, silenceMs } from './failovers.ts';
+import { type NodeLink, nodeLink } from './node-link.ts';
+
+export type { NodeLink };
+
+/** The parts of a network file that a connection needs. */
+export type ConnectedNetwork = Pick<Network, 'chain' | 'authority' | 'firstBlock' | 'ownNode'>;
+
+interface ProviderOptions extends Pick<Network, 'authority'> {
+  /** Sends concurrent requests as one batch. Set it only when reading data that does not change. */
+  readonly batches?: boolean | undefined;
+  readonly firstBlock?: number;
+  /** The only node to ask, in place of every list. */
+  readonly rpcUrl?: string | undefined;
+  readonly acceptsAnyCertificate?: boolean | undefined;
+}
+
+type Work<Result> = (node: NodeLink) => Promise<Result>;
 
 /** The timeout if there is only one node. The default of ethers is five minutes. */
 const timeoutMsMax = 60_000;
@@ -50,10 +69,12 @@ function networkFailure(error: unknown): unknown {
  * The caller supplies the chain id, so ethers does not ask a node for it.
  */
 export class ChainProvider extends JsonRpcProvider {
+  /** Null unless the provider verifies its answers. */
+  readonly follower: { avoids(url: string): boolean } | null = null;
   #nodes: readonly ChainNode[] = [];
   /** Includes the nodes that have left the list, because requests to them may still be running. */
   readonly #opened = new Map<string, ChainNode>();
-  readonly #authority: Network['authority'];
+  #options: ProviderOptions;
   /** The block at which a search for the network's events can start. Earlier blocks contain none of these events. */
   readonly firstBlock: number;
   /** The highest block number seen in a response, and the URL of the node that is known to have that block. */
@@ -69,18 +90,15 @@ export class ChainProvider extends JsonRpcProvider {
   readonly #running = new Set<AbortController>();
   readonly #destroyed = new AbortController();
 
-  /** If `batches` is set, concurrent requests are sent as one batch. Set it only when reading data that does not change. */
-  constructor(
-    rpcUrls: readonly string[],
-    chainId: number,
-    { batches, authority, firstBlock = 0 }: { batches?: boolean; firstBlock?: number } & Pick<Network, 'authority'> = {},
-  ) {
+  constructor(rpcUrls: readonly string[], chainId: number, options: ProviderOptions = {}) {
+    const { batches, firstBlock = 0, rpcUrl = rpcUrls[0] } = options;
     // For a chain id that it knows, ethers would ask a third party for the fees. With CCIP, a contract could name any host.
     const chain = new EthersNetwork('unknown', chainId);
-    super(rpcUrls[0], chain, { staticNetwork: chain, cacheTimeout: -1, ...(batches ? {} : { batchMaxCount: 1 }) });
+    super(rpcUrl, chain, { staticNetwork: chain, cacheTimeout: -1, ...(batches ? {} : { batchMaxCount: 1 }) });
     this.disableCcipRead = true;
     this.firstBlock = firstBlock;
-    this.#authority = authority;
+    this.#options = options;
+    setMaxListeners(0, this.#destroyed.signal);
     this.setNodes(rpcUrls);
     this.#seen.node = this.#url;
   }
@@ -92,13 +110,39 @@ export class ChainProvider extends JsonRpcProvider {
   /** Replaces the list of nodes. The current node stays in use if the new list contains it. Running requests are not cancelled. */
   setNodes(rpcUrls: readonly string[]): void {
     assert(rpcUrls.length > 0, 'a chain needs the URL of at least one node');
-    const urls = [...new Set(rpcUrls)];
+    const { rpcUrl, authority, acceptsAnyCertificate } = this.#options;
+    const urls = rpcUrl === undefined ? [...new Set(rpcUrls)] : [rpcUrl];
     this.#current = Math.max(0, urls.indexOf(this.#url));
     this.#nodes = urls.map((url) => {
-      const node = this.#opened.get(url) ?? new ChainNode({ url, authority: this.#authority });
-      this.#opened.set(url, node);
+      const key = JSON.stringify([url, authority]);
+      const node = this.#opened.get(key) ?? new ChainNode({ url, authority, acceptsAnyCertificate });
+      this.#opened.set(key, node);
       return node;
     });
+  }
+
+  /** Applies a renewed network file. Another certificate authority gets new connections. */
+  adopt(network: ConnectedNetwork): void {
+    this.#options = { ...this.#options, authority: network.authority };
+    this.setNodes(chainNodesOf(network));
+  }
+
+  /** Returns all nodes, beginning with the current one. Their requests bypass the queue. */
+  links(): NodeLink[] {
+    const timeoutMs = this.nodeCount === 1 ? timeoutMsMax : timeoutMsMaxOfSeveral;
+    return this.#fromCurrent().map((node) => this.#link(node, timeoutMs, this.#destroyed.signal));
+  }
+
+  #fromCurrent(): ChainNode[] {
+    return [...this.#nodes.slice(this.#current), ...this.#nodes.slice(0, this.#current)];
+  }
+
+  #link(node: ChainNode, timeoutMs: number, signal: AbortSignal): NodeLink {
+    const send = (payload: Payload) =>
+      node.ask(payload, timeoutMs, signal).catch((error: unknown) => {
+        throw networkFailure(error);
+      });
+    return nodeLink(node.url, send, this);
   }
 
   get nodeCount(): number {
@@ -134,6 +178,11 @@ export class ChainProvider extends JsonRpcProvider {
   }
 
   override _send(payload: Payload): Promise<JsonRpcResult[]> {
+    return this.withFailover((node) => node.send(payload));
+  }
+
+  /** Runs `work` with one node after another, until it succeeds or throws an AppError. It holds a place in the queue meanwhile. */
+  protected withFailover<Result>(work: Work<Result>): Promise<Result> {
     if (!this.#hasSent) this.#recallFailover();
     this.#hasSent = true;
     const gaveUpBefore = this.#gaveUp;
@@ -142,9 +191,9 @@ export class ChainProvider extends JsonRpcProvider {
       // Queued requests share the failure of the request ahead. Otherwise each of them would wait for its own timeout.
       if (this.#gaveUp !== undefined && this.#gaveUp !== gaveUpBefore) throw this.#gaveUp.error;
       try {
-        const responses = await this.#askAnyNode(payload);
+        const result = await this.#askAnyNode(work);
         this.#gaveUp = undefined;
-        return responses;
+        return result;
       } catch (error) {
         if (error instanceof NodeBusyError || isError(error, 'TIMEOUT')) this.#gaveUp = { error };
         throw error;
@@ -152,19 +201,22 @@ export class ChainProvider extends JsonRpcProvider {
     });
   }
 
-  async #askAnyNode(payload: Payload): Promise<JsonRpcResult[]> {
+  async #askAnyNode<Result>(work: Work<Result>): Promise<Result> {
     const count = this.#nodes.length;
     let triesMax = count;
     // A heavy call makes each node look silent in turn. So we leave a node early only once, and never jump back to one that failed.
     const left = new Set<ChainNode>();
+    const failed = new Set<ChainNode>();
     let busy: NodeBusyError | undefined;
     for (let tried = 1; ; tried++) {
-      const node = this.#nodes[this.#current] as ChainNode;
+      const node = this.#chooseNode(failed);
       const timeoutMs = count === 1 ? timeoutMsMax : tried <= count ? timeoutMsMaxOfSeveral : timeoutMsMaxOfLast;
-      const attempt = this.#attempt(node, payload, timeoutMs, left.size === 0);
+      const attempt = this.#attempt(node, work, timeoutMs, left.size === 0);
       try {
-        return await attempt.responses;
+        return await attempt.result;
       } catch (error) {
+        if (error instanceof AppError) throw error;
+        failed.add(node);
         if (error instanceof NodeBusyError) busy = error;
         const isTimeout = isError(error, 'TIMEOUT');
         if (isTimeout) node.disconnect();
@@ -182,25 +234,33 @@ export class ChainProvider extends JsonRpcProvider {
     }
   }
 
+  /** Moves on to the first node that has not failed. Nodes that have lied come last. */
+  #chooseNode(failed: ReadonlySet<ChainNode>): ChainNode {
+    const untried = this.#fromCurrent().filter((node) => !failed.has(node));
+    const node = untried.find(({ url }) => !this.follower?.avoids(url)) ?? untried[0];
+    if (node !== undefined) this.#current = this.#nodes.indexOf(node);
+    return this.#nodes[this.#current] as ChainNode;
+  }
+
   /** Asks `node`. If `mayLeave`, the attempt times out once `node` is silent and another answers. `responding` is the node that did. */
-  #attempt(node: ChainNode, payload: Payload, timeoutMs: number, mayLeave: boolean) {
+  #attempt<Result>(node: ChainNode, work: Work<Result>, timeoutMs: number, mayLeave: boolean) {
     const ended = new AbortController();
     const { signal } = ended;
     this.#running.add(ended);
-    const { promise, resolve, reject } = Promise.withResolvers<JsonRpcResult[]>();
+    const { promise, resolve, reject } = Promise.withResolvers<Result>();
     const onSlow = async (): Promise<void> => {
       attempt.responding = await this.#respondingNode(node, timeoutMs);
       if (mayLeave && attempt.responding !== null && attempt.responding !== node) reject(makeError('the node is silent', 'TIMEOUT'));
     };
     const slow = this.nodeCount > 1 ? setTimeout(onSlow, silenceMs) : undefined;
-    const responses = promise.finally(() => {
+    const result = promise.finally(() => {
       clearTimeout(slow);
       this.#running.delete(ended);
       ended.abort(null);
     });
-    const attempt = { responses, responding: null as ChainNode | null };
+    const attempt = { result, responding: null as ChainNode | null };
     this.#waitUntilCaughtUp(node, timeoutMs, signal)
-      .then(() => node.ask(payload, timeoutMs, signal))
+      .then(() => work(this.#link(node, timeoutMs, signal)))
       .then(resolve, reject);
     return attempt;
   }
@@ -252,10 +312,10 @@ export class ChainProvider extends JsonRpcProvider {
 
   /**
    * After a failover, waits until the new node has all blocks that we have seen so far.
-   * Otherwise the new node could report a final transaction as missing.
+   * Otherwise the new node could report a final transaction as missing. A follower notices a lagging node by itself.
    */
   async #waitUntilCaughtUp(node: ChainNode, timeoutMs: number, signal: AbortSignal): Promise<void> {
-    if (this.#seen.node === node.url) return;
+    if (this.follower !== null || this.#seen.node === node.url) return;
     let height = 0;
     for (let poll = 0; poll < catchUpPollsMax && height < this.#seen.height; poll++) {
       if (poll > 0) await delay(catchUpPollMs);

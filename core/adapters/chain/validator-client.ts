@@ -15,7 +15,7 @@ import type { NetworkAuthority } from '../../sharing/network-file.ts';
 import { ServiceConnection } from '../http/connection/service-connection.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
-import { ledgerEpochSchema } from './epoch-reader.ts';
+import { ledgerEpochSchema } from './epoch-schema.ts';
 
 /** The maximum size of an encoded block or certificate. */
 const encodedBytesMax = 8_388_608;

@@ -1,0 +1,13 @@
+/** An epoch in JSON, as nodes send it and homes store it. */
+import { z } from 'zod';
+import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
+import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
+import { listedValidatorSchema } from '../../ledger/validators.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
+
+export const ledgerEpochSchema: z.ZodType<LedgerEpoch> = z.object({
+  number: z.int().min(0),
+  startHeight: z.int().min(0),
+  validators: z.array(z.array(listedValidatorSchema).max(groupMembersMax)).max(groupsMax),
+  authorities: hexOfLength(20).exactOptional(),
+});
