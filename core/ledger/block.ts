@@ -8,7 +8,8 @@ import { blockBytesMax, blockTransactionsMax, transactionBytesMax } from './limi
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 
 const headerTag = 'vouchsafe:block-header:1';
-const certificateBytesMax = 1_048_576;
+export const headerBytesMax = 1_024;
+export const certificateBytesMax = 1_048_576;
 
 /** The fields from which the block hash is computed. */
 export interface BlockHeader {
@@ -88,22 +89,28 @@ export function encodeBlock(block: Block): Uint8Array {
   return encoder.finish();
 }
 
-/** Decodes only the header of an encoded block. */
-export function decodeBlockHeader(bytes: Uint8Array): BlockHeader {
-  return takeHeader(new Decoder(bytes));
+/** Returns the encoded header of an encoded block. */
+export function blockHeaderBytes(block: Uint8Array): Uint8Array {
+  return new Decoder(block).bytes(headerBytesMax);
 }
 
-function takeHeader(decoder: Decoder): BlockHeader {
-  const headerDecoder = new Decoder(decoder.bytes(1_024));
-  const header = readHeader(headerDecoder);
-  headerDecoder.finish();
+/** Decodes only the header of an encoded block. */
+export function decodeBlockHeader(bytes: Uint8Array): BlockHeader {
+  return decodeHeader(blockHeaderBytes(bytes));
+}
+
+/** Reverses {@link encodeHeader}. @throws DecodeError */
+export function decodeHeader(bytes: Uint8Array): BlockHeader {
+  const decoder = new Decoder(bytes);
+  const header = readHeader(decoder);
+  decoder.finish();
   return header;
 }
 
 /** Decodes an untrusted block. Throws {@link DecodeError} unless the encoding is canonical. */
 export function decodeBlock(bytes: Uint8Array): Block {
   const decoder = new Decoder(bytes);
-  const header = takeHeader(decoder);
+  const header = decodeHeader(decoder.bytes(headerBytesMax));
   const count = decoder.count(2);
   if (count > blockTransactionsMax) throw new DecodeError(`more than ${blockTransactionsMax} transactions`);
   const transactions = Array.from({ length: count }, () => decoder.bytes(transactionBytesMax));

@@ -3,6 +3,7 @@ import { type Hex, toHex } from '../base/bytes.ts';
 import { Decoder } from '../base/codec.ts';
 import { say } from '../base/sentence.ts';
 import { type Block, type BlockCertificate, blockHash, decodeBlock, decodeCertificate } from './block.ts';
+import type { StoredBlock } from './chain-verifier.ts';
 import { corruptStore } from './head-record.ts';
 import { blockKey, certificateKey, heightKey, receiptsKey, type StoreView, transactionKey } from './ledger-store.ts';
 import { logQueryBlocksMax, logResultBytesMax, logResultsMax } from './limits.ts';
@@ -88,6 +89,14 @@ export class FinalBlocks {
       : { block: decodeBlock(block), certificate: decodeCertificate(certificate) };
   }
 
+  /** Returns a final block and its receipts without decoding them. */
+  storedAt(height: number): StoredBlock {
+    const block = this.#options.store.get(blockKey(height));
+    const receipts = this.#options.store.get(receiptsKey(height));
+    if (block === undefined || receipts === undefined) throw corruptStore(say`Block ${height} is missing.`);
+    return { block, receipts };
+  }
+
   heightOf(hash: Hex): number | undefined {
     const bytes = this.#options.store.get(heightKey(hash));
     return bytes === undefined ? undefined : new Decoder(bytes).count(8);
@@ -158,7 +167,7 @@ export function placedLogs({ hash, block, transactions, receipts }: FinalBlock):
   }));
 }
 
-function numberedLogs(receipts: readonly Receipt[]): Pick<PlacedLog, 'log' | 'transactionIndex' | 'logIndex'>[] {
+export function numberedLogs(receipts: readonly Receipt[]): Pick<PlacedLog, 'log' | 'transactionIndex' | 'logIndex'>[] {
   let logIndex = 0;
   return receipts.flatMap(({ logs }, transactionIndex) => logs.map((log) => ({ log, transactionIndex, logIndex: logIndex++ })));
 }

@@ -5,15 +5,13 @@
  */
 import { RLP } from '@ethereumjs/rlp';
 import { decodeAs } from '../base/binary-format.ts';
-import { concatBytes, equalBytes, fromHex, type Hex, toHex } from '../base/bytes.ts';
-import { DecodeError, Decoder } from '../base/codec.ts';
-import { Committee } from '../consensus/committee.ts';
+import { concatBytes, equalBytes, type Hex, toHex } from '../base/bytes.ts';
 import { pastBlocksMax, snapshotBytesMax, stateEntriesMax } from '../consensus/limits.ts';
 import type { PastBlock, StateEntry } from '../consensus/rbft/message.ts';
 import type { Verify } from '../consensus/signing.ts';
-import { type BlockHeader, decodeBlockHeader, decodeCertificate } from './block.ts';
+import { decodeBlockHeader, decodeCertificate } from './block.ts';
 import { blockWrites } from './block-writes.ts';
-import { checkCertified } from './certified-block.ts';
+import { anchorAfter, ChainVerifier, decoded, type HashedHeader, type LinkedBlock, VerificationError } from './chain-verifier.ts';
 import { type GenesisDocument, genesisAccounts } from './genesis.ts';
 import { decodeHeadRecord, encodeHeadRecord } from './head-record.ts';
 import {
@@ -36,11 +34,10 @@ import {
   trieRanges,
 } from './ledger-store.ts';
 import { accountBytesMax, cachedEntriesMax, stateByteGasMin } from './limits.ts';
-import { emptyTrieRoot, type Keccak256, MerklePatriciaTrie, type NodeReader, orderedTrieRoot } from './merkle-patricia-trie.ts';
-import { decodeReceipts, ethereumReceipt, logsBloom, type Receipt } from './receipt.ts';
-import { epochAfter, type LedgerEpoch, ledgerEpochFormat } from './system-transactions.ts';
-import type { SignedTransaction, TransactionDecoder } from './transaction.ts';
-import { membersOf } from './validators.ts';
+import { finalBlockOf } from './linked-block.ts';
+import { emptyTrieRoot, type Keccak256, MerklePatriciaTrie, type NodeReader } from './merkle-patricia-trie.ts';
+import { type LedgerEpoch, ledgerEpochFormat } from './system-transactions.ts';
+import type { TransactionDecoder } from './transaction.ts';
 
 /** Reads consecutive final blocks, starting at `fromHeight`. Returns only as many as fit into one reply to another validator. */
 export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
@@ -87,16 +84,13 @@ export interface LedgerCopyOptions {
   pause(): Promise<void>;
 }
 
-interface Head {
-  readonly header: BlockHeader;
-  readonly hash: Hex;
-}
-
 export class LedgerCopy {
   readonly #options: LedgerCopyOptions;
   readonly #genesisHash: Hex;
-  #head: Head;
-  #committee: Committee;
+  readonly #verifier: ChainVerifier;
+  #head: HashedHeader;
+  /** The epoch of the next block. */
+  #epoch: LedgerEpoch;
   /**
    * An upper bound for the size of the state, in bytes. `addState` rejects a snapshot whose state is larger.
    * The bound starts at the size of the genesis state.
@@ -109,12 +103,14 @@ export class LedgerCopy {
   #lastKey: Hex = '0x';
   #stateBytes = 0;
 
-  private constructor(options: LedgerCopyOptions, genesisHash: Hex, head: Head, epoch: LedgerEpoch, gasUsed: bigint) {
+  private constructor(options: LedgerCopyOptions, genesisHash: Hex, head: HashedHeader, epoch: LedgerEpoch, gasUsed: bigint) {
     this.#options = options;
     this.#genesisHash = genesisHash;
     this.#head = head;
-    this.#committee = new Committee(genesisHash, epoch.number, membersOf(epoch.validators));
-    const genesisBytes = genesisAccounts(options.genesis).reduce((bytes, { code }) => bytes + accountBytesMax + 2 * code.length, 0);
+    this.#epoch = epoch;
+    const { genesis, verify, keccak256 } = options;
+    this.#verifier = new ChainVerifier({ chainId: genesis.chainId, genesisHash, verify, keccak256 });
+    const genesisBytes = genesisAccounts(genesis).reduce((bytes, { code }) => bytes + accountBytesMax + 2 * code.length, 0);
     this.#stateBytesMax = genesisBytes + Number(gasUsed / stateByteGasMin);
     this.#accounts = this.#accountTrie();
   }
@@ -157,36 +153,20 @@ export class LedgerCopy {
   }
 
   #writesOf(past: PastBlock): StoreWrite[] | null {
-    const { genesis, keccak256, decodeTransaction, verify } = this.#options;
+    const { keccak256, decodeTransaction } = this.#options;
     try {
-      const certificate = decodeCertificate(past.certificate);
-      const verdict = checkCertified(
-        { block: past.block, certificate },
-        {
-          chainId: genesis.chainId,
-          height: this.height + 1,
-          committeeOf: (epoch) => (epoch === this.#committee.epoch ? this.#committee : undefined),
-          verify,
-          keccak256,
-        },
-      );
-      if (!verdict.ok || verdict.block.header.parentHash !== this.#head.hash) return null;
-      const { hash, block } = verdict;
-      const transactions: SignedTransaction[] = [];
-      for (const raw of block.transactions) {
-        const decoded = decodeTransaction(raw);
-        if (!decoded.ok) return null;
-        transactions.push(decoded.transaction);
-      }
-      const receipts = checkedReceipts(past.receipts, { transactions, root: block.header.receiptsRoot, keccak256 });
-      if (receipts === null) return null;
-      this.#head = { header: block.header, hash };
-      this.#stateBytesMax += Number(block.header.gasUsed / stateByteGasMin);
-      const next = epochAfter(block);
-      if (next !== null) this.#committee = new Committee(this.#genesisHash, next.number, membersOf(next.validators));
-      return blockWrites({ hash, block, transactions, receipts }, certificate);
+      const certificate = decoded(() => decodeCertificate(past.certificate));
+      const [linked] = this.#verifier.linked(this.height + 1, [past]) as [LinkedBlock];
+      const { header } = linked.block;
+      if (header.parentHash !== this.#head.hash) return null;
+      this.#verifier.certify(this.#epoch, header, certificate);
+      const final = finalBlockOf(linked, decodeTransaction, keccak256);
+      this.#epoch = anchorAfter(this.#epoch, linked).epoch;
+      this.#head = { header, hash: linked.hash };
+      this.#stateBytesMax += Number(header.gasUsed / stateByteGasMin);
+      return blockWrites(final, certificate);
     } catch (error) {
-      if (error instanceof DecodeError) return null;
+      if (error instanceof VerificationError) return null;
       throw error;
     }
   }
@@ -321,23 +301,4 @@ class GrowingTrie {
     const read: NodeReader = (path) => this.#store.get(this.#keyOf(path));
     return new MerklePatriciaTrie({ keccak256: this.#keccak256, read, root: this.#root });
   }
-}
-
-/** Returns a block's verified receipts. Returns null if they do not match `root`, the header's receipts root. @throws DecodeError */
-function checkedReceipts(
-  encoded: Uint8Array,
-  { transactions, root, keccak256 }: { transactions: readonly SignedTransaction[]; root: Hex; keccak256: Keccak256 },
-): Receipt[] | null {
-  const given = decodeReceipts(new Decoder(encoded));
-  if (given.length !== transactions.length) return null;
-  const receipts = given.map((receipt, index): Receipt => {
-    const { type, to, sender, nonce } = transactions[index] as SignedTransaction;
-    // A receipt's `gasUsed` and `contractAddress` are not inputs to the receipts root, so the root cannot reveal forged values.
-    // Recompute both fields instead of trusting the snapshot.
-    const gasBefore = given[index - 1]?.cumulativeGasUsed ?? 0n;
-    const created = to === null ? toHex(keccak256(RLP.encode([fromHex(sender), nonce])).slice(12)) : null;
-    return { ...receipt, type, gasUsed: receipt.cumulativeGasUsed - gasBefore, contractAddress: created };
-  });
-  const encodings = receipts.map((receipt) => ethereumReceipt(receipt, logsBloom(receipt.logs, keccak256)));
-  return toHex(orderedTrieRoot(encodings, keccak256)) === root ? receipts : null;
 }

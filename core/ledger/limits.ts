@@ -8,6 +8,8 @@ export const blockTransactionsMax = 200;
 export const blockGasMax = 30_000_000n;
 /** Maximum gas of one transaction (EIP-7825). The limit ensures that no single transaction delays a block for long. */
 export const transactionGasMax = 16_777_216n;
+/** A log costs at least 375 gas, so no transaction can emit more. */
+export const transactionLogsMax = Number(transactionGasMax / 375n);
 /** Maximum size of one encoded transaction. */
 export const transactionBytesMax = 131_072;
 /** Maximum total size of a block's encoded transactions. */
@@ -85,6 +87,9 @@ export const subscriptionsMax = 64;
 export const webSocketsMax = 256;
 /** A slow WebSocket client is disconnected when its send buffer exceeds this size. */
 export const webSocketBufferedBytesMax = 8_388_608;
+/** Maximum count and total size of the blocks and receipts in one batch. A batch always has room for one block. */
+export const batchBlocksMax = 1_000;
+export const batchBytesMax = 4_000_000;
 /** Maximum number of blocks in one eth_feeHistory response. */
 export const feeHistoryBlocksMax = 1_024;
 

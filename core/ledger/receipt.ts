@@ -3,8 +3,9 @@
  * To compute a block's receipts root, the ledger encodes the receipts in Ethereum's format (EIP-2718, EIP-658).
  */
 import { RLP } from '@ethereumjs/rlp';
-import { fromHex, type Hex, toHex } from '../base/bytes.ts';
-import { type Decoder, Encoder } from '../base/codec.ts';
+import { concatBytes, fromHex, type Hex, toHex } from '../base/bytes.ts';
+import { DecodeError, type Decoder, Encoder } from '../base/codec.ts';
+import { transactionLogsMax } from './limits.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 
 /** One event that a contract emitted. */
@@ -60,7 +61,7 @@ export function ethereumReceipt(receipt: Receipt, bloom: Uint8Array): Uint8Array
     bloom,
     receipt.logs.map((log) => [fromHex(log.address), log.topics.map(fromHex), log.data]),
   ]);
-  return receipt.type === 0 ? fields : new Uint8Array([receipt.type, ...fields]);
+  return receipt.type === 0 ? fields : concatBytes(Uint8Array.of(receipt.type), fields);
 }
 
 /** Encodes a block's receipts for the store. */
@@ -90,7 +91,9 @@ export function decodeReceipts(decoder: Decoder): Receipt[] {
     const gasUsed = decoder.uint(8);
     const cumulativeGasUsed = decoder.uint(8);
     const contractAddress = decoder.bytes(20);
-    const logs = Array.from({ length: decoder.count(4) }, (): Log => {
+    const logCount = decoder.count(4);
+    if (logCount > transactionLogsMax) throw new DecodeError(`more than ${transactionLogsMax} logs`);
+    const logs = Array.from({ length: logCount }, (): Log => {
       const address = toHex(decoder.fixed(20));
       const topics = Array.from({ length: decoder.count(1) }, () => toHex(decoder.fixed(32)));
       return { address, topics, data: decoder.bytes(2 ** 32 - 1) };

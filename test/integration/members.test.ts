@@ -9,14 +9,14 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Wallet } from 'ethers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { BlockClient } from '../../core/adapters/chain/block-client.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendOrder } from '../../core/adapters/chain/membership-orders.ts';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { readGenesisFile } from '../../core/adapters/ledger/genesis-file.ts';
 import { PeerTransport } from '../../core/adapters/validator/peer-transport.ts';
-import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
-import type { CertifiedBytes } from '../../core/ledger/certified-block.ts';
+import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { encodeMembershipOrder, membershipAddress } from '../../core/ledger/system-transactions.ts';
 import type { ListedValidator, ValidatorList } from '../../core/ledger/validators.ts';
 import { setOwnNode } from '../../core/services/authority/own-node.ts';
@@ -25,7 +25,7 @@ import { type Running, startService } from '../../core/services/hosting/service-
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { companyNetwork } from '../../core/services/network/renewal.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
-import { committeesOf, verifyBlock } from '../../core/services/operator/inspection/block-verification.ts';
+import { verifyBlock } from '../../core/services/operator/inspection/block-verification.ts';
 import { openOperatorKeys } from '../../core/services/operator/keys.ts';
 import { type NetworkOperator, openNetworkOperator } from '../../core/services/operator/operator.ts';
 import { chainAt, createValidator } from '../../core/services/validator/creation.ts';
@@ -239,17 +239,13 @@ describe('a validator that is replaced', () => {
     expect(await operator.changeValidators({ kind: 'replace', key: leaving, by: listed }), 'repeated').toEqual(epoch);
     await reached(home, await transfer(homeOf(0, 0)));
     expect(await ask(home, 'vouchsafe_validators')).toEqual(epoch);
-    const certified = async (height: number): Promise<CertifiedBytes> => {
-      const response = await ask<{ block: Hex; certificate: { kind: string; votes: Hex } }>(home, 'vouchsafe_certifiedBlock', height);
-      return { block: fromHex(response.block), certificate: { ...response.certificate, votes: fromHex(response.certificate.votes) } };
-    };
     const document = await readGenesisFile(join(folder, 'genesis.json'));
-    const last = await certified(epoch.startHeight);
-    const first = await certified(epoch.startHeight + 1);
-    expect(verifyBlock(document, epoch.startHeight + 1, first, committeesOf(document, [last])).block.header.epoch).toBe(1);
-    expect(() => verifyBlock(document, epoch.startHeight + 1, first)).toThrow('whose validators are unknown');
-    expect(() => committeesOf(document, [first])).toThrow('whose validators are unknown');
-    expect(() => committeesOf(document, [last, last])).toThrow('it is not the last block of epoch 1');
+    const node = new BlockClient(async (payload) => {
+      const { method, params } = payload as { method: string; params: unknown[] };
+      return [{ result: await ask(home, method, ...params) }];
+    });
+    expect((await verifyBlock(document, node, epoch.startHeight))?.committee.epoch).toBe(0);
+    expect((await verifyBlock(document, node, epoch.startHeight + 1))?.committee.epoch).toBe(1);
   });
 
   test('still follows the chain and answers clients, but its vote is not needed', async () => {

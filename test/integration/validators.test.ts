@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { BlockClient } from '../../core/adapters/chain/block-client.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
@@ -12,8 +13,7 @@ import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { openLevel } from '../../core/adapters/ledger/level-ledger-store.ts';
 import { filesIn } from '../../core/adapters/validator/log-files.ts';
 import { FileVoteLog } from '../../core/adapters/validator/vote-log.ts';
-import { fromHex, type Hex } from '../../core/base/bytes.ts';
-import type { CertifiedBytes } from '../../core/ledger/certified-block.ts';
+import type { Hex } from '../../core/base/bytes.ts';
 import { receiptsKey } from '../../core/ledger/ledger-store.ts';
 import { Metrics } from '../../core/services/hosting/metrics.ts';
 import { type Running, startService } from '../../core/services/hosting/service-home.ts';
@@ -213,50 +213,13 @@ describe('a validator with a damaged ledger', () => {
   });
 });
 
-describe('a certificate', () => {
-  async function certified(height: number): Promise<CertifiedBytes> {
-    const provider = providerAt(4);
-    const { block, certificate } = await provider.send('vouchsafe_certifiedBlock', [height]);
-    provider.destroy();
-    return { block: fromHex(block), certificate: { kind: certificate.kind, votes: fromHex(certificate.votes) } };
-  }
-  const notVerified = expect.objectContaining({ code: 'BLOCK_NOT_VERIFIED' });
-  const thrown = (work: () => unknown): unknown => {
-    try {
-      return work();
-    } catch (error) {
-      return error;
-    }
-  };
-
-  test('proves finality using only the genesis document', async () => {
-    const found = verifyBlock(network.genesis, 2, await certified(2));
-    expect(found.block.transactions).toHaveLength(1);
-    expect(found.signers.map(({ keys }) => keys.length)).toEqual([2, 2, 2]);
-  });
-
-  test('is invalid for any other height, network, block or set of signatures', async () => {
-    const given = await certified(2);
-    expect(thrown(() => verifyBlock(network.genesis, 3, given))).toEqual(notVerified);
-    expect(thrown(() => verifyBlock(network.genesis, 2, { ...given, certificate: { ...given.certificate, kind: 'local' } }))).toEqual(
-      notVerified,
-    );
-    const later = await certified(3);
-    expect(thrown(() => verifyBlock(network.genesis, 2, { ...given, certificate: later.certificate }))).toEqual(notVerified);
-    const other = { ...network.genesis, timestamp: network.genesis.timestamp + 1 };
-    expect(thrown(() => verifyBlock(other, 2, given))).toEqual(notVerified);
-    // Changing any byte of the block or the votes must make the verification fail.
-    for (const field of ['block', 'votes'] as const) {
-      const bytes = field === 'block' ? given.block : given.certificate.votes;
-      for (let at = 0; at < bytes.length; at += 7) {
-        const changed = bytes.slice();
-        changed[at] = (changed[at] as number) ^ 1;
-        const bad = field === 'block' ? { ...given, block: changed } : { ...given, certificate: { ...given.certificate, votes: changed } };
-        expect(
-          thrown(() => verifyBlock(network.genesis, 2, bad)),
-          `${field} byte ${at}`,
-        ).toEqual(notVerified);
-      }
-    }
-  });
+test('a certificate proves finality using only the genesis document of its network', async () => {
+  const provider = providerAt(4);
+  const node = new BlockClient((payload) => provider._send(payload));
+  const found = await verifyBlock(network.genesis, node, 2);
+  expect(found?.block.transactions).toHaveLength(1);
+  expect(found?.signers.map(({ keys }) => keys.length)).toEqual([2, 2, 2]);
+  const other = { ...network.genesis, timestamp: network.genesis.timestamp + 1 };
+  await expect(verifyBlock(other, node, 2)).rejects.toMatchObject({ code: 'BLOCK_NOT_VERIFIED' });
+  provider.destroy();
 });

@@ -2,19 +2,15 @@
 import { createEthereumjsEvm } from '../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../core/adapters/ledger/ledger-crypto.ts';
 import { loadMclBn254 } from '../../core/adapters/ledger/mcl-bn254.ts';
-import { encodeAs } from '../../core/base/binary-format.ts';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
-import { Committee } from '../../core/consensus/committee.ts';
-import { certificate as certificateFormat } from '../../core/consensus/encoded-parts.ts';
-import { rbftCertificate } from '../../core/ledger/certified-block.ts';
 import { createGenesisDocument } from '../../core/ledger/genesis.ts';
 import { Ledger } from '../../core/ledger/ledger.ts';
 import { LedgerCopy, type LedgerCopyOptions } from '../../core/ledger/ledger-copy.ts';
 import type { LedgerStore } from '../../core/ledger/ledger-store.ts';
 import { encodeMembershipOrder, membershipAddress } from '../../core/ledger/system-transactions.ts';
 import { ledgerCommon, transactionDecoder } from '../../core/ledger/transaction.ts';
-import { membersOf } from '../../core/ledger/validators.ts';
-import { certificate, verify } from './consensus-scene.ts';
+import { certificateFor } from './certified-proposer.ts';
+import { verify } from './consensus-scene.ts';
 import { compileContract, memoryStore, testWallet } from './ledger-network.ts';
 import { listed, validators } from './listed-validators.ts';
 
@@ -66,12 +62,8 @@ export async function append(
   const raw = await testWallet(0).signTransaction({ type: 0, chainId, gasPrice: 0n, gasLimit: 5_000_000n, nonce, ...call });
   const verdict = await ledger.submit(fromHex(raw));
   if (!verdict.ok) throw new Error(verdict.reason);
-  const committee = new Committee(ledger.genesisHash, ledger.epoch.number, membersOf(ledger.epoch.validators));
   const executed = await ledger.propose({ view: 0 });
-  // The second group does not vote, because `makeChain` replaces a validator in that group.
-  // The function `certificate` knows only the original keys, so it cannot sign for the new validator.
-  const votes = certificate(committee, 'commit', { height: executed.block.header.height, view: 0, blockHash: executed.hash }, [0, 2, 3]);
-  await ledger.commit(executed, { kind: rbftCertificate, votes: encodeAs(certificateFormat, votes) });
+  await ledger.commit(executed, certificateFor(ledger.genesisHash, ledger.epoch, executed.block.header));
 }
 
 /**

@@ -1,16 +1,16 @@
 /** Checks a stopped validator's ledger. A replay from genesis must produce the same blocks and state. */
+
+import { loadVerifier } from '../../core/adapters/chain/load-verifier.ts';
 import { createEthereumjsEvm } from '../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../core/adapters/ledger/ledger-crypto.ts';
 import { openLevelLedgerStore } from '../../core/adapters/ledger/level-ledger-store.ts';
 import { loadMclBn254 } from '../../core/adapters/ledger/mcl-bn254.ts';
 import { rememberingVerifier } from '../../core/adapters/system/node-ed25519.ts';
 import { type Hex, toHex } from '../../core/base/bytes.ts';
-import { encodeBlock } from '../../core/ledger/block.ts';
 import type { GenesisDocument } from '../../core/ledger/genesis.ts';
 import { Ledger } from '../../core/ledger/ledger.ts';
 import type { LedgerStore } from '../../core/ledger/ledger-store.ts';
 import { ledgerCommon, transactionDecoder } from '../../core/ledger/transaction.ts';
-import { verifyBlock } from '../../core/services/operator/inspection/block-verification.ts';
 import { memoryStore } from './ledger-network.ts';
 
 /** Replays the ledger in `folder` and returns the head's height and state root. Throws at the first block that differs. */
@@ -21,11 +21,12 @@ export async function replayLedger(folder: string, genesis: GenesisDocument): Pr
     const replayedStore = memoryStore();
     const replayed = await openLedger(replayedStore, genesis);
     const { height, stateRoot } = original.head().header;
+    const verifier = await loadVerifier(replayed);
     for (let next = 1; next <= height; next++) {
       const final = original.certifiedAt(next);
       if (final === undefined) throw new Error(`block ${next} is missing`);
       const { block, certificate } = final;
-      if (genesis.validators.length > 0) verifyBlock(genesis, next, { block: encodeBlock(block), certificate });
+      if (genesis.validators.length > 0) verifier.certify(replayed.epoch, block.header, certificate);
       else if (certificate.kind !== 'local') throw new Error(`block ${next} was not made by the local proposer`);
       const verdict = await replayed.verify(block, { checkClock: true });
       if (!verdict.ok) throw new Error(`block ${next}: ${verdict.reason}`);

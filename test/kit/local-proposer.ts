@@ -1,8 +1,8 @@
 /**
  * Replaces consensus in ledger tests: every proposed block is final. `LocalProposer` proposes as soon as a transaction is executable,
- * and never proposes an empty block. The proposer tolerates no faults. Its certificates have the kind `local` and carry no votes.
+ * and never proposes an empty block. The proposer tolerates no faults. By default, its certificates have the kind `local` and no votes.
  */
-import type { BlockCertificate } from '../../core/ledger/block.ts';
+import type { BlockCertificate, BlockHeader } from '../../core/ledger/block.ts';
 import type { OrderedLedger, Ordering } from '../../core/ledger/ordering.ts';
 import type { StartOrdering } from '../../core/services/validator/validator.ts';
 
@@ -10,11 +10,13 @@ const certificate: BlockCertificate = { kind: 'local', votes: new Uint8Array(0) 
 
 export class LocalProposer implements Ordering {
   readonly #onFailure: (error: unknown) => void;
+  readonly #certify: (header: BlockHeader) => BlockCertificate;
   #running: Promise<void> | null = null;
   #stopped = false;
 
   /** If a block cannot be executed or written, the proposer stops and calls `onFailure`. */
-  constructor(onFailure: (error: unknown) => void) {
+  constructor(onFailure: (error: unknown) => void, certify = (_header: BlockHeader) => certificate) {
+    this.#certify = certify;
     this.#onFailure = onFailure;
   }
 
@@ -48,7 +50,7 @@ export class LocalProposer implements Ordering {
   async #proposeAll(ledger: OrderedLedger): Promise<void> {
     while (!this.#stopped && ledger.hasExecutable()) {
       const executed = await ledger.propose({ view: 0 });
-      if (executed.transactions.length > 0) await ledger.commit(executed, certificate);
+      if (executed.transactions.length > 0) await ledger.commit(executed, this.#certify(executed.block.header));
     }
   }
 }

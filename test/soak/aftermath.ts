@@ -1,6 +1,8 @@
 /** Checks the validators over JSON-RPC after a soak run. */
+
+import { loadVerifier } from '../../core/adapters/chain/load-verifier.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
-import { verifyBlock } from '../../core/services/operator/inspection/block-verification.ts';
+import { genesisHash } from '../../core/ledger/genesis.ts';
 import type { ValidatorNetwork } from '../kit/validators.ts';
 import { type Acknowledged, counterAbi } from './transfer-load.ts';
 import { ask, type Member } from './validator-processes.ts';
@@ -37,6 +39,8 @@ export async function examineChain(
   for (const [position, { name }] of members.entries())
     if (heights[position] !== height) onViolation(`${name} is at height ${heights[position]}, another at ${height}`);
   const finalIn = new Map<Hex, number>();
+  const verifier = await loadVerifier({ chainId: genesis.chainId, genesisHash: genesisHash(genesis) });
+  const anchor = verifier.genesis(genesis);
   let certificates = 0;
   await forEach(
     Array.from({ length: height }, (_, index) => index + 1),
@@ -61,7 +65,7 @@ export async function examineChain(
         try {
           if (given === null) throw new Error('it is missing');
           const { kind, votes } = given.certificate;
-          const { hash } = verifyBlock(genesis, at, { block: fromHex(given.block), certificate: { kind, votes: fromHex(votes) } });
+          const { hash } = verifier.advance(anchor, { block: fromHex(given.block), certificate: { kind, votes: fromHex(votes) } });
           if (hash !== first?.hash) throw new Error(`it is for ${hash}`);
           certificates++;
         } catch (error) {

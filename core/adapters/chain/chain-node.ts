@@ -2,7 +2,9 @@
 import type { Agent } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { type FetchGetUrlFunc, FetchRequest, isError, type JsonRpcPayload, type JsonRpcResult, makeError } from 'ethers';
+import { tryParseJson } from '../../base/json.ts';
 import { type Destination, newAgent } from '../http/connection/outgoing.ts';
+import { boundedRequest } from './bounded-request.ts';
 import { askedPauseMs, isBusyResponse, NodeBusyError } from './busy-responses.ts';
 
 export type Payload = JsonRpcPayload | JsonRpcPayload[];
@@ -19,10 +21,9 @@ export const closed = (): Error => makeError('the connection to the chain is clo
 
 /** Sends requests through `agent`. Follows a redirect only within the node's origin, because ethers would follow it to any host. */
 function stayingAtOrigin(agent: Agent): FetchGetUrlFunc {
-  const get = FetchRequest.createGetUrlFunc({ agent });
-  return async (request, signal) => {
+  return async (request) => {
     for (let redirects = 0; ; redirects++) {
-      const response = await get(request, signal);
+      const response = await boundedRequest(request, agent);
       const { location, ...headers } = response.headers;
       const target = location !== undefined && response.statusCode >= 300 ? URL.parse(location, request.url) : null;
       if (target?.origin !== new URL(request.url).origin || redirects === redirectsMax) return { ...response, headers };
@@ -34,7 +35,6 @@ function stayingAtOrigin(agent: Agent): FetchGetUrlFunc {
 export class ChainNode {
   readonly url: string;
   readonly #destination: Destination;
-  /** We close the pool ourselves, because ethers leaves a connection open after a timeout. That would keep the process from exiting. */
   #agent: Agent | undefined;
 
   constructor(destination: Destination) {
@@ -97,6 +97,7 @@ export class ChainNode {
       throw error;
     });
     response.assertOk();
-    return [response.bodyJson].flat();
+    // `bodyJson` decodes UTF-8 slowly, so it only reports a body that is no JSON.
+    return [tryParseJson(new TextDecoder().decode(response.body ?? undefined)) ?? response.bodyJson].flat();
   }
 }

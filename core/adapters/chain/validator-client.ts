@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { ErrorData, ErrorText } from '../../base/app-error.ts';
-import { fromHex, type Hex } from '../../base/bytes.ts';
+import type { Hex } from '../../base/bytes.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
 import { type LocalizedText, say, verbatim } from '../../base/sentence.ts';
 import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
@@ -10,15 +10,14 @@ import { type GenesisDocument, parseGenesisDocument } from '../../ledger/genesis
 import { paceBlocksMax } from '../../ledger/limits.ts';
 import type { Pace } from '../../ledger/pace.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
-import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { NetworkAuthority } from '../../sharing/network-file.ts';
 import { ServiceConnection } from '../http/connection/service-connection.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
+import { BlockClient } from './block-client.ts';
 import { ledgerEpochSchema } from './epoch-schema.ts';
 
-/** The maximum size of an encoded block or certificate. */
-const encodedBytesMax = 8_388_608;
 const responseBytesMax = 33_554_432;
 
 const count = z.int().min(0);
@@ -79,21 +78,11 @@ const paceSchema: z.ZodType<Pace> = z.object({
     .max(2 * paceBlocksMax),
 });
 
-/** The response of `vouchsafe_certifiedBlock`: a block and its certificate. */
-export const certifiedBlockSchema = z
-  .object({
-    block: hexUpTo(encodedBytesMax),
-    certificate: z.object({ kind: z.string().max(64), votes: hexUpTo(encodedBytesMax) }),
-  })
-  .nullable();
-
-/** Converts the hex strings of a parsed block and its certificate to bytes. */
-export function certifiedBytes({ block, certificate: { kind, votes } }: NonNullable<z.infer<typeof certifiedBlockSchema>>) {
-  return { block: fromHex(block), certificate: { kind, votes: fromHex(votes) } };
-}
-
-/** The response of `vouchsafe_validators` for one epoch. It is null if the epoch has not begun. */
-export const epochSchema = z.object({ startHeight: z.int().min(1) }).nullable();
+const replySchema = z.object({
+  id: z.unknown().optional(),
+  result: z.unknown().optional(),
+  error: z.looseObject({ message: z.string().max(4_000) }).optional(),
+});
 
 const receiptsSchema = z
   .array(
@@ -125,6 +114,7 @@ export function reportedFault({ code, sentences, data }: z.infer<typeof fault>):
 
 /** Every method may throw `SERVICE_UNREACHABLE` or `SERVICE_ANSWER_MALFORMED`. */
 export class ValidatorClient {
+  readonly blocks = new BlockClient(async (payload) => [await this.#post(payload, z.union([replySchema, z.array(replySchema)]))].flat());
   readonly #connection: ServiceConnection;
   readonly #signal: AbortSignal | undefined;
 
@@ -162,19 +152,6 @@ export class ValidatorClient {
     return this.#ask('vouchsafe_pace', [fromMs], paceSchema);
   }
 
-  /** Returns a final block with its certificate. Returns null for the genesis block, or if the block is not final at this validator. */
-  async certifiedBlock(height: number) {
-    const found = await this.#ask('vouchsafe_certifiedBlock', [height], certifiedBlockSchema);
-    return found === null ? null : certifiedBytes(found);
-  }
-
-  /**
-   * Returns the height of the last block before `epoch`, or null if this validator has not reached that epoch. `epoch` must be at least 1.
-   */
-  async epochStart(epoch: number): Promise<number | null> {
-    return (await this.#ask('vouchsafe_validators', [epoch], epochSchema))?.startHeight ?? null;
-  }
-
   /** Returns the results of a final block's transactions, in the block's order. Returns null if this validator lacks the block. */
   async outcomes(height: number): Promise<TransactionResult[] | null> {
     const receipts = await this.#ask('eth_getBlockReceipts', [`0x${height.toString(16)}`], receiptsSchema);
@@ -188,11 +165,12 @@ export class ValidatorClient {
     );
   }
 
+  #post<Reply>(value: object, schema: z.ZodType<Reply>): Promise<Reply> {
+    return this.#connection.requestJson({ method: 'POST', path: '/', value, responseBytesMax, signal: this.#signal }, schema);
+  }
+
   async #ask<Result>(method: string, params: readonly unknown[], schema: z.ZodType<Result>): Promise<Result> {
-    const response = await this.#connection.requestJson(
-      { method: 'POST', path: '/', value: { jsonrpc: '2.0', id: 1, method, params }, responseBytesMax, signal: this.#signal },
-      z.object({ result: z.unknown(), error: z.object({ message: z.string().max(4_000) }).optional() }),
-    );
+    const response = await this.#post({ jsonrpc: '2.0', id: 1, method, params }, replySchema);
     if (response.error !== undefined) throw this.#connection.malformed(verbatim(response.error.message));
     const result = schema.safeParse(response.result);
     if (!result.success) throw this.#connection.malformed(say`the result of ${method} has an unexpected format`);

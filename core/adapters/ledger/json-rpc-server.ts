@@ -5,6 +5,8 @@
  * The server then accepts only POST requests, and limits their rate.
  */
 import { once } from 'node:events';
+import { promisify } from 'node:util';
+import { gzip } from 'node:zlib';
 import websocket from '@fastify/websocket';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import type { WebSocket } from 'ws';
@@ -32,6 +34,10 @@ const requestsPerNetwork = { burst: 2_000, perSecond: 400 };
 const guestRequestBytesMax = 524_288;
 /** If a response to a guest is longer than this limit, the guest's next request waits until the guest has read that response. */
 const responseAheadMax = 65_536;
+/** Packing a shorter response saves too little. */
+const packedLengthMin = 1_024;
+/** The speed of packing. A measured time would include the wait for a free thread. */
+const packedLengthPerMs = 50_000;
 
 /** All servers in this process share these limits, because they all compete for the same processor time. */
 const guests = new Guests();
@@ -98,7 +104,12 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
       if (request.raw.socket.destroyed) return; // the client disconnected while queued
       const response = await handleRpc(handler, typeof request.body === 'string' ? request.body : '', { guest, session: null });
       if (response === null) reply.code(204).send();
-      else reply.type('application/json').send(response);
+      else if (response.length < packedLengthMin || !acceptsGzip(request)) reply.type('application/json').send(response);
+      else
+        reply
+          .type('application/json')
+          .header('content-encoding', 'gzip')
+          .send(await packed(response, guest));
       // Wait until the response is sent, so that we keep at most one long response in memory for a slow client.
       if (guest !== null && (response?.length ?? 0) > responseAheadMax && !reply.raw.destroyed) await once(reply.raw, 'close');
     };
@@ -134,6 +145,17 @@ function secureServer(files: ServiceCertificate): FastifyInstance {
     requestTimeout,
     https,
   }) as unknown as FastifyInstance;
+}
+
+function acceptsGzip({ headers }: FastifyRequest): boolean {
+  return /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i.test(String(headers['accept-encoding']));
+}
+
+/** Packs in another thread, because the consensus runs in this one. The time counts against a guest's budget. */
+async function packed(response: string, guest: RpcGuest | null): Promise<Buffer> {
+  const bytes = await promisify(gzip)(response, { level: 3, chunkSize: 262_144 });
+  guest?.spend(response.length / packedLengthPerMs);
+  return bytes;
 }
 
 function refuseBusy(reply: FastifyReply, waitSeconds: number): FastifyReply {

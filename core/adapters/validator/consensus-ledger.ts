@@ -16,7 +16,7 @@ import type { DurableRecord } from '../../consensus/record.ts';
 import type { ConsensusLedger } from '../../consensus/runtime.ts';
 import type { Certificate } from '../../consensus/vote.ts';
 import { blockHash } from '../../ledger/block.ts';
-import { rbftCertificate } from '../../ledger/certified-block.ts';
+import { rbftCertificate } from '../../ledger/chain-verifier.ts';
 import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
 import type { BlockVerdict, ExecutedBlock, OrderedLedger } from '../../ledger/ordering.ts';
 import { membersOf } from '../../ledger/validators.ts';

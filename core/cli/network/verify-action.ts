@@ -1,12 +1,11 @@
 /** Implements `vouchsafe verify`. */
 
-import { chainFailure } from '../../adapters/chain/chain-failure.ts';
+import { BlockClient } from '../../adapters/chain/block-client.ts';
 import { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import { certifiedBlockSchema, certifiedBytes, epochSchema } from '../../adapters/chain/validator-client.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { say } from '../../base/sentence.ts';
-import { type BlockSource, committeesOf, lastBlocksBefore, verifyBlock } from '../../services/operator/inspection/block-verification.ts';
+import { verifyBlock } from '../../services/operator/inspection/block-verification.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { isoTime } from '../json-views.ts';
@@ -25,12 +24,10 @@ export async function verify(options: {
   const document = await readGenesisFile(options.genesis);
   const file = options.network === undefined ? undefined : readNetworkFile(await textFile(options.network, say`the network file`));
   const provider = new ChainProvider([options.node], document.chainId, { authority: file?.network.authority });
-  const source = sourceAt(provider);
   try {
-    const certified = await source.certifiedBlock(height);
-    if (certified === null) throw argumentInvalid(`there is no final block ${height} yet`);
-    const committees = committeesOf(document, await lastBlocksBefore(source, height));
-    const { hash, block, signers } = verifyBlock(document, height, certified, committees);
+    const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height);
+    if (verified === null) throw argumentInvalid(`there is no final block ${height} yet`);
+    const { hash, block, signers, committee } = verified;
     const { header, transactions } = block;
     addResult<'verify'>({
       block: height,
@@ -46,7 +43,7 @@ export async function verify(options: {
     });
     printFields({
       block: `${height}  ${hash}`,
-      final: `yes: ${signers.length} of ${committees[block.header.epoch]?.groups} groups signed it, which is a quorum`,
+      final: `yes: ${signers.length} of ${committee.groups} groups signed it, which is a quorum`,
       parent: header.parentHash,
       time: formatSeconds(BigInt(header.timestampSeconds)),
       'epoch, view': `${header.epoch}, ${header.view}`,
@@ -54,21 +51,7 @@ export async function verify(options: {
       'state root': header.stateRoot,
     });
     for (const { group, keys } of signers) print(`group ${group + 1}: ${keys.join(', ')}`);
-  } catch (error) {
-    throw chainFailure(error);
   } finally {
     provider.destroy();
   }
-}
-
-function sourceAt(provider: ChainProvider): BlockSource {
-  return {
-    async certifiedBlock(height) {
-      const response = certifiedBlockSchema.parse(await provider.send('vouchsafe_certifiedBlock', [height]));
-      return response === null ? null : certifiedBytes(response);
-    },
-    async epochStart(epoch) {
-      return epochSchema.parse(await provider.send('vouchsafe_validators', [epoch]))?.startHeight ?? null;
-    },
-  };
 }

@@ -1,22 +1,21 @@
 /** Our extensions to Ethereum's JSON-RPC: genesis document, consensus status, block timings, validator lists and block certificates. */
 
 import { z } from 'zod';
-import { toHex } from '../../base/bytes.ts';
-import { encodeBlock } from '../../ledger/block.ts';
 import type { GenesisDocument } from '../../ledger/genesis.ts';
 import { RpcError, type RpcMethod, rpcErrorCodes } from '../../ledger/json-rpc.ts';
-import type { OrderedLedger, Ordering } from '../../ledger/ordering.ts';
+import type { Ledger } from '../../ledger/ledger.ts';
+import type { Ordering } from '../../ledger/ordering.ts';
 import type { PaceHistory } from '../../ledger/pace.ts';
 import { orderVersionMax } from '../../ledger/system-transactions.ts';
+import { blockMethods } from './block-methods.ts';
 
 const epochOrNone = z.union([z.tuple([]), z.tuple([z.int().min(0).max(Number.MAX_SAFE_INTEGER)])]);
-const oneHeight = z.tuple([z.int().min(1).max(Number.MAX_SAFE_INTEGER)]);
 const oneTime = z.tuple([z.int().min(0).max(Number.MAX_SAFE_INTEGER)]);
 
 /** The parts of a validator that these methods read. */
 export interface OrderedChain {
   readonly genesis: GenesisDocument;
-  readonly ledger: OrderedLedger;
+  readonly ledger: Ledger;
   readonly ordering: Ordering;
   readonly pace: PaceHistory;
 }
@@ -42,16 +41,6 @@ export function orderingMethods({ genesis, ledger, ordering, pace }: OrderedChai
         return epoch === undefined ? ledger.epoch : (ledger.epochAt(epoch) ?? null);
       },
     ],
-    [
-      'vouchsafe_certifiedBlock',
-      (params) => {
-        const heights = oneHeight.safeParse(params);
-        if (!heights.success) throw new RpcError(rpcErrorCodes.params, 'expected one parameter: a block height of at least 1');
-        const final = ledger.certifiedAt(heights.data[0]);
-        if (final === undefined) return null;
-        const { kind, votes } = final.certificate;
-        return { block: toHex(encodeBlock(final.block)), certificate: { kind, votes: toHex(votes) } };
-      },
-    ],
+    ...Object.entries(blockMethods(ledger)),
   ]);
 }

@@ -1,25 +1,24 @@
-/**
- * Verifies that a block is final. The verification trusts only the network's genesis document.
- * The block and its certificate (the validators' signatures) may come from any source.
- * docs/spec/formats-ledger.md describes the layout of both.
- */
-import { keccak_256 } from '@noble/hashes/sha3.js';
-import { rememberingVerifier } from '../../../adapters/system/node-ed25519.ts';
+/** Verifies that a block is final. It trusts only the genesis document and the checkpoint, so any node may supply the blocks. */
+import type { BlockClient } from '../../../adapters/chain/block-client.ts';
+import { chainFailure } from '../../../adapters/chain/chain-failure.ts';
+import { loadVerifier } from '../../../adapters/chain/load-verifier.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { DecodeError } from '../../../base/codec.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
-import { Committee } from '../../../consensus/committee.ts';
+import type { Committee } from '../../../consensus/committee.ts';
 import type { Certificate } from '../../../consensus/vote.ts';
-import { type Block, decodeBlock } from '../../../ledger/block.ts';
-import { type CertifiedBytes, checkCertified } from '../../../ledger/certified-block.ts';
+import {
+  type Anchor,
+  type BlockId,
+  type ChainVerifier,
+  type HashedBlock,
+  requirePlace,
+  VerificationError,
+} from '../../../ledger/chain-verifier.ts';
+import { anchorsUpTo, headersBelow, MissingBlockError } from '../../../ledger/chain-walk.ts';
 import { type GenesisDocument, genesisHash } from '../../../ledger/genesis.ts';
-import { membershipOrderIn } from '../../../ledger/system-transactions.ts';
-import { membersOf } from '../../../ledger/validators.ts';
 
-export interface VerifiedBlock {
-  readonly hash: Hex;
-  readonly block: Block;
+export interface VerifiedBlock extends HashedBlock {
   readonly certificate: Certificate;
   /** The validators of the block's epoch. */
   readonly committee: Committee;
@@ -27,86 +26,57 @@ export interface VerifiedBlock {
   readonly signers: readonly { readonly group: number; readonly keys: readonly Hex[] }[];
 }
 
-/**
- * Derives the committee (the validators) of each epoch, starting from the genesis document.
- * The last block of an epoch lists the validators of the next epoch. `lastBlocks` must have the last block of each epoch, in order.
- * @throws AppError `BLOCK_NOT_VERIFIED`
- */
-export function committeesOf(document: GenesisDocument, lastBlocks: readonly CertifiedBytes[]): Committee[] {
-  const genesis = genesisHash(document);
-  const committees = [new Committee(genesis, 0, membersOf(document.validators))];
-  for (const [epoch, last] of lastBlocks.entries()) {
-    const { header, transactions } = decodedBlock(last.block);
-    verifyBlock(document, header.height, last, committees);
-    const order = membershipOrderIn(transactions);
-    if (header.epoch !== epoch || order === null) throw notVerified(header.height, say`it is not the last block of epoch ${epoch}`);
-    committees.push(new Committee(genesis, epoch + 1, membersOf(order.validators)));
-  }
-  return committees;
-}
-
-/** An untrusted source of blocks. */
-export interface BlockSource {
-  certifiedBlock(height: number): Promise<CertifiedBytes | null>;
-  /** Returns the height of the last block before an epoch, or null if the epoch has not begun. */
-  epochStart(epoch: number): Promise<number | null>;
-}
-
-/** Fetches the last block of each epoch that ended before `height`. {@link committeesOf} verifies these blocks. */
-export async function lastBlocksBefore(source: BlockSource, height: number): Promise<CertifiedBytes[]> {
-  const blocks: CertifiedBytes[] = [];
-  let reached = 0;
-  for (let epoch = 1; ; epoch++) {
-    const start = await source.epochStart(epoch);
-    // Each epoch must start at a greater height than the epoch before it.
-    // Without this check, a dishonest source could keep the loop running forever.
-    if (start === null || start <= reached || start >= height) return blocks;
-    const last = await source.certifiedBlock(start);
-    if (last === null) return blocks;
-    reached = start;
-    blocks.push(last);
-  }
-}
-
-/**
- * Verifies that the validators of a block's epoch have certified the block.
- * For a block after epoch 0, pass the result of {@link committeesOf} as `committees`.
- * @throws AppError `BLOCK_NOT_VERIFIED`
- */
-export function verifyBlock(
+/** Fetches and verifies a block. Returns null if the node lacks it. @throws AppError `BLOCK_NOT_VERIFIED`, `CHAIN_UNREACHABLE` */
+export async function verifyBlock(
   document: GenesisDocument,
+  node: BlockClient,
   height: number,
-  certified: CertifiedBytes,
-  committees: readonly Committee[] = committeesOf(document, []),
-): VerifiedBlock {
+  checkpoint?: BlockId,
+): Promise<VerifiedBlock | null> {
+  const verifier = await loadVerifier({ chainId: document.chainId, genesisHash: genesisHash(document) });
   try {
-    const verdict = checkCertified(certified, {
-      chainId: document.chainId,
-      height,
-      committeeOf: (epoch) => committees[epoch],
-      verify: rememberingVerifier(),
-      keccak256: keccak_256,
-    });
-    if (!verdict.ok) throw notVerified(height, verdict.reason);
-    const { hash, block, votes, committee } = verdict;
+    const certified = await node.certifiedBlock(height);
+    if (certified === null) return null;
+    const { hash, block } = verifier.block(certified.block);
+    requirePlace(block.header, height);
+    const anchors = await anchorsOf(verifier, node, verifier.genesis(document));
+    if (checkpoint !== undefined && !anchors.some((anchor) => anchor.hash === checkpoint.hash))
+      throw new VerificationError(say`block ${checkpoint.height} does not match the checkpoint`);
+    // The height selects the validators. The block's own field would let an ended epoch sign at any height.
+    const { epoch } = anchors.findLast((anchor) => anchor.height < height) as Anchor;
+    const { votes, committee } = verifier.certify(epoch, block.header, certified.certificate);
+    const beforeHead = anchors.at(-2) as Anchor;
+    if (checkpoint !== undefined && height <= checkpoint.height) await requireLink(verifier, node, checkpoint, { height, hash });
+    else if (height <= beforeHead.height)
+      await requireLink(verifier, node, await successorOf(verifier, node, beforeHead), { height, hash });
     const signers = votes.groups.map(({ group, signatures }) => ({
       group,
       keys: signatures.map(({ member }) => committee.nameOf(member)),
     }));
     return { hash, block, certificate: votes, committee, signers };
   } catch (error) {
-    if (error instanceof DecodeError) throw notVerified(height, say`it cannot be read: ${error.message}`);
-    throw error;
+    if (error instanceof MissingBlockError) throw notVerified(height, say`the node withholds other blocks that the check needs`);
+    throw error instanceof VerificationError ? notVerified(height, error.reason) : chainFailure(error);
   }
 }
 
-function decodedBlock(bytes: Uint8Array): Block {
-  try {
-    return decodeBlock(bytes);
-  } catch (error) {
-    if (error instanceof DecodeError) throw notVerified(0, say`it cannot be read: ${error.message}`);
-    throw error;
-  }
+/** Returns the anchor before each epoch that has blocks, then that of the node's head. */
+async function anchorsOf(verifier: ChainVerifier, node: BlockClient, genesis: Anchor): Promise<Anchor[]> {
+  const head = await node.head();
+  if (typeof head === 'string') throw new MissingBlockError('the node has no head');
+  return [genesis, ...(await anchorsUpTo(verifier, node, genesis, head))];
+}
+
+async function successorOf(verifier: ChainVerifier, node: BlockClient, anchor: Anchor): Promise<Anchor> {
+  const next = await node.certifiedBlock(anchor.height + 1);
+  if (next === null) throw new MissingBlockError(`the node lacks block ${anchor.height + 1}`);
+  return verifier.advance(anchor, next);
+}
+
+/** The keys of an ended epoch can still sign, so its blocks count only if parent hashes link them to a trusted block. */
+async function requireLink(verifier: ChainVerifier, node: BlockClient, trusted: BlockId, block: BlockId): Promise<void> {
+  for await (const { hash } of headersBelow(verifier, node, trusted, block.height)) if (hash === block.hash) return;
+  throw new VerificationError(say`block ${block.height} is not part of the verified chain`);
 }
 
 function notVerified(height: number, reason: Sentence): AppError {

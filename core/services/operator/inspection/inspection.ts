@@ -22,7 +22,7 @@ import { membershipAddress } from '../../../ledger/system-transactions.ts';
 import type { ContractName } from '../../../sharing/chain.ts';
 import { chainNodesOf, type Network } from '../../../sharing/network-file.ts';
 import { genesisOf } from '../../validator/creation.ts';
-import { committeesOf, lastBlocksBefore, type VerifiedBlock, verifyBlock } from './block-verification.ts';
+import { type VerifiedBlock, verifyBlock } from './block-verification.ts';
 import { type NetworkSurvey, surveyNetwork, timeoutMs } from './validators.ts';
 
 /** Timeout for fetching the parts of a block. */
@@ -80,7 +80,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
     // If any validator answered, report that the block is missing. Report a connection error only if no validator answered.
     throw failures.length === rpcUrls.length ? failures[0] : blockUnknown(height);
   };
-  const certified = (height: number) => first(height, (validator) => validator.certifiedBlock(height));
+  const certified = (height: number) => first(height, (validator) => validator.blocks.certifiedBlock(height));
 
   return {
     survey: () => surveyNetwork(network, members),
@@ -102,13 +102,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
         transactions: transactions.map((transaction, position) => inspected(transaction, outcomes[position] as TransactionResult, network)),
       };
     },
-    async verify(height) {
-      const { block, lastBlocks } = await first(height, async (validator) => {
-        const given = await validator.certifiedBlock(height);
-        return given === null ? null : { block: given, lastBlocks: await lastBlocksBefore(validator, height) };
-      });
-      return verifyBlock(document, height, block, committeesOf(document, lastBlocks));
-    },
+    verify: (height) => first(height, (validator) => verifyBlock(document, validator.blocks, height)),
   };
 }
 

@@ -8,7 +8,7 @@ import { fromHex } from '../../../../../core/base/bytes.ts';
 import { certificate as certificateFormat } from '../../../../../core/consensus/encoded-parts.ts';
 import { catchUpBlocksMax, catchUpBytesMax } from '../../../../../core/consensus/limits.ts';
 import type { CertifiedBlock } from '../../../../../core/consensus/rbft/message.ts';
-import { rbftCertificate } from '../../../../../core/ledger/certified-block.ts';
+import { rbftCertificate } from '../../../../../core/ledger/chain-verifier.ts';
 import { genesisBlock } from '../../../../../core/ledger/genesis.ts';
 import type { OrderedLedger } from '../../../../../core/ledger/ordering.ts';
 import { certificate, committeeOf, hashOf } from '../../../../kit/consensus-scene.ts';

@@ -1,0 +1,65 @@
+/** Sends one HTTP request for ethers. The transport of ethers would read and unpack an endless answer. */
+import { type Agent, type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import { gunzipSync } from 'node:zlib';
+import { type FetchRequest, type GetUrlResponse, makeError } from 'ethers';
+
+/** The limit before and after unpacking. It is above the longest response of a validator. */
+const responseBytesMax = 40_000_000;
+/** A request may take twice its timeout. For slow lines, it gets one more millisecond for every 8 bytes, up to a limit. */
+const bytesPerExtraMs = 8;
+const extraMsMax = 120_000;
+
+/** `request.timeout` limits each silence of the node. @throws `TIMEOUT` or `BAD_DATA` of ethers, or a connection error of Node */
+export async function boundedRequest(request: FetchRequest, agent: Agent): Promise<GetUrlResponse> {
+  const { url, method, headers, body, timeout } = request;
+  const protocol = URL.parse(url)?.protocol;
+  if (protocol !== 'http:' && protocol !== 'https:')
+    throw makeError('the address is no HTTP address', 'UNSUPPORTED_OPERATION', { operation: 'request' });
+  const outgoing = (protocol === 'https:' ? httpsRequest : httpRequest)(url, { method, headers, agent });
+  try {
+    const { response, bytes } = await exchange(outgoing, body ?? new Uint8Array(0), timeout);
+    return {
+      statusCode: response.statusCode ?? 0,
+      statusMessage: response.statusMessage ?? '',
+      headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, String(value)])),
+      body: response.headers['content-encoding'] === 'gzip' && bytes.length > 0 ? unpacked(bytes) : bytes,
+    };
+  } catch (error) {
+    outgoing.destroy();
+    throw error;
+  }
+}
+
+function exchange(outgoing: ClientRequest, body: Uint8Array, timeoutMs: number): Promise<{ response: IncomingMessage; bytes: Buffer }> {
+  const { promise, resolve, reject } = Promise.withResolvers<{ response: IncomingMessage; bytes: Buffer }>();
+  const timeOut = (): void => reject(makeError('request timeout', 'TIMEOUT'));
+  const chunks: Buffer[] = [];
+  let received = 0;
+  let elapsedMs = 0;
+  // Counting ticks leaves out the time in which this process was busy or asleep.
+  const deadline = setInterval(() => {
+    elapsedMs += timeoutMs;
+    if (elapsedMs >= 2 * timeoutMs + Math.min((body.length + received) / bytesPerExtraMs, extraMsMax)) timeOut();
+  }, timeoutMs);
+  outgoing.setTimeout(timeoutMs).on('timeout', timeOut).on('error', reject);
+  outgoing.on('response', (response) => {
+    response.on('data', (chunk: Buffer) => {
+      received += chunk.length;
+      if (received > responseBytesMax) reject(makeError('the answer is too long', 'BAD_DATA'));
+      else chunks.push(chunk);
+    });
+    response.on('end', () => resolve({ response, bytes: Buffer.concat(chunks) }));
+    response.on('error', reject);
+  });
+  outgoing.end(body);
+  return promise.finally(() => clearInterval(deadline));
+}
+
+function unpacked(bytes: Buffer): Buffer {
+  try {
+    return gunzipSync(bytes, { maxOutputLength: responseBytesMax });
+  } catch (error) {
+    throw makeError('the packed answer is damaged or too long', 'BAD_DATA', { value: String(error) });
+  }
+}

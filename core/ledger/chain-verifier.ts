@@ -1,0 +1,227 @@
+/**
+ * Verifies untrusted blocks without executing them (docs/spec/verified-reads.md).
+ * Validators execute a block before they vote, so its certificate covers its transactions, receipts and state.
+ * A block is true if the current validators have certified it, or if parent hashes link it to a true block above it.
+ */
+import { decodeAs } from '../base/binary-format.ts';
+import { type Hex, toHex } from '../base/bytes.ts';
+import { DecodeError, Decoder } from '../base/codec.ts';
+import { english, type Sentence, say } from '../base/sentence.ts';
+import { Committee } from '../consensus/committee.ts';
+import { certificate as certificateFormat } from '../consensus/encoded-parts.ts';
+import type { Verify } from '../consensus/signing.ts';
+import { type Certificate, isCertificate } from '../consensus/vote.ts';
+import { type Block, type BlockCertificate, type BlockHeader, blockHash, decodeBlock, decodeHeader } from './block.ts';
+import { type GenesisDocument, genesisHash } from './genesis.ts';
+import { type Keccak256, orderedTrieRoot } from './merkle-patricia-trie.ts';
+import { decodeReceipts, ethereumReceipt, logsBloom, type Receipt } from './receipt.ts';
+import { epochAfter, type LedgerEpoch } from './system-transactions.ts';
+import { membersOf, validatorListFault } from './validators.ts';
+
+/** The value of `BlockCertificate.kind` for certificates of the RBFT consensus protocol (docs/spec/consensus.md). */
+export const rbftCertificate = 'rbft';
+
+/** A node's answer is false or malformed. Callers convert it to their own result or error. */
+export class VerificationError extends Error {
+  override name = 'VerificationError';
+  readonly reason: Sentence;
+
+  constructor(reason: Sentence) {
+    super(english(reason));
+    this.reason = reason;
+  }
+}
+
+export interface BlockId {
+  readonly height: number;
+  readonly hash: Hex;
+}
+
+/** A verified block, from which newer blocks are verified. */
+export interface Anchor extends BlockId {
+  readonly timestampSeconds: number;
+  /** The epoch of the next block. */
+  readonly epoch: LedgerEpoch;
+}
+
+/** An encoded block with its certificate. */
+export interface CertifiedBytes {
+  readonly block: Uint8Array;
+  readonly certificate: BlockCertificate;
+}
+
+/** A block and its receipts, encoded as in the ledger's store. */
+export interface StoredBlock {
+  readonly block: Uint8Array;
+  readonly receipts: Uint8Array;
+}
+
+export interface HashedHeader {
+  readonly hash: Hex;
+  readonly header: BlockHeader;
+}
+
+export interface HashedBlock {
+  readonly hash: Hex;
+  readonly block: Block;
+}
+
+/** A block whose transactions and receipts match its header. `contractAddress` is null, because it depends on the sender. */
+export interface LinkedBlock extends HashedBlock {
+  readonly receipts: readonly Receipt[];
+}
+
+interface VerifierOptions {
+  readonly chainId: number;
+  readonly genesisHash: Hex;
+  readonly verify: Verify;
+  readonly keccak256: Keccak256;
+}
+
+/** Every method throws {@link VerificationError} if its check fails. */
+export class ChainVerifier {
+  readonly keccak256: Keccak256;
+  readonly #options: VerifierOptions;
+  readonly #committees = new WeakMap<LedgerEpoch, Committee>();
+
+  constructor(options: VerifierOptions) {
+    this.keccak256 = options.keccak256;
+    this.#options = options;
+  }
+
+  /** Returns the first anchor. */
+  genesis(document: GenesisDocument): Anchor {
+    const hash = genesisHash(document);
+    if (hash !== this.#options.genesisHash) throw new VerificationError(say`the genesis document belongs to another network`);
+    const epoch = { number: 0, startHeight: 0, validators: document.validators };
+    return { height: 0, hash, timestampSeconds: document.timestamp, epoch };
+  }
+
+  /** Returns the anchor at a trusted checkpoint, which is the last block of an epoch. */
+  checkpoint(trusted: BlockId, bytes: Uint8Array): Anchor {
+    const given = this.block(bytes);
+    const { header } = given.block;
+    if (given.hash !== trusted.hash || header.height !== trusted.height)
+      throw new VerificationError(say`block ${trusted.height} does not match the checkpoint`);
+    const epoch = epochAfter(given.block);
+    if (epoch === null) throw new VerificationError(say`block ${header.height} is not the last block of epoch ${header.epoch}`);
+    return anchorAfter(epoch, given);
+  }
+
+  /** Decodes a block, and checks that its transactions match its header. The block is true only if its hash is. */
+  block(bytes: Uint8Array): HashedBlock {
+    const block = decoded(() => decodeBlock(bytes));
+    const { header, transactions } = block;
+    if (header.chainId !== this.#options.chainId) throw new VerificationError(say`the block belongs to the chain ${header.chainId}`);
+    if (header.transactionsRoot !== toHex(orderedTrieRoot(transactions, this.keccak256)))
+      throw new VerificationError(say`the transactions of block ${header.height} do not match its header`);
+    return { hash: blockHash(header, this.keccak256), block };
+  }
+
+  /** Checks that the validators of `epoch` have committed the block. This proves nothing once that epoch has ended. */
+  certify(epoch: LedgerEpoch, header: BlockHeader, certificate: BlockCertificate): { hash: Hex; votes: Certificate; committee: Committee } {
+    const { height } = header;
+    if (header.epoch !== epoch.number || height <= epoch.startHeight)
+      throw new VerificationError(say`block ${height} does not belong to epoch ${epoch.number}`);
+    if (certificate.kind !== rbftCertificate) throw new VerificationError(say`block ${height} has no certificate of the validators`);
+    const hash = blockHash(header, this.keccak256);
+    const votes = decoded(() => decodeAs(certificateFormat, certificate.votes));
+    if (votes.phase !== 'commit' || votes.height !== height || votes.blockHash !== hash)
+      throw new VerificationError(say`the certificate does not make block ${height} final`);
+    const committee = this.#committeeOf(epoch);
+    if (!isCertificate(committee, this.#options.verify, votes))
+      throw new VerificationError(say`block ${height} lacks the signatures of a quorum of groups`);
+    return { hash, votes, committee };
+  }
+
+  /** Moves the anchor to a newer block of the anchor's epoch. The blocks between them are not needed. */
+  advance(anchor: Anchor, certified: CertifiedBytes): Anchor {
+    const given = this.block(certified.block);
+    const { header } = given.block;
+    if (header.height <= anchor.height + 1) requirePlace(header, anchor.height + 1, anchor.hash);
+    this.certify(anchor.epoch, header, certified.certificate);
+    return anchorAfter(anchor.epoch, given);
+  }
+
+  /** Checks consecutive blocks with their receipts. All of them are true if the hash of the last one is. */
+  linked(from: number, blocks: readonly StoredBlock[]): LinkedBlock[] {
+    const linked: LinkedBlock[] = [];
+    for (const stored of blocks) {
+      const { hash, block } = this.block(stored.block);
+      requirePlace(block.header, from + linked.length, linked.at(-1)?.hash);
+      linked.push({ hash, block, receipts: this.#receiptsOf(block, stored.receipts) });
+    }
+    return linked;
+  }
+
+  /** Checks consecutive headers. All of them are true if the hash of the last one is. */
+  linkedHeaders(from: number, headers: readonly Uint8Array[]): HashedHeader[] {
+    const linked: HashedHeader[] = [];
+    for (const bytes of headers) {
+      const header = decoded(() => decodeHeader(bytes));
+      requirePlace(header, from + linked.length, linked.at(-1)?.hash);
+      linked.push({ hash: toHex(this.keccak256(bytes)), header });
+    }
+    return linked;
+  }
+
+  #receiptsOf({ header, transactions }: Block, bytes: Uint8Array): Receipt[] {
+    const mismatch = () => new VerificationError(say`the receipts of block ${header.height} do not match its header`);
+    const given = decoded(() => decodeReceipts(new Decoder(bytes)));
+    if (given.length !== transactions.length) throw mismatch();
+    // The root does not cover `gasUsed` and `contractAddress`, so the given values are dropped.
+    const receipts = given.map((receipt, index): Receipt => {
+      const gasUsed = receipt.cumulativeGasUsed - (given[index - 1]?.cumulativeGasUsed ?? 0n);
+      return { ...receipt, type: transactionTypeOf(transactions[index] as Uint8Array), gasUsed, contractAddress: null };
+    });
+    // The bloom of a single receipt is that of its block. This saves one hash for each address and topic.
+    const bloomOf = ({ logs }: Receipt) => (receipts.length === 1 ? header.logsBloom : logsBloom(logs, this.keccak256));
+    const encodings = receipts.map((receipt) => ethereumReceipt(receipt, bloomOf(receipt)));
+    if (toHex(orderedTrieRoot(encodings, this.keccak256)) !== header.receiptsRoot) throw mismatch();
+    return receipts;
+  }
+
+  #committeeOf(epoch: LedgerEpoch): Committee {
+    const known = this.#committees.get(epoch);
+    if (known !== undefined) return known;
+    requireValidList(epoch);
+    const committee = new Committee(this.#options.genesisHash, epoch.number, membersOf(epoch.validators));
+    this.#committees.set(epoch, committee);
+    return committee;
+  }
+}
+
+/** Returns the anchor at a verified block of `epoch`. @throws VerificationError */
+export function anchorAfter(epoch: LedgerEpoch, { hash, block }: HashedBlock): Anchor {
+  const { height, timestampSeconds } = block.header;
+  const next = epochAfter(block);
+  if (next !== null) requireValidList(next);
+  return { height, hash, timestampSeconds, epoch: next ?? epoch };
+}
+
+/** Decodes untrusted bytes. @throws VerificationError */
+export function decoded<Value>(decode: () => Value): Value {
+  try {
+    return decode();
+  } catch (error) {
+    if (error instanceof DecodeError) throw new VerificationError(say`the answer cannot be read: ${error.message}`);
+    throw error;
+  }
+}
+
+/** Returns the type of an encoded transaction (EIP-2718). */
+export function transactionTypeOf(raw: Uint8Array): Receipt['type'] {
+  return raw[0] === 1 || raw[0] === 2 ? raw[0] : 0;
+}
+
+/** Checks a block's height, and its parent if that is known. @throws VerificationError */
+export function requirePlace(header: BlockHeader, height: number, parentHash?: Hex): void {
+  if (header.height !== height) throw new VerificationError(say`block ${header.height} was sent instead of block ${height}`);
+  if (parentHash !== undefined && header.parentHash !== parentHash)
+    throw new VerificationError(say`block ${height} does not follow the block before it`);
+}
+
+/** Former validators can sign any list, and `Committee` stops the program for an invalid one. */
+function requireValidList({ number, validators }: LedgerEpoch): void {
+  if (validatorListFault(validators) !== null) throw new VerificationError(say`epoch ${number} has no valid list of validators`);
+}

@@ -1,0 +1,48 @@
+/** Computes the hashes, positions and senders of a verified block. No root covers them, so a node's values cannot be trusted. */
+import { RLP } from '@ethereumjs/rlp';
+import { concatBytes, fromBigEndian, fromHex, type Hex, toHex } from '../base/bytes.ts';
+import { say } from '../base/sentence.ts';
+import { type LinkedBlock, transactionTypeOf, VerificationError } from './chain-verifier.ts';
+import { type FinalBlock, numberedLogs, type PlacedLog } from './final-blocks.ts';
+import type { Keccak256 } from './merkle-patricia-trie.ts';
+import type { Log } from './receipt.ts';
+import type { SignedTransaction, TransactionDecoder } from './transaction.ts';
+
+/**
+ * Returns the hash of a transaction in a verified block, without recovering its sender.
+ * Anyone can pad the chain id of a typed transaction with zeros. The ledger accepts that, and hashes the unpadded encoding.
+ */
+export function transactionHashOf(raw: Uint8Array, keccak256: Keccak256): Hex {
+  if (transactionTypeOf(raw) === 0) return toHex(keccak256(raw));
+  const [chainId, ...rest] = RLP.decode(raw.subarray(1)) as [Uint8Array, ...Uint8Array[]];
+  const unpadded = chainId[0] === 0 ? concatBytes(raw.subarray(0, 1), RLP.encode([fromBigEndian(chainId), ...rest])) : raw;
+  return toHex(keccak256(unpadded));
+}
+
+/** Returns the wanted logs of a block with their positions. */
+export function logsOf({ hash, block, receipts }: LinkedBlock, keccak256: Keccak256, isWanted = (_log: Log) => true): PlacedLog[] {
+  const { height, timestampSeconds } = block.header;
+  const hashes: Hex[] = [];
+  return numberedLogs(receipts)
+    .filter(({ log }) => isWanted(log))
+    .map(({ log, transactionIndex, logIndex }) => {
+      hashes[transactionIndex] ??= transactionHashOf(block.transactions[transactionIndex] as Uint8Array, keccak256);
+      return { log, blockHash: hash, height, timestampSeconds, transactionHash: hashes[transactionIndex], transactionIndex, logIndex };
+    });
+}
+
+/** Adds the senders and the addresses of new contracts. Recovering a sender is slow. @throws VerificationError */
+export function finalBlockOf(linked: LinkedBlock, decodeTransaction: TransactionDecoder, keccak256: Keccak256): FinalBlock {
+  const { hash, block } = linked;
+  const transactions = block.transactions.map((raw) => {
+    const verdict = decodeTransaction(raw);
+    if (!verdict.ok) throw new VerificationError(say`block ${block.header.height} holds an invalid transaction`);
+    return verdict.transaction;
+  });
+  const receipts = linked.receipts.map((receipt, index) => {
+    const { to, sender, nonce } = transactions[index] as SignedTransaction;
+    const contractAddress = to === null ? toHex(keccak256(RLP.encode([fromHex(sender), nonce])).slice(12)) : null;
+    return { ...receipt, contractAddress };
+  });
+  return { hash, block, transactions, receipts };
+}
