@@ -3,7 +3,7 @@
  * Invariant: in each month, the net amounts of all members add up to zero. The statements leave out coins from the treasury.
  */
 import type { Hex } from '../base/bytes.ts';
-import { isZeroMoney, negatedMoney, type Rates, rateAt, sumOfMoney, worthOf } from './rates.ts';
+import { isZeroMoney, negatedMoney, type Rates, rateAt, sumOfMoney, worthOfAll } from './rates.ts';
 
 /** A calendar month in UTC, such as 2026-03. */
 export const monthPattern = /^\d{4}-(?:0[1-9]|1[0-2])$/;
@@ -16,6 +16,8 @@ export interface TradePayment {
   readonly to: Hex;
   readonly wei: bigint;
   readonly atSeconds: number;
+  /** If set, this stands for so many equal payments of one day, each of `wei`. */
+  readonly count?: number;
 }
 
 export interface SettledMember {
@@ -106,9 +108,10 @@ export function monthlyStatements<Payment extends TradePayment>(
 
 /** Returns a payment as the payer's entry and the payee's entry. Both have the same rounded amount, so money adds up to zero too. */
 export function entriesOf<Payment extends TradePayment>(payment: Payment, rates: Rates | undefined): Entry<Payment>[] {
-  const { kind, from, to, wei, atSeconds } = payment;
+  const { kind, from, to, atSeconds, count = 1 } = payment;
+  const wei = BigInt(count) * payment.wei;
   const rate = rateAt(rates, atSeconds)?.value ?? null;
-  const money = worthOf(rates, wei, atSeconds);
+  const money = rates ? worthOfAll(rates, [{ wei: payment.wei, atSeconds, count }]) : null;
   return [
     { payment, kind: kind === 'price' ? 'bought' : 'deposit-lost', own: from, other: to, wei: -wei, rate, money: negatedMoney(money) },
     { payment, kind: kind === 'price' ? 'sold' : 'deposit-received', own: to, other: from, wei, rate, money },
@@ -169,4 +172,14 @@ function moneyPaid(mark: PaidMark | undefined, { currency, digits }: Rates, whol
 
 export function monthOf(ms: number): string {
   return new Date(ms).toISOString().slice(0, 7);
+}
+
+export interface MonthSpan {
+  readonly sinceSeconds: number;
+  readonly beforeSeconds: number;
+}
+
+export function spanOfMonth(month: string): MonthSpan {
+  const start = new Date(`${month}-01T00:00Z`);
+  return { sinceSeconds: start.getTime() / 1000, beforeSeconds: new Date(start).setUTCMonth(start.getUTCMonth() + 1) / 1000 };
 }

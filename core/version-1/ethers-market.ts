@@ -4,7 +4,7 @@ import { contractReader } from '../adapters/chain/contract-calls.ts';
 import { asking } from '../adapters/chain/contract-events.ts';
 import { finalStateTag } from '../adapters/chain/finality.ts';
 import type { ChainIndex } from '../adapters/chain/index/chain-index.ts';
-import { subjectOf } from '../adapters/chain/index/index-tables.ts';
+import { subjectOf } from '../adapters/chain/index/row-codec.ts';
 import { timelineEntry } from '../adapters/chain/index/timeline-entry.ts';
 import type { Hex } from '../base/bytes.ts';
 import { firstRecords } from '../sharing/chain.ts';

@@ -25,14 +25,19 @@ import { ChainIndex, indexFileName } from '../../core/adapters/chain/index/chain
 import type { IndexTables } from '../../core/adapters/chain/index/index-tables.ts';
 import { indexedChainReader } from '../../core/adapters/chain/index/indexed-chain-reader.ts';
 import { indexedMarkets } from '../../core/adapters/chain/index/indexed-trade.ts';
+import { onSlowService } from '../../core/adapters/http/connection/slow-services.ts';
 import type { Hex } from '../../core/base/bytes.ts';
+import { english } from '../../core/base/sentence.ts';
 import { noContract } from '../../core/sharing/chain.ts';
 import type { ChainChanges } from '../../core/sharing/chain-index.ts';
 import { saleStates } from '../../core/sharing/trade/market.ts';
 import { DAY, type MarketChain, startMarketChain } from '../kit/market-chain.ts';
 import { codeOf } from '../kit/services-scene.ts';
 
-type Fault = (method: string, first: { fromBlock?: string; toBlock?: string } & string) => object | Promise<object | undefined> | undefined;
+type Fault = (
+  method: string,
+  first: { fromBlock?: string; toBlock?: string; address?: Hex[] } & string,
+) => object | Promise<object | undefined> | undefined;
 
 /** Records each call, and lets a test answer in the node's place. */
 class WatchedProvider extends ChainProvider {
@@ -292,13 +297,43 @@ describe('catching up', () => {
     expect(await codeOf(idsIn(index))).toBe('CHAIN_UNREACHABLE');
   });
 
-  test('reads the earlier events of a market that a renewed network file adds', async () => {
+  test('reads the earlier events of a market that a renewed network file adds, also within a reading', async () => {
     const held = { network: chain.network(1) };
     const index = open(held);
     const requestId = await chain.publish(1, 1, { market: chain.markets[1] as Hex });
-    expect(await idsIn(index)).toEqual([]);
-    held.network = chain.network(2);
-    expect(await idsIn(index)).toEqual([requestId]);
+    await index.reading(async () => {
+      expect(await idsIn(index)).toEqual([]);
+      held.network = chain.network(2);
+      expect(await idsIn(index)).toEqual([requestId]);
+    });
+    held.network = chain.network(1);
+    expect((await index.requests({})).total).toBe(0);
+  });
+
+  test('fetches only the events of a new market, resumes, and keeps the order of the chain', async () => {
+    const added = { market: chain.markets[1] as Hex };
+    const ids = [await chain.publish(1, 1, added), await chain.publish(1, 2)];
+    await mine(300);
+    ids.push(await chain.publish(1, 3, added), await chain.publish(1, 4));
+    const old = open({ network: chain.network(1) });
+    await old.catchUp();
+    old.close();
+    node.fault = (_, first) => (Number(first?.fromBlock) > 200 ? refusal('gone') : undefined);
+    const interrupted = open();
+    expect(await codeOf(idsIn(interrupted))).toBe('CHAIN_UNREACHABLE');
+    interrupted.close();
+    node.fault = (_, first) => (Number(first?.fromBlock) < 200 || first?.address?.includes(market) ? refusal('asked twice') : undefined);
+    expect(await idsIn(open())).toEqual(ids);
+  });
+
+  test('reports its progress while it takes long', async () => {
+    await mine(300);
+    const notices: unknown[] = [];
+    const index = new ChainIndex(node, { network: chain.network() }, null, { nowMs: () => 5000 * node.calls.length });
+    onSlowService((notice) => notices.push([english(notice), index.status().reading?.done]));
+    await index.catchUp();
+    expect(notices).toEqual([[expect.stringMatching(/history: 8\d %/), 255]]);
+    expect(index.status().reading).toBeNull();
   });
 });
 
@@ -335,6 +370,7 @@ describe('lookups', () => {
     const content = () => readdirSync(home).map((name) => readFileSync(join(home, name)));
     const before = content();
     await index.reading(async () => [await indexedMarkets(index).balanceOf(owner), await index.events({ about: [owner] })]);
+    await index.offers({ parties: [`0x${'12'.repeat(20)}`], requestId: `0x${'34'.repeat(32)}` });
     expect(content().map((bytes, position) => bytes.equals(before[position] as Buffer))).toEqual([true, true]);
   });
 });
@@ -350,8 +386,10 @@ describe('the index is built again', () => {
     overwrite(path, change);
     utimesSync(path, mtime, mtime);
   };
-  const changeWords = (bytes: Buffer) => {
-    for (let at = bytes.indexOf('abcd'); at >= 0; at = bytes.indexOf('abcd', at)) bytes.write('x', at);
+  const changeBuyer = (bytes: Buffer) => {
+    const stored = Buffer.from(buyer.slice(2), 'hex');
+    expect(bytes.includes(stored)).toBe(true);
+    for (let at = bytes.indexOf(stored); at >= 0; at = bytes.indexOf(stored, at)) bytes.write('xx', at);
   };
   const execute = (sql: string) => (path: string) => {
     const database = new DatabaseSync(path);
@@ -365,7 +403,9 @@ describe('the index is built again', () => {
     ['is no database', (path) => writeFileSync(path, 'something else entirely, '.repeat(100))],
     ['has empty pages', (path) => overwrite(path, (bytes) => bytes.fill(0, 20_000, 40_000))],
     ['loses pages without a new date', unnoticed((bytes) => bytes.fill(0, 16_384, 32_768))],
-    ['changes a value without a new date', unnoticed(changeWords)],
+    ['changes a value without a new date', unnoticed(changeBuyer)],
+    ['has a changed row', execute('UPDATE request SET body = unhex(substr(hex(body), 1, 20))')],
+    ['has a changed description', execute("UPDATE text SET bytes = x'ff' WHERE hex = 0")],
     ['has a newer format', execute('PRAGMA user_version = 99')],
     ['lacks a table', execute('DROP TABLE request')],
     ['lacks the earlier events of a trade', execute('DELETE FROM request')],
@@ -377,7 +417,7 @@ describe('the index is built again', () => {
     first.close();
     damage(join(home, indexFileName));
     await chain.offer(0, market, requestId, await chain.record(0, 1));
-    expect((await open().requests({})).items).toMatchObject([{ requestId, words: 'abcd' }]);
+    expect((await open().requests({})).items).toMatchObject([{ requestId, buyer, words: 'abcd' }]);
   });
 
   test('from where a crash left it, and is not shown half built', async () => {

@@ -47,7 +47,7 @@ export async function addDeliveries({ index, documents, folders }: Participant, 
     return { ...offer, offerId: BigInt(offerId), words: JSON.stringify({ ...described, delivery }) };
   });
   await index.read((tables) =>
-    tables.file.inTransaction(() => {
+    tables.inTransaction(() => {
       for (const each of offers) tables.putOffer(each);
     }),
   );

@@ -51,7 +51,7 @@ export async function fillRetention(net: TradeNetwork, first: number, end: numbe
       return requests.map(({ requestId, buyer }) => ({ ...offer, offerId: BigInt(randomId()), requestId, buyer, datasetId, words }));
     });
     await index.read((tables) =>
-      tables.file.inTransaction(() => {
+      tables.inTransaction(() => {
         for (const sale of sales) tables.putOffer(sale);
       }),
     );

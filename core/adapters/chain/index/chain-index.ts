@@ -24,17 +24,21 @@ import type {
   PaymentFilter,
   RequestFilter,
 } from '../../../sharing/chain-index.ts';
+import type { TradePayment } from '../../../sharing/settlement.ts';
 import type { SaleState } from '../../../sharing/trade/market.ts';
 import { retry } from '../../system/polling.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { chainFailure } from '../chain-failure.ts';
-import { asking } from '../contract-events.ts';
+import { abiOf } from '../contract-artifacts.ts';
+import { asking, logsUpTo } from '../contract-events.ts';
 import type { ChainProvider } from '../ethers-provider.ts';
+import { BuildProgress } from './build-progress.ts';
 import type { Subjects } from './event-effects.ts';
 import {
   type BlockMark,
   contractsOf,
-  FinalEvents,
+  type EventSource,
+  eventsIn,
   type Header,
   type IndexedNetwork,
   NodeBehind,
@@ -43,6 +47,7 @@ import {
 import { faultOf } from './index-file.ts';
 import { IndexStore } from './index-store.ts';
 import type { IndexTables } from './index-tables.ts';
+import { QueriedEvents } from './queried-events.ts';
 import { timelineEntry } from './timeline-entry.ts';
 
 export const indexFileName = 'chain-index.sqlite';
@@ -76,7 +81,7 @@ export class ChainIndex {
   readonly #held: { readonly network: IndexedNetwork };
   readonly #clock: Clock;
   #path: string | null;
-  readonly #chain: FinalEvents;
+  readonly #chain: EventSource;
   readonly #readings = new AsyncLocalStorage<Reading | undefined>();
   readonly #listeners = new Set<(changes: ChainChanges) => void>();
   readonly #remembered = new Map<string, { readonly revision: number; readonly response: Promise<unknown> }>();
@@ -87,7 +92,7 @@ export class ChainIndex {
   #own: OwnBlock = { number: 0, untilMs: 0 };
   #isCurrent = false;
   #trouble: IndexStatus['trouble'] = null;
-  #building: IndexStatus['reading'] = null;
+  #building: BuildProgress | null = null;
   #revision = 0;
   #isClosed = false;
 
@@ -100,7 +105,7 @@ export class ChainIndex {
     this.provider = provider;
     this.#held = held;
     this.#path = home === null ? null : join(home, indexFileName);
-    this.#chain = new FinalEvents(provider);
+    this.#chain = new QueriedEvents(provider);
   }
 
   get network(): IndexedNetwork {
@@ -157,7 +162,7 @@ export class ChainIndex {
     const { cursor, checkedAtMs } = this.#store.progress;
     const isCurrent = this.#isCurrent && checkedAtMs !== null;
     const place = { block: cursor?.number ?? null, blockSeconds: cursor?.seconds ?? null };
-    return { ...place, checkedAtMs, isCurrent, trouble: this.#trouble, reading: this.#building };
+    return { ...place, checkedAtMs, isCurrent, trouble: this.#trouble, reading: this.#building?.blocks ?? null };
   }
 
   /** Returns a number that changes whenever the events in the index change. */
@@ -179,7 +184,7 @@ export class ChainIndex {
    */
   withMatchingWords(requests: readonly IndexedRequest[], isMatch: (request: IndexedRequest) => boolean): Promise<IndexedRequest[]> {
     return this.read((tables) =>
-      tables.file.inTransaction(() =>
+      tables.inTransaction(() =>
         requests.filter((request) => {
           const known = tables.item('wordsMatch', request.requestId);
           const verdict = known ?? isMatch(request);
@@ -206,6 +211,11 @@ export class ChainIndex {
     return this.read((tables) => tables.payments(filter, page));
   }
 
+  /** Returns the equal payments of each day as one, oldest first. */
+  dailyPayments(filter: PaymentFilter): Promise<TradePayment[]> {
+    return this.read((tables) => tables.dailyPayments(filter));
+  }
+
   async events(filter: EventFilter, page?: IndexPage): Promise<Found<IndexedEvent>> {
     const { items, total } = await this.read((tables) => tables.events(filter, page));
     return { items: items.map(indexedEvent), total };
@@ -216,6 +226,7 @@ export class ChainIndex {
     await this.#caughtUp();
     for (let faults = 0; ; await this.catchUp()) {
       const { tables, progress } = this.#store;
+      if (!this.#reading?.orOld && this.#store.missingMarket(this.network) !== undefined) continue;
       try {
         if (progress.checkedAtMs !== null && progress.cursor !== null) return read(tables, progress.cursor);
       } catch (error) {
@@ -251,14 +262,13 @@ export class ChainIndex {
     return reading?.shared.isOver ? undefined : reading;
   }
 
-  /** Opens the store at its first use. If the network has other contracts than the store, the store starts again. */
+  /** Opens the store at its first use. If the store is of another network, it starts again. */
   get #store(): IndexStore {
     if (this.#isClosed) throw indexClosed();
     const { network } = this;
     if (this.#opened?.network === network) return this.#opened.store;
-    const source = JSON.stringify([network.chain.chainId, ...contractsOf(network)]);
-    if (this.#opened?.store.progress.source !== source) this.#release();
-    this.#opened = { network, store: this.#opened?.store ?? IndexStore.open(this.#path, source) };
+    if (!this.#opened?.store.isOf(network)) this.#release();
+    this.#opened = { network, store: this.#opened?.store ?? IndexStore.open(this.#path, network) };
     return this.#opened.store;
   }
 
@@ -271,10 +281,9 @@ export class ChainIndex {
   #replaceAfter(error: unknown): boolean {
     const fault = faultOf(error);
     if (fault === undefined) return false;
-    const { source } = this.#store.progress;
     this.#release();
     if (fault === 'disk') this.#path = null;
-    this.#opened = { network: this.network, store: IndexStore.open(this.#path, source, true) };
+    this.#opened = { network: this.network, store: IndexStore.open(this.#path, this.network, true) };
     return true;
   }
 
@@ -332,25 +341,48 @@ export class ChainIndex {
     // A reader may replace the store, or the network file may change, while this method waits for the node.
     if (store !== this.#store) return this.#follow(mayGoBack);
     if (kept !== cursor) store.rewind(kept);
+    await this.#addMarkets(store, network);
     const isNew = store.progress.checkedAtMs === null;
     const first = kept === null ? this.provider.firstBlock : kept.number + 1;
+    const contracts = contractsOf(network);
+    const authorities = network.authorities?.contract;
+    const addresses = [...contracts.keys(), ...(authorities ? [authorities] : [])];
+    this.#building = new BuildProgress(isNew ? this.provider.firstBlock : first, head.number, this.#clock);
     for (let from = first; store.progress.cursor?.hash !== head.hash; ) {
-      const { events, end, authorities } = await this.#chain.batch(network, from, head);
-      if (store !== this.#store) return this.#follow(mayGoBack);
-      const subjects = store.append(events, end);
+      const { logs, end, parentHash } = await this.#chain.batch(addresses, from, head);
+      if (store !== this.#store) break;
+      // The chain can be replaced between two batches.
+      if (parentHash !== undefined && parentHash !== (store.progress.cursor?.hash ?? parentHash)) throw new NodeBehind();
+      const events = eventsIn(logs, contracts);
+      const subjects = store.append(events, end, network);
       from = end.number + 1;
-      this.#building = { done: end.number - first, total: head.number - first };
+      this.#building.reach(end.number);
       if (events.length > 0) this.#revision++;
       if (isNew) continue;
-      if (end === head) this.#markCurrent(store, checkedAtMs);
-      this.#notify({ ...changesOf(end.number, subjects, events), authorities });
+      if (end.hash === head.hash) this.#markCurrent(store, checkedAtMs);
+      this.#notify({ ...changesOf(end.number, subjects, events), authorities: logs.some(({ address }) => address === authorities) });
     }
+    if (store !== this.#store) return this.#follow(mayGoBack);
     if (isNew) {
       this.#remembered.clear();
       this.#revision++;
     }
     if (this.#markCurrent(store, checkedAtMs) || isNew) this.#notify({ ...changesOf(head.number, [], []), everything: isNew });
     return head;
+  }
+
+  /** Reads each new market's events, from its deployment up to the cursor. */
+  async #addMarkets(store: IndexStore, network: IndexedNetwork): Promise<void> {
+    for (let market = store.missingMarket(network); market !== undefined; market = store.missingMarket(network)) {
+      const cursor = store.progress.cursor as BlockMark;
+      const from = store.progress.backlog?.from ?? (await deploymentBlock(this.provider, market));
+      this.#building ??= new BuildProgress(from, cursor.number, this.#clock);
+      const { logs, end } = from > cursor.number ? { logs: [], end: cursor } : await this.#chain.batch([market], from, cursor);
+      if ((await this.#chain.hashAt(cursor.number)) !== cursor.hash) throw new NodeBehind();
+      if (store !== this.#store) return;
+      store.backfill(market, eventsIn(logs, contractsOf(network)), end.number + 1);
+      this.#building.reach(end.number);
+    }
   }
 
   /** Returns true if the index was not current before. */
@@ -365,7 +397,8 @@ export class ChainIndex {
 
   async #isOnChain({ number, hash }: BlockMark, head: Header): Promise<boolean> {
     if (number >= head.number) return hash === head.hash;
-    return hash === (number === head.number - 1 ? head.parentHash : (await this.#chain.header(number)).hash);
+    const known = number === head.number - 1 ? head.parentHash : undefined;
+    return hash === (known ?? (await this.#chain.hashAt(number)));
   }
 
   /** Looks back in growing steps for a stored block that the chain still has. */
@@ -381,6 +414,13 @@ export class ChainIndex {
   #notify(changes: ChainChanges): void {
     for (const listener of this.#listeners) listener(changes);
   }
+}
+
+/** If no node shows the deployment, returns the network's first block. */
+async function deploymentBlock(provider: ChainProvider, address: Hex): Promise<number> {
+  const topics = abiOf('tradeMarket').encodeFilterTopics('Deployed', []);
+  const [deployed] = await logsUpTo(provider, { address, topics }, await provider.getBlockNumber());
+  return deployed?.blockNumber ?? provider.firstBlock;
 }
 
 function indexedEvent(event: StoredEvent): IndexedEvent {

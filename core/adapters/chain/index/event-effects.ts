@@ -3,7 +3,8 @@ import type { Hex } from '../../../base/bytes.ts';
 import { type DatasetUse, depositOf, saleStates } from '../../../sharing/trade/market.ts';
 import type { StoredEvent } from './final-events.ts';
 import { IndexDamaged } from './index-file.ts';
-import { type IndexTables, type OfferSubjects, subjectOf } from './index-tables.ts';
+import type { IndexTables, OfferSubjects } from './index-tables.ts';
+import { subjectOf } from './row-codec.ts';
 
 /** What an event concerns. */
 export type Subjects = Partial<OfferSubjects>;
@@ -14,12 +15,11 @@ const FOREVER = 2n ** 64n - 1n;
 
 type EventOf<Contract> = Extract<StoredEvent, { contract: Contract }>;
 
-/** Applies the event at position `seq`. Returns what it concerns, followed by the offers that it changed indirectly. */
-export function applyEvent(tables: IndexTables, event: StoredEvent, seq: number): Subjects[] {
+/** Applies an event. Returns what it concerns, followed by the offers that it changed indirectly. */
+export function applyEvent(tables: IndexTables, event: StoredEvent): Subjects[] {
   const subjects = effectOf(tables, event);
   const { offerId, requestId, datasetId, owner, buyer } = subjects;
-  for (const subject of [offerId, requestId, datasetId, owner, buyer])
-    if (subject !== undefined) tables.addConcern(subject, event.event, seq);
+  for (const subject of [offerId, requestId, datasetId, owner, buyer]) if (subject !== undefined) tables.addConcern(subject, event);
   if (event.event !== 'Closed') return [subjects];
   // An open offer has the deadline of its request.
   const open = tables.offers({ requestId, states: ['open'] }).items;
@@ -30,11 +30,7 @@ export function applyEvent(tables: IndexTables, event: StoredEvent, seq: number)
 function effectOf(tables: IndexTables, event: StoredEvent): Subjects {
   if (event.contract === 'tradeMarket') return marketEffect(tables, event);
   if (event.contract === 'sharingMarket') return firstMarketEffect(tables, event);
-  if (event.event === 'DataRecorded') {
-    const { recordedAt: _, ...record } = event.args;
-    tables.putItem('record', event.address + record.datasetId, record);
-    return { datasetId: record.datasetId, owner: record.owner };
-  }
+  if (event.event === 'DataRecorded') return { datasetId: event.args.datasetId, owner: event.args.owner };
   if (event.event === 'Enrolled') {
     const { pseudonym, requestKey, messageKey, roles, expiry } = event.args;
     tables.putItem('entity', pseudonym, { pseudonym, requestKey, messageKey, roles: Number(roles), expiry, revoked: false });
@@ -47,16 +43,16 @@ function effectOf(tables: IndexTables, event: StoredEvent): Subjects {
 }
 
 function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subjects {
-  const { address: market, transactionHash } = event;
+  const { address: market, transactionHash, position } = event;
   const { number: blockNumber, seconds: atSeconds } = event.block;
   const changeUse = (datasetId: Hex, change: (use: DatasetUse) => Partial<DatasetUse>) => {
-    const use = tables.item('use', market + datasetId) ?? unusedDataset;
-    tables.putItem('use', market + datasetId, { ...use, ...change(use) });
+    const use = tables.item('use', datasetId, market) ?? unusedDataset;
+    tables.putItem('use', datasetId, { ...use, ...change(use) }, market);
   };
   switch (event.event) {
     case 'Published': {
       const { terms, ...published } = event.args;
-      tables.putRequest({ market, ...published, ...terms, blockNumber, transactionHash, atSeconds });
+      tables.putRequest({ market, ...published, ...terms, blockNumber, transactionHash, atSeconds }, position);
       return published;
     }
     case 'Closed': {
@@ -67,7 +63,7 @@ function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subje
     case 'Offered': {
       const { summaries: _, ...made } = event.args;
       const { buyer, price, deadline, exclusiveUntil } = earlier(tables.request(made.requestId));
-      tables.putOffer({ market, ...made, buyer, price, state: 'open', dueAt: deadline, blockNumber, atSeconds });
+      tables.putOffer({ market, ...made, buyer, price, state: 'open', dueAt: deadline, blockNumber, atSeconds }, position);
       changeUse(made.datasetId, ({ running }) => ({ running: running + 1, ...(exclusiveUntil !== 0n && { exclusiveUntil: FOREVER }) }));
       return introduce(tables, 'Published', { ...made, buyer });
     }
@@ -86,8 +82,8 @@ function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subje
       const exclusive = exclusiveUntil !== 0n && { exclusiveUntil: state === 'paid' ? exclusiveUntil : 0n };
       changeUse(datasetId, ({ running }) => ({ running: running - 1, ...exclusive }));
       const paid = { version: 2, offerId, requestId, datasetId, atSeconds } as const;
-      if (state === 'paid') tables.addPayment({ ...paid, kind: 'price', from: buyer, to: owner, wei: price });
-      if (state === 'at-fault') tables.addPayment({ ...paid, kind: 'deposit', from: owner, to: buyer, wei: depositOf(offer) });
+      if (state === 'paid') tables.addPayment({ ...paid, kind: 'price', from: buyer, to: owner, wei: price }, position);
+      if (state === 'at-fault') tables.addPayment({ ...paid, kind: 'deposit', from: owner, to: buyer, wei: depositOf(offer) }, position);
       return offer;
     }
     case 'Withdrawn':
@@ -114,7 +110,7 @@ function firstMarketEffect(tables: IndexTables, event: EventOf<'sharingMarket'>)
   if (event.event === 'OfferConfirmed' || event.event === 'OfferClaimed') {
     const { owner, buyer, ...ids } = offer;
     const atSeconds = event.block.seconds;
-    tables.addPayment({ version: 1, ...ids, kind: 'price', from: buyer, to: owner, wei: event.args.price, atSeconds });
+    tables.addPayment({ version: 1, ...ids, kind: 'price', from: buyer, to: owner, wei: event.args.price, atSeconds }, event.position);
   }
   return offer;
 }

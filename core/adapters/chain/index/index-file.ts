@@ -1,8 +1,6 @@
 /** Opens the index's SQLite file, and detects damage. The file is a cache, so it is replaced instead of repaired or migrated. */
 import { closeSync, openSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
-import { deserialize, serialize } from 'node:v8';
-import { crc32 } from 'node:zlib';
 
 /**
  * A full check of the file takes too long for every start. Closing the file rounds its modification time to a multiple of this step.
@@ -22,23 +20,6 @@ export function faultOf(error: unknown): 'content' | 'disk' | undefined {
   if (!(error instanceof Error)) return undefined;
   if ('errcode' in error) return damageCodes.includes(Number(error.errcode) & 0xff) ? 'content' : 'disk';
   return 'syscall' in error && 'path' in error ? 'disk' : undefined;
-}
-
-/** Encodes a row's value with a checksum, because SQLite does not notice changed bytes inside a value. */
-export function pack(value: unknown): Uint8Array {
-  const bytes = Buffer.concat([Buffer.alloc(4), serialize(value)]);
-  bytes.writeUInt32BE(crc32(bytes.subarray(4)));
-  return bytes;
-}
-
-function unpack(stored: unknown): unknown {
-  const bytes = stored instanceof Uint8Array ? Buffer.from(stored.buffer, stored.byteOffset, stored.length) : Buffer.alloc(0);
-  if (bytes.length < 4 || bytes.readUInt32BE() !== crc32(bytes.subarray(4))) throw new IndexDamaged('a row has a wrong checksum');
-  try {
-    return deserialize(bytes.subarray(4));
-  } catch (cause) {
-    throw new IndexDamaged('a row was written by a newer program', { cause });
-  }
 }
 
 export function removeIndexFile(path: string): void {
@@ -70,14 +51,12 @@ export class IndexFile {
   }
 
   rows(sql: string, ...values: SQLInputValue[]): Record<string, unknown>[] {
-    const statement = this.#statements.get(sql) ?? this.#database.prepare(sql);
-    this.#statements.set(sql, statement);
-    return statement.all(...values);
+    return this.#statement(sql).all(...values);
   }
 
-  /** Runs a query for the column `body`, and returns the values that were stored there with {@link pack}. */
-  bodies<Body>(sql: string, ...values: SQLInputValue[]): Body[] {
-    return this.rows(sql, ...values).map(({ body }) => unpack(body) as Body);
+  /** Returns the id of the new row. */
+  insert(sql: string, ...values: SQLInputValue[]): number {
+    return Number(this.#statement(sql).run(...values).lastInsertRowid);
   }
 
   inTransaction<Result>(work: () => Result): Result {
@@ -100,5 +79,11 @@ export class IndexFile {
     } catch (error) {
       if (faultOf(error) !== 'disk') throw error; // without the mark, the next start checks the file
     }
+  }
+
+  #statement(sql: string): StatementSync {
+    const statement = this.#statements.get(sql) ?? this.#database.prepare(sql);
+    this.#statements.set(sql, statement);
+    return statement;
   }
 }

@@ -1,9 +1,10 @@
 /**
  * The stored index: its tables and its cursor.
- * Invariant: the tables hold exactly the events up to the cursor, because one transaction writes both.
+ * Invariant: the tables hold exactly the events up to the cursor, because one transaction writes both. Only a new market may lag.
  */
+import type { Hex } from '../../../base/bytes.ts';
 import { applyEvent, type Subjects } from './event-effects.ts';
-import type { BlockMark, StoredEvent } from './final-events.ts';
+import { type BlockMark, contractsOf, type IndexedNetwork, type StoredEvent } from './final-events.ts';
 import { faultOf, removeIndexFile } from './index-file.ts';
 import { IndexTables, type Progress } from './index-tables.ts';
 
@@ -20,52 +21,85 @@ export class IndexStore {
     this.#progress = progress;
   }
 
-  /** Opens the index of `source`. Replaces a file with any other content, and uses memory if the disk cannot be used. */
-  static open(path: string | null, source: string, isReplaced = false): IndexStore {
+  /** Opens the index of `network`. Replaces a file with any other content, and uses memory if the disk cannot be used. */
+  static open(path: string | null, network: IndexedNetwork, isReplaced = false): IndexStore {
     let tables: IndexTables | undefined;
     try {
       if (path !== null && isReplaced) removeIndexFile(path);
       tables = new IndexTables(path);
-      const progress = tables.item('progress') ?? { source, cursor: null, checkedAtMs: null };
-      if (progress.source === source && (progress.cursor !== null || tables.eventUpTo(Number.MAX_SAFE_INTEGER) === undefined))
-        return new IndexStore(tables, progress);
+      const progress = tables.item('progress') ?? {
+        source: sourceOf(network),
+        markets: [],
+        backlog: null,
+        cursor: null,
+        checkedAtMs: null,
+      };
+      const store = new IndexStore(tables, progress);
+      if (store.isOf(network) && (progress.cursor !== null || tables.eventUpTo(Number.MAX_SAFE_INTEGER) === undefined)) return store;
     } catch (error) {
       tables?.file.close();
       if (path === null || faultOf(error) === undefined) throw error;
-      return IndexStore.open(isReplaced || faultOf(error) === 'disk' ? null : path, source, true);
+      return IndexStore.open(isReplaced || faultOf(error) === 'disk' ? null : path, network, true);
     }
     tables.file.close();
-    return IndexStore.open(path, source, true);
+    return IndexStore.open(path, network, true);
   }
 
   get progress(): Progress {
     return this.#progress;
   }
 
-  /** Adds the events of the blocks up to `cursor`. Returns what they concern. */
-  append(events: readonly StoredEvent[], cursor: BlockMark): Subjects[] {
-    return this.#save({ cursor }, () => events.flatMap((event) => applyEvent(this.tables, event, this.tables.addEvent(event))));
+  /** Whether all stored events belong to the network. It may have further markets. */
+  isOf(network: IndexedNetwork): boolean {
+    const { source, markets } = this.#progress;
+    return source === sourceOf(network) && markets.every((market, place) => network.markets[place]?.address === market);
+  }
+
+  /** Returns the first of the network's markets whose events are not stored up to the cursor. */
+  missingMarket(network: IndexedNetwork): Hex | undefined {
+    const { cursor, markets, backlog } = this.#progress;
+    return cursor === null ? undefined : (backlog?.market ?? network.markets[markets.length]?.address);
+  }
+
+  /** Adds the network's events of the blocks up to `cursor`. Returns what they concern. */
+  append(events: readonly StoredEvent[], cursor: BlockMark, network: IndexedNetwork): Subjects[] {
+    const markets = network.markets.map(({ address }) => address);
+    return this.#save({ cursor, markets, backlog: null }, () => this.#add(events));
+  }
+
+  /** Adds the events of the missing market below the block `from`. They can come late, because no other contract's state depends on them. */
+  backfill(market: Hex, events: readonly StoredEvent[], from: number): void {
+    const markets = [...new Set([...this.#progress.markets, market])];
+    const backlog = from > (this.#progress.cursor?.number ?? 0) ? null : { market, from };
+    this.#save({ markets, backlog, checkedAtMs: null }, () => this.#add(events));
   }
 
   /** Drops the blocks above `cursor`, and derives the state again from the remaining events. */
   rewind(cursor: BlockMark | null): void {
     this.#save({ cursor, checkedAtMs: null }, () => {
-      for (const [event, seq] of this.tables.cutAt(cursor?.number ?? -1)) applyEvent(this.tables, event, seq);
+      for (const event of this.tables.cutAt(cursor?.number ?? -1)) applyEvent(this.tables, event);
     });
   }
 
   /** Records that the cursor is the newest final block. */
   markChecked(checkedAtMs: number): void {
     if (this.#progress.checkedAtMs === null || Math.abs(checkedAtMs - this.#savedCheckMs) >= SAVE_CHECK_MS) {
-      this.#save({ checkedAtMs }, () => undefined);
+      this.#save({ checkedAtMs: Math.floor(checkedAtMs) }, () => undefined);
       this.#savedCheckMs = checkedAtMs;
     }
     this.#progress = { ...this.#progress, checkedAtMs };
   }
 
+  #add(events: readonly StoredEvent[]): Subjects[] {
+    return events.flatMap((event) => {
+      this.tables.addEvent(event);
+      return applyEvent(this.tables, event);
+    });
+  }
+
   #save<Result>(change: Partial<Progress>, work: () => Result): Result {
     const progress = { ...this.#progress, ...change };
-    const result = this.tables.file.inTransaction(() => {
+    const result = this.tables.inTransaction(() => {
       const done = work();
       this.tables.putItem('progress', '', progress);
       return done;
@@ -73,4 +107,8 @@ export class IndexStore {
     this.#progress = progress;
     return result;
   }
+}
+
+function sourceOf(network: IndexedNetwork): string {
+  return JSON.stringify([network.chain.chainId, ...contractsOf({ ...network, markets: [] })]);
 }

@@ -15,43 +15,54 @@ import type {
   PaymentFilter,
   RequestFilter,
 } from '../../../sharing/chain-index.ts';
-import type { ChainDataRecord, ChainEntity } from '../../../sharing/chain-reader.ts';
+import type { ChainEntity } from '../../../sharing/chain-reader.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import type { PaidPrices } from '../../../sharing/rates.ts';
+import type { TradePayment } from '../../../sharing/settlement.ts';
 import type { DatasetUse, SaleState } from '../../../sharing/trade/market.ts';
-import type { BlockMark, StoredEvent } from './final-events.ts';
-import { IndexDamaged, IndexFile, pack } from './index-file.ts';
+import { type BlockMark, positionOf, type StoredEvent } from './final-events.ts';
+import { IndexDamaged, IndexFile } from './index-file.ts';
+import { decodeRow, encodeRow, subjectOf } from './row-codec.ts';
+import { SharedTexts, sharedTextsSchema } from './shared-texts.ts';
 
 /** Raise this number after any change of the tables or of their content. */
-const FORMAT = 3;
+const FORMAT = 4;
 
-/** `body` holds the whole item. The other columns serve lookups, and `seq` orders the items as the chain does. */
-const schema = `
-CREATE TABLE event (seq INTEGER PRIMARY KEY, block INTEGER, body BLOB) STRICT;
-CREATE INDEX event_block ON event (block);
-CREATE TABLE concern (subject TEXT, name TEXT, seq INTEGER, PRIMARY KEY (subject, name, seq)) STRICT, WITHOUT ROWID;
-CREATE TABLE request (seq INTEGER PRIMARY KEY, id TEXT UNIQUE, market TEXT, buyer TEXT, deadline INTEGER, exclusive INTEGER, body BLOB) STRICT;
+/**
+ * `body` holds the whole item. The other columns serve lookups, and hold the keys of ids, accounts, names and amounts.
+ * `seq` is the position of the item's first event on the chain.
+ */
+const schema = `${sharedTextsSchema};
+CREATE TABLE event (seq INTEGER PRIMARY KEY, body BLOB) STRICT;
+CREATE TABLE concern (subject INT, name INT, seq INT, PRIMARY KEY (subject, name, seq)) STRICT, WITHOUT ROWID;
+CREATE TABLE request (seq INTEGER PRIMARY KEY, id INT UNIQUE, market INT, buyer INT, deadline INT, exclusive INT, body BLOB) STRICT;
 CREATE INDEX request_deadline ON request (deadline, market);
 CREATE INDEX request_buyer ON request (buyer, deadline, market);
 CREATE INDEX request_exclusive ON request (exclusive);
 CREATE TABLE offer (
-  seq INTEGER PRIMARY KEY, id TEXT UNIQUE, market TEXT, request TEXT, dataset TEXT, owner TEXT, buyer TEXT, state TEXT,
-  period INTEGER, body BLOB
+  seq INTEGER PRIMARY KEY, id INT UNIQUE, market INT, request INT, dataset INT, owner INT, buyer INT, state TEXT, period INT, body BLOB
 ) STRICT;
 CREATE INDEX offer_request ON offer (request, state);
 CREATE INDEX offer_dataset ON offer (dataset, state);
 CREATE INDEX offer_owner ON offer (owner, state, request, period);
 CREATE INDEX offer_buyer ON offer (buyer, state);
 CREATE INDEX offer_state ON offer (lower(state));
-CREATE TABLE payment (seq INTEGER PRIMARY KEY, payer TEXT, payee TEXT, kind TEXT, seconds INTEGER, wei TEXT, body BLOB) STRICT;
-CREATE INDEX payment_payer ON payment (payer, kind, seconds, wei);
-CREATE INDEX payment_payee ON payment (payee, kind, seconds, wei);
-CREATE TABLE item (kind TEXT, id TEXT, body BLOB, PRIMARY KEY (kind, id)) STRICT`;
+CREATE TABLE payment (seq INTEGER PRIMARY KEY, payer INT, payee INT, kind TEXT, seconds INT, wei INT, body BLOB) STRICT;
+CREATE INDEX payment_payer ON payment (payer, seconds, kind, wei);
+CREATE INDEX payment_payee ON payment (payee, seconds, kind, wei);
+CREATE INDEX payment_seconds ON payment (seconds);
+CREATE TABLE daily (
+  payer INT, payee INT, kind TEXT, seconds INT, wei INT, body BLOB, PRIMARY KEY (seconds, payer, payee, kind, wei)
+) STRICT, WITHOUT ROWID;
+CREATE TABLE item (kind TEXT, id INT, scope INT, body BLOB, PRIMARY KEY (kind, id, scope)) STRICT`;
 
 /** How far the index has got. */
 export interface Progress {
-  /** Names the chain and the contracts whose events the index holds. */
+  /** Names the chain and the contracts whose events the index holds, apart from the markets of version 2. */
   readonly source: string;
+  readonly markets: readonly Hex[];
+  /** A market that is being added. The index holds its events below the block `from`. */
+  readonly backlog: { readonly market: Hex; readonly from: number } | null;
   /** The index holds all events up to this block. */
   readonly cursor: BlockMark | null;
   readonly checkedAtMs: number | null;
@@ -79,11 +90,10 @@ export interface PriceTotal {
   readonly wei: bigint;
 }
 
-/** The items that are looked up only by their id. The id of a use or record is the contract's address, followed by the dataset's id. */
+/** The items that are looked up only by their id. The scope of a use is its market, and that of prices is the side. */
 interface Items {
   readonly progress: Progress;
   readonly use: DatasetUse;
-  readonly record: ChainDataRecord;
   readonly entity: ChainEntity;
   readonly prices: PriceTotal;
   readonly wordsMatch: boolean;
@@ -92,17 +102,14 @@ interface Items {
 }
 
 /** A condition in SQL, and the value of each `?` in it. A condition without a value is left out. */
-type Condition = readonly [sql: string, value: SQLInputValue | readonly string[] | undefined];
+type Condition = readonly [sql: string, value: SQLInputValue | readonly (string | number)[] | undefined];
+const DAY_SECONDS = 86_400;
 const KEPT_MAX = 256;
 const among = 'IN (SELECT value FROM json_each(?))';
 
-/** Returns the name under which an account or id is stored. An offer's id is written as 32 bytes, like the other ids. */
-export function subjectOf(id: Hex | bigint): Hex {
-  return typeof id === 'bigint' ? `0x${id.toString(16).padStart(64, '0')}` : (id.toLowerCase() as Hex);
-}
-
 export class IndexTables {
   readonly file: IndexFile;
+  readonly #texts: SharedTexts;
   /** Recent results of `#positionsOf`, and their subjects. Finding a member's events takes longer with every trade. */
   readonly #kept = { positions: new Map<string, readonly number[]>(), subjects: new Set<Hex>() };
   /** The subjects of {@link revisionOf}. */
@@ -110,35 +117,46 @@ export class IndexTables {
 
   constructor(path: string | null) {
     this.file = new IndexFile(path, FORMAT, schema);
+    this.#texts = new SharedTexts(this.file);
   }
 
-  item<Kind extends keyof Items>(kind: Kind, id = ''): Items[Kind] | undefined {
-    return this.file.bodies<Items[Kind]>('SELECT body FROM item WHERE kind = ? AND id = ?', kind, id)[0];
+  inTransaction<Result>(work: () => Result): Result {
+    try {
+      return this.file.inTransaction(work);
+    } catch (error) {
+      this.#texts.clearCache(); // it has keys that were rolled back
+      throw error;
+    }
+  }
+
+  item<Kind extends keyof Items>(kind: Kind, id = '', scope = ''): Items[Kind] | undefined {
+    const sql = 'SELECT body FROM item WHERE kind = ? AND id = ? AND scope = ?';
+    return this.#bodies<Items[Kind]>(sql, kind, this.#texts.find(id), this.#texts.find(scope))[0];
   }
 
   request(requestId: Hex): IndexedRequest | undefined {
-    return this.file.bodies<IndexedRequest>('SELECT body FROM request WHERE id = ?', subjectOf(requestId))[0];
+    return this.#bodies<IndexedRequest>('SELECT body FROM request WHERE id = ?', this.#key(requestId))[0];
   }
 
   offer(offerId: bigint): IndexedOffer | undefined {
-    return this.file.bodies<IndexedOffer>('SELECT body FROM offer WHERE id = ?', subjectOf(offerId))[0];
+    return this.#bodies<IndexedOffer>('SELECT body FROM offer WHERE id = ?', this.#key(offerId))[0];
   }
 
   requests({ openAt, buyers, markets }: RequestFilter, page?: IndexPage): Found<IndexedRequest> {
     const conditions: Condition[] = [
       ['deadline >= ?', openAt],
-      [`buyer ${among}`, buyers],
-      [`market ${among}`, markets],
+      [`buyer ${among}`, this.#keys(buyers)],
+      [`market ${among}`, this.#keys(markets)],
     ];
     return this.#found('request', conditions, page);
   }
 
   offers(filter: OfferFilter, page?: IndexPage): Found<IndexedOffer> {
-    return this.#found('offer', offerConditions(filter), page);
+    return this.#found('offer', this.#offerConditions(filter), page);
   }
 
   offerCounts(filter: OfferFilter): Partial<Record<SaleState, number>> {
-    const { where, values } = whereOf(offerConditions(filter));
+    const { where, values } = whereOf(this.#offerConditions(filter));
     const rows = this.file.rows(`SELECT state, COUNT(*) AS total FROM offer WHERE ${where} GROUP BY +state`, ...values);
     return Object.fromEntries(rows.map(({ state, total }) => [state, total]));
   }
@@ -147,8 +165,8 @@ export class IndexTables {
   *endedSales(owner: Hex): Generator<SaleGroup> {
     const sql = 'SELECT request, json_group_array(period) AS periods FROM offer WHERE owner = ? AND state = ? GROUP BY request';
     for (const state of ['paid', 'at-fault', 'no-verdict'] as const)
-      for (const row of this.file.rows(sql, owner, state)) {
-        const request = this.request(row.request as Hex);
+      for (const row of this.file.rows(sql, this.#key(owner), state)) {
+        const request = this.request(this.#texts.get(Number(row.request)) as Hex);
         if (request === undefined) throw new IndexDamaged('an offer has no request');
         yield { request, state, periods: JSON.parse(row.periods as string) };
       }
@@ -156,7 +174,7 @@ export class IndexTables {
 
   /** Returns the number and the sum of the prices that an account has received (`to`) or paid (`from`). */
   prices(side: 'to' | 'from', account: Hex, within?: readonly [sinceSeconds: number, beforeSeconds: number]): PriceTotal {
-    if (within === undefined) return this.item('prices', side + account) ?? { count: 0, wei: 0n };
+    if (within === undefined) return this.item('prices', account, side) ?? { count: 0, wei: 0n };
     const rows = this.dailyPrices(side, account, within);
     return {
       count: rows.reduce((sum, { count }) => sum + count, 0),
@@ -168,32 +186,30 @@ export class IndexTables {
   dailyPrices(side: 'to' | 'from', account: Hex, within: readonly [number, number] = [0, Number.MAX_SAFE_INTEGER]): PaidPrices[] {
     const sql = `SELECT wei, MIN(seconds) AS atSeconds, COUNT(*) AS count FROM payment
       WHERE ${side === 'to' ? 'payee' : 'payer'} = ? AND kind = 'price' AND seconds >= ? AND seconds < ? GROUP BY seconds / 86400, wei`;
-    const rows = this.file.rows(sql, account, ...within) as { wei: string; atSeconds: number; count: number }[];
-    return rows.map((row) => ({ ...row, wei: BigInt(row.wei) }));
+    const rows = this.file.rows(sql, this.#key(account), ...within) as { wei: number; atSeconds: number; count: number }[];
+    return rows.map((row) => ({ ...row, wei: BigInt(this.#texts.get(row.wei)) }));
   }
 
-  payments({ from, to, kind, sinceSeconds, beforeSeconds }: PaymentFilter, page?: IndexPage): Found<IndexedPayment> {
-    const conditions: Condition[] = [
-      [`payer ${among}`, from],
-      [`payee ${among}`, to],
-      ['kind = ?', kind],
-      ['seconds >= ?', sinceSeconds],
-      ['seconds < ?', beforeSeconds],
-    ];
-    return this.#found('payment', conditions, page);
+  payments(filter: PaymentFilter, page?: IndexPage): Found<IndexedPayment> {
+    return this.#found('payment', this.#paymentConditions(filter), page);
+  }
+
+  /** Returns the equal payments of each day in UTC as one, with their count. Its time is the start of the day. Oldest first. */
+  dailyPayments(filter: PaymentFilter): TradePayment[] {
+    const { where, values } = whereOf(this.#paymentConditions(filter));
+    return this.#bodies(`SELECT body FROM daily WHERE ${where} ORDER BY seconds`, ...values);
   }
 
   events(filter: EventFilter, { offset = 0, limit = Number.POSITIVE_INFINITY }: IndexPage = {}): Found<StoredEvent> {
     const positions = this.#positionsOf(filter);
     const sql = `SELECT body FROM event WHERE seq ${among} ORDER BY seq DESC`;
-    return { items: this.file.bodies(sql, JSON.stringify(positions.slice(offset, offset + limit))), total: positions.length };
+    return { items: this.#bodies(sql, JSON.stringify(positions.slice(offset, offset + limit))), total: positions.length };
   }
 
   /** Returns the events of one name that concern `subject`, oldest first. */
   named<Name extends StoredEvent['event']>(name: Name, subject: Hex | bigint, afterBlock = -1): Extract<StoredEvent, { event: Name }>[] {
-    const last = 'SELECT seq FROM event WHERE block <= ? ORDER BY block DESC, seq DESC LIMIT 1';
-    const sql = `SELECT body FROM concern JOIN event USING (seq) WHERE subject = ? AND name = ? AND seq > IFNULL((${last}), 0) ORDER BY seq`;
-    return this.file.bodies(sql, subjectOf(subject), name, afterBlock);
+    const sql = 'SELECT body FROM concern JOIN event USING (seq) WHERE subject = ? AND name = ? AND seq >= ? ORDER BY seq';
+    return this.#bodies(sql, this.#key(subject), this.#texts.find(name), positionOf(afterBlock + 1));
   }
 
   /** Returns a dataset's record, a request's publication and an offer's own events, oldest first. */
@@ -213,12 +229,12 @@ export class IndexTables {
 
   /** Returns the ids of all requirements or offers of version 1, oldest first. */
   firstIds(kind: 'firstPublisher' | 'firstOffer'): Hex[] {
-    return this.file.rows('SELECT id FROM item WHERE kind = ? ORDER BY rowid', kind).map(({ id }) => id as Hex);
+    return this.file.rows('SELECT id FROM item WHERE kind = ? ORDER BY rowid', kind).map(({ id }) => this.#texts.get(Number(id)) as Hex);
   }
 
   /** Returns the newest event at or below a block. */
   eventUpTo(block: number): StoredEvent | undefined {
-    return this.file.bodies<StoredEvent>('SELECT body FROM event WHERE block <= ? ORDER BY block DESC LIMIT 1', block)[0];
+    return this.#bodies<StoredEvent>('SELECT body FROM event WHERE seq < ? ORDER BY seq DESC LIMIT 1', positionOf(block + 1))[0];
   }
 
   /** Returns a number that grows with each new event that concerns `subject`. */
@@ -228,68 +244,117 @@ export class IndexTables {
     return revision;
   }
 
-  putItem<Kind extends keyof Items>(kind: Kind, id: string, item: Items[Kind]): void {
-    this.file.rows('INSERT OR REPLACE INTO item VALUES (?, ?, ?)', kind, id, pack(item));
+  putItem<Kind extends keyof Items>(kind: Kind, id: string, item: Items[Kind], scope = ''): void {
+    this.file.rows('INSERT OR REPLACE INTO item VALUES (?, ?, ?, ?)', kind, ...this.#added(id, scope), this.#encoded(item));
   }
 
-  putRequest(request: IndexedRequest): void {
-    const sql =
-      'INSERT INTO request VALUES (NULL, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET deadline = excluded.deadline, body = excluded.body';
-    this.file.rows(
-      sql,
-      request.requestId,
-      request.market,
-      request.buyer,
-      request.deadline,
-      Number(request.exclusiveUntil !== 0n),
-      pack(request),
-    );
+  /** A stored request keeps its position. */
+  putRequest(request: IndexedRequest, position: number | null = null): void {
+    const { requestId, market, buyer, deadline, exclusiveUntil } = request;
+    const sql = `INSERT INTO request VALUES (?, ?, ?, ?, ?, ?, ?)
+      ON CONFLICT (id) DO UPDATE SET deadline = excluded.deadline, body = excluded.body`;
+    const keys = this.#added(requestId, market, buyer);
+    this.file.rows(sql, position, ...keys, deadline, Number(exclusiveUntil !== 0n), this.#encoded(request));
   }
 
-  putOffer(offer: IndexedOffer): void {
+  /** A stored offer keeps its position. */
+  putOffer(offer: IndexedOffer, position: number | null = null): void {
     const { offerId, market, requestId, datasetId, owner, buyer, state } = offer;
-    const sql = `INSERT INTO offer VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+    const sql = `INSERT INTO offer VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       ON CONFLICT (id) DO UPDATE SET state = excluded.state, period = excluded.period, body = excluded.body`;
+    const keys = this.#added(subjectOf(offerId), market, requestId, datasetId, owner, buyer);
     const period = deliveryIn(offer.words)?.period ?? null;
-    this.file.rows(sql, subjectOf(offerId), market, requestId, datasetId, owner, buyer, state, period, pack(offer));
+    this.file.rows(sql, position, ...keys, state, period, this.#encoded(offer));
   }
 
-  addPayment(payment: IndexedPayment): void {
-    const { from, to, kind, atSeconds } = payment;
-    this.file.rows('INSERT INTO payment VALUES (NULL, ?, ?, ?, ?, ?, ?)', from, to, kind, atSeconds, String(payment.wei), pack(payment));
+  addPayment(payment: IndexedPayment, position: number): void {
+    const { from, to, kind, wei, atSeconds } = payment;
+    const columnsAt = (seconds: number) => [...this.#added(from, to), kind, seconds, this.#texts.add(String(wei))];
+    this.file.rows('INSERT INTO payment VALUES (?, ?, ?, ?, ?, ?, ?)', position, ...columnsAt(atSeconds), this.#encoded(payment));
+
+    const day = atSeconds - (atSeconds % DAY_SECONDS);
+    const sql = 'SELECT body FROM daily WHERE (payer, payee, kind, seconds, wei) = (?, ?, ?, ?, ?)';
+    const [earlier] = this.#bodies<TradePayment>(sql, ...columnsAt(day));
+    const daily = { from, to, kind, wei, atSeconds: day, count: (earlier?.count ?? 0) + 1 };
+    this.file.rows('INSERT OR REPLACE INTO daily VALUES (?, ?, ?, ?, ?, ?)', ...columnsAt(day), this.#encoded(daily));
+
     if (kind !== 'price') return;
     for (const side of ['to', 'from'] as const) {
-      const { count, wei } = this.prices(side, payment[side]);
-      this.putItem('prices', side + payment[side], { count: count + 1, wei: wei + payment.wei });
+      const total = this.prices(side, payment[side]);
+      this.putItem('prices', payment[side], { count: total.count + 1, wei: total.wei + wei }, side);
     }
   }
 
-  /** Stores an event and returns its position. */
-  addEvent(event: StoredEvent): number {
-    return Number(this.file.rows('INSERT INTO event VALUES (NULL, ?, ?) RETURNING seq', event.block.number, pack(event))[0]?.seq);
+  addEvent(event: StoredEvent): void {
+    this.file.rows('INSERT INTO event VALUES (?, ?)', event.position, this.#encoded(event));
   }
 
-  addConcern(subject: Hex | bigint, name: string, seq: number): void {
-    this.#noteChange(subjectOf(subject));
-    this.file.rows('INSERT OR IGNORE INTO concern VALUES (?, ?, ?)', subjectOf(subject), name, seq);
+  addConcern(subject: Hex | bigint, { event, position }: StoredEvent): void {
+    const id = subjectOf(subject);
+    this.#noteChange(id);
+    this.file.rows('INSERT OR IGNORE INTO concern VALUES (?, ?, ?)', ...this.#added(id, event), position);
   }
 
   /** Records that the events of one name that concern `subject` also concern `other`. */
   shareConcern(subject: Hex, name: string, other: Hex): void {
     this.#noteChange(other);
-    this.file.rows('INSERT OR IGNORE INTO concern SELECT ?, name, seq FROM concern WHERE subject = ? AND name = ?', other, subject, name);
+    const sql = 'INSERT OR IGNORE INTO concern SELECT ?, name, seq FROM concern WHERE subject = ? AND name = ?';
+    this.file.rows(sql, ...this.#added(other, subject, name));
   }
 
-  /** Deletes the events above a block, and all state. Yields the remaining events with their positions, oldest first. */
-  *cutAt(block: number): Generator<readonly [StoredEvent, number]> {
+  /** Deletes the events above a block, and all state. Yields the remaining events, oldest first. */
+  *cutAt(block: number): Generator<StoredEvent> {
     this.#forget();
-    this.file.rows('DELETE FROM event WHERE block > ?', block);
-    for (const table of ['concern', 'request', 'offer', 'payment', 'item']) this.file.rows(`DELETE FROM ${table}`);
-    for (let seq = 1; ; seq++) {
-      const [event] = this.file.bodies<StoredEvent>('SELECT body FROM event WHERE seq = ?', seq);
-      if (event === undefined) return;
-      yield [event, seq];
-    }
+    this.file.rows('DELETE FROM event WHERE seq >= ?', positionOf(block + 1));
+    for (const table of ['concern', 'request', 'offer', 'payment', 'daily', 'item']) this.file.rows(`DELETE FROM ${table}`);
+    const after = (position: number) => this.#bodies<StoredEvent>('SELECT body FROM event WHERE seq > ? ORDER BY seq LIMIT 1', position)[0];
+    for (let event = after(-1); event !== undefined; event = after(event.position)) yield event;
+  }
+
+  /** Runs a query for the column `body`. */
+  #bodies<Body>(sql: string, ...values: SQLInputValue[]): Body[] {
+    return this.file.rows(sql, ...values).map(({ body }) => decodeRow(body, this.#texts) as Body);
+  }
+
+  #encoded(body: unknown): Uint8Array {
+    return encodeRow(body, this.#texts);
+  }
+
+  #key(subject: Hex | bigint): number {
+    return this.#texts.find(subjectOf(subject));
+  }
+
+  #keys(texts: readonly string[] | undefined): number[] | undefined {
+    return texts?.map((text) => this.#texts.find(text));
+  }
+
+  #added(...texts: string[]): number[] {
+    return texts.map((text) => this.#texts.add(text));
+  }
+
+  #offerConditions({ owners, buyers, parties, requestId, datasetId, states, markets, isExclusive }: OfferFilter): Condition[] {
+    // The index `offer_state` covers the whole network. Its expression keeps SQLite from preferring it to a narrower index.
+    const state = (owners ?? buyers ?? parties ?? requestId ?? datasetId) === undefined ? 'lower(state)' : 'state';
+    return [
+      [`owner ${among}`, this.#keys(owners)],
+      [`buyer ${among}`, this.#keys(buyers)],
+      [`(owner ${among} OR buyer ${among})`, this.#keys(parties)],
+      ['request = ?', requestId && this.#key(requestId)],
+      ['request IN (SELECT id FROM request WHERE exclusive = ?)', isExclusive && 1],
+      ['dataset = ?', datasetId && this.#key(datasetId)],
+      [`${state} ${among}`, states],
+      [`market ${among}`, this.#keys(markets)],
+    ];
+  }
+
+  #paymentConditions({ from, to, kind, sinceSeconds, beforeSeconds }: PaymentFilter): Condition[] {
+    return [
+      [`payer ${among}`, this.#keys(from)],
+      [`payee ${among}`, this.#keys(to)],
+      ['kind = ?', kind],
+      ['seconds >= ?', sinceSeconds],
+      ['seconds < ?', beforeSeconds],
+    ];
   }
 
   /** Returns the positions of the matching events, newest first. */
@@ -299,9 +364,9 @@ export class IndexTables {
     const known = this.#kept.positions.get(key);
     if (known !== undefined) return known;
     const { where, values } = whereOf([
-      [`subject ${among}`, subjects],
-      [`name ${among}`, names],
-      [`name NOT ${among}`, except],
+      [`subject ${among}`, this.#keys(subjects)],
+      [`name ${among}`, this.#keys(names)],
+      [`name NOT ${among}`, this.#keys(except)],
     ]);
     const rows = this.file.rows(`SELECT DISTINCT +seq AS position FROM concern WHERE ${where} ORDER BY position DESC`, ...values);
     const positions = rows.map(({ position }) => Number(position));
@@ -327,25 +392,10 @@ export class IndexTables {
     // The plus sign keeps SQLite from walking the whole table in the order of `seq` instead of using an index.
     const matching = `SELECT ${values.length === 0 ? 'seq' : 'DISTINCT +seq'} AS position FROM ${table} WHERE ${where}`;
     const sql = `SELECT body FROM ${table} WHERE seq IN (${matching} ORDER BY position DESC LIMIT ? OFFSET ?) ORDER BY seq DESC`;
-    const items = this.file.bodies<Item>(sql, ...values, limit ?? -1, offset);
+    const items = this.#bodies<Item>(sql, ...values, limit ?? -1, offset);
     if (offset === 0 && items.length < (limit ?? Number.POSITIVE_INFINITY)) return { items, total: items.length };
     return { items, total: Number(this.file.rows(`SELECT COUNT(*) AS total FROM (${matching})`, ...values)[0]?.total) };
   }
-}
-
-function offerConditions({ owners, buyers, parties, requestId, datasetId, states, markets, isExclusive }: OfferFilter): Condition[] {
-  // The index `offer_state` covers the whole network. Its expression keeps SQLite from preferring it to a narrower index.
-  const state = (owners ?? buyers ?? parties ?? requestId ?? datasetId) === undefined ? 'lower(state)' : 'state';
-  return [
-    [`owner ${among}`, owners],
-    [`buyer ${among}`, buyers],
-    [`(owner ${among} OR buyer ${among})`, parties],
-    ['request = ?', requestId && subjectOf(requestId)],
-    ['request IN (SELECT id FROM request WHERE exclusive = ?)', isExclusive && 1],
-    ['dataset = ?', datasetId && subjectOf(datasetId)],
-    [`${state} ${among}`, states],
-    [`market ${among}`, markets],
-  ];
 }
 
 function whereOf(conditions: readonly Condition[]): { where: string; values: SQLInputValue[] } {

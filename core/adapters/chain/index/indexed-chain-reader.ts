@@ -1,9 +1,9 @@
-/** Implements a member's {@link ChainReader} with the index. State that does not follow from events is read from the contracts. */
+/** Implements {@link ChainReader} with the index. State that does not follow from events is read from the contracts. */
 import { allRecords } from '../../../sharing/chain.ts';
 import type { ChainReader } from '../../../sharing/chain-reader.ts';
 import { createEthersChainReader } from '../ethers-chain-reader.ts';
 import type { ChainIndex } from './chain-index.ts';
-import { subjectOf } from './index-tables.ts';
+import { subjectOf } from './row-codec.ts';
 
 export function indexedChainReader(index: ChainIndex): ChainReader {
   const { contracts, chain } = index.network;
@@ -18,9 +18,12 @@ export function indexedChainReader(index: ChainIndex): ChainReader {
         : index.read((tables) => tables.item('entity', subjectOf(pseudonym)) ?? null),
     dataRecord: (datasetId) =>
       index.read((tables) => {
+        const recorded = tables.named('DataRecorded', datasetId);
         for (const holder of allRecords(contracts).reverse()) {
-          const record = tables.item('record', holder + subjectOf(datasetId));
-          if (record !== undefined) return { ...(isSplit && { holder }), ...record };
+          const event = recorded.find(({ address }) => address === holder);
+          if (event === undefined) continue;
+          const { recordedAt: _, ...record } = event.args;
+          return { ...(isSplit && { holder }), ...record };
         }
         return null;
       }),

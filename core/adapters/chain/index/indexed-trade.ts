@@ -55,7 +55,7 @@ function indexedTrade(index: ChainIndex, markets: () => Hex[]): TradeReader {
         .sort((left, right) => Number(left.dueAt - right.dueAt));
     },
     usageOf: (datasetId) =>
-      index.read((tables) => jointUse(markets().map((market) => tables.item('use', market + datasetId) ?? unusedDataset))),
+      index.read((tables) => jointUse(markets().map((market) => tables.item('use', datasetId, market) ?? unusedDataset))),
     isProved: asking(async (summary) => contract()('isProved', [summary], await stateTag())),
     readingsOf: asking(async (prover, summary) => contract()('readingsOf', [prover, summary], await stateTag())),
     async balanceOf(account) {

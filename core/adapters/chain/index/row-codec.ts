@@ -1,0 +1,100 @@
+/**
+ * Encodes the value of a row in few bytes. Each part is a tag and a number, and some tags are followed by content.
+ * Texts, ids and lists of field names are replaced by their keys in {@link SharedTexts}. Hashes rarely repeat, so they stay in the row.
+ */
+import { crc32 } from 'node:zlib';
+import { assert } from '../../../base/assert.ts';
+import { type Hex, isHex } from '../../../base/bytes.ts';
+import { IndexDamaged } from './index-file.ts';
+import type { SharedTexts } from './shared-texts.ts';
+
+const tags = { constant: 0, number: 1, bigint: 2, hash: 3, text: 4, offerId: 5, list: 6, object: 7 };
+const TAGS = 8;
+const constants: readonly unknown[] = [null, false, true];
+/** A row starts with a checksum, because SQLite does not notice changed bytes inside a value. */
+const CHECKSUM_BYTES = 4;
+
+/** Returns the name under which an account or id is stored. An offer's id is written as 32 bytes, like the other ids. */
+export function subjectOf(id: Hex | bigint): Hex {
+  return typeof id === 'bigint' ? `0x${id.toString(16).padStart(64, '0')}` : (id.toLowerCase() as Hex);
+}
+
+/** Takes plain data whose numbers are integers of at least 0. */
+export function encodeRow(row: unknown, texts: SharedTexts): Uint8Array {
+  const bytes: number[] = new Array(CHECKSUM_BYTES).fill(0);
+
+  /** Writes seven bits into each byte, the lowest first. The eighth bit says that another byte follows. */
+  function writeHead(tag: number, number: number): void {
+    assert(Number.isSafeInteger(number) && number >= 0, 'the index stores only unsigned integers');
+    let bits = tag + TAGS * (number % 16);
+    for (let rest = Math.floor(number / 16); rest > 0; rest = Math.floor(rest / 128)) {
+      bytes.push(128 + bits);
+      bits = rest % 128;
+    }
+    bytes.push(bits);
+  }
+
+  function writeDigits(tag: number, digits: string): void {
+    assert(!digits.startsWith('-'), 'the index stores only unsigned integers');
+    const content = Buffer.from(digits.length % 2 === 0 ? digits : `0${digits}`, 'hex');
+    writeHead(tag, content.length);
+    for (const byte of content) bytes.push(byte);
+  }
+
+  function write(value: unknown, field = ''): void {
+    if (constants.includes(value)) writeHead(tags.constant, constants.indexOf(value));
+    else if (typeof value === 'number') writeHead(tags.number, value);
+    else if (typeof value === 'bigint' && field === 'offerId') writeHead(tags.offerId, texts.add(subjectOf(value)));
+    else if (typeof value === 'bigint') writeDigits(tags.bigint, value.toString(16));
+    else if (/hash$/i.test(field) && isHex(value)) writeDigits(tags.hash, value.slice(2));
+    else if (typeof value === 'string') writeHead(tags.text, texts.add(value));
+    else if (Array.isArray(value)) {
+      writeHead(tags.list, value.length);
+      for (const item of value) write(item);
+    } else {
+      writeHead(tags.object, texts.add(Object.keys(value as object).join()));
+      for (const [name, item] of Object.entries(value as object)) write(item, name);
+    }
+  }
+
+  write(row);
+  const encoded = Buffer.from(bytes);
+  encoded.writeUInt32BE(crc32(encoded.subarray(CHECKSUM_BYTES)));
+  return encoded;
+}
+
+/** @throws IndexDamaged */
+export function decodeRow(stored: unknown, texts: SharedTexts): unknown {
+  const bytes = stored instanceof Uint8Array ? Buffer.from(stored.buffer, stored.byteOffset, stored.length) : Buffer.alloc(0);
+  if (bytes.length <= CHECKSUM_BYTES || bytes.readUInt32BE() !== crc32(bytes.subarray(CHECKSUM_BYTES)))
+    throw new IndexDamaged('a row has a wrong checksum');
+  let offset = CHECKSUM_BYTES;
+
+  function readHex(length: number): Hex {
+    offset += length;
+    return `0x${bytes.toString('hex', offset - length, offset)}`;
+  }
+
+  function read(): unknown {
+    let byte = bytes.readUInt8(offset++);
+    const tag = byte % TAGS;
+    let number = Math.floor((byte % 128) / TAGS);
+    for (let weight = 16; byte >= 128; weight *= 128) {
+      byte = bytes.readUInt8(offset++);
+      number += weight * (byte % 128);
+    }
+    if (tag === tags.constant) return constants[number];
+    if (tag === tags.number) return number;
+    if (tag === tags.bigint) return BigInt(readHex(number));
+    if (tag === tags.hash) return readHex(number);
+    if (tag === tags.list) return Array.from({ length: number }, read);
+    const text = texts.get(number);
+    if (tag === tags.text) return text;
+    if (tag === tags.offerId) return BigInt(text);
+    const object: Record<string, unknown> = {};
+    for (const name of text === '' ? [] : text.split(',')) object[name] = read();
+    return object;
+  }
+
+  return read();
+}

@@ -1,0 +1,96 @@
+/** Stores each id, name and description once. Rows refer to it by a small number, its key. */
+import { hash } from 'node:crypto';
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { isHex } from '../../../base/bytes.ts';
+import { IndexDamaged, type IndexFile } from './index-file.ts';
+
+/** `digest` finds a text, and is also its checksum. */
+export const sharedTextsSchema = `
+CREATE TABLE text (key INTEGER PRIMARY KEY, digest INTEGER, hex INTEGER, bytes BLOB) STRICT;
+CREATE INDEX text_digest ON text (digest)`;
+
+/** The key of a text that is not stored. It matches no row. */
+const UNKNOWN = 0;
+const CACHED_CHARACTERS_MAX = 1_000_000;
+
+/** A description is too short to repeat itself, so the compression starts with the usual phrases of requests and offers. */
+const usualPhrases = [
+  '{"version":2,"title":"","slots":[{"asks":"time","kind":"time","claims":[{"fact":"values","atLeast":""},{"fact":"span","atLeast":""}]},',
+  '{"asks":"","kind":"number","claims":[{"fact":"least","atLeast":"0"},{"fact":"greatest","atMost":""}],"unit":""}],"keywords":[],',
+  '"for":{"listing":"0x","version":1,"subscription":{"id":"0x","first":,"last":}},"limits":{"revision":1,"salt":"0x","budget":"0x"}}',
+  '{"version":2,"columns":[{"position":0,"title":"time","unit":"s","decimals":0,"rounded":false},{"position":1,"title":"","unit":"",',
+  '"decimals":2,"rounded":false}],"terms":null,"extent":{"rows":,"period":["20"]},"preview":{"version":1,"level":"chart","hash":"0x"]},',
+  '"delivery":{"version":1,"listing":"0x","period":,"from":100000,"to":100000,"columns":"0x","units":[""]},',
+  '"rounding":{"count":0,"time":null,"columns":""}}',
+];
+/** Each call allocates its buffers, so they are small. */
+const compression = { dictionary: Buffer.from(usualPhrases.join('')), windowBits: 12, memLevel: 4, chunkSize: 1024 };
+
+export class SharedTexts {
+  readonly #file: IndexFile;
+  readonly #keys = new Map<string, number>();
+  readonly #texts = new Map<number, string>();
+  #cachedCharacters = 0;
+
+  constructor(file: IndexFile) {
+    this.#file = file;
+  }
+
+  /** Returns a text's key. Writes nothing, because a lookup must leave no trace in the file. */
+  find(text: string): number {
+    const cached = this.#keys.get(text);
+    if (cached !== undefined) return cached;
+    const candidates = this.#file.rows('SELECT key FROM text WHERE digest = ?', digestOf(text)).map(({ key }) => Number(key));
+    return candidates.find((key) => this.get(key) === text) ?? UNKNOWN;
+  }
+
+  /** Returns a text's key, and stores the text if it is new. */
+  add(text: string): number {
+    const known = this.find(text);
+    if (known !== UNKNOWN) return known;
+    const hex = isHex(text);
+    const bytes = hex ? Buffer.from(text.slice(2), 'hex') : deflateRawSync(text, compression);
+    const key = this.#file.insert('INSERT INTO text VALUES (NULL, ?, ?, ?)', digestOf(text), Number(hex), bytes);
+    this.#cache(key, text);
+    return key;
+  }
+
+  get(key: number): string {
+    const cached = this.#texts.get(key);
+    if (cached !== undefined) return cached;
+    const [row] = this.#file.rows('SELECT digest, hex, bytes FROM text WHERE key = ?', key);
+    if (row === undefined) throw new IndexDamaged('a text is missing');
+    // Node binds some empty buffers as NULL.
+    const bytes = Buffer.from(row.bytes instanceof Uint8Array ? row.bytes : []);
+    const text = row.hex === 1 ? `0x${bytes.toString('hex')}` : inflated(bytes);
+    if (digestOf(text) !== row.digest) throw new IndexDamaged('a text has a wrong checksum');
+    this.#cache(key, text);
+    return text;
+  }
+
+  clearCache(): void {
+    this.#keys.clear();
+    this.#texts.clear();
+    this.#cachedCharacters = 0;
+  }
+
+  #cache(key: number, text: string): void {
+    if (this.#cachedCharacters > CACHED_CHARACTERS_MAX) this.clearCache();
+    this.#keys.set(text, key);
+    this.#texts.set(key, text);
+    this.#cachedCharacters += text.length;
+  }
+}
+
+/** With a CRC, a member could publish many texts with one digest, and slow down every index. */
+function digestOf(text: string): number {
+  return Number.parseInt(hash('sha256', text).slice(0, 11), 16);
+}
+
+function inflated(bytes: Uint8Array): string {
+  try {
+    return inflateRawSync(bytes, compression).toString();
+  } catch (cause) {
+    throw new IndexDamaged('a text cannot be unpacked', { cause });
+  }
+}
