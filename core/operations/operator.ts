@@ -54,7 +54,7 @@ export const operatorOperations = {
   'ownNetwork.judge': noWindow.task(offerRef.extend({ decide: z.boolean() }), views.judgementView),
   'ownNetwork.compare': noWindow.task(z.strictObject({ datasets: z.tuple([id32, id32]) }), views.comparisonView),
 
-  'ownNetwork.settlement': operator.query(nothing, z.array(settledMonthView)),
+  'ownNetwork.settlement': operator.query(z.strictObject({ month: monthText.exactOptional() }), z.array(settledMonthView)),
   /** Returns a month with every trade, for all members or for one. */
   'ownNetwork.statement': operator.query(
     z.strictObject({ month: monthText, applicationId: applicationIdText.exactOptional() }),

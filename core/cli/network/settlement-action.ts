@@ -37,8 +37,7 @@ export async function settlement(options: SettlementOptions): Promise<void> {
   if (only !== undefined && out === undefined) throw argumentInvalid('--member needs --out');
   checkOut(out, month);
   await withOperator(options, async (call) => {
-    const wanted = async () =>
-      (await call('ownNetwork.settlement', {})).filter((statement) => month === undefined || statement.month === month);
+    const wanted = () => call('ownNetwork.settlement', month === undefined ? {} : { month });
     if (member !== undefined && month !== undefined) {
       const [{ lines = [], currency = null } = {}] = await wanted();
       const line = lines.find(({ applicationId }) => applicationId === member);

@@ -200,13 +200,13 @@ function booksOf(network: Network, parts: { index: ChainIndex; powers: OperatorP
   const { transfers, mutex, majority } = powers;
   const { genesisHash } = network.chain;
   const { documents } = transfers;
-  const payments = async () => (await index.payments({})).items.reverse();
   return {
     startingCoins: new StartingCoins({ ...transfers, mutex, majority, members }),
-    settlement: new Settlement({
+    settlement: new Settlement<IndexedPayment>({
       documents,
       members,
-      payments,
+      payments: async (span) => (await index.payments(span)).items.reverse(),
+      dailyPayments: (span) => index.dailyPayments(span),
       clock: systemClock,
       hasOwnChain: genesisHash !== null,
       networkName: network.name,

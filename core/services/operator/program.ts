@@ -86,7 +86,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
     },
     'ownNetwork.compare': ({ datasets }) => operator.use((open) => open.compare(datasets as [Hex, Hex])),
 
-    'ownNetwork.settlement': () => operator.use(({ settlement }) => settlement.months()),
+    'ownNetwork.settlement': ({ month }) => operator.use(({ settlement }) => settlement.months(month)),
     'ownNetwork.statement': ({ month, applicationId }) =>
       operator.use(({ settlement }) => settlement.statement(month, applicationId as Hex | undefined)),
     'ownNetwork.markPaid': async ({ month, applicationId, outside }) => {

@@ -23,6 +23,7 @@ import { currencyCode, moneyText, type Rates } from '../../sharing/rates.ts';
 import {
   type Entry,
   type MonthlyStatement,
+  type MonthSpan,
   monthlyStatements,
   monthOf,
   monthPattern,
@@ -30,6 +31,7 @@ import {
   type PaidMark,
   type SettledMember,
   type SettlementLine,
+  spanOfMonth,
   type TradePayment,
 } from '../../sharing/settlement.ts';
 import { statementNumberOf } from '../network/statement-entries.ts';
@@ -54,7 +56,9 @@ interface SettlementPorts<Payment extends TradePayment> {
   readonly documents: Documents;
   readonly clock: Clock;
   members(): Promise<readonly SettledMember[]>;
-  payments(): Promise<readonly Payment[]>;
+  payments(span: MonthSpan): Promise<readonly Payment[]>;
+  /** Returns the equal payments of each day as one. Totals need no more. */
+  dailyPayments(span: Partial<MonthSpan>): Promise<readonly TradePayment[]>;
   entryViews(entries: readonly Entry<Payment>[]): Promise<EntryView[]>;
 }
 
@@ -86,22 +90,20 @@ export class Settlement<Payment extends TradePayment> {
     this.#ports = ports;
   }
 
-  /** Returns all statements, newest month first. @throws AppError `SETTLEMENT_NOT_NEEDED`, `CHAIN_UNREACHABLE`, `SERVICE_*` */
-  async statements(): Promise<MonthlyStatement<Payment>[]> {
-    const { hasOwnChain, payments, members, clock, rates } = this.#ports;
-    if (!hasOwnChain) throw noSettlement();
-    return monthlyStatements(await payments(), await members(), await this.#marks(), clock.nowMs(), rates);
+  /** Returns the totals of one month or of all, newest first. @throws AppError `SETTLEMENT_NOT_NEEDED`, `CHAIN_UNREACHABLE`, `SERVICE_*` */
+  statements(month?: string): Promise<MonthlyStatement[]> {
+    return this.#statementsOf(() => this.#ports.dailyPayments(month === undefined ? {} : spanOfMonth(month)));
   }
 
-  /** Returns the totals of {@link statements}, without the trades. */
-  async months(): Promise<SettledMonthView[]> {
-    return (await this.statements()).map((statement) => ({ ...statement, lines: statement.lines.map(viewOfLine) }));
+  /** Returns {@link statements} for a window or a command. */
+  async months(month?: string): Promise<SettledMonthView[]> {
+    return (await this.statements(month)).map((statement) => ({ ...statement, lines: statement.lines.map(viewOfLine) }));
   }
 
   /** Returns a month with every trade, for all members or for one. @throws AppError `SETTLEMENT_LINE_UNKNOWN` */
   async statement(month: string, applicationId?: Hex): Promise<SettlementView> {
-    const { networkName: network, rates, clock, entryViews } = this.#ports;
-    const all = (await this.statements()).find((statement) => statement.month === month)?.lines ?? [];
+    const { networkName: network, rates, clock, payments, entryViews } = this.#ports;
+    const all = (await this.#statementsOf(() => payments(spanOfMonth(month))))[0]?.lines ?? [];
     const chosen = all.filter((line) => line.applicationId === (applicationId ?? line.applicationId));
     if (applicationId !== undefined && chosen.length === 0) throw lineUnknown(month);
     const lines = await Promise.all(chosen.map(async (line) => ({ ...viewOfLine(line), entries: await entryViews(line.entries) })));
@@ -140,12 +142,18 @@ export class Settlement<Payment extends TradePayment> {
   mark(month: string, applicationId: Hex, outside: Pick<PaidMark, 'paid' | 'money' | 'note'> | null): Promise<void> {
     const { documents, clock } = this.#ports;
     return this.#mutex(async () => {
-      const lines = (await this.statements()).find((statement) => statement.month === month)?.lines ?? [];
+      const lines = (await this.statements(month))[0]?.lines ?? [];
       if (!lines.some((line) => line.applicationId === applicationId)) throw lineUnknown(month);
       const marks = (await this.#marks()).filter((known) => known.month !== month || known.applicationId !== applicationId);
       if (outside !== null) marks.push({ month, applicationId, ...outside, atMs: clock.nowMs() });
       await documents.save(marksDocument, marksSchema, { version: 1, marks });
     });
+  }
+
+  async #statementsOf<Paid extends TradePayment>(payments: () => Promise<readonly Paid[]>): Promise<MonthlyStatement<Paid>[]> {
+    const { hasOwnChain, members, clock, rates } = this.#ports;
+    if (!hasOwnChain) throw noSettlement();
+    return monthlyStatements(await payments(), await members(), await this.#marks(), clock.nowMs(), rates);
   }
 
   async #marks() {

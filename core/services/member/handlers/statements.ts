@@ -1,9 +1,9 @@
 /** Handles the operations on the rates and on the member's own statements. A statement includes the trades of the member's delegates. */
 
 import type { OwnMonth } from '../../../operations/statements.ts';
-import type { IndexedPayment } from '../../../sharing/chain-index.ts';
+import type { PaymentFilter } from '../../../sharing/chain-index.ts';
 import type { Rates } from '../../../sharing/rates.ts';
-import { type Entry, entriesOf, monthOf, sumsOf } from '../../../sharing/settlement.ts';
+import { type Entry, entriesOf, monthOf, spanOfMonth, sumsOf, type TradePayment } from '../../../sharing/settlement.ts';
 import { networkIn } from '../../network/renewal.ts';
 import { entryViews, statementNumberOf } from '../../network/statement-entries.ts';
 import { ownAddresses } from '../delegates/records.ts';
@@ -23,14 +23,15 @@ export function statementHandlers({ participant }: Member): Handlers<'statement.
     'statement.rates': () => network.rates ?? null,
     'statement.worth': async (asked) => ({ money: await totalWorth(participant, asked) }),
     'statement.list': () =>
-      fresh(async (rates) =>
-        [...(await ownEntries(participant, rates))]
-          .map(([month, entries]) => monthView(month, entries, rates, participant.clock.nowMs()))
-          .reverse(),
-      ),
+      fresh(async (rates) => {
+        const all = await ownEntries(participant, rates, (side) => index.dailyPayments(side));
+        const months = Map.groupBy(all, ({ payment }) => monthOf(payment.atSeconds * 1000));
+        return [...months].map(([month, entries]) => monthView(month, entries, rates, participant.clock.nowMs())).reverse();
+      }),
     'statement.get': ({ month }) =>
       fresh(async (rates) => {
-        const entries = (await ownEntries(participant, rates)).get(month) ?? [];
+        const payments = async (side: PaymentFilter) => (await index.payments({ ...side, ...spanOfMonth(month) })).items.reverse();
+        const entries = await ownEntries(participant, rates, payments);
         const views = await entryViews(index, entries);
         return {
           ...monthView(month, entries, rates, participant.clock.nowMs()),
@@ -44,15 +45,17 @@ export function statementHandlers({ participant }: Member): Handlers<'statement.
   };
 }
 
-/** Returns the entries of each month, oldest first. */
-async function ownEntries(participant: ReadingHome, rates: Rates | undefined): Promise<Map<string, Entry<IndexedPayment>[]>> {
-  const { index } = participant;
+/** Returns the member's entries among `payments`, oldest first. */
+async function ownEntries<Payment extends TradePayment>(
+  participant: ReadingHome,
+  rates: Rates | undefined,
+  payments: (side: PaymentFilter) => Promise<Payment[]>,
+): Promise<Entry<Payment>[]> {
   const own = await ownAddresses(participant);
   const side = async (filter: 'from' | 'to', place: number) =>
-    (await index.payments({ [filter]: own })).items.reverse().flatMap((payment) => entriesOf(payment, rates)[place] ?? []);
+    (await payments({ [filter]: own })).flatMap((payment) => entriesOf(payment, rates)[place] ?? []);
   const entries = [...(await side('from', 0)), ...(await side('to', 1))];
-  entries.sort((one, other) => one.payment.atSeconds - other.payment.atSeconds);
-  return Map.groupBy(entries, ({ payment }) => monthOf(payment.atSeconds * 1000));
+  return entries.sort((one, other) => one.payment.atSeconds - other.payment.atSeconds);
 }
 
 function monthView(month: string, entries: readonly Entry[], rates: Rates | undefined, nowMs: number): OwnMonth {
@@ -60,7 +63,7 @@ function monthView(month: string, entries: readonly Entry[], rates: Rates | unde
   return {
     month,
     isOver: month < monthOf(nowMs),
-    trades: entries.length,
+    trades: entries.reduce((sum, { payment }) => sum + (payment.count ?? 1), 0),
     currency: rates?.currency ?? null,
     money,
     bought: `${bought}`,

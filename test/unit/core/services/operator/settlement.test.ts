@@ -26,6 +26,8 @@ const price = (from: string, to: string, wei: bigint, at = '2026-03-10'): TradeP
 
 function booksOf(payments: readonly TradePayment[], hasOwnChain = true, rates?: Rates, documents = new MemoryDocuments()) {
   const clock = { nowMs: () => Date.parse('2026-04-02') };
+  const within = async ({ sinceSeconds = 0, beforeSeconds = Infinity }) =>
+    payments.filter(({ atSeconds }) => atSeconds >= sinceSeconds && atSeconds < beforeSeconds);
   return new Settlement({
     hasOwnChain,
     clock,
@@ -42,7 +44,8 @@ function booksOf(payments: readonly TradePayment[], hasOwnChain = true, rates?: 
         listingId: payment.to === hex('b') ? hex('f', 32) : null,
       })),
     members: async () => [carl, ada],
-    payments: async () => payments,
+    payments: within,
+    dailyPayments: within,
   });
 }
 const linesOf = async (books: Settlement<TradePayment>) => (await books.statements())[0]?.lines;
