@@ -12,7 +12,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { expect as expectOfPage } from '@playwright/test';
 import { Wallet } from 'ethers';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
+import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { issueCertificate, makeAuthority } from '../../core/adapters/http/certificates/certificate-authority.ts';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { toHex } from '../../core/base/bytes.ts';

@@ -6,7 +6,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
+import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { authorityConnection } from '../../core/adapters/http/clients/authority.ts';

@@ -1,8 +1,8 @@
 /** Tests verdicts, dataset comparisons and invalid key parts in a network of five authorities. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { createAuthoritiesReader } from '../../core/adapters/chain/ethers-authorities.ts';
-import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../core/base/bytes.ts';

@@ -324,9 +324,3 @@ export class ChainProvider extends JsonRpcProvider {
     this.#seen = { height, node: node.url };
   }
 }
-
-/** Connects to the network's nodes, or only to `rpcUrl`. */
-export function providerOf(network: Pick<Network, 'chain' | 'authority' | 'firstBlock' | 'ownNode'>, rpcUrl?: string): ChainProvider {
-  const { chain, authority, firstBlock } = network;
-  return new ChainProvider(rpcUrl === undefined ? chainNodesOf(network) : [rpcUrl], chain.chainId, { authority, firstBlock });
-}

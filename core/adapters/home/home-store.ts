@@ -7,7 +7,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { chmod, mkdir, readdir, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -51,6 +51,8 @@ export interface HomeAccess {
 }
 
 const noLock: HomeLock = { release: () => undefined };
+/** The homes whose lock this process holds, by their absolute paths. */
+const heldHomes = new Map<string, HomeStore>();
 
 /** An open home. Close it when done. Nothing is buffered, so exiting without closing loses no data. */
 export class HomeStore {
@@ -73,6 +75,11 @@ export class HomeStore {
   /** Whether `folder` holds a home. */
   static async exists(folder: string): Promise<boolean> {
     return readOrNull(folder, homeKeyName) !== null;
+  }
+
+  /** Returns the home in `folder` if this process has opened it and holds its lock. The caller must not close it. */
+  static held(folder: string): HomeStore | undefined {
+    return heldHomes.get(resolve(folder));
   }
 
   /** Opens the home in `folder`, or creates the home. Throws the same errors as {@link HomeStore.open} and {@link HomeStore.create}. */
@@ -151,7 +158,9 @@ export class HomeStore {
   static async #locked(folder: string, open: (lock: HomeLock) => Promise<HomeStore>): Promise<HomeStore> {
     const homeLock = lockHome(folder);
     try {
-      return await open(homeLock);
+      const store = await open(homeLock);
+      heldHomes.set(resolve(folder), store);
+      return store;
     } catch (error) {
       homeLock.release();
       throw error;
@@ -242,6 +251,7 @@ export class HomeStore {
 
   /** Waits for pending writes, erases the key from memory and releases the lock. */
   async close(): Promise<void> {
+    for (const [path, store] of heldHomes) if (store === this) heldHomes.delete(path);
     await this.#mutex.idle();
     this.#closed = true;
     this.#memory = undefined;

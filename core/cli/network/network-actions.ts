@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { providerOf } from '../../adapters/chain/ethers-provider.ts';
+import { providerOf } from '../../adapters/chain/connect.ts';
 import { recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { isAppError } from '../../base/app-error.ts';

@@ -8,9 +8,9 @@
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
 import { nameEffect } from '../../adapters/chain/call-effects.ts';
+import { providerOf } from '../../adapters/chain/connect.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
-import { providerOf } from '../../adapters/chain/ethers-provider.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -41,7 +41,7 @@ export function addFirstFile(app: FastifyInstance, base: AuthorityBase, changes:
     if (foundings.length === 0) throw fileRefused(say`The sender has not founded a network with this authority.`);
     if (!foundings.some(({ proposal, parameters }) => matchesFounding(network, proposal, withHash(base.engine, parameters))))
       throw fileRefused(say`The network file does not describe the network that the operator agreed to create.`);
-    await asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, base.rpcUrl);
+    await asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl: base.rpcUrl });
     await storeNetworkFile(base.home, file);
     await base.documents.save(signedDocument, signedSchema, { version: 1, file });
     const domain = { chainId: BigInt(network.chain.chainId), contract: network.pkg.enrolmentAddress };
@@ -54,7 +54,7 @@ export async function recordedFirstFile({ documents, home, rpcUrl }: AuthorityBa
   const signed = await documents.load(signedDocument, signedSchema);
   if (signed === undefined) return undefined;
   const { network } = readNetworkFile(signed.file);
-  const provider = providerOf(network, rpcUrl);
+  const provider = providerOf(network, { rpcUrl });
   const reader = createAuthoritiesReader(provider, network.pkg.enrolmentAddress, network.chain.confirmations);
   const { networkFile } = await reader.state().finally(() => provider.destroy());
   if (networkFile === null) return undefined;

@@ -3,7 +3,7 @@
  * The node must be trustworthy. A dishonest node could report a sale that never happened, and then request key parts as the buyer.
  */
 import { join } from 'node:path';
-import { providerOf } from '../../adapters/chain/ethers-provider.ts';
+import { providerOf } from '../../adapters/chain/connect.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -28,7 +28,7 @@ export async function setOwnNode(home: string, url: string | null): Promise<void
     throw nodeInvalid(say`The address of a node must begin with https://, or with http:// for a node on this machine.`);
   if (url !== null && hasJoined(home)) {
     const { network } = await networkIn(home);
-    const provider = providerOf(network, url);
+    const provider = providerOf(network, { rpcUrl: url });
     await checkNetworkOnChain(provider, network).finally(() => provider.destroy());
   }
   await writeServiceDescription(join(home, 'pkg'), { ...description, rpcUrl: url ?? undefined });

@@ -1,7 +1,7 @@
 /** Lets an operator begin, finish and cancel a ceremony. The operator's own authority hosts the ceremony and does the long computations. */
 import { dirname } from 'node:path';
+import { providerOf } from '../../adapters/chain/connect.ts';
 import { deployNextMarket } from '../../adapters/chain/contract-deployment.ts';
-import { providerOf } from '../../adapters/chain/ethers-provider.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
@@ -25,6 +25,7 @@ import {
 } from '../../sharing/ceremony.ts';
 import type { Network, TradeMarket } from '../../sharing/network-file.ts';
 import { requireUpgraded } from '../member/home/trade-tools.ts';
+import { trustIn } from '../network/home-trust.ts';
 import { type HeldNetwork, renewedNetwork } from '../network/renewal.ts';
 import { publishNetworkFile } from '../operator/changes/publishing.ts';
 import { ceremonyExists, ceremonyNotOpen, fileSizeInvalid } from './errors.ts';
@@ -136,7 +137,7 @@ export class CeremonyOperator {
       circuits[name] = { ...present, provingKey, verifyingKey: verifyingKeys[name] };
       ceremony.transcripts[name] = made.transcript;
     }
-    const provider = providerOf(network);
+    const provider = providerOf(network, { trust: trustIn(this.#home) });
     try {
       const deployer = { provider, deployerKey: fromHex(this.#treasuryKey), confirmations: network.chain.confirmations };
       const group = { proxies: newest.proxies.map(({ account }) => account), threshold: newest.threshold };

@@ -5,9 +5,9 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { providerOf } from '../../adapters/chain/connect.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { createEthersChainReader } from '../../adapters/chain/ethers-chain-reader.ts';
-import { providerOf } from '../../adapters/chain/ethers-provider.ts';
 import { EthersTransactionSender } from '../../adapters/chain/ethers-transaction-sender.ts';
 import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../adapters/chain/index/indexed-trade.ts';
@@ -32,6 +32,7 @@ import { copyCeremonyFiles } from '../ceremony/key-copies.ts';
 import { sealedCertificate } from '../network/certificates.ts';
 import { artifactsOf } from '../network/folders.ts';
 import { FollowedNetwork } from '../network/following.ts';
+import { trustIn } from '../network/home-trust.ts';
 import { networkIn } from '../network/renewal.ts';
 import type { ProxyStorage } from '../proxy/proxy.ts';
 import { loadSeeds } from '../validator/seeds.ts';
@@ -233,7 +234,7 @@ async function startInNetwork(
   const followed = new FollowedNetwork(home, await networkIn(home), rpcUrl);
   const { network } = followed;
   const { chainId, confirmations } = network.chain;
-  const provider = providerOf(network, rpcUrl);
+  const provider = providerOf(network, { rpcUrl, trust: trustIn(home), log });
   const engine = await createMclEngine();
   const hasMarket = network.markets.length > 0;
   const index = new ChainIndex(provider, followed, home);

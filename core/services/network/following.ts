@@ -62,7 +62,7 @@ export class FollowedNetwork {
 
   async #poll(service: 'pkg' | 'proxy', log: ServiceLog, onRenewed: () => void): Promise<void> {
     const asking = { isPkg: service === 'pkg', rpcUrl: this.#rpcUrl, signal: this.#stopped.signal, stored: await networkIn(this.#home) };
-    const next = await renewNetworkFile(this.#home, this.#held, asking);
+    const next = await renewNetworkFile(this.#home, this.#held, { ...asking, log });
     if (next === undefined) return;
     this.#held = next;
     log({ event: 'network-file-renewed', data: { serial: next.network.serial } });

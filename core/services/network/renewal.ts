@@ -10,8 +10,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isKnownCode } from '../../adapters/chain/code-check.ts';
+import { type ConnectOptions, providerOf } from '../../adapters/chain/connect.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
-import { providerOf } from '../../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import type { Destination } from '../../adapters/http/connection/outgoing.ts';
 import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
@@ -29,6 +29,7 @@ import { networkResponseSchema } from '../../sharing/trade/messages.ts';
 import { storedNetworkFile } from '../authority/network-files.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
 import { networkFileName } from '../member/home/person-home.ts';
+import { trustIn } from './home-trust.ts';
 
 /** If the chain nodes in the known file do not answer within this time, this module looks for a newer file that lists other nodes. */
 const KNOWN_NODES_MS = 1000;
@@ -62,8 +63,7 @@ function withOwnNode(held: HeldNetwork, ownNode: string | undefined): HeldNetwor
   return ownNode === undefined ? held : { ...held, network: { ...held.network, ownNode } };
 }
 
-interface Asking {
-  readonly rpcUrl?: string | undefined;
+interface Asking extends Pick<ConnectOptions, 'rpcUrl' | 'trust' | 'log'> {
   /** Set if the caller is an authority. The PKG is then not asked for its latest file, because the caller may be that PKG. */
   readonly isPkg?: boolean;
   /**
@@ -89,11 +89,12 @@ export async function renewedNetwork(home: string): Promise<HeldNetwork> {
  * Looks for a newer file, stores it in the home and returns it. Unreachable services are ignored.
  * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `NETWORK_FILE_NOT_APPROVED`
  */
-export async function renewNetworkFile(home: string, known: HeldNetwork, asking: Asking = {}): Promise<HeldNetwork | undefined> {
+export async function renewNetworkFile(home: string, known: HeldNetwork, options: Asking = {}): Promise<HeldNetwork | undefined> {
+  const asking = { trust: trustIn(home), ...options };
   const newer = await newerFile(home, known, asking);
   if (newer === undefined) return undefined;
   const next = withOwnNode(newer, known.network.ownNode);
-  await requireKnownContracts(next.network, known.network, asking.rpcUrl);
+  await requireKnownContracts(next.network, known.network, asking);
   await asking.onAccepted?.(next);
   await writeFileAtomically(join(home, networkFileName), utf8(next.text));
   return next;
@@ -191,9 +192,9 @@ async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetw
  * Returns the hash of the network file that the authorities have approved on the chain.
  * Returns null if they have approved none, and undefined if the chain does not answer.
  */
-async function namedHash(network: Network, { rpcUrl, signal }: Asking): Promise<Hex | null | undefined> {
+async function namedHash(network: Network, { rpcUrl, trust, log, signal }: Asking): Promise<Hex | null | undefined> {
   if (network.authorities === undefined) return null;
-  const provider = providerOf(network, rpcUrl);
+  const provider = providerOf(network, { rpcUrl, trust, log });
   const aborted = Promise.withResolvers<undefined>();
   const listener = signal && addAbortListener(signal, () => aborted.resolve(undefined));
   try {
@@ -243,8 +244,8 @@ export async function networkAt(
 }
 
 /** @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE` */
-export async function requireKnownContracts(network: Network, known: Network, rpcUrl: string | undefined): Promise<void> {
-  const provider = providerOf(network, rpcUrl);
+export async function requireKnownContracts(network: Network, known: Network, options: ConnectOptions): Promise<void> {
+  const provider = providerOf(network, options);
   try {
     await checkNetworkOnChain(provider, network);
     for (const [name, address] of addedContracts(network, known)) {

@@ -7,8 +7,9 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { chainFailure } from '../../adapters/chain/chain-failure.ts';
+import { providerOf } from '../../adapters/chain/connect.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
-import { ChainProvider, providerOf } from '../../adapters/chain/ethers-provider.ts';
+import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { changeRefused } from '../../adapters/chain/membership-orders.ts';
 import { type RecordedMisbehaviour, recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
@@ -31,11 +32,12 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { type ListedValidator, type ValidatorList, validatorChangeFault } from '../../ledger/validators.ts';
 import type { IndexedPayment } from '../../sharing/chain-index.ts';
-import { chainNodesOf, type Network } from '../../sharing/network-file.ts';
+import type { Network } from '../../sharing/network-file.ts';
 import type { ApplicationList } from '../../sharing/pkg-messages.ts';
 import type { ComparisonResponse, JudgementResponse } from '../../sharing/trade/messages.ts';
 import { ownDestination } from '../authority/cards.ts';
 import { CeremonyOperator } from '../ceremony/operator.ts';
+import { trustIn } from '../network/home-trust.ts';
 import { entryViews } from '../network/statement-entries.ts';
 import { type NetworkSurvey, surveyNetwork } from './inspection/validators.ts';
 import { type OperatorKeys, openOperatorKeys } from './keys.ts';
@@ -136,10 +138,10 @@ function pkgOf({ chain, contracts, pkg }: Network, own: Destination): PkgClient 
 }
 
 function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: Destination): NetworkOperator {
-  const { chainId } = network.chain;
-  const provider = providerOf(network);
+  const trust = trustIn(store.folder);
+  const provider = providerOf(network, { trust });
   // Blocks never change, so queries for blocks can be sent in batches.
-  const blockProvider = new ChainProvider(chainNodesOf(network), chainId, { batches: true, authority: network.authority });
+  const blockProvider = providerOf(network, { trust, batches: true });
   const signer = keySigner(requestKeyFrom(fromHex(keys.decisionKey)));
   const pkg = pkgOf(network, own);
 

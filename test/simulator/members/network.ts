@@ -1,7 +1,7 @@
 /** The simulated network: the real ledger without consensus, an authority and three storage nodes, all in this process. */
 
 import { basename, join } from 'node:path';
-import { providerOf } from '../../../core/adapters/chain/ethers-provider.ts';
+import { providerOf } from '../../../core/adapters/chain/connect.ts';
 import { ChainIndex } from '../../../core/adapters/chain/index/chain-index.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';

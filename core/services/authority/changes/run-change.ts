@@ -3,8 +3,8 @@
  * The proposal either founds a network or changes a network's list of authorities.
  */
 import { Wallet } from 'ethers';
+import { providerOf } from '../../../adapters/chain/connect.ts';
 import { encodeCall } from '../../../adapters/chain/contract-calls.ts';
-import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { AppError } from '../../../base/app-error.ts';

@@ -7,9 +7,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { isKnownCode } from '../../../adapters/chain/code-check.ts';
+import { providerOf } from '../../../adapters/chain/connect.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
-import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -131,7 +131,7 @@ export async function finalInvitations(base: AuthorityBase): Promise<Invitation[
 }
 
 function invitedState({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityBase): Promise<AuthoritiesState> {
-  const provider = providerOf(network, rpcUrl);
+  const provider = providerOf(network, { rpcUrl });
   const reader = createAuthoritiesReader(provider, contract, network.chain.confirmations);
   return reader.state().finally(() => provider.destroy());
 }
@@ -143,10 +143,10 @@ function invitedState({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityB
 async function requireKnownCode(proposal: Proposal, { rpcUrl }: AuthorityBase): Promise<void> {
   if (proposal.kind === 'change') {
     const { network } = readNetworkFile(proposal.file);
-    return asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, rpcUrl);
+    return asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl });
   }
   const { network, contract } = proposal;
-  const provider = providerOf(network, rpcUrl);
+  const provider = providerOf(network, { rpcUrl });
   const isKnown = await asking(isKnownCode)(provider, 'authorities', contract).finally(() => provider.destroy());
   if (!isKnown) throw changeInvalid(say`The contract in the invitation has code that this program does not know.`);
 }

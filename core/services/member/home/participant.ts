@@ -56,6 +56,7 @@ import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts'
 import { openVersion1, type Version1 } from '../../../version-1/index.ts';
 import type { KeysOrigin } from '../../ceremony/checks.ts';
 import { keySources } from '../../ceremony/hosts.ts';
+import { trustIn } from '../../network/home-trust.ts';
 import { renewNetworkFile } from '../../network/renewal.ts';
 import { storeFailover } from '../../network/stored-failover.ts';
 import { awaitedSteps } from './awaited-steps.ts';
@@ -158,7 +159,7 @@ export class Participant {
     this.folders = new HomeFolders(parts.store.folder, parts.store.folderKey);
     this.#seed = parts.seed;
     const { confirmations } = network.chain;
-    const provider = world.chain(network, config.rpcUrl);
+    const provider = world.chain(network, { rpcUrl: config.rpcUrl, trust: trustIn(parts.store.folder), clock: world.clock });
     this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations, () => feeLimitOf(this.documents));
     this.#provider = provider;
     this.#rpcUrl = config.rpcUrl;
@@ -244,11 +245,11 @@ export class Participant {
   #checkedSender(): TransactionSender {
     const sender = this.#sender;
     return {
-      nextNonce: async (account) => {
+      nextNonce: async (...values) => {
         await this.checkNetwork();
-        return sender.nextNonce(account);
+        return sender.nextNonce(...values);
       },
-      prepare: (call, privateKey, nonce) => sender.prepare(call, privateKey, nonce),
+      prepare: (...values) => sender.prepare(...values),
       carries: (transaction, call) => sender.carries(transaction, call),
       deliver: async (...values) => {
         const fate = await sender.deliver(...values);

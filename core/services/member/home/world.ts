@@ -1,5 +1,6 @@
 /** What a member's program gets from outside. The app passes its worker processes, and the simulator its clock and faults. */
-import { type ChainProvider, providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { type ConnectOptions, providerOf } from '../../../adapters/chain/connect.ts';
+import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { type FolderKeys, settleFolders } from '../../../adapters/datasets/home-folders.ts';
 import type { KeyedFolder } from '../../../adapters/datasets/keyed-folder.ts';
 import type { TableWorker } from '../../../adapters/datasets/table-datasets.ts';
@@ -37,8 +38,7 @@ export interface World extends Workers {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random: Random;
-  /** `rpcUrl` overrides the nodes in the network file. */
-  chain(network: Network, rpcUrl?: string): ChainProvider;
+  chain(network: Network, options: ConnectOptions): ChainProvider;
   /** Without `keys`, the clients can send only unsigned requests. */
   storageNodes(network: Network, listed: readonly NetworkProxy[], keys?: PseudonymKeys): ProxyClient[];
   authorities(network: Network, panel: Panel): PanelClient;

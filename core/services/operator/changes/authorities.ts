@@ -3,10 +3,11 @@
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
 import { z } from 'zod';
+import { providerOf } from '../../../adapters/chain/connect.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
 import { createEthersChainReader } from '../../../adapters/chain/ethers-chain-reader.ts';
-import { type ChainProvider, providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../../adapters/chain/index/indexed-trade.ts';
@@ -28,6 +29,7 @@ import { type AuthorityCard, authorityCard, type Network, signNetworkFile } from
 import { cardAt, infoAt, ownDestination } from '../../authority/cards.ts';
 import { runChange } from '../../authority/changes/run-change.ts';
 import { storeNetworkFile } from '../../authority/network-files.ts';
+import { trustIn } from '../../network/home-trust.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
 import { JUDGE_WEI } from '../founding/deployment.ts';
 import { handOver, hasDeployed, requireUpdatedValidators } from '../founding/hand-over.ts';
@@ -80,7 +82,7 @@ export async function changeAuthorities(
   const operator = await HomeStore.open(join(home, 'operator'), lock);
   try {
     const { network } = await renewedNetwork(home);
-    const provider = providerOf(network);
+    const provider = providerOf(network, { trust: trustIn(home) });
     return await applyChange({ home, operator, network, provider, signal }, change).finally(() => provider.destroy());
   } finally {
     await operator.close();
@@ -96,7 +98,7 @@ export async function completeChange(home: string, lock: DocumentLock, signal?: 
   if (network.authorities === undefined) return;
   const operator = await HomeStore.open(join(home, 'operator'), lock);
   const keys = await openOperatorKeys(operator).finally(() => operator.close());
-  const provider = providerOf(network);
+  const provider = providerOf(network, { trust: trustIn(home) });
   try {
     if ((await createAuthoritiesReader(provider, network.authorities.contract, network.chain.confirmations).state()).networkFile === null)
       return;

@@ -2,7 +2,7 @@
  * Checks a change to the network file's list of chain nodes.
  * An operator runs these checks before proposing the change, and each authority runs them before signing the change.
  */
-import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { providerOf } from '../../../adapters/chain/connect.ts';
 import { checkNetworkOnChain } from '../../../adapters/chain/network-check.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';

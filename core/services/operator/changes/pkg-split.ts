@@ -4,10 +4,10 @@
  * Then `changeAuthorities` adds the authorities of the other companies.
  */
 import { join } from 'node:path';
+import { providerOf } from '../../../adapters/chain/connect.ts';
 import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from '../../../adapters/chain/contract-deployment.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
-import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { adoptMembers } from '../../../adapters/chain/registry-adoption.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { poll } from '../../../adapters/system/polling.ts';
@@ -21,6 +21,7 @@ import { infoAt, ownDestination } from '../../authority/cards.ts';
 import { type KnownBackup, knownBackups } from '../../authority/pkg/backups.ts';
 import { requireUpgraded } from '../../member/home/trade-tools.ts';
 import { FOLLOW_MS } from '../../network/following.ts';
+import { trustIn } from '../../network/home-trust.ts';
 import { networkAt, networkIn, renewedNetwork } from '../../network/renewal.ts';
 import { requireUpdatedValidators } from '../founding/hand-over.ts';
 import { openOperatorKeys } from '../keys.ts';
@@ -70,7 +71,11 @@ const moveToNewContracts = asking(async (home: string, operator: HomeStore, spli
   requireUpgraded(known);
   let { network } = known;
   const { treasuryKey } = await openOperatorKeys(operator);
-  const deployer = { provider: providerOf(network), deployerKey: fromHex(treasuryKey), confirmations: network.chain.confirmations };
+  const deployer = {
+    provider: providerOf(network, { trust: trustIn(home) }),
+    deployerKey: fromHex(treasuryKey),
+    confirmations: network.chain.confirmations,
+  };
   try {
     if (network.authorities === undefined) {
       const pkg = await checkedPkgCard(home, network, split, signal);

@@ -4,8 +4,8 @@
  */
 
 import { join } from 'node:path';
+import { providerOf } from '../../../adapters/chain/connect.ts';
 import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
-import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { poll } from '../../../adapters/system/polling.ts';
@@ -18,6 +18,7 @@ import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from 
 import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
 import { requireUpgraded } from '../../member/home/trade-tools.ts';
 import { FOLLOW_MS } from '../../network/following.ts';
+import { trustIn } from '../../network/home-trust.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
 import { networkAt, renewedNetwork } from '../../network/renewal.ts';
 import type { ProxyFile } from '../../proxy/creation.ts';
@@ -110,7 +111,7 @@ async function addMarket(network: Network, group: ProxyGroup, operator: HomeStor
   const newest = network.markets.at(-1);
   assert(newest !== undefined, 'the network must have a version 2 market');
   const { treasuryKey } = await openOperatorKeys(operator);
-  const provider = providerOf(network);
+  const provider = providerOf(network, { trust: trustIn(operator.folder) });
   try {
     const deployer = { provider, deployerKey: fromHex(treasuryKey), confirmations: network.chain.confirmations };
     const address = await deployMarket(

@@ -8,8 +8,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { providerOf } from '../../../adapters/chain/connect.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
-import { type ChainProvider, providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
@@ -24,6 +25,7 @@ import { type Network, type NetworkContent, networkFileHash, readNetworkFile, si
 import { firstProxies } from '../../../sharing/network-proxies.ts';
 import { signSplit } from '../../../sharing/network-succession.ts';
 import { networkFolders } from '../../network/folders.ts';
+import { trustIn } from '../../network/home-trust.ts';
 import type { HeldNetwork } from '../../network/renewal.ts';
 import { openOperatorKeys } from '../keys.ts';
 import { majorityOf } from '../majority.ts';
@@ -57,7 +59,7 @@ export async function publishNetworkFile(publication: Publication): Promise<Netw
   const { home, operator, known, intent, signal } = publication;
   const keys = await openOperatorKeys(operator);
   const documents = homeDocuments(operator);
-  const provider = providerOf(known.network);
+  const provider = providerOf(known.network, { trust: trustIn(home) });
   try {
     const majority = await majorityOf(provider, known.network, await ownAuthority(home, keys.decisionKey));
     const previous = networkFileHash(known.text);

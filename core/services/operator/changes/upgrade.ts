@@ -7,9 +7,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
+import { providerOf } from '../../../adapters/chain/connect.ts';
 import { deployNextMarket } from '../../../adapters/chain/contract-deployment.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
-import { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
@@ -29,6 +29,7 @@ import { marketCircuits } from '../../../proofs/conditions/statements.ts';
 import type { VerifyingKey } from '../../../proofs/verifying-key.ts';
 import { type Network, type NetworkContent, readNetworkFile, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
 import { readServiceDescription, writeServiceDescription } from '../../hosting/service-description.ts';
+import { trustIn } from '../../network/home-trust.ts';
 import { openProxyKeys } from '../../proxy/state.ts';
 import { networkCircuits } from '../founding/creation.ts';
 import { JUDGE_WEI } from '../founding/deployment.ts';
@@ -75,8 +76,8 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
   const operator = await HomeStore.open(join(home, 'operator'), lock);
   try {
     const { treasuryKey, networkKey } = await openOperatorKeys(operator);
-    const { chain, contracts, pkg } = network;
-    const provider = new ChainProvider(chain.rpcUrls, chain.chainId);
+    const { contracts, pkg } = network;
+    const provider = providerOf(network, { trust: trustIn(home) });
     try {
       if ((await asking(() => provider.getBalance(pkg.enrolmentAddress))()) < JUDGE_WEI)
         await sendAndWait(provider, new Wallet(treasuryKey, provider), { to: pkg.enrolmentAddress, value: JUDGE_WEI }, 0);

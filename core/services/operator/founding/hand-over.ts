@@ -3,10 +3,11 @@
 import { getCreateAddress, Wallet } from 'ethers';
 import { nameEffect } from '../../../adapters/chain/call-effects.ts';
 import { creationOf } from '../../../adapters/chain/code-check.ts';
+import { providerOf } from '../../../adapters/chain/connect.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../../adapters/chain/epoch-reader.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
-import { type ChainProvider, providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { sendOrder } from '../../../adapters/chain/membership-orders.ts';
 import { ValidatorClient } from '../../../adapters/chain/validator-client.ts';
@@ -16,6 +17,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { encodeMembershipOrder, orderVersionMax } from '../../../ledger/system-transactions.ts';
 import { type Network, networkFileHash } from '../../../sharing/network-file.ts';
+import { trustIn } from '../../network/home-trust.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
 import { Majority } from '../majority.ts';
 import { ownAuthority } from '../own-authority.ts';
@@ -27,7 +29,7 @@ const VALIDATOR_MS = 5000;
 /** Completes the hand-over. Any operator may repeat it. @throws AppError `VALIDATORS_OUTDATED`, `AUTHORITIES_WAITING`, `CHAIN_*` */
 export async function handOver(home: string, keys: { decisionKey: Hex; treasuryKey: Hex }, signal?: AbortSignal): Promise<void> {
   const { network, text } = await renewedNetwork(home);
-  const provider = providerOf(network);
+  const provider = providerOf(network, { trust: trustIn(home) });
   try {
     const majority = new Majority(provider, network, await ownAuthority(home, keys.decisionKey));
     if ((await majority.reader.state()).networkFile === null) {

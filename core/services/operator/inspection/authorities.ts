@@ -1,6 +1,6 @@
 /** Asks a network's authorities whether they can issue keys. This survey needs no passphrase. */
 
-import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { providerOf } from '../../../adapters/chain/connect.ts';
 import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
 import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
 import { isAppError } from '../../../base/app-error.ts';
@@ -9,6 +9,7 @@ import { majorityOf } from '../../../crypto/key-parts.ts';
 import { shareStatusSchema } from '../../../sharing/authorities/changes/progress.ts';
 import type { AuthorityCard, Network } from '../../../sharing/network-file.ts';
 import { ownDestination } from '../../authority/cards.ts';
+import { trustIn } from '../../network/home-trust.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
 import { isHandOverPending } from '../founding/hand-over.ts';
 
@@ -45,7 +46,7 @@ export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey
   const listed: readonly Listed[] = authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress }];
   const own = await ownDestination(home);
   const asked = askAll([{ ...own, name }, ...listed], (service, signal) => statusOf(service, network, signal));
-  const [handOverPending, outcomes] = await Promise.all([askHandOver(network), asked]);
+  const [handOverPending, outcomes] = await Promise.all([askHandOver(home, network), asked]);
   const [ownStatus, ...statuses] = outcomes.map((outcome) => {
     if (outcome.status === 'rejected') throw outcome.reason;
     return outcome.value;
@@ -66,8 +67,8 @@ export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey
   return { threshold, mayFail: members.filter(({ hasShare }) => hasShare).length - threshold, handOverPending, members };
 }
 
-async function askHandOver(network: Network): Promise<boolean | null> {
-  const provider = providerOf(network);
+async function askHandOver(home: string, network: Network): Promise<boolean | null> {
+  const provider = providerOf(network, { trust: trustIn(home) });
   try {
     return await isHandOverPending(provider, network);
   } catch (error) {

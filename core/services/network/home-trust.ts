@@ -1,0 +1,38 @@
+/** Seals what a home has verified of the chain (docs/spec/verified-reads.md). It is an ordinary document, so backups contain it. */
+import { join } from 'node:path';
+import { type TrustStore, trustRecordSchema } from '../../adapters/chain/verified/trust-store.ts';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { ifWritable } from '../../adapters/system/atomic-file.ts';
+import { isDamage } from '../../sharing/finished-steps.ts';
+
+const document = 'chain-trust';
+const stores = new WeakMap<HomeStore, TrustStore>();
+
+/**
+ * Returns the trust store of the home that this process holds open in `folder`. For a company's folder, that is the operator's home.
+ * Each call returns the same object, so all providers of a home share one anchor. Returns undefined if the home is not open.
+ */
+export function trustIn(folder: string): TrustStore | undefined {
+  const home = HomeStore.held(folder) ?? HomeStore.held(join(folder, 'operator'));
+  if (home === undefined) return undefined;
+  if (!stores.has(home)) stores.set(home, sealedTrust(home));
+  return stores.get(home);
+}
+
+/** Without a record, verifying starts at the network file. So a damaged document, a full disk or a closed home fails no read. */
+function sealedTrust(home: HomeStore): TrustStore {
+  const isOpen = () => HomeStore.held(home.folder) === home;
+  return {
+    async read() {
+      try {
+        return isOpen() ? await home.read(document, trustRecordSchema) : null;
+      } catch (error) {
+        if (isDamage(error)) return null;
+        throw error;
+      }
+    },
+    async write(record) {
+      if (isOpen()) await ifWritable(() => home.write(document, record));
+    },
+  };
+}
