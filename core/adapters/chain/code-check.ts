@@ -3,7 +3,7 @@ import { getCreateAddress, type TransactionResponse } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import type { ContractName } from '../../sharing/chain.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
-import { hex, logsUpTo } from './contract-events.ts';
+import { findLogs, hex } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
 /**
@@ -17,7 +17,7 @@ export async function isKnownCode(provider: ChainProvider, name: ContractName, a
 /** Returns the transaction that deployed a contract. Returns null if none is found, or if another contract created the contract. */
 export async function creationOf(provider: ChainProvider, name: ContractName, address: Hex): Promise<TransactionResponse | null> {
   const { abi } = loadContractArtifact(name);
-  const [log] = await logsUpTo(provider, { address, topics: abi.encodeFilterTopics('Deployed', []) }, await provider.getBlockNumber());
+  const [log] = await findLogs(provider, { address, topics: abi.encodeFilterTopics('Deployed', []) }, (logs) => logs.length > 0);
   // Read the whole block, because many nodes cannot look up an old transaction by its hash.
   const creation = log && (await provider.getBlock(log.blockNumber, true))?.prefetchedTransactions[log.transactionIndex];
   return creation?.to === null && hex(getCreateAddress(creation)) === address ? creation : null;

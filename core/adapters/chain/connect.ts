@@ -1,22 +1,7 @@
-/** Chooses how far a connection believes the nodes of a network. */
-
-import type { Clock, Random } from '../../base/ports.ts';
+/** Chooses how far a connection believes the nodes of a network (docs/spec/verified-reads.md). */
 import { chainNodesOf } from '../../sharing/network-file.ts';
-import type { ServiceLog } from '../http/server/http-service.ts';
 import { ChainProvider, type ConnectedNetwork } from './ethers-provider.ts';
-import type { TrustStore } from './verified/trust-store.ts';
-
-interface VerifiedOptions {
-  /** The only node to ask. */
-  readonly rpcUrl?: string | undefined;
-  /** Where the home keeps its anchor. Without it, trust starts at the checkpoint or the genesis document. */
-  readonly trust?: TrustStore | undefined;
-  /** Skips the check of TLS certificates, and makes proofs of state compulsory. External chains ignore it. */
-  readonly acceptsAnyCertificate?: boolean | undefined;
-  readonly log?: ServiceLog | undefined;
-  readonly clock?: Clock | undefined;
-  readonly random?: Random | undefined;
-}
+import type { VerifiedOptions } from './verified/verified-provider.ts';
 
 export type { ConnectedNetwork };
 

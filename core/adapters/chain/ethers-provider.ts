@@ -22,11 +22,12 @@ import { NodeBusyError } from './busy-responses.ts';
 import { ChainNode, closed, type Payload } from './chain-node.ts';
 import { failoverFrom, forgetFailover, rememberFailover, respondingNode, silenceMs } from './failovers.ts';
 import { type NodeLink, nodeLink } from './node-link.ts';
+import type { Follower } from './verified/follower.ts';
 
 export type { NodeLink };
 
 /** The parts of a network file that a connection needs. */
-export type ConnectedNetwork = Pick<Network, 'chain' | 'authority' | 'firstBlock' | 'ownNode'>;
+export type ConnectedNetwork = Pick<Network, 'chain' | 'authority' | 'firstBlock' | 'ownNode' | 'checkpoint' | 'agreement'>;
 
 interface ProviderOptions extends Pick<Network, 'authority'> {
   /** Sends concurrent requests as one batch. Set it only when reading data that does not change. */
@@ -70,7 +71,7 @@ function networkFailure(error: unknown): unknown {
  */
 export class ChainProvider extends JsonRpcProvider {
   /** Null unless the provider verifies its answers. */
-  readonly follower: { avoids(url: string): boolean } | null = null;
+  readonly follower: Follower | null = null;
   #nodes: readonly ChainNode[] = [];
   /** Includes the nodes that have left the list, because requests to them may still be running. */
   readonly #opened = new Map<string, ChainNode>();

@@ -1,0 +1,320 @@
+/** Follows a network's own chain without believing any node. docs/spec/verified-reads.md has the numbered rules. */
+import type { Hex } from '../../../base/bytes.ts';
+import type { Clock, Random } from '../../../base/ports.ts';
+import { say } from '../../../base/sentence.ts';
+import { createQueue } from '../../../base/task-queue.ts';
+import { type Anchor, type BlockId, type ChainVerifier, type LinkedBlock, VerificationError } from '../../../ledger/chain-verifier.ts';
+import { genesisBlock } from '../../../ledger/genesis.ts';
+import { clockDriftSecondsMax } from '../../../ledger/limits.ts';
+import type { ServiceLog } from '../../http/server/http-service.ts';
+import { NodeBehind } from '../chain-failure.ts';
+import { loadVerifier } from '../load-verifier.ts';
+import type { NodeLink } from '../node-link.ts';
+import { AnchorMissing, behind, forked, isBehind, noUsableNode } from './failures.ts';
+import { Heads } from './heads.ts';
+import { claimedBlock } from './hints.ts';
+import { findTransaction, linkDown, readBlocks, type TransactionPlace } from './history.ts';
+import { KnownChain, MARK_EVERY } from './known-chain.ts';
+import { makeNewBlock } from './new-block.ts';
+import { type BlockNode, Nodes, type Outcome, type Search, type Transport } from './nodes.ts';
+import { isRecent, Trust } from './trust.ts';
+import type { Fork, Liar, TrustStore } from './trust-store.ts';
+
+const FRESH_MS = 60_000;
+
+interface FollowerOptions {
+  readonly chainId: number;
+  readonly genesisHash: Hex;
+  readonly transport: Transport;
+  readonly store: TrustStore | undefined;
+  /** Makes proofs of state compulsory, also without a checkpoint. */
+  readonly requiresProofs: boolean;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: ServiceLog | undefined;
+}
+
+export interface TrustStatus {
+  /** The anchor's height, or null before the first read. */
+  readonly height: number | null;
+  readonly requiresProofs: boolean;
+  /** Whether the last read of state came without a proof. */
+  readonly hasUnprovedState: boolean;
+  /** Whether the last read failed because the nodes lack the anchor or the checkpoint. */
+  readonly isAheadOfNodes: boolean;
+  /** The nodes that have lied in the last day. */
+  readonly liars: Liar[];
+  readonly fork: Fork | null;
+}
+
+/** Every method that asks a node may throw `CHAIN_UNREACHABLE` or `CHAIN_FORKED`. */
+export class Follower {
+  readonly #options: FollowerOptions;
+  readonly #trust: Trust;
+  readonly #nodes: Nodes;
+  readonly #transfers = createQueue();
+  #verifier: Promise<ChainVerifier> | undefined;
+  #heads: Heads | undefined;
+  #checkpoint: BlockId | undefined;
+  #isAheadOfNodes = false;
+  /** The newest transfer that has not ended. */
+  #transfer: { hasBegun: boolean; readonly ended: Promise<Anchor> } | undefined;
+  /** When the last successful transfer began, and the chain that holds it. */
+  #transferred: { readonly atMs: number; readonly chain: KnownChain } | undefined;
+
+  constructor(options: FollowerOptions) {
+    this.#options = options;
+    this.#trust = Trust.of(options.genesisHash, options.store, options.clock);
+    this.#nodes = new Nodes(options.transport, this.#trust, options.log);
+  }
+
+  verifier(): Promise<ChainVerifier> {
+    this.#verifier ??= loadVerifier(this.#options);
+    return this.#verifier;
+  }
+
+  /** Sets the checkpoint of the network file, which applies from the next read. */
+  setCheckpoint(checkpoint: BlockId | undefined): void {
+    this.#checkpoint = checkpoint ?? this.#checkpoint;
+  }
+
+  /** Returns the newest verified block, after asking the current node. */
+  head(): Promise<Anchor> {
+    return this.#ask(async (node, heads) => {
+      const { anchor } = heads.chain;
+      const newest = await node.client.head(anchor.hash);
+      if (newest !== 'known') {
+        const height = newest === 'genesis' ? 0 : (await heads.accept(node, newest, anchor)).height;
+        if (height < anchor.height) throw behind(height, anchor);
+      }
+      return heads.chain.anchor;
+    });
+  }
+
+  /** Compares all nodes now (R8). */
+  async compare(): Promise<void> {
+    await (await this.#open()).compare();
+    this.#requireNoFork();
+  }
+
+  /** Returns the first blocks of a range, at least one. The range must lie between block 1 and the head. */
+  async blocks(from: number, to: number): Promise<LinkedBlock[]> {
+    await this.#markDownTo(from);
+    return this.#ask((node, heads) => readBlocks(heads, node, from, to));
+  }
+
+  /** Returns null above the head. */
+  async block(height: number): Promise<LinkedBlock | null> {
+    if (height === 0) return this.#genesisBlock();
+    if ((await this.limitToHead(height)) < height) return null;
+    return (await this.blocks(height, height))[0] as LinkedBlock;
+  }
+
+  /** Returns `height`, or that of the head if it is lower. */
+  async limitToHead(height: number): Promise<number> {
+    const { chain } = await this.#ready();
+    return height <= chain.anchor.height ? height : Math.min(height, (await this.head()).height);
+  }
+
+  async hashAt(height: number): Promise<Hex | null> {
+    return (await this.#ready()).chain.hashAt(height) ?? (await this.block(height))?.hash ?? null;
+  }
+
+  /** Returns the block before the current epoch. */
+  async checkpoint(): Promise<BlockId> {
+    await this.compare();
+    const height = (await this.head()).epoch.startHeight;
+    return { height, hash: (await this.hashAt(height)) as Hex };
+  }
+
+  /** Asks the current node where a transaction is, and proves the answer. Null proves nothing. */
+  placeOf(hash: Hex): Promise<TransactionPlace | null> {
+    return this.#ask((node, heads) => findTransaction(heads, node, hash));
+  }
+
+  /** Like {@link placeOf}, but asks all nodes. */
+  async locate(hash: Hex): Promise<TransactionPlace | null> {
+    const heads = await this.#ready();
+    return this.search((node) => findTransaction(heads, node, hash));
+  }
+
+  /** Returns an anchor from the last minute (R9). Throws with `data.halted` if there is none, and the validators make none. */
+  async fresh(): Promise<Anchor> {
+    const { clock } = this.#options;
+    const { chain } = await this.#ready();
+    const driftMs = 1000 * clockDriftSecondsMax;
+    const isFresh = ({ timestampSeconds }: Anchor) => isRecent(clock, 1000 * timestampSeconds - driftMs, FRESH_MS + driftMs);
+    const hasTransferred = () => this.#transferred?.chain === chain && isRecent(clock, this.#transferred.atMs, FRESH_MS);
+    if (isFresh(chain.anchor) || hasTransferred()) return chain.anchor;
+    const head = await this.head();
+    if (isFresh(head)) return head;
+    return hasTransferred() ? chain.anchor : this.#anyTransfer();
+  }
+
+  /** Returns an anchor that was made after this call (R9). Callers share a transfer that is not signed yet. */
+  freshFromNow(): Promise<Anchor> {
+    if (this.#transfer?.hasBegun === false) return this.#transfer.ended;
+    const ended = this.#transfers(async (): Promise<Anchor> => {
+      transfer.hasBegun = true;
+      try {
+        return await this.#makeTransfer();
+      } finally {
+        if (this.#transfer === transfer) this.#transfer = undefined;
+      }
+    });
+    const transfer = { hasBegun: false, ended };
+    this.#transfer = transfer;
+    return ended;
+  }
+
+  /**
+   * Runs `work` with one node after another, until it returns. A `VerificationError` marks the node as a liar (R7).
+   * `work` must not use the provider, because it holds a place in the provider's queue.
+   */
+  ask<Result>(work: (node: NodeLink, anchor: Anchor) => Promise<Result>): Promise<Result> {
+    return this.#ask((node, { chain }) => work(node, chain.anchor));
+  }
+
+  /** Returns the first result of any node, or null. `search` may use the provider. */
+  async search<Found>(search: Search<Found>): Promise<Found | null> {
+    return this.#resultOf(await this.#nodes.search(search));
+  }
+
+  /** Within {@link ask}, proves that a node's block is final, and not older than `anchor`. */
+  async confirm(link: NodeLink, { height, hash }: BlockId, anchor: Anchor): Promise<void> {
+    const heads = this.#heads as Heads;
+    if (height < anchor.height) throw behind(height, anchor);
+    if (heads.chain.hashAt(height) === hash) return;
+    const node = this.#nodes.withClient(link);
+    const certified = await heads.accept(node, await claimedBlock(node, height), anchor);
+    if (certified.hash !== hash) throw new VerificationError(say`block ${height} is not part of the verified chain`);
+  }
+
+  /** Returns the nodes that have not lied lately. */
+  nodes(): NodeLink[] {
+    return this.#nodes.preferred();
+  }
+
+  avoids(url: string): boolean {
+    return this.#trust.avoids(url);
+  }
+
+  /** Returns whether state needs a proof (R15). */
+  async requiresProofs(): Promise<boolean> {
+    await this.#load();
+    return this.#options.requiresProofs || this.#trust.requiresProofs;
+  }
+
+  noteStateRead(isProved: boolean): void {
+    this.#trust.hasUnprovedState = !isProved;
+  }
+
+  /** Asks no node, and works after a fork too. */
+  async status(): Promise<TrustStatus> {
+    const requiresProofs = await this.requiresProofs();
+    const { chain, hasUnprovedState, liars, fork } = this.#trust;
+    return { height: chain?.anchor.height ?? null, requiresProofs, hasUnprovedState, isAheadOfNodes: this.#isAheadOfNodes, liars, fork };
+  }
+
+  /** Starts again from the checkpoint, or from the genesis document if the checkpoint is dropped. Only the user may decide this. */
+  async reset({ dropCheckpoint = false }: { readonly dropCheckpoint?: boolean | undefined } = {}): Promise<void> {
+    await this.#load();
+    this.#trust.reset(dropCheckpoint);
+    this.#isAheadOfNodes = false;
+    await this.#trust.save();
+  }
+
+  async #load(): Promise<void> {
+    await this.#trust.load();
+    if (this.#checkpoint !== undefined) this.#trust.adopt(this.#checkpoint);
+    this.#checkpoint = undefined;
+  }
+
+  async #open(): Promise<Heads> {
+    const trust = this.#trust;
+    const verifier = await this.verifier();
+    await this.#load();
+    while (trust.chain === null) this.#resultOf(await this.#nodes.any((node) => this.#start(verifier, node)));
+    this.#requireNoFork();
+    const { clock, log } = this.#options;
+    if (this.#heads?.chain !== trust.chain) this.#heads = new Heads(trust.chain, { verifier, trust, nodes: this.#nodes, clock, log });
+    return this.#heads;
+  }
+
+  /** R1 and R14: the first anchor is the checkpoint or the genesis block. */
+  async #start(verifier: ChainVerifier, { client }: BlockNode): Promise<void> {
+    const { root, chain } = this.#trust;
+    if (chain !== null) return;
+    const certified = root.height === 0 ? undefined : await client.certifiedBlock(root.height);
+    if (certified === null) throw new NodeBehind();
+    const anchor = certified === undefined ? verifier.genesis(await client.genesis()) : verifier.checkpoint(root, certified.block);
+    if (this.#trust.root === root) this.#trust.chain ??= KnownChain.startingAt(anchor);
+  }
+
+  async #ready(): Promise<Heads> {
+    const heads = await this.#open();
+    await heads.compareIfDue();
+    this.#requireNoFork();
+    return heads;
+  }
+
+  async #ask<Result>(work: (node: BlockNode, heads: Heads) => Promise<Result>, mayRecover = true): Promise<Result> {
+    const heads = await this.#ready();
+    const outcome = await this.#nodes.any((node) => work(node, heads));
+    if (heads.chain !== this.#trust.chain) return this.#ask(work, mayRecover);
+    const lacksAnchor = 'failures' in outcome && outcome.failures.some((failure) => failure instanceof AnchorMissing);
+    if (!lacksAnchor || !mayRecover) return this.#resultOf(outcome);
+    // R11: only a new block can show that the anchor is lost.
+    this.#isAheadOfNodes = (await heads.witness()) === null;
+    if (this.#isAheadOfNodes && heads.chain === this.#trust.chain) await this.#anyTransfer();
+    return this.#ask(work, false);
+  }
+
+  #resultOf<Result>(outcome: Outcome<Result>): Result {
+    this.#requireNoFork();
+    this.#isAheadOfNodes = 'failures' in outcome && outcome.failures.some(isBehind);
+    if ('failures' in outcome) throw noUsableNode(outcome.failures);
+    return outcome.result;
+  }
+
+  #requireNoFork(): void {
+    if (this.#trust.fork !== null) throw forked(this.#trust.fork);
+  }
+
+  #anyTransfer(): Promise<Anchor> {
+    return this.#transfer?.ended ?? this.freshFromNow();
+  }
+
+  async #makeTransfer(): Promise<Anchor> {
+    const { chainId, clock, random } = this.#options;
+    const atMs = clock.nowMs();
+    const holder = await makeNewBlock(await this.#ready(), this.#nodes, chainId, random);
+    const { chain } = await this.#open();
+    // A checkpoint or a reset may have replaced the chain meanwhile.
+    if (chain !== holder) return this.#makeTransfer();
+    this.#transferred = { atMs, chain };
+    return chain.anchor;
+  }
+
+  /** Links the ended epochs down to the mark above `height`, one mark at a time. Other reads get their turn in between. */
+  async #markDownTo(height: number): Promise<void> {
+    for (;;) {
+      const { chain } = await this.#ready();
+      if (height > chain.anchor.epoch.startHeight) return;
+      const next = MARK_EVERY * Math.floor((chain.markFrom(height).height - 1) / MARK_EVERY);
+      if (next < height) return;
+      await this.#ask(async (node, heads) => {
+        await linkDown(heads, node, next);
+        // Without this, each short command would repeat the whole walk.
+        if (next - MARK_EVERY < height) this.#trust.expireSave();
+      });
+    }
+  }
+
+  #genesisBlock(): Promise<LinkedBlock> {
+    return this.#ask(async ({ client }, { verifier }) => {
+      const document = await client.genesis();
+      return { hash: verifier.genesis(document).hash, block: genesisBlock(document), receipts: [] };
+    });
+  }
+}

@@ -1,0 +1,189 @@
+/** Moves the anchor: it compares the nodes' newest blocks (R8), stops at a fork (R10), and goes back after a restore (R11). */
+import { toHex } from '../../../base/bytes.ts';
+import type { Clock } from '../../../base/ports.ts';
+import { type Anchor, type BlockId, type CertifiedBytes, type ChainVerifier, requirePlace } from '../../../ledger/chain-verifier.ts';
+import type { ServiceLog } from '../../http/server/http-service.ts';
+import { NodeBehind } from '../chain-failure.ts';
+import { type Branch, conflictOf, hashAtAnchor, verifyBranch } from './branches.ts';
+import { AnchorMissing, forked } from './failures.ts';
+import { claimedBlock } from './hints.ts';
+import type { KnownChain } from './known-chain.ts';
+import type { BlockNode, Nodes } from './nodes.ts';
+import { isRecent, type Trust } from './trust.ts';
+
+const COMPARE_EVERY_MS = 30_000;
+const COMPARING_MS_MAX = 1000;
+
+export interface HeadsContext {
+  readonly verifier: ChainVerifier;
+  readonly trust: Trust;
+  readonly nodes: Nodes;
+  readonly clock: Clock;
+  readonly log: ServiceLog | undefined;
+}
+
+/** A block, and the node that sent it. */
+type Shown = Pick<Branch, 'node' | 'certified'>;
+
+/** Works on one known chain. After a reset, a checkpoint or a restore, the follower makes a new object. */
+export class Heads {
+  readonly chain: KnownChain;
+  readonly verifier: ChainVerifier;
+  readonly #context: HeadsContext;
+  #comparing: Promise<void> | undefined;
+
+  constructor(chain: KnownChain, context: HeadsContext) {
+    this.chain = chain;
+    this.verifier = context.verifier;
+    this.#context = context;
+  }
+
+  async compareIfDue(): Promise<void> {
+    const { clock, trust } = this.#context;
+    const isDue = !isRecent(clock, trust.comparedAtMs.get(this.#listName()), COMPARE_EVERY_MS);
+    await (isDue ? this.compare() : this.#comparing);
+  }
+
+  /** Follows the newest block of any node. Answers that take longer than a second count when they arrive. */
+  compare(): Promise<void> {
+    this.#comparing ??= this.#compareAll().finally(() => {
+      this.#comparing = undefined;
+    });
+    return this.#comparing;
+  }
+
+  /** Verifies a node's block, and follows it if it is newer. `base` is the anchor at the time of the request. */
+  async accept(node: BlockNode, certified: CertifiedBytes, base: Anchor): Promise<BlockId> {
+    const id = this.#idOf(certified);
+    if (this.chain.hashAt(id.height) === id.hash) return id;
+    const branch = await verifyBranch(this.verifier, this.chain, base, node, certified);
+    const conflict = await this.#compareAndFollow(branch);
+    return conflict === null ? id : this.refuse(branch, conflict);
+  }
+
+  /**
+   * Accepts a block that was made after `base`, and returns the chain that holds it.
+   * If the block does not continue the known chain, it proves that the validators have lost blocks.
+   */
+  async acceptNew(branch: Branch, base: Anchor): Promise<KnownChain> {
+    const { trust, log } = this.#context;
+    const { start, head, ends } = branch;
+    const conflict = head.height <= base.height ? head.height : await this.#compareAndFollow(branch);
+    if (conflict === null) return this.chain;
+    await this.#stopIfForked(branch, conflict);
+    if (trust.chain !== this.chain || this.chain.anchor.epoch.number !== base.epoch.number) throw new NodeBehind();
+    trust.chain = this.chain.cutAt(start);
+    trust.chain.advance(head, ends);
+    trust.comparedAtMs.clear();
+    log?.({ event: 'chain-restored', data: { from: this.chain.anchor.height, to: head.height } });
+    return trust.chain;
+  }
+
+  /** Throws for a certified block that conflicts with the known chain at `height`. */
+  async refuse(shown: Shown, height: number): Promise<never> {
+    await this.#stopIfForked(shown, height);
+    throw new AnchorMissing();
+  }
+
+  /** Finds a listed node that has the anchor, and returns its block at `height` in the anchor's epoch. */
+  async witness(height = this.chain.anchor.height): Promise<Shown | null> {
+    const { anchor } = this.chain;
+    const outcome = await this.#context.nodes.search(async (node) => {
+      const top = await node.client.certifiedBlock(anchor.height);
+      if (top === null || this.#idOf(top).hash !== anchor.hash) return null;
+      const certified = height === anchor.height ? top : await claimedBlock(node, height);
+      const { header } = this.verifier.block(certified.block).block;
+      requirePlace(header, height);
+      if (height > anchor.epoch.startHeight) this.verifier.certify(anchor.epoch, header, certified.certificate);
+      return { node, certified };
+    });
+    return 'result' in outcome ? outcome.result : null;
+  }
+
+  async #compareAll(): Promise<void> {
+    const { nodes, trust, clock } = this.#context;
+    const base = this.chain.anchor;
+    const list = this.#listName();
+    const begunMs = clock.nowMs();
+    let hasAnswer = false;
+    const compared = nodes.preferred().map(async (link) => {
+      await nodes.one(link, (node) => this.#compareWith(node, base));
+      hasAnswer = true;
+    });
+    const late = Promise.withResolvers<void>();
+    // setImmediate lets Node read the answers that arrived while this process was busy.
+    const timer = setTimeout(() => setImmediate(late.resolve), COMPARING_MS_MAX);
+    // A failed node only misses this comparison. Lies and forks are recorded in the trust.
+    const ended = Promise.allSettled(compared);
+    const record = () => {
+      if (hasAnswer && trust.chain === this.chain) trust.comparedAtMs.set(list, begunMs);
+    };
+    await Promise.race([ended.then(record), late.promise.then(record)]);
+    clearTimeout(timer);
+  }
+
+  async #compareWith(node: BlockNode, base: Anchor): Promise<void> {
+    const { chain } = this;
+    const certified = await node.client.head(base.hash);
+    if (typeof certified === 'string') return;
+    const { height, hash } = this.#idOf(certified);
+    if (chain.hashAt(height) === hash) return;
+    const branch = await verifyBranch(this.verifier, chain, base, node, certified);
+    const conflict = await this.#follow(branch);
+    if (conflict !== null) return this.refuse(branch, conflict);
+    if (chain.hashAt(height) === hash || height <= chain.anchor.epoch.startHeight) return;
+    // The node lags, or is on a shorter branch.
+    const ours = await this.witness(height);
+    if (ours !== null && this.#idOf(ours.certified).hash !== hash) this.#stop(height, [ours, branch]);
+  }
+
+  async #compareAndFollow(branch: Branch): Promise<number | null> {
+    if (branch.head.epoch.number > this.chain.anchor.epoch.number) await this.compare();
+    return this.#follow(branch);
+  }
+
+  /** Moves the anchor to the head of a higher branch. Returns the height of a conflict instead, if there is one. */
+  async #follow(branch: Branch): Promise<number | null> {
+    const { chain } = this;
+    const { anchor } = chain;
+    const conflict = conflictOf(chain, branch);
+    if (conflict !== null || branch.head.height <= anchor.height) return conflict;
+    if ((await hashAtAnchor(this.verifier, branch, anchor)) !== anchor.hash) return anchor.height;
+    // Another answer may have moved the anchor meanwhile.
+    if (chain.anchor !== anchor) return this.#follow(branch);
+    chain.advance(branch.head, branch.ends);
+    return null;
+  }
+
+  /** A conflict is a fork if a node still serves the anchor. Otherwise the network may have been restored. */
+  async #stopIfForked(shown: Shown, height: number): Promise<void> {
+    const ours = await this.witness();
+    if (ours !== null) this.#stop(height, [ours, shown]);
+  }
+
+  #stop(height: number, conflicting: readonly Shown[]): never {
+    const { trust, log } = this.#context;
+    if (trust.chain !== this.chain) throw new NodeBehind();
+    if (trust.fork === null) {
+      const blocks = conflicting.map(({ node, certified }) => ({
+        ...this.#idOf(certified),
+        url: node.url,
+        block: toHex(certified.block),
+        votes: toHex(certified.certificate.votes),
+      }));
+      trust.fork = { height, blocks };
+      log?.({ event: 'chain-forked', data: { height, nodes: blocks.map(({ url }) => url).join(' ') } });
+    }
+    throw forked(trust.fork);
+  }
+
+  #idOf(certified: CertifiedBytes): BlockId {
+    const { hash, block } = this.verifier.block(certified.block);
+    return { height: block.header.height, hash };
+  }
+
+  #listName(): string {
+    const urls = this.#context.nodes.all().map(({ url }) => url);
+    return urls.sort().join(' ');
+  }
+}

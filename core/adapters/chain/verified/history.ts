@@ -1,0 +1,68 @@
+/** Reads blocks at or below the anchor from one node (R2, R3), and finds transactions in them (R5). */
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { encodeBlock } from '../../../ledger/block.ts';
+import { type BlockId, type LinkedBlock, VerificationError } from '../../../ledger/chain-verifier.ts';
+import { headersBelow } from '../../../ledger/chain-walk.ts';
+import { epochAfter } from '../../../ledger/system-transactions.ts';
+import { behind } from './failures.ts';
+import type { Heads } from './heads.ts';
+import { claimedBlock, falseReceipt, positionIn, receiptHeight } from './hints.ts';
+import type { BlockNode } from './nodes.ts';
+
+export interface TransactionPlace {
+  readonly block: LinkedBlock;
+  readonly index: number;
+}
+
+const idOf = ({ hash, block }: LinkedBlock): BlockId => ({ height: block.header.height, hash });
+
+/** Returns the first blocks of a range, at least one. */
+export async function readBlocks(heads: Heads, node: BlockNode, from: number, to: number): Promise<LinkedBlock[]> {
+  const { chain, verifier } = heads;
+  const cached = from === to ? chain.cachedBlock(from) : undefined;
+  if (cached !== undefined) return [cached];
+  // A batch that ends at a mark needs no further headers.
+  const end = Math.min(to, chain.markFrom(from).height);
+  const batch = from > end ? null : await node.client.blocks(from, end);
+  if (batch === null) throw behind(from - 1, chain.anchor);
+  const blocks = verifier.linked(from, batch.blocks);
+  const last = blocks.at(-1) as LinkedBlock;
+  const { header } = last.block;
+  const { epoch } = chain.anchor;
+  if (header.height <= epoch.startHeight) {
+    if (chain.hashAt(header.height) === undefined) await linkDown(heads, node, header.height);
+    if (chain.hashAt(header.height) !== last.hash)
+      throw new VerificationError(say`block ${header.height} is not part of the verified chain`);
+  } else if (chain.hashAt(header.height) !== last.hash) {
+    verifier.certify(epoch, header, batch.certificate);
+    const parent = { height: from - 1, hash: (blocks[0] as LinkedBlock).block.header.parentHash };
+    const isConflict = epochAfter(last.block) !== null || [parent, ...blocks.map(idOf)].some((id) => chain.contradicts(id));
+    if (isConflict)
+      await heads.refuse({ node, certified: { block: encodeBlock(last.block), certificate: batch.certificate } }, header.height);
+  }
+  for (const linked of blocks) chain.remember(idOf(linked));
+  chain.cache(last);
+  return blocks;
+}
+
+/** Learns the hashes from the next mark down to `height`. The certificates of an ended epoch prove nothing. */
+export async function linkDown({ chain, verifier }: Heads, node: BlockNode, height: number): Promise<void> {
+  for await (const { header } of headersBelow(verifier, node.client, chain.markFrom(height), height + 1))
+    chain.remember({ height: header.height - 1, hash: header.parentHash });
+}
+
+/** Returns null if the node shows no receipt, which proves nothing. */
+export async function findTransaction(heads: Heads, node: BlockNode, hash: Hex): Promise<TransactionPlace | null> {
+  const { chain, verifier } = heads;
+  const { anchor } = chain;
+  const height = chain.heightOfTransaction(hash) ?? (await receiptHeight(node, hash));
+  if (height === null) return null;
+  if (height > chain.anchor.height) await heads.accept(node, await claimedBlock(node, height), anchor);
+  if (height > chain.anchor.height) throw falseReceipt(height);
+  const linked = (await readBlocks(heads, node, height, height))[0] as LinkedBlock;
+  const index = positionIn(linked.block, hash, verifier);
+  if (index < 0) throw falseReceipt(height);
+  chain.rememberTransaction(hash, height);
+  return { block: linked, index };
+}

@@ -1,0 +1,16 @@
+/** The JSON-RPC methods that a verifying provider answers. */
+import type { Clock } from '../../../base/ports.ts';
+import type { ChainProvider } from '../ethers-provider.ts';
+import type { Follower } from './follower.ts';
+
+/** Each handler returns the JSON result. An `RpcError` reaches the caller as the matching error of ethers. */
+export type MethodTable = Record<string, (params: readonly unknown[]) => unknown>;
+
+export interface MethodContext {
+  readonly follower: Follower;
+  readonly provider: ChainProvider;
+  readonly chainId: number;
+  readonly clock: Clock;
+  /** Returns the unverified answer of one node. */
+  hint(method: string, params: readonly unknown[]): Promise<unknown>;
+}

@@ -1,0 +1,145 @@
+/** What all providers of one home believe about the chain, and when the home stores it. */
+import type { Hex } from '../../../base/bytes.ts';
+import type { Clock } from '../../../base/ports.ts';
+import { createQueue } from '../../../base/task-queue.ts';
+import type { BlockId } from '../../../ledger/chain-verifier.ts';
+import { KnownChain } from './known-chain.ts';
+import type { Fork, Liar, TrustStore } from './trust-store.ts';
+
+const SAVE_EVERY_MS = 60_000;
+const AVOIDED_MS = 600_000;
+const NAMED_MS = 86_400_000;
+const REASON_LENGTH_MAX = 300;
+
+const shared = new WeakMap<TrustStore, Trust>();
+
+/** A time in the future is not recent: the clock may have been set back by any amount. */
+export function isRecent(clock: Clock, atMs: number | undefined, forMs: number): boolean {
+  const nowMs = clock.nowMs();
+  return atMs !== undefined && atMs <= nowMs && nowMs < atMs + forMs;
+}
+
+export class Trust {
+  /** Null until a node has shown the first block that we trust. */
+  chain: KnownChain | null = null;
+  fork: Fork | null = null;
+  hasUnprovedState = false;
+  /** When each list of nodes was last compared. */
+  readonly comparedAtMs = new Map<string, number>();
+  readonly #genesis: BlockId;
+  readonly #store: TrustStore | undefined;
+  readonly #clock: Clock;
+  readonly #mutex = createQueue();
+  #checkpoint: BlockId | null = null;
+  #droppedCheckpoints: Hex[] = [];
+  #liars: Liar[] = [];
+  #isLoaded = false;
+  #saved = { atMs: 0, urgent: [] as unknown[], progress: '' };
+
+  private constructor(genesisHash: Hex, store: TrustStore | undefined, clock: Clock) {
+    this.#genesis = { height: 0, hash: genesisHash };
+    this.#store = store;
+    this.#clock = clock;
+  }
+
+  /** Without a store, the trust lasts as long as its provider. */
+  static of(genesisHash: Hex, store: TrustStore | undefined, clock: Clock): Trust {
+    const known = store && shared.get(store);
+    if (known !== undefined && known.#genesis.hash === genesisHash) return known;
+    const trust = new Trust(genesisHash, store, clock);
+    if (store !== undefined) shared.set(store, trust);
+    return trust;
+  }
+
+  /** The first block that we trust. */
+  get root(): BlockId {
+    return this.#checkpoint ?? this.#genesis;
+  }
+
+  get requiresProofs(): boolean {
+    return this.#checkpoint !== null;
+  }
+
+  get liars(): Liar[] {
+    return this.#liars.filter(({ atMs }) => isRecent(this.#clock, atMs, NAMED_MS));
+  }
+
+  avoids(url: string): boolean {
+    return this.#liars.some((liar) => liar.url === url && isRecent(this.#clock, liar.atMs, AVOIDED_MS));
+  }
+
+  blame(url: string, reason: string): Liar {
+    // A reason can quote the node, and ends up in terminals.
+    const liar = { url, atMs: this.#clock.nowMs(), reason: reason.slice(0, REASON_LENGTH_MAX).replace(/[^ -~]/g, '?') };
+    this.#liars = [...this.liars.filter((other) => other.url !== url), liar];
+    return liar;
+  }
+
+  /** R14: a newer checkpoint replaces an anchor that is older, or that conflicts with it. */
+  adopt(checkpoint: BlockId): void {
+    if (checkpoint.height <= (this.#checkpoint?.height ?? -1) || this.#droppedCheckpoints.includes(checkpoint.hash)) return;
+    this.#checkpoint = checkpoint;
+    const endsFork = this.fork !== null && this.fork.height <= checkpoint.height;
+    if (endsFork || !this.chain?.hasPassed(checkpoint)) this.reset(false);
+  }
+
+  /** Forgets the liars too, because a false anchor makes honest nodes look like liars. */
+  reset(dropCheckpoint: boolean): void {
+    if (dropCheckpoint && this.root.height > 0) {
+      this.#droppedCheckpoints.push(this.root.hash);
+      this.#checkpoint = this.#genesis;
+    }
+    this.chain = null;
+    this.fork = null;
+    this.#liars = [];
+    this.comparedAtMs.clear();
+  }
+
+  async load(): Promise<void> {
+    if (this.#isLoaded) return;
+    const record = await this.#store?.read();
+    if (this.#isLoaded) return;
+    this.#isLoaded = true;
+    if (record?.genesisHash === this.#genesis.hash) {
+      this.chain = record.chain && new KnownChain(record.chain);
+      this.fork = record.fork;
+      this.#checkpoint = record.checkpoint;
+      this.#droppedCheckpoints = record.droppedCheckpoints;
+      this.#liars = record.liars;
+    }
+    this.#saved = this.#snapshot(record?.savedAtMs ?? 0);
+  }
+
+  /** R1: stores progress within an epoch at most once a minute, and every other change at once. */
+  save(): Promise<void> {
+    return this.#mutex(async () => {
+      const now = this.#snapshot(this.#clock.nowMs());
+      const isUrgent = now.urgent.some((part, index) => part !== this.#saved.urgent[index]);
+      const isDue = now.progress !== this.#saved.progress && !isRecent(this.#clock, this.#saved.atMs, SAVE_EVERY_MS);
+      if (!isUrgent && !isDue) return;
+      await this.#store?.write({
+        genesisHash: this.#genesis.hash,
+        savedAtMs: now.atMs,
+        chain: this.chain?.record() ?? null,
+        checkpoint: this.#checkpoint,
+        droppedCheckpoints: this.#droppedCheckpoints,
+        liars: this.#liars,
+        fork: this.fork,
+      });
+      this.#saved = now;
+    });
+  }
+
+  /** Makes the next {@link save} store any progress. */
+  expireSave(): void {
+    this.#saved.atMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** The urgent parts are compared by identity. The first block above the root is one of them, or a short command would not store it. */
+  #snapshot(atMs: number) {
+    const anchor = this.chain?.anchor;
+    const isAtRoot = anchor?.hash === this.root.hash;
+    const urgent: unknown[] = [this.chain, anchor?.epoch.number, isAtRoot, this.fork, this.#checkpoint, this.#liars];
+    return { atMs, urgent, progress: `${anchor?.hash} ${this.chain?.markCount}` };
+  }
+}

@@ -1,0 +1,100 @@
+/** A provider for a network's own chain. It answers from verified blocks and proved state, and refuses every read that it cannot check. */
+import { makeError } from 'ethers';
+import { assert } from '../../../base/assert.ts';
+import type { Clock, Random } from '../../../base/ports.ts';
+import { RpcError } from '../../../ledger/json-rpc.ts';
+import { chainNodesOf } from '../../../sharing/network-file.ts';
+import type { ServiceLog } from '../../http/server/http-service.ts';
+import { systemClock } from '../../system/system-clock.ts';
+import { systemRandom } from '../../system/system-random.ts';
+import { closed } from '../chain-node.ts';
+import { ChainProvider, type ConnectedNetwork } from '../ethers-provider.ts';
+import { blockMethods } from './block-methods.ts';
+import { forked } from './failures.ts';
+import { Follower } from './follower.ts';
+import type { MethodContext, MethodTable } from './method-table.ts';
+import type { Transport } from './nodes.ts';
+import { stateMethods } from './state-methods.ts';
+import type { TrustStore } from './trust-store.ts';
+
+/** No decision depends on the answers to these methods (R13). */
+const hints = new Set(['eth_sendRawTransaction', 'vouchsafe_status', 'vouchsafe_pace']);
+
+export interface VerifiedOptions {
+  /** The only node to ask. */
+  readonly rpcUrl?: string | undefined;
+  /** Where the home keeps its anchor. Without it, trust starts at the checkpoint or the genesis document. */
+  readonly trust?: TrustStore | undefined;
+  /** Skips the check of TLS certificates, and makes proofs of state compulsory. External chains ignore it. */
+  readonly acceptsAnyCertificate?: boolean | undefined;
+  readonly log?: ServiceLog | undefined;
+  readonly clock?: Clock | undefined;
+  readonly random?: Random | undefined;
+}
+
+export class VerifiedProvider extends ChainProvider {
+  override readonly follower: Follower;
+  readonly #methods: MethodTable;
+
+  constructor(network: ConnectedNetwork, options: VerifiedOptions = {}) {
+    const { authority, firstBlock } = network;
+    const { chainId, genesisHash } = network.chain;
+    const { rpcUrl, trust, log, acceptsAnyCertificate = false, clock = systemClock, random = systemRandom } = options;
+    assert(genesisHash !== null, 'an external chain cannot be verified');
+    super(chainNodesOf(network), chainId, { authority, firstBlock, rpcUrl, acceptsAnyCertificate });
+    const transport: Transport = {
+      links: () => this.links(),
+      withFailover: (work) => this.withFailover(work),
+      isClosed: () => this.destroyed,
+    };
+    this.follower = new Follower({
+      chainId,
+      genesisHash,
+      transport,
+      store: trust,
+      requiresProofs: acceptsAnyCertificate,
+      clock,
+      random,
+      log,
+    });
+    this.follower.setCheckpoint(network.checkpoint);
+    const context: MethodContext = {
+      follower: this.follower,
+      provider: this,
+      chainId,
+      clock,
+      hint: (method, params) => this.#hint(method, params),
+    };
+    this.#methods = { ...blockMethods(context), ...stateMethods(context) };
+  }
+
+  override adopt(network: ConnectedNetwork): void {
+    super.adopt(network);
+    this.follower.setCheckpoint(network.checkpoint);
+  }
+
+  /** Every certified block is final. */
+  override finalizedNumber(): Promise<number> {
+    return this.getBlockNumber();
+  }
+
+  override async send(method: string, params: unknown[]): Promise<unknown> {
+    if (this.destroyed) throw closed();
+    if (hints.has(method)) return this.#hint(method, params);
+    const handler = this.#methods[method];
+    if (handler === undefined) throw makeError(`${method} cannot be verified`, 'UNSUPPORTED_OPERATION', { operation: method });
+    try {
+      return await handler(params);
+    } catch (error) {
+      if (!(error instanceof RpcError)) throw error;
+      const { code, message, data } = error;
+      throw this.getRpcError({ jsonrpc: '2.0', id: 0, method, params }, { id: 0, error: { code, message, data } });
+    }
+  }
+
+  async #hint(method: string, params: readonly unknown[]): Promise<unknown> {
+    const { fork } = await this.follower.status();
+    if (fork !== null) throw forked(fork);
+    return super.send(method, [...params]);
+  }
+}
