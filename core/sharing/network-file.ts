@@ -172,6 +172,10 @@ const market = z.object({
   ceremony: ceremonySchema.optional(),
 });
 
+export const checkpointSchema = z.object({ height: z.int().min(0), hash: hexOf(32) });
+/** The block before an epoch. Clients accept no history without this block. Before the first epoch, it is the genesis block. */
+export type Checkpoint = z.infer<typeof checkpointSchema>;
+
 // Unknown fields are ignored, so later versions can add fields.
 const secondVersion = z.object({
   ...common,
@@ -184,6 +188,9 @@ const secondVersion = z.object({
   authorities: authorities.optional(),
   earlier: earlier.optional(),
   rates: ratesSchema.optional(),
+  // These two are outside `chain`, because older programs refuse unknown fields there.
+  checkpoint: checkpointSchema.optional(),
+  agreement: z.int().min(1).max(CHAIN_NODES_MAX).optional(),
   contracts: z.object({
     entityRegistry: hexOf(20),
     dataRecords: hexOf(20),
@@ -213,6 +220,10 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   readonly earlier?: z.infer<typeof earlier> | undefined;
   /** What a coin is worth. Absent until the operator sets a rate. */
   readonly rates?: Rates | undefined;
+  /** Only on the network's own chain. With a checkpoint, nodes must prove the state that they report. */
+  readonly checkpoint?: Checkpoint | undefined;
+  /** Only on an external chain: the number of listed nodes that must give the same answer. The default is 1. */
+  readonly agreement?: number | undefined;
   /** The markets of version 2, oldest first. New trades use the last market. */
   readonly markets: readonly TradeMarket[];
   /** The chain node of the operator's own company. It is a setting of the company's folder, and no part of the file. */
@@ -222,6 +233,17 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
 /** Returns the URLs of the chain nodes, the most trusted first. */
 export function chainNodesOf({ chain, ownNode }: Pick<Network, 'chain' | 'ownNode'>): string[] {
   return [...new Set([...(ownNode === undefined ? [] : [ownNode]), ...chain.rpcUrls])];
+}
+
+/** Whether `agreement` is 1, or a majority of the nodes. Two groups of nodes can then never agree on different answers. */
+export function isValidAgreement(agreement: number, rpcUrls: readonly string[]): boolean {
+  const isDistinct = new Set(rpcUrls.map((url) => new URL(url).href)).size === rpcUrls.length;
+  return agreement === 1 || (isDistinct && 2 * agreement > rpcUrls.length && agreement <= rpcUrls.length);
+}
+
+function fitsChain({ chain, checkpoint, agreement }: Network): boolean {
+  if (chain.genesisHash === null) return checkpoint === undefined && isValidAgreement(agreement ?? 1, chain.rpcUrls);
+  return agreement === undefined && (checkpoint?.height !== 0 || checkpoint.hash === chain.genesisHash);
 }
 
 function networkOf(content: NetworkContent): Network {
@@ -355,6 +377,12 @@ function verifyNetworkFile(text: string): SignedNetwork {
     refuse(
       'NETWORK_FILE_MALFORMED',
       say`The network file lists fewer storage nodes than its threshold requires.`,
+      say`Ask the operator for a correct file.`,
+    );
+  if (!fitsChain(network))
+    refuse(
+      'NETWORK_FILE_MALFORMED',
+      say`The checkpoint or the agreement in the network file does not fit its chain.`,
       say`Ask the operator for a correct file.`,
     );
   return { network, signer: file.data.signer };

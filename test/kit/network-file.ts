@@ -23,3 +23,14 @@ export const paperNetwork: Extract<NetworkContent, { version: 1 }> = {
   templates: ['range-1x32'],
   circuits: {},
 };
+
+const proxies = paperNetwork.proxies.map((proxy) => ({ ...proxy, account: repeated('0b', 20) }));
+const market = { version: 2 as const, address: repeated('0c', 20), verifier: repeated('03', 20), circuits: {}, threshold: 1, proxies };
+
+/** The same network in version 2. */
+export const tradeNetwork: Extract<NetworkContent, { version: 2 }> = {
+  ...paperNetwork,
+  version: 2,
+  serial: 1,
+  contracts: { ...paperNetwork.contracts, markets: [market] },
+};

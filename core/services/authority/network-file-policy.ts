@@ -12,17 +12,11 @@ import { isAppError } from '../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { chainNodeWords, marketWords, rateWords } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
-import {
-  isPadded,
-  type Network,
-  type NetworkContent,
-  networkFileHash,
-  readNetworkFile,
-  type TradeMarket,
-} from '../../sharing/network-file.ts';
+import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
 import { changedRates } from '../../sharing/rates.ts';
 import { nextNodes, requireServingNodes } from '../operator/changes/chain-nodes.ts';
 import type { AuthorityContext } from './context.ts';
+import { changesOnly, rawContent } from './file-change.ts';
 import { storeNetworkFile } from './network-files.ts';
 import type { CallPolicy, Ruling } from './signatures.ts';
 
@@ -74,9 +68,7 @@ export function ruleOnRates({ network, text: presentText }: Pick<AuthorityContex
     if (isAppError(error, 'RATE_REFUSED')) return refusal;
     throw error;
   }
-  const { rates: _, ...present } = rawContent(presentText) as Extract<NetworkContent, { version: 2 }>;
-  const expected = { ...present, serial: network.serial + 1, ...(rates && { rates }) };
-  return isDeepStrictEqual(rawContent(text), expected) && !isPadded(text) ? { kind: 'ask', words: rateWords(known, rates) } : refusal;
+  return changesOnly(presentText, text, { rates }) ? { kind: 'ask', words: rateWords(known, rates) } : refusal;
 }
 
 async function ruleOnNodes({ network, text: presentText }: AuthorityContext['followed'], text: string): Promise<Ruling> {
@@ -88,11 +80,7 @@ async function ruleOnNodes({ network, text: presentText }: AuthorityContext['fol
     add: proposed.filter((url) => !known.includes(url)),
     remove: known.filter((url) => !proposed.includes(url)),
   });
-  const present = rawContent(presentText);
-  if (
-    !isDeepStrictEqual(rawContent(text), { ...present, serial: network.serial + 1, chain: { ...present.chain, rpcUrls } }) ||
-    isPadded(text)
-  )
+  if (!changesOnly(presentText, text, { chain: { ...network.chain, rpcUrls } }))
     return refuse(say`the proposed network file may only add or remove chain nodes`);
   await requireServingNodes(network, rpcUrls);
   return { kind: 'ask', words: chainNodeWords(known, rpcUrls) };
@@ -101,8 +89,7 @@ async function ruleOnNodes({ network, text: presentText }: AuthorityContext['fol
 async function ruleOnMarket({ followed, provider }: AuthorityContext, text: string, checkKeys: KeysCheck): Promise<Ruling> {
   const known = followed.network;
   const { network: next } = readNetworkFile(text);
-  if (!addsOnlyMarket(followed.text, text) || isPadded(text))
-    return refuse(say`the proposed network file may only add one market to the current file`);
+  if (!addsOnlyMarket(followed.text, text)) return refuse(say`the proposed network file may only add one market to the current file`);
   const [present, market] = next.markets.slice(-2) as [TradeMarket, TradeMarket];
   const { address, verifier } = market;
   const isGenuine =
@@ -118,19 +105,11 @@ async function ruleOnMarket({ followed, provider }: AuthorityContext, text: stri
   return { kind: 'ask', words: keys.kind === 'ask' ? listed([keys.words, words], ' ') : words };
 }
 
-/**
- * Returns a network file's content as plain JSON. Use this content to compare two files.
- * `readNetworkFile` is unsuitable, because it drops the fields that only later versions of this program know.
- */
-function rawContent(text: string): NetworkContent {
-  return (JSON.parse(text) as { network: NetworkContent }).network;
-}
-
 function addsOnlyMarket(presentText: string, nextText: string): boolean {
-  const [present, next] = [presentText, nextText].map(rawContent);
-  if (present?.version !== 2) return false;
-  const markets = [...present.contracts.markets, readNetworkFile(nextText).network.markets.at(-1)];
-  return isDeepStrictEqual(next, { ...present, serial: present.serial + 1, contracts: { ...present.contracts, markets } });
+  const present = rawContent(presentText);
+  if (present.version !== 2) return false;
+  const markets = [...present.contracts.markets, ...readNetworkFile(nextText).network.markets.slice(-1)];
+  return changesOnly(presentText, nextText, { contracts: { ...present.contracts, markets } });
 }
 
 /** Returns the market without the fields that {@link marketWords} deals with. The remaining fields count as the market's proving keys. */

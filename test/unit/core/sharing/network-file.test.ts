@@ -7,7 +7,7 @@ import canonicalize from 'canonicalize';
 import { describe, expect, test } from 'vitest';
 import { toHex, utf8 } from '../../../../core/base/bytes.ts';
 import { NETWORK_FILE_BYTES_MAX, readNetworkFile, signNetworkFile } from '../../../../core/sharing/network-file.ts';
-import { paperNetwork as network, operatorKey, repeated } from '../../../kit/network-file.ts';
+import { paperNetwork as network, operatorKey, repeated, tradeNetwork } from '../../../kit/network-file.ts';
 
 const file = signNetworkFile(network, operatorKey);
 
@@ -103,5 +103,25 @@ describe('the proxies of a network', () => {
       { ...twice, proxies: twice.proxies.map((proxy) => ({ ...proxy, signingKey: first.signingKey })) },
     ])
       expect(() => signNetworkFile(wrong, operatorKey)).toThrow();
+  });
+});
+
+describe('a checkpoint and an agreement', () => {
+  const genesisHash = repeated('09', 32);
+  const rpcUrls = [1, 2, 3, 4].map((port) => `http://127.0.0.1:${port}`);
+  const codeWith = (chain: object, fields: object) =>
+    codeOf(signedAnyway({ ...tradeNetwork, chain: { ...network.chain, ...chain }, ...fields }));
+
+  test('need an own chain and an external chain', () => {
+    const checkpoint = { height: 7, hash: repeated('0a', 32) };
+    expect(codeWith({ genesisHash }, { checkpoint })).toBe('read');
+    expect(codeWith({}, { checkpoint })).toBe('NETWORK_FILE_MALFORMED');
+    expect(codeWith({ genesisHash }, { checkpoint: { ...checkpoint, height: 0 } })).toBe('NETWORK_FILE_MALFORMED');
+    expect(codeWith({ genesisHash, rpcUrls }, { agreement: 3 })).toBe('NETWORK_FILE_MALFORMED');
+  });
+
+  test('an agreement is 1, or a majority of different nodes', () => {
+    expect([0, 1, 2, 3, 4, 5].filter((agreement) => codeWith({ rpcUrls }, { agreement }) === 'read')).toEqual([1, 3, 4]);
+    expect(codeWith({ rpcUrls: [rpcUrls[0], `${rpcUrls[0]}/`] }, { agreement: 2 })).toBe('NETWORK_FILE_MALFORMED');
   });
 });
