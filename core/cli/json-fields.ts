@@ -213,6 +213,10 @@ export const jsonFields = {
   ),
   completion: object({ shell: text, script: text }),
 
+  'network certificates renew': object(
+    { code: text, resumed: flag, needRestart: texts, behind: texts },
+    '`needRestart` lists the services that still present an old certificate, and `behind` those that lack the new network file.',
+  ),
   'network create': object({ name, home: text, file }),
   'network start': service,
   'network upgrade': object(

@@ -138,6 +138,14 @@ export class HomeStore {
   }
 
   /**
+   * Opens the home of a service that may be running, to replace its certificate. Services cache no documents, so they see the change.
+   * The caller must write no other document.
+   */
+  static openBesideService(folder: string, lock: DocumentLock): Promise<HomeStore> {
+    return HomeStore.openToRead(folder, lock);
+  }
+
+  /**
    * Turns a folder of restored documents into a home. `key` is the home key of those documents.
    * This method seals the home key with `lock`, which is a passphrase or another key.
    * Each document's file must have the name that {@link documentFile} returns.

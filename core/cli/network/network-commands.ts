@@ -78,6 +78,10 @@ export function networkCommand(): Command {
     .option('--from <day>', 'with --set: the first day of the rate in UTC, such as 2026-03-01')
     .option('--remove <day>', 'remove the rate that begins on this day')
     .action(async (options) => (await import('./rate-action.ts')).rate(options));
+  const certificates = network.command('certificates').description("manage the network's own TLS certificates");
+  homeCommand(certificates, 'renew', 'replace the certificates; all members must update Vouchsafe first', { home: 'folder of the network' })
+    .option('--members-updated', 'confirm that all members and companies have updated')
+    .action(async (options) => (await import('./certificates-action.ts')).renew(options));
   network
     .command('misbehaviour')
     .description('list the recorded proofs that validators broke the rules')

@@ -15,6 +15,7 @@ import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
 import { changedRates } from '../../sharing/rates.ts';
 import { nextNodes, requireServingNodes } from '../operator/changes/chain-nodes.ts';
+import { ruleOnCertificates } from './certificate-rule.ts';
 import type { AuthorityContext } from './context.ts';
 import { changesOnly, rawContent } from './file-change.ts';
 import { storeNetworkFile } from './network-files.ts';
@@ -39,6 +40,7 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (networkFile === null) return { kind: 'ask', words: say`Require a majority of the authorities for changes to the network file.` };
       const proposed = readNetworkFile(text).network;
       if (!isDeepStrictEqual(proposed.rates, followed.network.rates)) return ruleOnRates(followed, text);
+      if (!isDeepStrictEqual(proposed.authority, followed.network.authority)) return ruleOnCertificates(followed, text);
       const keepsNodes = isDeepStrictEqual(proposed.chain.rpcUrls, followed.network.chain.rpcUrls);
       return keepsNodes ? ruleOnMarket(context, text, checkKeys) : ruleOnNodes(followed, text);
     },

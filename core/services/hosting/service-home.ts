@@ -29,7 +29,6 @@ import { withJudges } from '../../sharing/authorities/judges.ts';
 import { startKeeper } from '../authority/keeper/keeper-client.ts';
 import type { Keeper } from '../authority/keeper/share-keeper.ts';
 import { copyCeremonyFiles } from '../ceremony/key-copies.ts';
-import { sealedCertificate } from '../network/certificates.ts';
 import { artifactsOf } from '../network/folders.ts';
 import { FollowedNetwork } from '../network/following.ts';
 import { trustIn } from '../network/home-trust.ts';
@@ -38,6 +37,7 @@ import type { ProxyStorage } from '../proxy/proxy.ts';
 import { loadSeeds } from '../validator/seeds.ts';
 import type { ValidatorConfig } from '../validator/validator.ts';
 import { startRestartable } from './restartable.ts';
+import { servedCertificate } from './served-certificate.ts';
 import { readServiceDescription, type ServiceDescription, type ServiceName, type ServicePlace } from './service-description.ts';
 
 /** A running service. */
@@ -121,7 +121,7 @@ async function startOrderingValidator(
     genesis: document,
     clock,
     verify: shared,
-    ...(await listenAddress(listen, store)),
+    ...(await listenAddress(listen, store, log)),
     log: (line) => log({ event: 'validator', data: { line } }),
     onFailure,
     order: (ledger, { keccak256, store: ledgerStore, copyPlace, onFailure: onOrderingFailure }) => {
@@ -160,8 +160,13 @@ async function startOrderingValidator(
   };
 }
 
-async function listenAddress({ host, port, publicHosts, tls }: ServicePlace, store: HomeStore): Promise<ListenAddress> {
-  return { host, port, ...(publicHosts && { publicHosts }), ...(tls && { tls: tls === 'sealed' ? await sealedCertificate(store) : tls }) };
+async function listenAddress({ host, port, publicHosts, tls }: ServicePlace, store: HomeStore, log: ServiceLog): Promise<ListenAddress> {
+  return {
+    host,
+    port,
+    ...(publicHosts && { publicHosts }),
+    ...(tls && { tls: tls === 'sealed' ? await servedCertificate(store, log) : tls }),
+  };
 }
 
 /** Returns the log fields of an event. Proofs of misbehaviour are left out, because the chain records them. */
@@ -213,7 +218,7 @@ async function startWithoutNetwork(
   if (description.service !== 'pkg' || description.card === undefined || existsSync(join(home, 'network.json'))) return null;
   const { startNewcomer } = await import('../authority/newcomer.ts');
   const ports = { documents: homeDocuments(store), engine: await createMclEngine(), clock: systemClock, random: systemRandom, log };
-  const config = { ...description, ...ports, home, listen: await listenAddress(description.listen, store) };
+  const config = { ...description, ...ports, home, listen: await listenAddress(description.listen, store, log) };
   return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
 }
 
@@ -240,7 +245,7 @@ async function startInNetwork(
   const index = new ChainIndex(provider, followed, home);
   const trade = indexedMarkets(index);
   const common = {
-    listen: await listenAddress(description.listen, store),
+    listen: await listenAddress(description.listen, store, log),
     networkFile: () => followed.text,
     home,
     documents: homeDocuments(store),

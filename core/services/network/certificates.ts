@@ -1,6 +1,7 @@
 /**
- * Issues and loads a network's own TLS certificates.
+ * Issues, loads and replaces a network's own TLS certificates.
  * Each certificate and its private key are sealed in the service's home, so backups include both.
+ * A renewal seals the next certificate beside the current one. It becomes current once the network file names its issuer.
  */
 import { z } from 'zod';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
@@ -9,6 +10,7 @@ import { issueCertificate, makeAuthority } from '../../adapters/http/certificate
 import type { CertificatePair } from '../../adapters/http/certificates/service-certificate.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
+import { isSameIssuer } from '../../sharing/network-certificates.ts';
 import { authorityCard, type NetworkAuthority } from '../../sharing/network-file.ts';
 
 const certificateDocument = 'certificate';
@@ -18,29 +20,87 @@ const schema = z.strictObject({
   issuer: authorityCard.shape.authority,
 });
 
+const nextDocument = 'next-certificate';
+const nextSchema = schema.extend({
+  /** The services of the same operator that follow the network file. A validator has no such file, so it asks them. */
+  siblings: z.array(authorityCard.pick({ url: true, authority: true })),
+});
+export type NextCertificate = z.infer<typeof nextSchema>;
+
 /**
  * Creates a certificate authority (CA) and issues each service a certificate for `host`.
  * The CA's private key is discarded, so nobody can steal it.
  * A repeated call keeps the existing certificates, because the network's co-founders may already have approved the existing CA.
  */
 export async function certifyServices(services: readonly HomeStore[], host: string): Promise<NetworkAuthority> {
-  const stored = await Promise.all(services.map((home) => homeDocuments(home).load(certificateDocument, schema)));
+  const stored = await Promise.all(services.map(currentIn));
   const known = stored[0]?.issuer;
-  if (known?.host === host && stored.every((entry) => entry?.issuer?.certificate === known.certificate)) return known;
+  if (known?.host === host && stored.every((entry) => isSameIssuer(entry?.issuer, known))) return known;
+  const authority = makeAuthority();
+  const issuer = { host, certificate: authority.cert };
+  for (const home of services) await makeCurrent(home, { pair: issueCertificate(authority, host), issuer });
+  return issuer;
+}
+
+/** Like {@link certifyServices}, for the next certificates. A repeated call keeps those that are still pending. */
+export async function sealNextCertificates(
+  services: readonly HomeStore[],
+  host: string,
+  siblings: NextCertificate['siblings'],
+): Promise<NetworkAuthority> {
+  const pending = await Promise.all(services.map(pendingCertificate));
+  const known = pending[0]?.issuer;
+  if (known !== undefined && pending.every((entry) => isSameIssuer(entry?.issuer, known))) return known;
   const authority = makeAuthority();
   const issuer = { host, certificate: authority.cert };
   for (const home of services)
-    await homeDocuments(home).save(certificateDocument, schema, { version: 1, pair: issueCertificate(authority, host), issuer });
+    await homeDocuments(home).save(nextDocument, nextSchema, { version: 1, pair: issueCertificate(authority, host), issuer, siblings });
   return issuer;
+}
+
+/** Returns the next certificate, unless it is current already. */
+export async function pendingCertificate(home: HomeStore): Promise<NextCertificate | undefined> {
+  const next = await homeDocuments(home).load(nextDocument, nextSchema);
+  return next === undefined || isSameIssuer(next.issuer, (await currentIn(home))?.issuer) ? undefined : next;
+}
+
+export function makeCurrent(home: HomeStore, { pair, issuer }: Pick<NextCertificate, 'pair' | 'issuer'>): Promise<void> {
+  return homeDocuments(home).save(certificateDocument, schema, { version: 1, pair, issuer });
+}
+
+/**
+ * Makes a certificate of `issuer` current in each home. Returns whether any home had another one.
+ * A home from an old backup has none, so it shares that of another service. All of them are for the same host.
+ */
+export async function switchCertificates(services: readonly HomeStore[], issuer: NetworkAuthority): Promise<boolean> {
+  const fitting = await Promise.all(
+    services.map(async (home) =>
+      [await pendingCertificate(home), await currentIn(home)].find((entry) => isSameIssuer(entry?.issuer, issuer)),
+    ),
+  );
+  const shared = fitting.find((entry) => entry !== undefined);
+  let hasChanged = false;
+  for (const [position, home] of services.entries()) {
+    if (shared === undefined || isSameIssuer((await currentIn(home))?.issuer, issuer)) continue;
+    // The backup's next certificate is outdated too, and must not become pending.
+    if (fitting[position] === undefined) await home.remove(nextDocument);
+    await makeCurrent(home, fitting[position] ?? shared);
+    hasChanged = true;
+  }
+  return hasChanged;
 }
 
 /** @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
 export async function sealedCertificate(home: HomeStore): Promise<CertificatePair> {
-  const stored = await homeDocuments(home).load(certificateDocument, schema);
+  const stored = await currentIn(home);
   if (stored !== undefined) return stored.pair;
   throw new AppError('SERVICE_CERTIFICATE_UNUSABLE', {
     what: say`The certificate of the service in ${home.folder} is missing.`,
     consequence: 'Nothing was started and nothing was changed.',
     remedy: 'Restore the service from a backup.',
   });
+}
+
+function currentIn(home: HomeStore) {
+  return homeDocuments(home).load(certificateDocument, schema);
 }

@@ -13,6 +13,7 @@ import { isKnownCode } from '../../adapters/chain/code-check.ts';
 import { type ConnectOptions, providerOf } from '../../adapters/chain/connect.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import { isAnyUntrusted } from '../../adapters/http/certificates/certificate-probe.ts';
 import type { Destination } from '../../adapters/http/connection/outgoing.ts';
 import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
@@ -23,6 +24,7 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Hex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { ContractName } from '../../sharing/chain.ts';
+import { certifiedUrls, isSameIssuer } from '../../sharing/network-certificates.ts';
 import { type Network, networkFileHash, readNetworkFile, type SignedNetwork } from '../../sharing/network-file.ts';
 import { keepsContracts, mayReplace } from '../../sharing/network-succession.ts';
 import { networkResponseSchema } from '../../sharing/trade/messages.ts';
@@ -31,8 +33,8 @@ import { readServiceDescription } from '../hosting/service-description.ts';
 import { networkFileName } from '../member/home/person-home.ts';
 import { trustIn } from './home-trust.ts';
 
-/** If the chain nodes in the known file do not answer within this time, this module looks for a newer file that lists other nodes. */
-const KNOWN_NODES_MS = 1000;
+/** Without an answer in this time, this module looks for a newer file with other chain nodes or another certificate authority (CA). */
+const HEAD_START_MS = 1000;
 
 /** A network with the text of its file. */
 export interface HeldNetwork extends SignedNetwork {
@@ -63,7 +65,7 @@ function withOwnNode(held: HeldNetwork, ownNode: string | undefined): HeldNetwor
   return ownNode === undefined ? held : { ...held, network: { ...held.network, ownNode } };
 }
 
-interface Asking extends Pick<ConnectOptions, 'rpcUrl' | 'trust' | 'log'> {
+interface Asking extends Pick<ConnectOptions, 'rpcUrl' | 'trust' | 'log' | 'acceptsAnyCertificate'> {
   /** Set if the caller is an authority. The PKG is then not asked for its latest file, because the caller may be that PKG. */
   readonly isPkg?: boolean;
   /**
@@ -91,16 +93,39 @@ export async function renewedNetwork(home: string): Promise<HeldNetwork> {
  */
 export async function renewNetworkFile(home: string, known: HeldNetwork, options: Asking = {}): Promise<HeldNetwork | undefined> {
   const asking = { trust: trustIn(home), ...options };
-  const newer = await newerFile(home, known, asking);
-  if (newer === undefined) return undefined;
-  const next = withOwnNode(newer, known.network.ownNode);
-  await requireKnownContracts(next.network, known.network, asking);
+  const latest = await withFallback(
+    asking,
+    (limited) => latestFile(home, known, limited),
+    (limited) => fileAfterCertificateError(home, known, limited),
+  );
+  if (latest === undefined || latest === known) return undefined;
+  const next = withOwnNode(latest, known.network.ownNode);
+  // The validators switch to a new CA after the other services, so they may present either certificate.
+  const acceptsAnyCertificate = !isSameIssuer(next.network.authority, known.network.authority);
+  await requireKnownContracts(next.network, known.network, { ...asking, acceptsAnyCertificate });
   await asking.onAccepted?.(next);
   await writeFileAtomically(join(home, networkFileName), utf8(next.text));
   return next;
 }
 
-async function newerFile(home: string, known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
+/**
+ * Looks for a file with a new CA, if the network's host presents an unknown certificate.
+ * The connections are unchecked, so they carry only the file and proofs from the chain. Both are verified as usual.
+ */
+async function fileAfterCertificateError(home: string, known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
+  const { network } = known;
+  if (!(await isAnyUntrusted(certifiedUrls(network), network.authority, asking.signal))) return undefined;
+  const hasNewIssuer = (file: HeldNetwork) =>
+    file.network.serial > network.serial && !isSameIssuer(file.network.authority, network.authority);
+  const unchecked = { ...asking, acceptsAnyCertificate: true };
+  // Without such a file, no chain node is asked. Otherwise a hotel's login page would count as a lying node.
+  const stored = asking.stored && hasNewIssuer(asking.stored) ? asking.stored : await firstServed(hasNewIssuer, network, unchecked);
+  // Nothing works without the new file, so the caller's short timeout must not end every attempt.
+  return stored && latestFile(home, known, { ...unchecked, stored, signal: undefined });
+}
+
+/** Returns the valid file, which may be `known` itself. Returns undefined if that file cannot be found out or fetched. */
+async function latestFile(home: string, known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
   const { network } = known;
   const { stored = known } = asking;
   const hasSeveral = (network.authorities?.members.length ?? 1) > 1;
@@ -111,8 +136,9 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
   let files = [stored];
   if (named === null) {
     if (!mayReplace(known, stored)) files.push(...(await servedFiles(network, asking)));
+    const isServed = files.length > 1;
     files = files.filter((file) => file.network.serial > network.serial && keepsContracts(known, file.network));
-    if (files.length === 0) return undefined;
+    if (files.length === 0) return isServed ? known : undefined;
     files.sort((left, right) => right.network.serial - left.network.serial);
     // The files are not verified yet. Only the address of the contract `Authorities` is taken from them,
     // and `keepsContracts` has checked that address.
@@ -120,13 +146,14 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
     named = await currentHash(known, { ...network, authorities }, asking);
     if (named === null) return files.find((file) => mayReplace(known, file));
   }
-  if (named === undefined || named === networkFileHash(known.text)) return undefined;
+  if (named === undefined) return undefined;
+  const isNamed = (file: HeldNetwork) => networkFileHash(file.text) === named;
+  if (isNamed(known)) return known;
   // Look for a local copy first. An operator's home has a copy of each file that the operator has proposed.
   // If the operator runs an authority, the subfolder `pkg` has a copy of each file whose hash that authority has signed.
   const copy = (await storedNetworkFile(home, named)) ?? (await storedNetworkFile(join(home, 'pkg'), named));
-  const text = files.find((file) => networkFileHash(file.text) === named)?.text ?? copy;
-  const services = [...(network.authorities?.members ?? []), ...network.proxies];
-  const next = text === undefined ? await fileNamed(named, services, network, asking.signal) : { ...readNetworkFile(text), text };
+  const text = files.find(isNamed)?.text ?? copy;
+  const next = text === undefined ? await firstServed(isNamed, network, asking) : { ...readNetworkFile(text), text };
   if (next === undefined || (next.network.serial >= network.serial && keepsContracts(known, next.network))) return next;
   throw new AppError('NETWORK_FILE_NOT_APPROVED', {
     what: 'The authorities have approved a network file that cannot replace the file in this home. The approved file is older, or it does not keep the existing contracts.',
@@ -139,9 +166,10 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
  * Fetches the network file from the PKG. If the PKG supplies no file, fetches the file from every proxy.
  * The PKG is asked first, because a new market is unusable until the PKG knows that market.
  */
-async function servedFiles(network: Network, { isPkg, signal }: Asking): Promise<HeldNetwork[]> {
-  const ofPkg = isPkg ? null : await networkAt(network.authorities?.members[0] ?? network.pkg, network, signal);
-  const files = ofPkg === null ? await Promise.all(network.proxies.map((proxy) => networkAt(proxy, network, signal))) : [ofPkg];
+async function servedFiles(network: Network, { isPkg, signal, acceptsAnyCertificate }: Asking): Promise<HeldNetwork[]> {
+  const ask = (service: Destination) => networkAt({ ...service, acceptsAnyCertificate }, network, signal);
+  const ofPkg = isPkg ? null : await ask(network.authorities?.members[0] ?? network.pkg);
+  const files = ofPkg === null ? await Promise.all(network.proxies.map(ask)) : [ofPkg];
   return files.filter((file) => file !== null);
 }
 
@@ -151,19 +179,27 @@ async function servedFiles(network: Network, { isPkg, signal }: Asking): Promise
  */
 async function currentHash(known: HeldNetwork, network: Network, asking: Asking): Promise<Hex | null | undefined> {
   if (asking.rpcUrl !== undefined) return namedHash(network, asking);
-  const done = new AbortController();
-  const limited = { ...asking, signal: AbortSignal.any([done.signal, ...(asking.signal ? [asking.signal] : [])]) };
-  const askNewerNodes = async () => {
+  const askKnownNodes = (limited: Asking) => namedHash(network, limited);
+  const askNewerNodes = async (limited: Asking) => {
     const rpcUrls = (await vouchedFile(known, limited))?.network.chain.rpcUrls;
     return rpcUrls && namedHash({ ...network, chain: { ...network.chain, rpcUrls } }, limited);
   };
+  return withFallback(asking, askKnownNodes, askNewerNodes);
+}
+
+type Lookup<Found> = (asking: Asking) => Promise<Found | undefined>;
+
+/** Starts `fallback` if `usual` finds nothing or is slow. Returns the first result, and cancels the other lookup. */
+async function withFallback<Found>(asking: Asking, usual: Lookup<Found>, fallback: Lookup<Found>): Promise<Found | undefined> {
+  const done = new AbortController();
+  const limited = { ...asking, signal: AbortSignal.any([done.signal, ...(asking.signal ? [asking.signal] : [])]) };
   try {
-    const ofKnown = namedHash(network, limited);
-    const early = await Promise.race([ofKnown, delay(KNOWN_NODES_MS, undefined, { signal: done.signal })]);
+    const ofUsual = usual(limited);
+    const early = await Promise.race([ofUsual, delay(HEAD_START_MS, undefined, { signal: done.signal })]);
     if (early !== undefined) return early;
-    const responses = [ofKnown, askNewerNodes()];
-    const first = await Promise.race(responses);
-    return first === undefined ? (await Promise.all(responses)).find((hash) => hash !== undefined) : first;
+    const lookups = [ofUsual, fallback(limited)];
+    const first = await Promise.race(lookups);
+    return first === undefined ? (await Promise.all(lookups)).find((found) => found !== undefined) : first;
   } finally {
     done.abort();
   }
@@ -180,6 +216,7 @@ async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetw
   const texts: string[] = [];
   const agreed = Promise.withResolvers<HeldNetwork>();
   const asked = members.map(async (member) => {
+    // Only its certificate shows that an answer comes from this authority, so it is always checked.
     const file = await networkAt(member, network, asking.signal);
     if (file === null || file.network.serial <= network.serial) return;
     texts.push(file.text);
@@ -192,9 +229,9 @@ async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetw
  * Returns the hash of the network file that the authorities have approved on the chain.
  * Returns null if they have approved none, and undefined if the chain does not answer.
  */
-async function namedHash(network: Network, { rpcUrl, trust, log, signal }: Asking): Promise<Hex | null | undefined> {
+async function namedHash(network: Network, { signal, ...options }: Asking): Promise<Hex | null | undefined> {
   if (network.authorities === undefined) return null;
-  const provider = providerOf(network, { rpcUrl, trust, log });
+  const provider = providerOf(network, options);
   const aborted = Promise.withResolvers<undefined>();
   const listener = signal && addAbortListener(signal, () => aborted.resolve(undefined));
   try {
@@ -209,17 +246,18 @@ async function namedHash(network: Network, { rpcUrl, trust, log, signal }: Askin
   }
 }
 
-/** Asks all services at once and returns the first file whose hash is `hash`. Returns undefined if no service has that file. */
-async function fileNamed(
-  hash: Hex,
-  services: readonly Destination[],
-  network: Pick<Network, 'authority'>,
-  signal?: AbortSignal,
+/** Asks all services at once and returns the first wanted file. Returns undefined if no service has one. */
+async function firstServed(
+  isWanted: (file: HeldNetwork) => boolean,
+  network: Network,
+  { signal, acceptsAnyCertificate }: Asking,
 ): Promise<HeldNetwork | undefined> {
   const found = new AbortController();
+  const services = [...(network.authorities?.members ?? [network.pkg]), ...network.proxies];
   const asked = services.map(async (service) => {
-    const file = await networkAt(service, network, AbortSignal.any([found.signal, ...(signal ? [signal] : [])]));
-    if (file === null || networkFileHash(file.text) !== hash) return undefined;
+    const limited = AbortSignal.any([found.signal, ...(signal ? [signal] : [])]);
+    const file = await networkAt({ ...service, acceptsAnyCertificate }, network, limited);
+    if (file === null || !isWanted(file)) return undefined;
     found.abort();
     return file;
   });
@@ -232,8 +270,15 @@ export async function networkAt(
   network: Pick<Network, 'authority'>,
   signal?: AbortSignal,
 ): Promise<HeldNetwork | null> {
-  const { url, authority = network.authority } = service;
-  const connection = new ServiceConnection({ url, authority, serviceName: say`network`, clock: systemClock, random: systemRandom });
+  const { url, authority = network.authority, acceptsAnyCertificate } = service;
+  const connection = new ServiceConnection({
+    url,
+    authority,
+    acceptsAnyCertificate,
+    serviceName: say`network`,
+    clock: systemClock,
+    random: systemRandom,
+  });
   try {
     const { file: text } = await connection.requestJson({ method: 'GET', path: '/v2/network', signal }, networkResponseSchema);
     return text === null ? null : { ...readNetworkFile(text), text };

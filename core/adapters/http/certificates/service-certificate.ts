@@ -21,7 +21,13 @@ export interface CertificatePair {
   readonly key: string;
 }
 
-export type ServiceCertificate = CertificateFiles | CertificatePair;
+/** A certificate that may be replaced while the service runs. */
+export interface ChangingCertificate extends CertificatePair {
+  /** Reports each new certificate until `signal` aborts. */
+  watch(onChange: (pair: CertificatePair) => void, signal: AbortSignal): void;
+}
+
+export type ServiceCertificate = CertificateFiles | CertificatePair | ChangingCertificate;
 
 const rereadMs = 3_600_000;
 
@@ -29,7 +35,7 @@ const rereadMs = 3_600_000;
 export function readCertificate(source: ServiceCertificate): CertificatePair & { readonly minVersion: 'TLSv1.3' } {
   // Always include the minimum TLS version, because Node resets that setting when the server gets a new certificate.
   const minVersion = 'TLSv1.3';
-  if ('cert' in source) return { ...source, minVersion };
+  if ('cert' in source) return { cert: source.cert, key: source.key, minVersion };
   const { certificate, privateKey } = source;
   try {
     const pair = { cert: readFileSync(certificate, 'utf8'), key: readFileSync(privateKey, 'utf8') };
@@ -48,9 +54,25 @@ export function readCertificate(source: ServiceCertificate): CertificatePair & {
   }
 }
 
-/** Reloads the certificate files every hour until the server closes. Calls `onFailure` if the files are unusable. */
-export function keepCertificateFresh(server: Server, files: ServiceCertificate, onFailure: (error: unknown) => void): void {
-  if (!(server instanceof SecureServer) || 'cert' in files) return;
+/** Follows changes of the certificate until the server closes. Calls `onFailure` if the certificate's files are unusable. */
+export function keepCertificateFresh(server: Server, source: ServiceCertificate, onFailure: (error: unknown) => void): void {
+  if (!(server instanceof SecureServer)) return;
+  if ('watch' in source) followChanges(server, source);
+  else if ('certificate' in source) reloadFiles(server, source, onFailure);
+}
+
+function followChanges(server: SecureServer, certificate: ChangingCertificate): void {
+  const closed = new AbortController();
+  const replace = (pair: CertificatePair) => {
+    server.setSecureContext(readCertificate(pair));
+    // A client notices the change at its next handshake, and then looks for the new network file.
+    server.closeIdleConnections();
+  };
+  server.once('listening', () => certificate.watch(replace, closed.signal));
+  server.once('close', () => closed.abort());
+}
+
+function reloadFiles(server: SecureServer, files: CertificateFiles, onFailure: (error: unknown) => void): void {
   const timer = setInterval(() => {
     try {
       server.setSecureContext(readCertificate(files));

@@ -5,7 +5,12 @@ import { skippedProxyScript } from './web-proxy-settings.ts';
 
 const silence = /^(ECONN|ETIMEDOUT$|EPIPE$|ABORT_ERR$)/;
 const noRoute = /^(?:ENOTFOUND|EAI_AGAIN|E(?:NET|HOST)UNREACH)$/;
-const unknownAuthority = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)/;
+/** All certificate authorities of networks have the same name, so another one can show as a wrong signature. */
+const unknownAuthority = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)|CERT_SIGNATURE_FAILURE/;
+
+export function isUnknownIssuer(error: unknown): boolean {
+  return error instanceof Error && 'code' in error && unknownAuthority.test(String(error.code));
+}
 
 /** Returns the reason and a remedy, or null if no specific cause is known. */
 export function connectionFault(error: unknown): { readonly reason: Sentence; readonly remedy: Sentence } | null {
@@ -21,8 +26,8 @@ export function connectionFault(error: unknown): { readonly reason: Sentence; re
       remedy: say`Set HTTPS_PROXY to the address of your web proxy, or use the installed app.`,
     };
   if (silence.test(error.code)) return null;
-  const remedy = unknownAuthority.test(error.code)
-    ? say`This computer does not trust the issuer of the certificate. If your company issued it, add the company's root certificate to this computer.`
+  const remedy = isUnknownIssuer(error)
+    ? say`This computer does not trust the issuer of the certificate. If your company issued it, add the company's root certificate to this computer. If the network has renewed its certificates, try again in a minute, or ask for the new network file.`
     : say`Check the network and the clock of this machine. If the certificate has expired, the operator of the service must renew it.`;
   return { reason: runtimeReason(error), remedy };
 }

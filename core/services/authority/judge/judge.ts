@@ -40,7 +40,7 @@ export interface JudgeOptions
   readonly parameters: PublicParameters;
   readonly access: JudgeAccess;
   readonly verdicts: Verdicts;
-  readonly certificateAuthority?: NetworkAuthority | undefined;
+  readonly certificateAuthority?: () => NetworkAuthority | undefined;
   readonly network: RecordPlace;
   /** Working folder for downloaded files. */
   readonly folder: string;
@@ -291,7 +291,7 @@ export class Judge {
     const signer = await this.#options.access.signer();
     const bytes = Number(record.ciphertextSize);
     let failure: unknown = new Error('no storage node has the recorded header');
-    for (const { url, index, signingKey, authority = this.#options.certificateAuthority } of proxies) {
+    for (const { url, index, signingKey, authority = this.#options.certificateAuthority?.() } of proxies) {
       const proxy = new ProxyClient({ url, authority, index, signingKey, clock, random, signer });
       // After a timeout, the download resumes at the next proxy.
       const timeout = AbortSignal.timeout(patienceMs(bytes));

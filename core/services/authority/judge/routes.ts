@@ -27,7 +27,7 @@ const CACHE_MS = 10 * 60 * 1000;
  * Also registers the policy that decides whether this authority signs a verdict.
  */
 export function addJudge(app: FastifyInstance, context: AuthorityContext, issuer: KeyIssuer, signatures: Signatures): Judge {
-  const { chain, contracts, authority } = context.followed.network;
+  const { chain, contracts } = context.followed.network;
   const verdicts = new Verdicts(context, signatures);
   signatures.addPolicy(verdicts);
   const judge = new Judge({
@@ -35,7 +35,7 @@ export function addJudge(app: FastifyInstance, context: AuthorityContext, issuer
     parameters: issuer.parameters,
     access: new JudgeAccess(context, issuer),
     verdicts,
-    certificateAuthority: authority,
+    certificateAuthority: () => context.followed.network.authority,
     network: { chainId: BigInt(chain.chainId), ...contracts },
     folder: join(context.home, 'judge'),
   });

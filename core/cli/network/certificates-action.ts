@@ -1,0 +1,24 @@
+/** Implements `vouchsafe network certificates renew`. */
+import { AppError } from '../../base/app-error.ts';
+import { renewCertificates } from '../../services/operator/changes/certificate-change.ts';
+import { addResult, print, printMessage } from '../output.ts';
+import { type HomeOptions, lockOf } from '../unlock.ts';
+import { waitForServices } from './network-file-actions.ts';
+
+export async function renew(options: HomeOptions & { readonly membersUpdated?: boolean }): Promise<void> {
+  if (!options.membersUpdated)
+    throw new AppError('CERTIFICATES_NOT_RENEWED', {
+      what: 'All members must update Vouchsafe first. Older versions cannot reach a network whose certificates were replaced.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Ask all members and companies to update, also on their gateways. Then repeat the command with --members-updated.',
+    });
+  printMessage('Members with an older version of Vouchsafe cannot reach the network until they update.');
+  const onSealed = (code: string) =>
+    printMessage(`The new certificates have the code ${code}. Tell it to any company that must approve them.`);
+  const { network, code, isResumed, unswitched } = await renewCertificates(options.home, await lockOf(options), onSealed);
+  addResult<'network certificates renew'>({ code, resumed: isResumed, needRestart: [...unswitched] });
+  print('The certificates are replaced. Save a new backup now, because earlier backups hold only the old certificates.');
+  if (isResumed) printMessage('This finished a renewal that began earlier. To replace the certificates once more, repeat the command.');
+  for (const url of unswitched) printMessage(`${url} still presents its old certificate. Update and restart this service.`);
+  await waitForServices(network);
+}

@@ -1,0 +1,144 @@
+/**
+ * Replaces the network's certificate authority (CA), and the certificates of the services in the network's folder.
+ * Invariant: each of those homes holds its next certificate before any service sees the file that names the new CA.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import { HomeStore } from '../../../adapters/home/home-store.ts';
+import { probeCertificate } from '../../../adapters/http/certificates/certificate-probe.ts';
+import { addressFor } from '../../../adapters/http/server/http-service.ts';
+import { poll } from '../../../adapters/system/polling.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import { certifiedUrls, isSameIssuer, issuerCode, lacksCheckpoint } from '../../../sharing/network-certificates.ts';
+import type { Network, NetworkAuthority } from '../../../sharing/network-file.ts';
+import { readServiceDescription } from '../../hosting/service-description.ts';
+import { sealNextCertificates, switchCertificates } from '../../network/certificates.ts';
+import { networkFolders } from '../../network/folders.ts';
+import { type HeldNetwork, renewedNetwork } from '../../network/renewal.ts';
+import { networkShape } from '../founding/creation.ts';
+import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
+
+/** Exists until the operator has seen a renewal end. A repeat after the last approval therefore begins no second renewal. */
+const renewalDocument = 'certificate-renewal';
+const renewalSchema = z.strictObject({ version: z.literal(1), code: z.string() });
+
+const SWITCH_MS = 30_000;
+
+interface Renewal {
+  readonly network: Network;
+  /** The fingerprint of the new CA. */
+  readonly code: string;
+  /** True if an earlier call has made the certificates. */
+  readonly isResumed: boolean;
+  /** The running services that still present an old certificate. */
+  readonly unswitched: readonly string[];
+}
+
+/**
+ * Renews the certificates, or resumes a renewal. `onSealed` gets the fingerprint that the other companies see in the proposal.
+ * @throws AppError `CERTIFICATES_NOT_RENEWED`, `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*`, `SERVICE_*`
+ */
+export async function renewCertificates(home: string, lock: DocumentLock, onSealed: (code: string) => void): Promise<Renewal> {
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const stores: HomeStore[] = [];
+  try {
+    const known = await renewedNetwork(home);
+    const services = await servicesIn(home);
+    const certified = services.filter(({ isCertified }) => isCertified);
+    const urls = certified.map(({ url }) => url);
+    let issuer = await requireRenewable(known.network, urls);
+    for (const { folder } of certified) stores.push(await HomeStore.openBesideService(folder, lock));
+    if (await switchCertificates(stores, issuer)) await waitForSwitch(urls, issuer);
+
+    const documents = homeDocuments(operator);
+    const begun = await documents.load(renewalDocument, renewalSchema);
+    let network: Network;
+    if (begun?.code === issuerCode(issuer)) network = await distributeNetworkFile(home, known.text);
+    else {
+      const siblings = services
+        .filter(({ isValidator }) => !isValidator)
+        .map(({ url, authority }) => ({ url, ...(authority && { authority }) }));
+      issuer = await sealNextCertificates(stores, issuer.host, siblings);
+      await documents.save(renewalDocument, renewalSchema, { version: 1, code: issuerCode(issuer) });
+      onSealed(issuerCode(issuer));
+      network = await publishIssuer(home, operator, known, issuer);
+      await switchCertificates(stores, issuer);
+    }
+    const unswitched = await waitForSwitch(urls, issuer);
+    await documents.remove(renewalDocument);
+    const code = issuerCode(issuer);
+    return { network, code, isResumed: begun?.code === code, unswitched };
+  } finally {
+    for (const store of [...stores, operator]) await store.close();
+  }
+}
+
+/** Lists the services in the network's folder. An authority that was created on its own has its own CA, which stays. */
+async function servicesIn(home: string) {
+  const { pkg, proxies, validators } = networkFolders(home, await networkShape(home));
+  const described = [pkg, ...proxies, ...validators.flat()].filter(existsSync).map(async (folder) => {
+    const description = await readServiceDescription(folder);
+    const authority = description.service === 'pkg' ? description.card?.authority : undefined;
+    const isCertified = description.listen.tls === 'sealed' && authority === undefined && !existsSync(join(folder, 'proxy.json'));
+    return { folder, url: addressFor(description.listen), authority, isCertified, isValidator: description.service === 'validator' };
+  });
+  return Promise.all(described);
+}
+
+/** Returns the current CA. `urls` are the services that would get a new certificate. */
+async function requireRenewable(network: Network, urls: readonly string[]): Promise<NetworkAuthority> {
+  const { authority } = network;
+  if (authority === undefined)
+    refuse(
+      say`This network has no certificate authority of its own.`,
+      say`If the services use your own certificate, replace its two files. The services read them every hour.`,
+    );
+  if (urls.length === 0)
+    refuse(
+      say`No service in this folder uses the network's certificates.`,
+      say`Ask the company that runs ${authority.host} to renew them.`,
+    );
+  if (lacksCheckpoint(network))
+    refuse(
+      say`The network file has no checkpoint, so members could not verify the change.`,
+      say`Run \`vouchsafe network checkpoint\`, and follow its steps. Then repeat this command.`,
+    );
+  // Removed services stay in the file, so only those count that are running and need the network's CA.
+  for (const url of certifiedUrls(network))
+    if (!urls.includes(new URL(url).origin) && (await probeCertificate({ url })) === 'untrusted')
+      refuse(
+        say`The home of the service at ${url} is not in this folder, so it would get no new certificate.`,
+        say`Move or link its home into the network's folder, under its original name. If you do not need the service, stop it.`,
+      );
+  return authority;
+}
+
+async function publishIssuer(home: string, operator: HomeStore, known: HeldNetwork, authority: NetworkAuthority): Promise<Network> {
+  try {
+    const intent = JSON.stringify({ authority });
+    return await publishNetworkFile({ home, operator, known, intent, isFree: true, build: async (content) => ({ ...content, authority }) });
+  } catch (error) {
+    if (!isAppError(error, 'SERVICE_UNREACHABLE') && !isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
+    // The operator's authority may have switched its certificate before it could report the success.
+    const latest = await renewedNetwork(home);
+    if (!isSameIssuer(latest.network.authority, authority)) throw error;
+    return distributeNetworkFile(home, latest.text);
+  }
+}
+
+/** Waits until the running services present a certificate of `authority`. Returns those that have not done so in time. */
+async function waitForSwitch(urls: readonly string[], authority: NetworkAuthority): Promise<string[]> {
+  const waits = urls.map(async (url) => {
+    const probe = async () => ((await probeCertificate({ url, authority })) === 'untrusted' ? undefined : []);
+    return (await poll(probe, { everyMs: 1000, forMs: SWITCH_MS })) ?? [url];
+  });
+  return (await Promise.all(waits)).flat();
+}
+
+function refuse(what: Sentence, remedy: Sentence): never {
+  throw new AppError('CERTIFICATES_NOT_RENEWED', { what, consequence: 'Nothing was changed.', remedy });
+}
