@@ -1,7 +1,7 @@
 /** Chooses how far a connection believes the nodes of a network (docs/spec/verified-reads.md). */
 import { chainNodesOf } from '../../sharing/network-file.ts';
 import { ChainProvider, type ConnectedNetwork } from './ethers-provider.ts';
-import type { VerifiedOptions } from './verified/verified-provider.ts';
+import { type VerifiedOptions, VerifiedProvider } from './verified/verified-provider.ts';
 
 export type { ConnectedNetwork };
 
@@ -13,6 +13,7 @@ export interface ConnectOptions extends VerifiedOptions {
 /** Connects to the network's nodes, or only to `rpcUrl`. */
 export function providerOf(network: ConnectedNetwork, options: ConnectOptions = {}): ChainProvider {
   const { chain, authority, firstBlock } = network;
+  if (chain.genesisHash !== null) return new VerifiedProvider(network, options);
   const { rpcUrl, batches } = options;
   return new ChainProvider(chainNodesOf(network), chain.chainId, { authority, firstBlock, batches, rpcUrl });
 }

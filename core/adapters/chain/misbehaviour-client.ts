@@ -1,14 +1,14 @@
 /** Reads the chain's records of misbehaviour. Each record proves that a validator broke the consensus rules. */
+import { type Log, makeError } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { misbehaviourAddress } from '../../ledger/misbehaviour.ts';
 import { chainFailure } from './chain-failure.ts';
 import { abiOf } from './contract-artifacts.ts';
 import { contractReader, decodeEvent } from './contract-calls.ts';
+import { findLogs } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
 const pageSize = 100n;
-/** The maximum number of blocks that one log query searches. */
-const logBlocksMax = 10_000;
 const kinds = ['two-prepares', 'two-commits', 'two-proposals', 'amnesia'] as const;
 
 /**
@@ -60,21 +60,15 @@ export async function recordedMisbehaviour(provider: ChainProvider): Promise<Rec
 
 type RecordPlace = Pick<RecordedMisbehaviour, 'blockNumber' | 'transactionHash'>;
 
-/**
- * Finds the block and the transaction that added each record. The contract emits one event per record, with the record's number.
- * This function searches for these events, starting with the newest blocks.
- */
+/** Finds the block and the transaction that added each record. The contract emits one event per record, with the record's number. */
 async function placesOf(provider: ChainProvider, count: number): Promise<RecordPlace[]> {
+  if (count === 0) return [];
   const topics = abiOf('misbehaviourRecords').encodeFilterTopics('MisbehaviourRecorded', []);
-  const places: RecordPlace[] = [];
-  if (count === 0) return places;
-  for (let toBlock = await provider.getBlockNumber(); toBlock >= 0 && places[0] === undefined; toBlock -= logBlocksMax) {
-    const fromBlock = Math.max(0, toBlock - logBlocksMax + 1);
-    for (const log of await provider.getLogs({ address: misbehaviourAddress, topics, fromBlock, toBlock }))
-      places[Number(decodeEvent('misbehaviourRecords', log)?.args.number) - 1] = {
-        blockNumber: log.blockNumber,
-        transactionHash: log.transactionHash as Hex,
-      };
-  }
-  return places;
+  const hasAll = (logs: readonly Log[]) => {
+    const last = logs[count - 1];
+    return last !== undefined && decodeEvent('misbehaviourRecords', last)?.args.number === BigInt(count);
+  };
+  const logs = await findLogs(provider, { address: misbehaviourAddress, topics, fromBlock: 0 }, hasAll);
+  if (!hasAll(logs)) throw makeError('no node shows the events of all records', 'BAD_DATA', { value: null });
+  return logs.map(({ blockNumber, transactionHash }) => ({ blockNumber, transactionHash: transactionHash as Hex }));
 }

@@ -30,7 +30,7 @@ import { retry } from '../../system/polling.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { chainFailure } from '../chain-failure.ts';
 import { abiOf } from '../contract-artifacts.ts';
-import { asking, logsUpTo } from '../contract-events.ts';
+import { asking, findLogs } from '../contract-events.ts';
 import type { ChainProvider } from '../ethers-provider.ts';
 import { BuildProgress } from './build-progress.ts';
 import type { Subjects } from './event-effects.ts';
@@ -49,6 +49,7 @@ import { IndexStore } from './index-store.ts';
 import type { IndexTables } from './index-tables.ts';
 import { QueriedEvents } from './queried-events.ts';
 import { timelineEntry } from './timeline-entry.ts';
+import { VerifiedEvents } from './verified-events.ts';
 
 export const indexFileName = 'chain-index.sqlite';
 
@@ -105,7 +106,7 @@ export class ChainIndex {
     this.provider = provider;
     this.#held = held;
     this.#path = home === null ? null : join(home, indexFileName);
-    this.#chain = new QueriedEvents(provider);
+    this.#chain = provider.follower === null ? new QueriedEvents(provider) : new VerifiedEvents(provider.follower);
   }
 
   get network(): IndexedNetwork {
@@ -328,7 +329,7 @@ export class ChainIndex {
     }
   }
 
-  async #follow(mayGoBack: boolean): Promise<BlockMark> {
+  async #follow(mayGoBack: boolean, isHeadProved = false): Promise<BlockMark> {
     const store = this.#store;
     const network = this.network;
     const own = this.#own;
@@ -340,6 +341,11 @@ export class ChainIndex {
     const kept = cursor === null || (await this.#isOnChain(cursor, head)) ? cursor : await this.#lastCommonBlock(store, head);
     // A reader may replace the store, or the network file may change, while this method waits for the node.
     if (store !== this.#store) return this.#follow(mayGoBack);
+    if (kept !== cursor && this.provider.follower !== null && !isHeadProved) {
+      // The cursor can be newer than the sealed anchor. Only a new block proves that the chain has lost it.
+      await this.provider.follower.freshFromNow();
+      return this.#follow(mayGoBack, true);
+    }
     if (kept !== cursor) store.rewind(kept);
     await this.#addMarkets(store, network);
     const isNew = store.progress.checkedAtMs === null;
@@ -419,7 +425,7 @@ export class ChainIndex {
 /** If no node shows the deployment, returns the network's first block. */
 async function deploymentBlock(provider: ChainProvider, address: Hex): Promise<number> {
   const topics = abiOf('tradeMarket').encodeFilterTopics('Deployed', []);
-  const [deployed] = await logsUpTo(provider, { address, topics }, await provider.getBlockNumber());
+  const [deployed] = await findLogs(provider, { address, topics }, (logs) => logs.length > 0);
   return deployed?.blockNumber ?? provider.firstBlock;
 }
 

@@ -91,10 +91,10 @@ export function contractsOf({ contracts, markets }: IndexedNetwork): Map<Hex, In
 }
 
 /** Returns the first topics of all wanted events. */
-export const indexedTopics = once((): string[] => {
-  const topics = new Set<string>();
+export const indexedTopics = once((): Hex[] => {
+  const topics = new Set<Hex>();
   for (const contract of ['entityRegistry', 'dataRecords', 'sharingMarket', 'tradeMarket', 'authorities'] as const)
-    abiOf(contract).forEachEvent(({ name, topicHash }) => skippedEvents.includes(name) || topics.add(topicHash));
+    abiOf(contract).forEachEvent(({ name, topicHash }) => skippedEvents.includes(name) || topics.add(topicHash as Hex));
   return [...topics];
 });
 

@@ -1,0 +1,123 @@
+/** The index on a network's own chain, behind one node that may lie. Each opening lacks a sealed anchor, so the index is ahead of it. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { id, toBeHex } from 'ethers';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { providerOf } from '../../core/adapters/chain/connect.ts';
+import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
+import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { ChainIndex, indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
+import type { Hex } from '../../core/base/bytes.ts';
+import { start } from '../../core/services/validator/validator.ts';
+import type { TradeMarket } from '../../core/sharing/network-file.ts';
+import { certified, certifiedGenesis, replaceValidator } from '../kit/certified-proposer.ts';
+import { feedNetwork, feedOwner } from '../kit/feed-events.ts';
+import { testWallet } from '../kit/ledger-network.ts';
+import { askerOf, changing, down, honest, type Lie, type LyingNode, startLyingNode, without } from '../kit/lying-node.ts';
+
+const genesis = certifiedGenesis();
+const root = mkdtempSync(join(tmpdir(), 'verified-index-'));
+const startLedger = (name: string) =>
+  start({ folder: join(root, name), genesis, port: 0, order: certified, onFailure: (error) => expect.fail(String(error)) });
+let ledger: Awaited<ReturnType<typeof start>>;
+let node: LyingNode;
+let home: string;
+/** One market in each of the blocks 1, 3 and 4. Block 2 ends an epoch, and the backup ends with block 3. */
+const markets: { address: Hex; transactionHash: string; blockNumber: number }[] = [];
+
+/** The market's constructor emits `Deployed` and `Withdrawn(feedOwner, 0, 0)`. */
+async function addMarket(): Promise<void> {
+  const push = (word: string) => `7f${toBeHex(word, 32).slice(2)}`;
+  const data = `0x${push(id('Deployed()'))}5f5fa1${push(feedOwner)}${push(id('Withdrawn(address,address,uint256)'))}60405fa2`;
+  const provider = new ChainProvider([ledger.rpcUrl], genesis.chainId);
+  const receipt = await sendAndWait(provider, testWallet(1).connect(provider), { data }, 0).finally(() => provider.destroy());
+  markets.push({ address: receipt.contractAddress?.toLowerCase() as Hex, transactionHash: receipt.hash, blockNumber: receipt.blockNumber });
+}
+
+const placesOf = (count: number) => markets.slice(0, count).map(({ address: _, ...place }) => place);
+
+async function indexedEvents(count = markets.length) {
+  const chain = { ...feedNetwork.chain, genesisHash: ledger.genesisHash, rpcUrls: [node.url] };
+  const network = {
+    ...feedNetwork,
+    chain,
+    firstBlock: 0,
+    markets: markets.slice(0, count).map(({ address }) => ({ address }) as TradeMarket),
+  };
+  const index = new ChainIndex(providerOf(network), { network }, home);
+  try {
+    return (await index.events({ about: [feedOwner] })).items.reverse();
+  } finally {
+    index.close();
+    index.provider.destroy();
+  }
+}
+
+/** Serves one block at a time, and only the allowed ones. */
+function onlyBlocks(...allowed: number[]): Lie {
+  return ({ method, params }, ask) => {
+    if (method !== 'vouchsafe_blocks') return ask({ method, params });
+    return allowed.includes(Number(params[0])) ? ask({ method, params: [params[0], params[0]] }) : down;
+  };
+}
+
+beforeAll(async () => {
+  ledger = await startLedger('ledger');
+  await addMarket();
+  await replaceValidator(ledger.rpcUrl);
+  await addMarket();
+  await ledger.stop();
+  cpSync(join(root, 'ledger'), join(root, 'backup'), { recursive: true });
+  ledger = await startLedger('ledger');
+  await addMarket();
+  node = await startLyingNode(ledger.rpcUrl);
+});
+beforeEach(() => {
+  home = mkdtempSync(join(root, 'home-'));
+  node.lie = honest;
+});
+afterAll(async () => {
+  await Promise.all([node.stop(), ledger.stop()]);
+  rmSync(root, { recursive: true });
+});
+
+test.each([
+  ['hides all logs', changing('eth_getLogs', () => [])],
+  ['has only the released methods', without('vouchsafe_head', 'vouchsafe_blocks', 'vouchsafe_headers')],
+])('finds the events of all epochs and of a new market at a node that %s', async (_, lie) => {
+  node.lie = lie;
+  expect(await indexedEvents(1)).toMatchObject(placesOf(1));
+  expect(await indexedEvents()).toMatchObject(placesOf(3));
+});
+
+test('continues after the last stored batch', async () => {
+  node.lie = onlyBlocks(1, 2);
+  await expect(indexedEvents()).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+  node.lie = onlyBlocks(2, 3, 4);
+  expect(await indexedEvents()).toMatchObject(placesOf(3));
+});
+
+test('reads no block from before the deployment of a new market', async () => {
+  await indexedEvents(2);
+  node.lie = onlyBlocks(4);
+  expect(await indexedEvents()).toMatchObject(placesOf(3));
+});
+
+test('replaces the index of a released program, which may hold a lie', async () => {
+  await indexedEvents();
+  const database = new DatabaseSync(join(home, indexFileName));
+  database.exec('DELETE FROM event; PRAGMA user_version = 3');
+  database.close();
+  expect(await indexedEvents()).toMatchObject(placesOf(3));
+});
+
+test('drops events only after the shorter chain has made a new block', async () => {
+  await indexedEvents();
+  const restored = await startLedger('backup');
+  onTestFinished(() => restored.stop());
+  node.lie = askerOf(restored.rpcUrl);
+  expect(await indexedEvents()).toMatchObject(placesOf(2));
+  expect(await askerOf(restored.rpcUrl)({ method: 'eth_blockNumber', params: [] })).toBe('0x4');
+});
