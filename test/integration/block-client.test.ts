@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { JsonRpcPayload } from 'ethers';
-import { afterAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type BlockBatch, BlockClient } from '../../core/adapters/chain/block-client.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { loadVerifier } from '../../core/adapters/chain/load-verifier.ts';
@@ -11,9 +11,12 @@ import { toHex } from '../../core/base/bytes.ts';
 import { type BlockHeader, encodeBlock } from '../../core/ledger/block.ts';
 import { type CertifiedBytes, VerificationError } from '../../core/ledger/chain-verifier.ts';
 import { verifyBlock } from '../../core/services/operator/inspection/block-verification.ts';
+import { inspectNetwork } from '../../core/services/operator/inspection/inspection.ts';
 import { start } from '../../core/services/validator/validator.ts';
+import type { Network } from '../../core/sharing/network-file.ts';
 import { certificateFor, certified, certifiedGenesis, replaceValidator } from '../kit/certified-proposer.ts';
 import { testWallet } from '../kit/ledger-network.ts';
+import { changing, startLyingNode, together, without } from '../kit/lying-node.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'block-client-'));
 const genesis = certifiedGenesis();
@@ -82,7 +85,7 @@ describe.each([
 
   test('a block of each epoch is verified, with and without a checkpoint', async () => {
     for (const checkpoint of [undefined, { height: 3, hash: (await blockAt(3)).hash }]) {
-      const verified = await Promise.all([1, 3, 4, 11, 12].map((height) => verifyBlock(genesis, client, height, checkpoint)));
+      const verified = await Promise.all([1, 3, 4, 6, 12].map((height) => verifyBlock(genesis, client, height, checkpoint)));
       expect(verified.map((each) => each?.committee.epoch)).toEqual([0, 0, 1, 2, undefined]);
     }
   });
@@ -117,23 +120,39 @@ test('a malformed result is false, but a refusal is not', async () => {
 });
 
 describe('a block that the first validators have invented', () => {
-  async function invented(height: number): Promise<object> {
+  /** Returns a node that serves the invented block. If `isHead`, the node also hides the later epochs. */
+  async function forger(height: number, isHead: boolean): Promise<BlockClient> {
     const { block } = await blockAt(height);
     const header: BlockHeader = { ...block.header, epoch: 0, stateRoot: validator.genesisHash };
     const { kind, votes } = certificateFor(validator.genesisHash, verifier.genesis(genesis).epoch, header);
-    return { result: { block: toHex(encodeBlock({ ...block, header })), certificate: { kind, votes: toHex(votes) } } };
+    const result = { block: toHex(encodeBlock({ ...block, header })), certificate: { kind, votes: toHex(votes) } };
+    const { blocks } = await provider.send('vouchsafe_blocks', [height, height]);
+    return clientWith((method, first) => {
+      if (method === 'vouchsafe_blocks')
+        return { result: { blocks: [{ ...blocks[0], block: result.block }], certificate: result.certificate } };
+      return ((method === 'vouchsafe_certifiedBlock' && first === height) || (method === 'vouchsafe_head' && isHead)) && { result };
+    });
   }
+  const checkpointAt = async (height: number) => ({ height, hash: (await blockAt(height)).hash });
+  const refusal = { code: 'BLOCK_NOT_VERIFIED' };
 
-  test.each([2, 3, 4, 9])('is refused at height %i', async (height) => {
-    const reply = await invented(height);
-    const client = clientWith((method, first) => method === 'vouchsafe_certifiedBlock' && first === height && reply);
-    await expect(verifyBlock(genesis, client, height)).rejects.toMatchObject({ code: 'BLOCK_NOT_VERIFIED' });
+  test.each([2, 3, 4, 6])('is refused at height %i', async (height) => {
+    const node = await forger(height, false);
+    await expect(verifyBlock(genesis, node, height)).rejects.toMatchObject(refusal);
+    await expect(verifyBlock(genesis, node, height, await checkpointAt(5))).rejects.toMatchObject(refusal);
   });
 
-  test.each([2, 9])('is refused at height %i by the checkpoint, if the node hides the later epochs', async (height) => {
-    const reply = await invented(height);
-    const client = clientWith((method) => (method === 'vouchsafe_certifiedBlock' || method === 'vouchsafe_head') && reply);
-    const checkpoint = { height: 5, hash: (await blockAt(5)).hash };
-    await expect(verifyBlock(genesis, client, height, checkpoint)).rejects.toMatchObject({ code: 'BLOCK_NOT_VERIFIED' });
+  test.each([2, 6])('is refused at height %i by the checkpoint, if the node hides the later epochs', async (height) => {
+    await expect(verifyBlock(genesis, await forger(height, true), height, await checkpointAt(5))).rejects.toMatchObject(refusal);
   });
+});
+
+test("the operator sees a block's true receipts, although the first node lies", async () => {
+  const liar = await startLyingNode(validator.rpcUrl);
+  onTestFinished(liar.stop);
+  const failed = changing<object[]>('eth_getBlockReceipts', (receipts) => receipts.map((receipt) => ({ ...receipt, status: '0x0' })));
+  liar.lie = together(without('vouchsafe_blocks'), failed);
+  const blockFrom = (...rpcUrls: string[]) => inspectNetwork({ chain: { rpcUrls } } as Network, genesis).block(2);
+  await expect(blockFrom(liar.url)).rejects.toMatchObject({ code: 'BLOCK_NOT_VERIFIED' });
+  expect((await blockFrom(liar.url, validator.rpcUrl)).transactions).toMatchObject([{ succeeded: true, logs: 1 }]);
 });

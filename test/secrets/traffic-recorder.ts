@@ -61,8 +61,11 @@ export class TrafficRecorder {
   #pass(from: Socket, to: Socket, file: WriteStream): void {
     this.#files.push(file);
     this.#sockets.add(from);
-    from.on('data', (bytes) => {
+    from.on('data', (bytes: Buffer) => {
       this.#bytes += bytes.length;
+      // A packed answer could not be searched. This listener runs before the pipe's, so the service gets the changed header.
+      const offer = bytes.indexOf('accept-encoding: gzip');
+      if (offer >= 0) bytes.write('accept-encoding: none', offer);
       file.write(bytes);
     });
     from.pipe(to);

@@ -2,7 +2,6 @@
 
 import { z } from 'zod';
 import type { ErrorData, ErrorText } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
 import { type LocalizedText, say, verbatim } from '../../base/sentence.ts';
 import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
@@ -84,24 +83,6 @@ const replySchema = z.object({
   error: z.looseObject({ message: z.string().max(4_000) }).optional(),
 });
 
-const receiptsSchema = z
-  .array(
-    z.object({
-      transactionHash: key,
-      status: z.enum(['0x0', '0x1']),
-      gasUsed: z.string().regex(/^0x[0-9a-f]{1,16}$/),
-      logs: z.array(z.unknown()),
-    }),
-  )
-  .nullable();
-
-export interface TransactionResult {
-  readonly hash: Hex;
-  readonly succeeded: boolean;
-  readonly gasUsed: number;
-  readonly logs: number;
-}
-
 /** An error that a validator reported, in a form that is ready for display. */
 export interface ReportedFault extends ErrorText<LocalizedText> {
   readonly code: string;
@@ -150,19 +131,6 @@ export class ValidatorClient {
   /** Returns the validator's timings for the blocks that have become final since `fromMs`. */
   pace(fromMs: number): Promise<Pace> {
     return this.#ask('vouchsafe_pace', [fromMs], paceSchema);
-  }
-
-  /** Returns the results of a final block's transactions, in the block's order. Returns null if this validator lacks the block. */
-  async outcomes(height: number): Promise<TransactionResult[] | null> {
-    const receipts = await this.#ask('eth_getBlockReceipts', [`0x${height.toString(16)}`], receiptsSchema);
-    return (
-      receipts?.map(({ transactionHash, status, gasUsed, logs }) => ({
-        hash: transactionHash,
-        succeeded: status === '0x1',
-        gasUsed: Number(gasUsed),
-        logs: logs.length,
-      })) ?? null
-    );
   }
 
   #post<Reply>(value: object, schema: z.ZodType<Reply>): Promise<Reply> {

@@ -25,7 +25,7 @@ export async function verify(options: {
   const file = options.network === undefined ? undefined : readNetworkFile(await textFile(options.network, say`the network file`));
   const provider = new ChainProvider([options.node], document.chainId, { authority: file?.network.authority });
   try {
-    const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height);
+    const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height, file?.network.checkpoint);
     if (verified === null) throw argumentInvalid(`there is no final block ${height} yet`);
     const { hash, block, signers, committee } = verified;
     const { header, transactions } = block;

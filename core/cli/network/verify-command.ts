@@ -1,4 +1,4 @@
-/** Defines `vouchsafe verify`, which checks that a block is final. The check trusts only the genesis document. */
+/** Defines `vouchsafe verify`, which checks that a block is final. The check trusts no node. */
 import { Command } from 'commander';
 
 export function verifyCommand(): Command {
@@ -7,6 +7,6 @@ export function verifyCommand(): Command {
     .requiredOption('--block <height>', 'height of the block')
     .requiredOption('--genesis <file>', "the network's genesis.json")
     .requiredOption('--node <url>', 'the validator to fetch the block from; it need not be trusted')
-    .option('--network <file>', 'the network file, if the network has its own certificate authority')
+    .option('--network <file>', 'the network file, for its checkpoint and its certificate authority')
     .action(async (options) => (await import('./verify-action.ts')).verify(options));
 }

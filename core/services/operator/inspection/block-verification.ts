@@ -7,18 +7,11 @@ import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { Committee } from '../../../consensus/committee.ts';
 import type { Certificate } from '../../../consensus/vote.ts';
-import {
-  type Anchor,
-  type BlockId,
-  type ChainVerifier,
-  type HashedBlock,
-  requirePlace,
-  VerificationError,
-} from '../../../ledger/chain-verifier.ts';
+import { type Anchor, type BlockId, type ChainVerifier, type LinkedBlock, VerificationError } from '../../../ledger/chain-verifier.ts';
 import { anchorsUpTo, headersBelow, MissingBlockError } from '../../../ledger/chain-walk.ts';
 import { type GenesisDocument, genesisHash } from '../../../ledger/genesis.ts';
 
-export interface VerifiedBlock extends HashedBlock {
+export interface VerifiedBlock extends LinkedBlock {
   readonly certificate: Certificate;
   /** The validators of the block's epoch. */
   readonly committee: Committee;
@@ -35,16 +28,15 @@ export async function verifyBlock(
 ): Promise<VerifiedBlock | null> {
   const verifier = await loadVerifier({ chainId: document.chainId, genesisHash: genesisHash(document) });
   try {
-    const certified = await node.certifiedBlock(height);
-    if (certified === null) return null;
-    const { hash, block } = verifier.block(certified.block);
-    requirePlace(block.header, height);
+    const batch = await node.blocks(height, height);
+    if (batch === null) return null;
+    const [{ hash, block, receipts }] = verifier.linked(height, batch.blocks) as [LinkedBlock];
     const anchors = await anchorsOf(verifier, node, verifier.genesis(document));
     if (checkpoint !== undefined && !anchors.some((anchor) => anchor.hash === checkpoint.hash))
       throw new VerificationError(say`block ${checkpoint.height} does not match the checkpoint`);
     // The height selects the validators. The block's own field would let an ended epoch sign at any height.
     const { epoch } = anchors.findLast((anchor) => anchor.height < height) as Anchor;
-    const { votes, committee } = verifier.certify(epoch, block.header, certified.certificate);
+    const { votes, committee } = verifier.certify(epoch, block.header, batch.certificate);
     const beforeHead = anchors.at(-2) as Anchor;
     if (checkpoint !== undefined && height <= checkpoint.height) await requireLink(verifier, node, checkpoint, { height, hash });
     else if (height <= beforeHead.height)
@@ -53,7 +45,7 @@ export async function verifyBlock(
       group,
       keys: signatures.map(({ member }) => committee.nameOf(member)),
     }));
-    return { hash, block, certificate: votes, committee, signers };
+    return { hash, block, receipts, certificate: votes, committee, signers };
   } catch (error) {
     if (error instanceof MissingBlockError) throw notVerified(height, say`the node withholds other blocks that the check needs`);
     throw error instanceof VerificationError ? notVerified(height, error.reason) : chainFailure(error);

@@ -5,19 +5,19 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { keccak_256 } from '@noble/hashes/sha3.js';
 import { Transaction } from 'ethers';
 import { type GenesisContractName, loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
-import { type TransactionResult, ValidatorClient } from '../../../adapters/chain/validator-client.ts';
+import { ValidatorClient } from '../../../adapters/chain/validator-client.ts';
 import { askAll, askFirst } from '../../../adapters/http/connection/several-hosts.ts';
 import { readGenesisFile } from '../../../adapters/ledger/genesis-file.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { type Block, type BlockHeader, blockHash, decodeBlock } from '../../../ledger/block.ts';
-import { type GenesisDocument, genesisBlock } from '../../../ledger/genesis.ts';
+import type { BlockHeader } from '../../../ledger/block.ts';
+import { type GenesisDocument, genesisBlock, genesisHash } from '../../../ledger/genesis.ts';
 import { misbehaviourAddress } from '../../../ledger/misbehaviour.ts';
 import { joinedPace, type Pace } from '../../../ledger/pace.ts';
+import type { Receipt } from '../../../ledger/receipt.ts';
 import { membershipAddress } from '../../../ledger/system-transactions.ts';
 import type { ContractName } from '../../../sharing/chain.ts';
 import { chainNodesOf, type Network } from '../../../sharing/network-file.ts';
@@ -38,7 +38,11 @@ interface TransactionCall {
   readonly method: string | null;
 }
 
-interface InspectedTransaction extends TransactionResult, TransactionCall {
+interface InspectedTransaction extends TransactionCall {
+  readonly hash: Hex;
+  readonly succeeded: boolean;
+  readonly gasUsed: number;
+  readonly logs: number;
   readonly from: Hex;
   /** Null for a contract deployment. */
   readonly to: Hex | null;
@@ -55,9 +59,9 @@ export interface NetworkInspection {
   survey(): Promise<NetworkSurvey>;
   /** Returns throughput and latency statistics for the blocks since `fromMs`, or null if no validator answers. */
   pace(fromMs: number): Promise<Pace | null>;
-  /** @throws AppError `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE` */
+  /** @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE` */
   block(height: number): Promise<InspectedBlock>;
-  /** Verifies that a block is final, trusting only the genesis document. @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN` */
+  /** Verifies that a block is final, trusting no node. @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN` */
   verify(height: number): Promise<VerifiedBlock>;
 }
 
@@ -69,18 +73,26 @@ export function genesisIn(home: string, network: Network): Promise<GenesisDocume
 
 export function inspectNetwork(network: Network, document: GenesisDocument): NetworkInspection {
   const members = document.validators.map((group) => group.map(({ key }) => key as Hex));
-  const rpcUrls = chainNodesOf(network);
 
-  /** Returns the first non-null answer from any validator. */
-  const first = async <Result>(height: number, ask: (validator: ValidatorClient) => Promise<Result | null>): Promise<Result> => {
-    const { found, failures } = await askFirst(rpcUrls, (url, signal) =>
-      ask(new ValidatorClient(url, blockResponseMs, network.authority, signal)),
-    );
-    if (found !== null) return found;
-    // If any validator answered, report that the block is missing. Report a connection error only if no validator answered.
-    throw failures.length === rpcUrls.length ? failures[0] : blockUnknown(height);
-  };
-  const certified = (height: number) => first(height, (validator) => validator.blocks.certifiedBlock(height));
+  /** Asks one validator at a time, because a block of an ended epoch needs many headers. */
+  async function verify(height: number, urls = chainNodesOf(network)): Promise<VerifiedBlock> {
+    const url = await nodeWith(height, urls, network);
+    try {
+      const verified = await verifyBlock(
+        document,
+        new ValidatorClient(url, blockResponseMs, network.authority).blocks,
+        height,
+        network.checkpoint,
+      );
+      if (verified === null) throw blockUnknown(height);
+      return verified;
+    } catch (error) {
+      const others = urls.filter((other) => other !== url);
+      if (!(error instanceof AppError) || others.length === 0) throw error;
+      // If the others fail too, the first failure says most.
+      return verify(height, others).catch(() => Promise.reject(error));
+    }
+  }
 
   return {
     survey: () => surveyNetwork(network, members),
@@ -91,35 +103,40 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
       return joinedPace(responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value] : [])));
     },
     async block(height) {
-      const block: Block = height === 0 ? genesisBlock(document) : decodeBlock((await certified(height)).block);
-      const transactions = block.transactions.map((raw) => Transaction.from(toHex(raw)));
-      const outcomes = await first(height, async (validator) =>
-        outcomesOf(transactions, transactions.length === 0 ? [] : await validator.outcomes(height)),
-      );
-      return {
-        hash: blockHash(block.header, keccak_256),
-        header: block.header,
-        transactions: transactions.map((transaction, position) => inspected(transaction, outcomes[position] as TransactionResult, network)),
-      };
+      if (height === 0) return { hash: genesisHash(document), header: genesisBlock(document).header, transactions: [] };
+      const { hash, block, receipts } = await verify(height);
+      const transactions = block.transactions.map((raw, position) => inspected(raw, receipts[position] as Receipt, network));
+      return { hash, header: block.header, transactions };
     },
-    verify: (height) => first(height, (validator) => verifyBlock(document, validator.blocks, height)),
+    verify,
   };
 }
 
-/** Returns `outcomes` if they belong to exactly these transactions, and null otherwise. */
-function outcomesOf(
-  transactions: readonly Transaction[],
-  outcomes: readonly TransactionResult[] | null,
-): readonly TransactionResult[] | null {
-  const isOfThese =
-    outcomes?.length === transactions.length && outcomes.every(({ hash }, position) => transactions[position]?.hash === hash);
-  return isOfThese ? outcomes : null;
+/** Returns the URL of the first validator that claims to have the block. */
+async function nodeWith(height: number, urls: readonly string[], { authority }: Network): Promise<string> {
+  const { found, failures } = await askFirst(urls, async (url, signal) => {
+    const headers = await new ValidatorClient(url, blockResponseMs, authority, signal).blocks.headers(height, height);
+    return headers.length === 0 ? null : url;
+  });
+  if (found !== null) return found;
+  // If any validator answered, report that the block is missing. Report a connection error only if no validator answered.
+  throw failures.length === urls.length && failures[0] instanceof AppError ? failures[0] : blockUnknown(height);
 }
 
-function inspected(transaction: Transaction, outcome: TransactionResult, network: Network): InspectedTransaction {
+function inspected(raw: Uint8Array, { succeeded, gasUsed, logs }: Receipt, network: Network): InspectedTransaction {
+  const transaction = Transaction.from(toHex(raw));
   const lower = (address: string) => address.toLowerCase() as Hex;
   const to = transaction.to === null ? null : lower(transaction.to);
-  return { ...outcome, ...callOf(to, transaction.data, network), from: lower(transaction.from as string), to, value: transaction.value };
+  return {
+    ...callOf(to, transaction.data, network),
+    hash: transaction.hash as Hex,
+    from: lower(transaction.from as string),
+    to,
+    value: transaction.value,
+    succeeded,
+    gasUsed: Number(gasUsed),
+    logs: logs.length,
+  };
 }
 
 function callOf(to: Hex | null, data: string, network: Network): TransactionCall {
