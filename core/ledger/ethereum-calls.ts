@@ -1,7 +1,8 @@
-/** Implements eth_call and eth_estimateGas. */
+/** Implements eth_call, eth_estimateGas and vouchsafe_provenCall. */
 import type { z } from 'zod';
-import { equalBytes, toHex } from '../base/bytes.ts';
+import { equalBytes, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder } from '../base/codec.ts';
+import { encodeHeader } from './block.ts';
 import { type call, invalidParams } from './ethereum-params.ts';
 import type { CallOutcome, CallRequest } from './evm.ts';
 import { type RpcClient, RpcError, rpcErrorCodes } from './json-rpc.ts';
@@ -12,14 +13,14 @@ type CallFields = z.output<typeof call>;
 
 /** Returns the output of a call. @throws RpcError if the call fails or reverts */
 export async function callContract(ledger: Ledger, fields: CallFields, client: RpcClient): Promise<Uint8Array> {
-  const outcome = await run(ledger, callRequest(fields, callGasMax, client), client);
+  const outcome = await run(ledger, callRequest(fields, gasMaxOf(client, callGasMax)), client);
   if (outcome.kind !== 'returned') throw callError(outcome);
   return outcome.data;
 }
 
 /** Returns a gas limit at which the call succeeds. The limit may be higher than necessary, which does no harm because gas is free. */
 export async function estimateGas(ledger: Ledger, fields: CallFields, client: RpcClient): Promise<bigint> {
-  const request = callRequest(fields, transactionGasMax, client);
+  const request = callRequest(fields, gasMaxOf(client, transactionGasMax));
   const first = await run(ledger, request, client);
   if (first.kind !== 'returned') throw callError(first);
   for (const bound of [first.gasUsed, (first.gasUsed * 65n) / 64n + 2_300n, (first.gasUsed * 5n) / 4n + 10_000n]) {
@@ -29,12 +30,31 @@ export async function estimateGas(ledger: Ledger, fields: CallFields, client: Rp
   return request.gasLimit;
 }
 
+/** Returns the newest header, with the trie nodes and the code that a client needs to read the accounts and to repeat the call. */
+export async function proveCall(
+  ledger: Ledger,
+  { fields, accounts, seconds }: { fields: CallFields | null; accounts: readonly Hex[]; seconds: number },
+  { guest }: RpcClient,
+): Promise<object> {
+  const proof = await ledger.prove({ request: fields && provedRequest(fields), accounts, seconds }, (ms) => guest?.spend(ms));
+  if ('reason' in proof) throw callError(proof);
+  return { header: toHex(encodeHeader(proof.header)), nodes: proof.nodes.map(toHex), codes: proof.codes.map(toHex) };
+}
+
+/** A proved call has the same gas for every client, because the client must repeat exactly the same steps. */
+export function provedRequest(fields: CallFields): CallRequest {
+  return callRequest(fields, guestCallGasMax);
+}
+
 function run(ledger: Ledger, request: CallRequest, { guest }: RpcClient): Promise<CallOutcome> {
   return ledger.call(request, (ms) => guest?.spend(ms));
 }
 
-function callRequest(fields: CallFields, gasMaxHere: bigint, { guest }: RpcClient): CallRequest {
-  const gasMax: bigint = guest === null ? gasMaxHere : guestCallGasMax;
+function gasMaxOf({ guest }: RpcClient, localGasMax: bigint): bigint {
+  return guest === null ? localGasMax : guestCallGasMax;
+}
+
+function callRequest(fields: CallFields, gasMax: bigint): CallRequest {
   const { data, input } = fields;
   if (data !== undefined && input !== undefined && !equalBytes(data, input)) throw invalidParams('data and input differ');
   const gas = fields.gas ?? gasMax;
@@ -48,7 +68,7 @@ function callRequest(fields: CallFields, gasMaxHere: bigint, { guest }: RpcClien
   };
 }
 
-function callError(outcome: Exclude<CallOutcome, { kind: 'returned' }>): RpcError {
+export function callError(outcome: Exclude<CallOutcome, { kind: 'returned' }>): RpcError {
   if (outcome.kind === 'failed') return new RpcError(rpcErrorCodes.server, outcome.reason);
   const reason = revertReason(outcome.data);
   return new RpcError(

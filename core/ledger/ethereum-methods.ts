@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import { type Hex, toHex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';
-import { callContract, estimateGas } from './ethereum-calls.ts';
+import { callContract, estimateGas, proveCall } from './ethereum-calls.ts';
 import { blockJson, quantity, receiptJson, transactionJson } from './ethereum-json.ts';
 import { heightOfTag, LogQueries } from './ethereum-logs.ts';
 import { address, amount, type BlockTag, blockTag, bytes, call, hash, logQuery, method, methodOf, slot } from './ethereum-params.ts';
@@ -16,6 +16,9 @@ import { RpcError, type RpcMethod, rpcErrorCodes } from './json-rpc.ts';
 import type { Ledger } from './ledger.ts';
 import { feeHistoryBlocksMax } from './limits.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
+
+const provedAccounts = z.array(address).max(128);
+const unixSeconds = amount.transform(Number).pipe(z.int());
 
 interface EthereumMethodsOptions {
   readonly ledger: Ledger;
@@ -140,6 +143,9 @@ function stateMethods(ledger: Ledger): Record<string, RpcMethod> {
       requireLatest(tag);
       return quantity(await estimateGas(ledger, fields, client));
     }),
+    vouchsafe_provenCall: methodOf([call.nullable(), provedAccounts, unixSeconds], (client, fields, accounts, seconds) =>
+      proveCall(ledger, { fields, accounts, seconds }, client),
+    ),
   };
 }
 

@@ -64,6 +64,13 @@ export interface AccountState {
   readonly balance: bigint;
 }
 
+/** Reads a state in its stored encoding. Undefined means that the account does not exist, or that the slot is zero. */
+export interface StateSource {
+  account(address: Uint8Array): Uint8Array | undefined;
+  slot(address: Uint8Array, slot: Uint8Array): Uint8Array | undefined;
+  code(hash: Uint8Array): Uint8Array | undefined;
+}
+
 /** An EVM that reads and updates the committed state. */
 export interface Evm {
   /** Builds the genesis state. The committed state must be empty. */
@@ -71,7 +78,8 @@ export interface Evm {
   begin(context: BlockContext): BlockExecution;
   /** Commits the result of `seal`. The caller must first make `change.writes` durable. */
   adopt(change: StateChange): void;
-  call(request: CallRequest, context: BlockContext): Promise<CallOutcome>;
+  /** With `source`, the call reads only from there, and not from the committed state or its caches. */
+  call(request: CallRequest, context: BlockContext, source?: StateSource): Promise<CallOutcome>;
   account(address: Hex): AccountState;
   code(address: Hex): Uint8Array;
   /** Returns the 32 bytes of a storage slot. */

@@ -29,6 +29,7 @@ import {
 import { completeTopics } from './log-index.ts';
 import type { Misbehaviour } from './misbehaviour.ts';
 import type { BlockVerdict, ExecutedBlock, OrderedLedger, ProposalPlace, SubmitVerdict } from './ordering.ts';
+import { collectProof, type StateProof } from './state-proof.ts';
 import { endsEpoch, epochAfter, type LedgerEpoch } from './system-transactions.ts';
 import type { SignedTransaction } from './transaction.ts';
 import { type WaitingOptions, WaitingTransactions } from './waiting-transactions.ts';
@@ -39,6 +40,8 @@ interface LedgerOptions extends ChainOptions, WaitingOptions {
   /** Verifies signatures in proofs of misbehaviour. It must give the same result on every validator. */
   readonly verify: Verify;
 }
+
+type CallFailure = Extract<CallOutcome, { kind: 'failed' }>;
 
 export class Ledger implements OrderedLedger {
   readonly genesisHash: Hex;
@@ -281,12 +284,30 @@ export class Ledger implements OrderedLedger {
   }
 
   /** Runs a call on the committed state, with the height and timestamp that the next block would have. */
-  async call(request: CallRequest, onTook: (ms: number) => void = () => undefined): Promise<CallOutcome> {
+  call(request: CallRequest, onTook: (ms: number) => void = () => undefined): Promise<CallOutcome> {
+    return this.#queueCall(() => this.#evm.call(request, this.#nextContext()), onTook);
+  }
+
+  /** Proves the accounts, and all that the call reads at the time `seconds`. The work queue keeps the next block out meanwhile. */
+  prove(
+    { request, accounts, seconds }: { request: CallRequest | null; accounts: readonly Hex[]; seconds: number },
+    onTook: (ms: number) => void,
+  ): Promise<StateProof | CallFailure> {
+    return this.#queueCall<StateProof | CallFailure>(async () => {
+      const proof = await collectProof(this.#options, this.#head.header, async (state) => {
+        for (const address of accounts) state.accountAt(address);
+        if (request !== null) await this.#evm.call(request, state.contextAt(seconds), state);
+      });
+      return proof ?? { kind: 'failed', reason: 'the proof is too large: ask for less at a time' };
+    }, onTook);
+  }
+
+  async #queueCall<Outcome>(work: () => Promise<Outcome>, onTook: (ms: number) => void): Promise<Outcome | CallFailure> {
     if (this.#work.waitingCalls >= callsWaitingMax)
       return { kind: 'failed', reason: 'this node has too many queued calls: try again later' };
     return this.#work.call(async () => {
       const begunMs = this.#options.clock.nowMs();
-      const outcome = await this.#evm.call(request, this.#nextContext());
+      const outcome = await work();
       onTook(this.#options.clock.nowMs() - begunMs);
       return outcome;
     });

@@ -50,8 +50,8 @@ interface NodeWrite {
   readonly node: Uint8Array | null;
 }
 
-/** Reads the stored node at a path. */
-export type NodeReader = (path: Uint8Array) => Uint8Array | undefined;
+/** Reads the stored node at a path. The node must have this hash. */
+export type NodeReader = (path: Uint8Array, hash: Uint8Array) => Uint8Array | undefined;
 
 /** A trie that starts at `root` and loads its nodes on demand through `read`. */
 export class MerklePatriciaTrie {
@@ -78,6 +78,24 @@ export class MerklePatriciaTrie {
   /** Roughly how many nodes are held in memory. */
   get loadedCount(): number {
     return this.#loadedCount;
+  }
+
+  /** Returns the value of a key, or undefined if the trie's nodes show that it has none. */
+  get(key: Uint8Array): Uint8Array | undefined {
+    const path = nibbles(key);
+    let depth = 0;
+    for (let next = this.#root; next !== null; ) {
+      const node = this.#load(next, path.subarray(0, depth));
+      if (node.kind === 'branch') {
+        next = node.children[path[depth++] as number] ?? null;
+        continue;
+      }
+      if (commonLength(node.path, path.subarray(depth)) < node.path.length) return undefined;
+      if (node.kind === 'leaf') return node.value;
+      depth += node.path.length;
+      next = node.child;
+    }
+    return undefined;
   }
 
   set(key: Uint8Array, value: Uint8Array): void {
@@ -147,7 +165,7 @@ export class MerklePatriciaTrie {
   /** Loads the node at `path` from the store, unless it is in memory. */
   #load(node: Node, path: Uint8Array): Loaded {
     if (node.kind !== 'stored') return node;
-    const encoded = this.#read(path);
+    const encoded = this.#read(path, node.hash);
     if (encoded === undefined || !equalBytes(this.#keccak256(encoded), node.hash)) {
       throw corruptStore(say`A node of the state trie is missing or damaged (path ${toHex(path)}).`);
     }

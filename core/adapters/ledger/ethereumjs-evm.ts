@@ -13,20 +13,20 @@ import { isAppError } from '../../base/app-error.ts';
 import { AssertionError, assert } from '../../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { AccountState, BlockContext, CallOutcome, CallRequest, Evm, TransactionOutcome } from '../../ledger/evm.ts';
-import type { LedgerStore } from '../../ledger/ledger-store.ts';
 import { blockGasMax } from '../../ledger/limits.ts';
 import type { Log } from '../../ledger/receipt.ts';
 import { fixParameters, type SignedTransaction } from '../../ledger/transaction.ts';
-import { FlatState, StateOverlay } from './flat-state.ts';
+import { FlatState, StateOverlay, type StateStore } from './flat-state.ts';
 
 const zeroHash = new Uint8Array(32);
 
 /** Creates an EVM that works on the state in `store`. `stateRoot` is the root of that state. `common` comes from `ledgerCommon`. */
 export async function createEthereumjsEvm(options: {
   common: Common;
-  store: LedgerStore;
+  store: StateStore;
   stateRoot: Uint8Array;
-  bn254: EVMBN254Interface;
+  /** Without this field, the library's slower implementation is used. */
+  bn254?: EVMBN254Interface;
 }): Promise<Evm> {
   const common = options.common.copy();
   const keccak256 = common.customCrypto.keccak256;
@@ -41,26 +41,26 @@ export async function createEthereumjsEvm(options: {
   };
   const evm = await createEVM({ common, stateManager: overlay, blockchain });
   // Set the private field, because `createEVM` overwrites its `bn254` option with the default implementation.
-  (evm as unknown as { _bn254: EVMBN254Interface })._bn254 = options.bn254;
+  if (options.bn254 !== undefined) (evm as unknown as { _bn254: EVMBN254Interface })._bn254 = options.bn254;
   const vm = await createVM({ common, stateManager: overlay, evm });
   fixParameters(common);
 
   return {
     genesis(accounts) {
-      overlay.reset();
+      overlay.reset(state);
       for (const { address, balance, code } of accounts) overlay.begin(new Address(address), balance, code);
       return overlay.seal();
     },
     begin(blockContext) {
-      overlay.reset();
+      overlay.reset(state);
       context = blockContext;
       return { run: (transaction) => runIn(vm, overlay, blockOf(blockContext), transaction), seal: () => overlay.seal() };
     },
-    async call(request, blockContext) {
+    async call(request, blockContext, source) {
       // A call can block the event loop for seconds. Yield between calls, so that the process can handle I/O and signals.
       await nextEvents();
       state.trim();
-      overlay.reset();
+      overlay.reset(source === undefined ? state : new FlatState(options.store, keccak256, options.stateRoot, source));
       context = blockContext;
       return callIn(vm, blockOf(blockContext), request);
     },

@@ -8,7 +8,7 @@ import { RLP } from '@ethereumjs/rlp';
 import { Account, type Address, createAccountFromRLP, KECCAK256_NULL, KECCAK256_RLP } from '@ethereumjs/util';
 import { assert } from '../../base/assert.ts';
 import { equalBytes, fromHex, toHex } from '../../base/bytes.ts';
-import type { StateChange } from '../../ledger/evm.ts';
+import type { StateChange, StateSource } from '../../ledger/evm.ts';
 import { accountKey, codeKey, type LedgerStore, nodeKey, type StoreWrite, slotKey, storageNodeKey } from '../../ledger/ledger-store.ts';
 import { cachedCodeBytesMax, cachedEntriesMax } from '../../ledger/limits.ts';
 import { type Keccak256, MerklePatriciaTrie, type NodeReader } from '../../ledger/merkle-patricia-trie.ts';
@@ -27,10 +27,22 @@ interface FlatChange extends StateChange {
   readonly storageTries: ReadonlyMap<string, MerklePatriciaTrie>;
 }
 
+/** The state only reads the store. The ledger writes it. */
+export type StateStore = Pick<LedgerStore, 'get'>;
+
+function flatSource(store: StateStore): StateSource {
+  return {
+    account: (address) => store.get(accountKey(address)),
+    slot: (address, slot) => store.get(slotKey(address, slot)),
+    code: (hash) => store.get(codeKey(hash)),
+  };
+}
+
 /** The committed state. */
 export class FlatState {
   readonly keccak256: Keccak256;
-  readonly #store: LedgerStore;
+  readonly #store: StateStore;
+  readonly #source: StateSource;
   readonly #accountNodes: NodeReader = (path) => this.#store.get(nodeKey(path));
   #accountTrie: MerklePatriciaTrie;
   readonly #storageTries = new Map<string, MerklePatriciaTrie>();
@@ -41,7 +53,8 @@ export class FlatState {
   #cachedCodeBytes = 0;
 
   /** Opens the state in `store`. `stateRoot` is the root of that state. */
-  constructor(store: LedgerStore, keccak256: Keccak256, stateRoot: Uint8Array) {
+  constructor(store: StateStore, keccak256: Keccak256, stateRoot: Uint8Array, source = flatSource(store)) {
+    this.#source = source;
     this.#store = store;
     this.keccak256 = keccak256;
     this.#accountTrie = this.#openAccountTrie(stateRoot);
@@ -51,7 +64,7 @@ export class FlatState {
   account(address: string): Account | null {
     const cached = this.#accounts.get(address);
     if (cached !== undefined) return cached;
-    const bytes = this.#store.get(accountKey(fromHex(address)));
+    const bytes = this.#source.account(fromHex(address));
     const account = bytes === undefined ? null : createAccountFromRLP(bytes);
     this.#accounts.set(address, account);
     this.#cachedCount++;
@@ -62,7 +75,7 @@ export class FlatState {
     const slots = slotsOf(this.#slots, address);
     const cached = slots.get(slot);
     if (cached !== undefined) return cached;
-    const value = this.#store.get(slotKey(fromHex(address), fromHex(slot))) ?? noBytes;
+    const value = this.#source.slot(fromHex(address), fromHex(slot)) ?? noBytes;
     slots.set(slot, value);
     this.#cachedCount++;
     return value;
@@ -72,7 +85,7 @@ export class FlatState {
     const key = toHex(codeHash);
     const cached = this.#codes.get(key);
     if (cached !== undefined) return cached;
-    const code = this.#store.get(codeKey(codeHash));
+    const code = this.#source.code(codeHash);
     assert(code !== undefined, 'the code of every account must be stored');
     this.#keepCode(key, code);
     return code;
@@ -152,7 +165,7 @@ export class FlatState {
 /** Holds the uncommitted changes of one block or call. The EVM reads and writes all state through this overlay. */
 export class StateOverlay implements StateManagerInterface {
   readonly originalStorageCache: StateManagerInterface['originalStorageCache'];
-  readonly #state: FlatState;
+  #state: FlatState;
   #accounts = new Map<string, Account | null>();
   #slots = new Map<string, Slots>();
   #codes = new Map<string, Uint8Array>();
@@ -175,8 +188,9 @@ export class StateOverlay implements StateManagerInterface {
     };
   }
 
-  /** Discards the overlay's changes. A change that `seal` has already returned is not affected. */
-  reset(): void {
+  /** Discards the overlay's changes, and lays it over `state`. A change that `seal` has already returned is not affected. */
+  reset(state: FlatState): void {
+    this.#state = state;
     this.#accounts = new Map();
     this.#slots = new Map();
     this.#codes = new Map();
