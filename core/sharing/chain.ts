@@ -90,19 +90,26 @@ export interface Replacing {
 /** The outcome of a transaction. */
 export type TransactionFate =
   | { readonly kind: 'final'; readonly transaction: FinalTransaction }
-  | { readonly kind: 'reverted'; readonly reason: string; readonly hash: Hex }
+  /** `gasNeeded` is set if the call is expected to succeed with that much gas. */
+  | { readonly kind: 'reverted'; readonly reason: string; readonly hash: Hex; readonly gasNeeded?: bigint }
   /** A final block holds another call with the same sender and nonce, so this transaction can never become final. */
   | { readonly kind: 'replaced' };
 
+/** How often a step is signed again after another program has used its nonce, or after it had too little gas. */
+export const REPLACEMENTS_MAX = 3;
+
 /** Signs and sends transactions. */
 export interface TransactionSender {
-  /** Returns the account's next nonce, counting pending transactions. */
-  nextNonce(account: Hex): Promise<number>;
+  /**
+   * Returns the account's next nonce, counting pending transactions.
+   * @param stored the account's transactions in the outbox, by nonce. On a verified chain only these count, and they are sent again.
+   */
+  nextNonce(account: Hex, stored?: readonly SignedTransaction[]): Promise<number>;
   /**
    * Simulates the call on the latest state, then signs a transaction for the call. Sends nothing.
    * @throws AppError `CHAIN_TRANSACTION_REJECTED` with the contract's reason, if the call would revert
    */
-  prepare(call: ChainCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction>;
+  prepare(call: ChainCall, privateKey: Uint8Array, nonce: number, gasMin?: bigint): Promise<SignedTransaction>;
   /** Returns whether the transaction encodes this call. */
   carries(transaction: SignedTransaction, call: ChainCall): boolean;
   /**

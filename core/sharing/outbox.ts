@@ -13,6 +13,7 @@ import {
   accountInUse,
   type ChainCall,
   type FinalTransaction,
+  REPLACEMENTS_MAX,
   type SignedTransaction,
   type TransactionFate,
   type TransactionSender,
@@ -35,8 +36,6 @@ const entrySchema = z
 
 const documentPrefix = 'outbox-';
 export const outboxDocument = (name: string): string => `${documentPrefix}${name}`;
-/** The maximum number of retries when another program has used the nonce. */
-const REPLACEMENTS_MAX = 3;
 
 interface Account {
   readonly address: Hex;
@@ -130,15 +129,17 @@ export class Outbox {
     guard?: Guard,
   ): Promise<FinalTransaction> {
     await this.#clearEnded();
+    let gasMin: bigint | undefined;
     for (let attempt = 0; attempt <= REPLACEMENTS_MAX; attempt++) {
       let transaction: SignedTransaction | null | undefined = await this.#load(name);
       if (!transaction) {
         const done = times === 'once' ? (await this.finished()).find((step) => step.name === name) : undefined;
         if (done !== undefined) return { hash: done.hash, blockNumber: done.blockNumber, gasUsed: BigInt(done.gasUsed) };
-        const next = await this.#sender.nextNonce(account.address);
+        const stored = (await this.#allPending()).filter(({ from }) => from === account.address);
+        const next = await this.#sender.nextNonce(account.address, stored);
         // A guard must see the effects of everything that this home has signed.
         await this.#finishBelow(guard === undefined ? next : Number.POSITIVE_INFINITY, account, signal);
-        transaction = await this.#sender.prepare(call, account.privateKey, guard === undefined ? next : await guard());
+        transaction = await this.#sender.prepare(call, account.privateKey, guard === undefined ? next : await guard(), gasMin);
         // A stored transaction is always sent, so this is the last moment to cancel.
         signal?.throwIfAborted();
         await this.#store(name, transaction);
@@ -148,6 +149,8 @@ export class Outbox {
       if (isOther) continue;
       if (fate.kind === 'final') return fate.transaction;
       if (fate.kind === 'reverted') {
+        gasMin = fate.gasNeeded;
+        if (gasMin !== undefined && attempt < REPLACEMENTS_MAX) continue;
         throw new AppError(
           'CHAIN_TRANSACTION_REJECTED',
           {

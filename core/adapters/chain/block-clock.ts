@@ -2,9 +2,7 @@
 import { assert } from '../../base/assert.ts';
 import { chainFailure } from './chain-failure.ts';
 import type { ChainIndex } from './index/chain-index.ts';
-
-/** EVM code that returns the current block's time: it stores TIMESTAMP at offset 0 and returns those 32 bytes. */
-const RETURN_BLOCK_TIME = '0x4260005260206000f3';
+import { nodeSeconds } from './node-time.ts';
 
 /** Reads a chain's time. Every method may throw `CHAIN_UNREACHABLE`. */
 export class BlockClock {
@@ -26,7 +24,7 @@ export class BlockClock {
    */
   async nowSeconds(): Promise<number> {
     try {
-      return Number(await this.#index.provider.call({ data: RETURN_BLOCK_TIME, blockTag: 'pending' }));
+      return await nodeSeconds(this.#index.provider);
     } catch (error) {
       throw chainFailure(error);
     }

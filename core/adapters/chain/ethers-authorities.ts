@@ -19,7 +19,9 @@ export function createAuthoritiesReader(provider: ChainProvider, address: Hex, c
     const tag = await finalTag();
     const block = await provider.getBlock(tag);
     try {
-      if (block !== null) return { values: await read('state', [], block.number), blockSeconds: block.timestamp };
+      // A proved state is at least as new as the verified block, which is just as safe.
+      const stateTag = provider.follower === null ? block?.number : tag;
+      if (block !== null) return { values: await read('state', [], stateTag), blockSeconds: block.timestamp };
     } catch (error) {
       if (!isError(error, 'CALL_EXCEPTION')) throw error;
     }

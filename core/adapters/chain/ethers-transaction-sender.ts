@@ -10,6 +10,7 @@ import {
   addressOf,
   type ChainCall,
   type ContractAddresses,
+  REPLACEMENTS_MAX,
   type Replacing,
   type SignedTransaction,
   type TransactionFate,
@@ -20,8 +21,10 @@ import { poll } from '../system/polling.ts';
 import { chainFailure } from './chain-failure.ts';
 import { abiOf } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
-import { defaultFeeLimit, feeFields, feeTooHigh, firstBid, gasPrices } from './fees.ts';
+import { defaultFeeLimit, feeFields, feeTooHigh, firstBid, gasPrices, most } from './fees.ts';
+import { occupiesNonce } from './transaction-broadcast.ts';
 import { finalReceipt, insufficientFunds, receiptPace, signed } from './transaction-delivery.ts';
+import { allowedGas, higherGasLimit } from './verified/gas-estimates.ts';
 
 /** The margin that we add to the gas estimate. The chain's state may change between the simulation and the real execution. */
 const GAS_MARGIN_PERCENT = 25n;
@@ -41,13 +44,20 @@ function revertReason(error: unknown): string | undefined {
   const data = error.data;
   const message = (error.info?.error as { message?: unknown } | undefined)?.message;
   if (!data && typeof message === 'string' && !EXECUTION_FAILED.test(message)) return undefined;
-  if (data) {
+  return contractError(data ?? '0x') ?? error.reason ?? error.shortMessage;
+}
+
+/** Decodes an error of our contracts. Returns undefined for other data, which may also be cut short. */
+function contractError(data: string): string | undefined {
+  try {
     for (const contract of revertingContracts) {
       const parsed = abiOf(contract).parseError(data);
       if (parsed) return `${parsed.name}(${parsed.args.map(String).join(', ')})`;
     }
+  } catch (error) {
+    if (!isError(error, 'BUFFER_OVERRUN')) throw error;
   }
-  return error.reason ?? error.shortMessage;
+  return undefined;
 }
 
 /** Implements {@link TransactionSender} with ethers. */
@@ -65,9 +75,13 @@ export class EthersTransactionSender implements TransactionSender {
     this.#feeLimit = feeLimit;
   }
 
-  async nextNonce(account: Hex): Promise<number> {
+  async nextNonce(account: Hex, stored: readonly SignedTransaction[] = []): Promise<number> {
     try {
-      return await this.provider.getTransactionCount(account, 'pending');
+      let nonce = await this.provider.getTransactionCount(account, 'pending');
+      if (this.provider.follower === null) return nonce;
+      // A proved nonce counts only final transactions.
+      for (const transaction of stored) if (transaction.nonce === nonce && (await occupiesNonce(this.provider, transaction))) nonce++;
+      return nonce;
     } catch (error) {
       throw chainFailure(error);
     }
@@ -89,7 +103,7 @@ export class EthersTransactionSender implements TransactionSender {
     };
   }
 
-  async prepare(call: ChainCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction> {
+  async prepare(call: ChainCall, privateKey: Uint8Array, nonce: number, gasMin = 0n): Promise<SignedTransaction> {
     const wallet = new Wallet(toHex(privateKey));
     const { to, data, value } = this.#encoded(call);
     try {
@@ -99,7 +113,7 @@ export class EthersTransactionSender implements TransactionSender {
         this.#feeLimit(),
         this.provider.getNetwork(),
       ]);
-      const gasLimit = (gas * (100n + GAS_MARGIN_PERCENT)) / 100n;
+      const gasLimit = await allowedGas(this.provider, wallet.address, (most(gas, gasMin) * (100n + GAS_MARGIN_PERCENT)) / 100n);
       const needed = gasLimit * (prices.base + prices.tip);
       if (needed > limit) throw feeTooHigh(call.method, needed, limit);
       const fees = feeFields(firstBid(prices, limit / (gasLimit || 1n)), prices.isLegacy);
@@ -133,6 +147,8 @@ export class EthersTransactionSender implements TransactionSender {
       const { blockNumber, gasUsed } = receipt;
       return { kind: 'final', transaction: { hash, blockNumber, gasUsed } };
     }
+    const gasNeeded = await higherGasLimit(this.provider, transaction);
+    if (gasNeeded !== undefined) return { kind: 'reverted', reason: 'out of gas', hash, gasNeeded };
     const { to, data, value } = Transaction.from(transaction.raw);
     try {
       await this.provider.call({ from: transaction.from, to, data, value });
@@ -157,15 +173,26 @@ export async function sendAndWait(
   confirmations: number,
 ): Promise<TransactionReceipt> {
   try {
-    const receipt = await finalReceipt(provider, await signWith(wallet, request), {
-      confirmations,
-      replacing: { privateKey: fromHex(wallet.privateKey as Hex), store: async () => undefined, limit: async () => defaultFeeLimit() },
-      // Keep waiting. After an error the operator would repeat the step, and the chain could record both transactions.
-      onStuck: ({ sentences }) =>
-        notifySlowService(say`${sentenceOf(sentences.what)} The transaction stays pending. Do not send it again.`),
-    });
-    if (receipt?.status === 1) return receipt;
-    throw transactionFailed(receipt === null ? 'replaced' : 'reverted');
+    let next = request;
+    for (let attempt = 0; ; attempt++) {
+      const transaction = await signWith(wallet, next);
+      const receipt = await finalReceipt(provider, transaction, {
+        confirmations,
+        replacing: { privateKey: fromHex(wallet.privateKey as Hex), store: async () => undefined, limit: async () => defaultFeeLimit() },
+        // Keep waiting. After an error the operator would repeat the step, and the chain could record both transactions.
+        onStuck: ({ sentences }) =>
+          notifySlowService(say`${sentenceOf(sentences.what)} The transaction stays pending. Do not send it again.`),
+      });
+      if (receipt?.status === 1) return receipt;
+      if (receipt === null) {
+        // A proved nonce does not count the pending transaction of another program, so that one may win.
+        if (provider.follower === null || attempt === REPLACEMENTS_MAX) throw transactionFailed('replaced');
+        continue;
+      }
+      const gasLimit = await higherGasLimit(provider, transaction);
+      if (gasLimit === undefined || attempt === REPLACEMENTS_MAX) throw transactionFailed('reverted');
+      next = { ...request, gasLimit };
+    }
   } catch (error) {
     if (isError(error, 'INSUFFICIENT_FUNDS')) throw insufficientFunds(wallet.address, say`this transaction`, error);
     throw chainFailure(error);

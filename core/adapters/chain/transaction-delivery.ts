@@ -4,15 +4,7 @@
  * Invariant: a transaction counts as replaced only if a final block holds a different call with its sender and nonce.
  */
 
-import {
-  isError,
-  SigningKey,
-  Transaction,
-  type TransactionLike,
-  type TransactionReceipt,
-  type TransactionResponse,
-  toQuantity,
-} from 'ethers';
+import { SigningKey, Transaction, type TransactionLike, type TransactionReceipt, type TransactionResponse, toQuantity } from 'ethers';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -23,6 +15,7 @@ import type { ChainProvider } from './ethers-provider.ts';
 import { bidOf, feeFields, feeTooHigh, firstBid, gasPrices, least, lowestReplacement, most, tipLeft } from './fees.ts';
 import { finalBlock, finalStateTag } from './finality.ts';
 import { transactionWithNonce } from './nonce-search.ts';
+import { broadcast, type Reach, type Reception } from './transaction-broadcast.ts';
 
 /** The first attempts are quick, because our own chain needs less than a second. Hosted nodes count every call. */
 export const receiptPace = { everyMs: 50, mostMs: 3_200 };
@@ -34,8 +27,6 @@ const NEXT_NODE_ATTEMPT = 9;
 const RIVAL_ATTEMPT_MAX = 12;
 /** A node may report the nonce before it has the receipt, so we look this often before we search its blocks. */
 const MISSES_MAX = 5;
-/** The EIP-1474 error code for a request that exceeds a limit of the node. Our validators return it when a quota is used up. */
-const LIMIT_EXCEEDED = -32_005;
 
 interface Delivery {
   readonly confirmations: number;
@@ -45,9 +36,6 @@ interface Delivery {
   /** Called if the fee is too low and cannot be raised, or if the outcome is unknown. By default, the error is thrown. */
   onStuck?(error: AppError): void;
 }
-
-/** A node's response to a transaction. `rival` means that another transaction with the same nonce is pending. */
-type Reception = { readonly kind: 'taken' | 'rival' } | { readonly kind: 'underpriced'; readonly error: unknown };
 
 export function signed(fields: TransactionLike<string>, privateKey: Uint8Array | string): SignedTransaction {
   const transaction = Transaction.from(fields);
@@ -82,6 +70,7 @@ export async function finalReceipt(
       attempts++;
       return undefined;
     }
+    if (misses === 1) await provider.follower?.locate(transaction.hash);
     for (const hash of [transaction.hash, ...(transaction.earlier ?? [])]) {
       const receipt = await provider.getTransactionReceipt(hash);
       if (receipt === null) continue;
@@ -97,6 +86,8 @@ export async function finalReceipt(
         return (await isFinal(minedIn)) ? outcome.receipt : undefined;
       }
       provider.askAnother();
+      // No verified block has the nonce, so a released validator has reported a false one. We send through a node that knows better.
+      if (provider.follower !== null && (await provider.getTransactionCount(from, 'latest')) <= nonce) return undefined;
     }
     if (delivery.onStuck === undefined) throw outcomeUnknown(transaction.hash);
     delivery.onStuck(outcomeUnknown(transaction.hash));
@@ -147,7 +138,9 @@ async function send(
   delivery: Delivery,
 ): Promise<SignedTransaction> {
   if (attempt >= NEXT_NODE_ATTEMPT) provider.askAnother();
-  const reception = await broadcast(provider, transaction);
+  // The transaction may be final already, in a block that the current node hides.
+  if (attempt > 0) await provider.follower?.compare();
+  const reception = await broadcast(provider, transaction, reachAt(attempt));
   if (reception.kind === 'rival' && attempt >= RIVAL_ATTEMPT_MAX) throw accountInUse(transaction.from);
   // Outbidding a rival would cancel the other program's step.
   if (reception.kind === 'rival' || (reception.kind === 'taken' && attempt === 0)) return transaction;
@@ -156,6 +149,11 @@ async function send(
   await delivery.replacing?.store(next);
   await broadcast(provider, next);
   return next;
+}
+
+function reachAt(attempt: number): Reach {
+  if (attempt === 0) return 'current';
+  return attempt < NEXT_NODE_ATTEMPT ? 'any' : 'majority';
 }
 
 /** Signs a version with a higher fee. Returns undefined if the fee is high enough, or if we wait with the present fee. */
@@ -196,24 +194,6 @@ async function replacement(
   return undefined;
 }
 
-async function broadcast(provider: ChainProvider, transaction: SignedTransaction): Promise<Reception> {
-  try {
-    await provider.send('eth_sendRawTransaction', [transaction.raw]);
-    return { kind: 'taken' };
-  } catch (error) {
-    if (isError(error, 'REPLACEMENT_UNDERPRICED')) return { kind: 'rival' };
-    const response = (error as { error?: { code?: unknown; message?: unknown } }).error;
-    const message = String(response?.message ?? (error as Error).message);
-    if (response?.code === LIMIT_EXCEEDED) throw limitReached(message, error);
-    // The node has this transaction, or the nonce is used. The next attempt finds out which transaction used it.
-    if (/already ?known|already imported|nonce too low|oldnonce|known transaction|nonce has already been used/i.test(message))
-      return { kind: 'taken' };
-    if (/replacement ?not ?allowed|could not replace/i.test(message)) return { kind: 'rival' };
-    if (/underpriced|base ?fee|fee ?too ?low|(?:gas price|tip cap).*(?:low|minimum)/i.test(message)) return { kind: 'underpriced', error };
-    throw error;
-  }
-}
-
 function outcomeUnknown(hash: Hex): AppError {
   return new AppError(
     'CHAIN_OUTCOME_UNKNOWN',
@@ -247,17 +227,5 @@ function insufficientForRaise(account: Hex): AppError {
       remedy: 'Ask the network operator for coins, then repeat the step.',
     },
     { data: { account } },
-  );
-}
-
-function limitReached(reason: string, cause: unknown): AppError {
-  return new AppError(
-    'CHAIN_LIMIT_REACHED',
-    {
-      what: say`The node accepts no more transactions from this account now: ${reason.replace(/\.$/, '')}.`,
-      consequence: 'The chain is unchanged.',
-      remedy: 'Wait until your earlier transactions are final, or ask the network operator for coins. Then repeat the step.',
-    },
-    { data: { reason }, cause },
   );
 }

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { transactionFailed } from '../../adapters/chain/ethers-transaction-sender.ts';
 import type { Hex } from '../../base/bytes.ts';
-import type { Replacing, SignedTransaction, TransactionFate } from '../../sharing/chain.ts';
+import { REPLACEMENTS_MAX, type Replacing, type SignedTransaction, type TransactionFate } from '../../sharing/chain.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
 
@@ -37,8 +37,11 @@ export async function resumeTransfer(ports: TransferPorts, to: Hex, wei: bigint)
 
 /** Sends a new transfer. Call {@link resumeTransfer} first. @throws AppError `CHAIN_*` */
 export async function sendTransfer(ports: TransferPorts, to: Hex, wei: bigint): Promise<void> {
-  const { kind } = await settle(ports, documentOf(to, wei), await ports.sign(to, wei));
-  if (kind !== 'final') throw transactionFailed(kind);
+  for (let attempt = 0; ; attempt++) {
+    const { kind } = await settle(ports, documentOf(to, wei), await ports.sign(to, wei));
+    if (kind === 'final') return;
+    if (kind === 'reverted' || attempt === REPLACEMENTS_MAX) throw transactionFailed(kind);
+  }
 }
 
 async function settle({ documents, deliver }: TransferPorts, name: string, transfer: SignedTransaction): Promise<TransactionFate> {

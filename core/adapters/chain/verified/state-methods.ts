@@ -1,16 +1,60 @@
-/** The methods that read state. */
+/** The methods that read the state of a verified chain (docs/spec/verified-reads.md, R12 and R13). */
+import { toHex } from '../../../base/bytes.ts';
+import { callError, provedRequest } from '../../../ledger/ethereum-calls.ts';
+import { quantity } from '../../../ledger/ethereum-json.ts';
+import { address, call } from '../../../ledger/ethereum-params.ts';
+import { RpcError, rpcErrorCodes } from '../../../ledger/json-rpc.ts';
+import type { TrieState } from '../../../ledger/state-proof.ts';
+import { RETURN_BLOCK_TIME } from '../node-time.ts';
+import { estimateGas } from './gas-estimates.ts';
 import type { MethodContext, MethodTable } from './method-table.ts';
+import { ProofReader } from './proof-reader.ts';
 
-const methods = [
-  'eth_call',
-  'eth_getBalance',
-  'eth_getCode',
-  'eth_getTransactionCount',
-  'eth_estimateGas',
-  'eth_gasPrice',
-  'eth_maxPriorityFeePerGas',
-];
+export function stateMethods(context: MethodContext): MethodTable {
+  const { follower, clock, hint } = context;
+  const proofs = new ProofReader(context);
 
-export function stateMethods({ hint }: MethodContext): MethodTable {
-  return Object.fromEntries(methods.map((method) => [method, (params) => hint(method, params)]));
+  /** With the tag `finalized`, the call runs at the block's time. Otherwise our clock counts too, because the chain may be idle. */
+  const provedCall = (fields: unknown, tag: unknown) => {
+    const request = provedRequest(call.parse(fields));
+    const seconds = tag === 'finalized' ? 0 : Math.floor(clock.nowMs() / 1000);
+    return proofs.read({ call: fields, seconds }, async (state) => {
+      const { callLocally } = await import('./local-call.ts');
+      return callLocally(state, request, seconds);
+    });
+  };
+
+  /** Pending transactions cannot be proved, so the tag `pending` gives the newest block too. */
+  const accountMethod =
+    (method: string, pick: (account: ReturnType<TrieState['accountAt']>) => string) =>
+    async ([of, tag]: readonly unknown[]) => {
+      requireNewest(tag);
+      const account = address.parse(of);
+      const proved = await proofs.read({ accounts: [account] }, async (state) => pick(state.accountAt(account)));
+      follower.noteStateRead(proved !== null);
+      return proved ?? hint(method, [account, 'latest']);
+    };
+
+  return {
+    eth_getBalance: accountMethod('eth_getBalance', ({ balance }) => quantity(balance)),
+    eth_getCode: accountMethod('eth_getCode', ({ code }) => toHex(code)),
+    eth_getTransactionCount: accountMethod('eth_getTransactionCount', ({ nonce }) => quantity(nonce)),
+    async eth_call([fields, tag]) {
+      requireNewest(tag);
+      if (tag === 'pending' && (fields as { data?: unknown }).data === RETURN_BLOCK_TIME) return hint('eth_call', [fields, tag]);
+      const outcome = await provedCall(fields, tag);
+      follower.noteStateRead(outcome !== null);
+      if (outcome === null) return hint('eth_call', [fields, 'latest']);
+      if (outcome.kind !== 'returned') throw callError(outcome);
+      return toHex(outcome.data);
+    },
+    eth_estimateGas: async ([fields]) => quantity(await estimateGas(context, fields, (tag) => provedCall(fields, tag))),
+    eth_gasPrice: () => '0x0',
+    eth_maxPriorityFeePerGas: () => '0x0',
+  };
+}
+
+function requireNewest(tag: unknown = 'latest'): void {
+  if (!['latest', 'pending', 'finalized'].includes(String(tag)))
+    throw new RpcError(rpcErrorCodes.server, 'validators prove only the newest state');
 }

@@ -1,0 +1,9 @@
+/** Reads a node's clock. Nothing proves it, so it may only be shown. */
+import type { Provider } from 'ethers';
+
+/** EVM code that returns the current block's time: it stores TIMESTAMP at offset 0 and returns those 32 bytes. */
+export const RETURN_BLOCK_TIME = '0x4260005260206000f3';
+
+export async function nodeSeconds(provider: Provider): Promise<number> {
+  return Number(await provider.call({ data: RETURN_BLOCK_TIME, blockTag: 'pending' }));
+}

@@ -1,0 +1,84 @@
+/**
+ * Chooses gas limits on a verified chain, where an estimate is only a hint (docs/spec/verified-reads.md, R13).
+ * Invariant: validators accept every limit that we choose. A stored transaction that they refuse would stay pending for ever.
+ */
+import { Transaction } from 'ethers';
+import { callError } from '../../../ledger/ethereum-calls.ts';
+import { amount, call } from '../../../ledger/ethereum-params.ts';
+import type { CallOutcome } from '../../../ledger/evm.ts';
+import { fundedWeiMin, transactionGasMax, unfundedTransactionGasMax } from '../../../ledger/limits.ts';
+import type { SignedTransaction } from '../../../sharing/chain.ts';
+import type { ChainProvider } from '../ethers-provider.ts';
+import { least, most } from '../fees.ts';
+import { limitReached } from '../transaction-broadcast.ts';
+import { askAll, commonRefusal, isOneNodesFailure } from './all-nodes.ts';
+import type { MethodContext } from './method-table.ts';
+
+/** Repeats the call on proved state, at our time (`latest`) or the block's. Returns null if the nodes give no proofs. */
+type ProvedCall = (tag: 'latest' | 'finalized') => Promise<CallOutcome | null>;
+
+/** Asks the current node, and checks a refusal with a proof. If that gives no gas that the sender may use, asks all nodes. */
+export async function estimateGas({ provider, hint }: MethodContext, fields: unknown, provedCall: ProvedCall): Promise<bigint> {
+  const { from, to, data = new Uint8Array(0) } = call.parse(fields);
+  let gas: bigint | undefined;
+  try {
+    gas = await highestAllowed(provider, from, estimatesIn([await hint('eth_estimateGas', [fields])]));
+  } catch (error) {
+    if (!isOneNodesFailure(error)) throw error;
+    gas = await highestAllowed(provider, from, await provedEstimates(provedCall));
+  }
+  return most(gas ?? (await estimateOfAll(provider, from, fields)), intrinsicGas(data, !to));
+}
+
+/** Returns one estimate, or none if the proof leaves the outcome open. @throws RpcError if the call reverts */
+async function provedEstimates(provedCall: ProvedCall): Promise<bigint[]> {
+  const outcome = await provedCall('latest');
+  if (outcome?.kind === 'reverted') throw callError(outcome);
+  // If the call succeeds only at our time, our clock may be wrong and the node right.
+  if (outcome?.kind !== 'returned' || (await provedCall('finalized'))?.kind !== 'returned') return [];
+  return [(outcome.gasUsed * 5n) / 4n];
+}
+
+async function estimateOfAll(provider: ChainProvider, from: string | undefined, fields: unknown): Promise<bigint> {
+  const { results, refusals } = await askAll(provider, 'eth_estimateGas', [fields]);
+  const estimates = estimatesIn(results);
+  const gas = await highestAllowed(provider, from, estimates);
+  if (gas !== undefined) return gas;
+  if (estimates.length <= refusals.length) throw commonRefusal(refusals);
+  throw limitReached(`account ${from} holds less than 0.01 coin, so its transactions may have at most ${unfundedTransactionGasMax} gas`);
+}
+
+/** For a transaction that has failed, returns a higher gas limit with which some node expects it to succeed. */
+export async function higherGasLimit(provider: ChainProvider, { raw, from }: SignedTransaction): Promise<bigint | undefined> {
+  if (provider.follower === null) return undefined;
+  const { to, data, value, gasLimit } = Transaction.from(raw);
+  const { results } = await askAll(provider, 'eth_estimateGas', [provider.getRpcTransaction({ from, to, data, value })]);
+  return highestAllowed(
+    provider,
+    from,
+    estimatesIn(results).filter((gas) => gas > gasLimit),
+  );
+}
+
+/** Lowers `gas` to the most that our validators accept from this account. */
+export async function allowedGas(provider: ChainProvider, from: string | undefined, gas: bigint): Promise<bigint> {
+  if (provider.follower === null || from === undefined || gas <= unfundedTransactionGasMax) return gas;
+  return (await provider.getBalance(from)) < fundedWeiMin ? unfundedTransactionGasMax : least(gas, transactionGasMax);
+}
+
+async function highestAllowed(provider: ChainProvider, from: string | undefined, estimates: bigint[]): Promise<bigint | undefined> {
+  const gasMax = await allowedGas(provider, from, estimates.reduce(most, 0n));
+  const allowed = estimates.filter((gas) => gas <= gasMax);
+  return allowed.length === 0 ? undefined : allowed.reduce(most);
+}
+
+function estimatesIn(results: readonly unknown[]): bigint[] {
+  return results.flatMap((result) => amount.safeParse(result).data ?? []).filter((gas) => gas <= transactionGasMax);
+}
+
+/** The gas that a transaction needs before any code runs (EIP-2028, EIP-3860). */
+function intrinsicGas(data: Uint8Array, isCreation: boolean): bigint {
+  const forData = data.reduce((gas, byte) => gas + (byte === 0 ? 4 : 16), 0);
+  const forCreation = isCreation ? 32_000 + 2 * Math.ceil(data.length / 32) : 0;
+  return BigInt(21_000 + forData + forCreation);
+}
