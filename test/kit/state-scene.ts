@@ -33,7 +33,8 @@ export async function stateScene({ onTestFinished }: TestContext) {
 
   function connect({ hasCheckpoint = true, ...options }: VerifiedOptions & { hasCheckpoint?: boolean } = {}): VerifiedProvider {
     const chain = { chainId: genesis.chainId, genesisHash, rpcUrls: [first.url, second.url], confirmations: 0 };
-    const provider = new VerifiedProvider(hasCheckpoint ? { chain, checkpoint: { height: 0, hash: genesisHash } } : { chain }, options);
+    const checkpoint = hasCheckpoint ? { height: 0, hash: genesisHash } : undefined;
+    const provider = new VerifiedProvider({ chain, checkpoint, firstBlock: 0 }, options);
     providers.push(provider);
     return provider;
   }
