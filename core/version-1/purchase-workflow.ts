@@ -338,6 +338,7 @@ async function collect(
   const header = decodeHeader(engine, fromHex(work.header));
   const fragments: Fragment[] = [];
   const faulty = new Set<number>();
+  const busy: AppError[] = [];
   let granted: Granted | undefined;
   let last: OpenVerdict | undefined;
   const tryToOpen = (): OpenVerdict | undefined => {
@@ -360,6 +361,7 @@ async function collect(
       // An invalid signature marks the proxy as faulty.
       // Other errors are no evidence against the proxy, because an honest proxy may be offline or may not have its share yet.
       if (given.failure.code === 'PROXY_SIGNATURE_INVALID') faulty.add(index);
+      if (given.failure.code === 'SERVICE_BUSY') busy.push(given.failure);
       continue;
     }
     const [response, stored] = given.value;
@@ -393,6 +395,8 @@ async function collect(
     if (verdict !== undefined) return verdict;
   }
   if (last === undefined && faulty.size > 0) return { opened: false, fault: 'FRAGMENTS', party: 'proxies', faultyProxies: [...faulty] };
+  // If no proxy can serve, the buyer learns why, for example that the chain has halted.
+  if (last === undefined && busy.length >= recorded.proxies) throw busy[0];
   return last;
 }
 

@@ -26,6 +26,7 @@ import { encodeGrant, encodeHeader, encodeProxyShare, type Grant, type ProxyShar
 import { grantHash, headerHash, publicParametersHash } from '../../core/crypto/scheme-hashes.ts';
 import { ShareKeeper } from '../../core/services/authority/keeper/share-keeper.ts';
 import { type PkgConfig, startPkg } from '../../core/services/authority/pkg/pkg.ts';
+import { freshnessOf } from '../../core/services/hosting/service-chain.ts';
 import { type ProxyConfig, startProxy } from '../../core/services/proxy/proxy.ts';
 import {
   type ChainDataRecord,
@@ -79,6 +80,13 @@ export class MemoryChain implements ChainReader {
   parameters: Hex = `0x${'00'.repeat(32)}`;
   /** If this error is set, every read throws it. */
   failure: Error | null = null;
+
+  /** Runs when a service waits for a block. A test reveals here what an old state has hidden, or throws for a halted chain. */
+  onBlock: (kind: 'recent' | 'new') => unknown = () => undefined;
+  readonly freshness = freshnessOf({
+    fresh: async () => void (await this.onBlock('recent')),
+    freshFromNow: async () => void (await this.onBlock('new')),
+  });
 
   #respond<Value>(value: Value): Promise<Value> {
     return this.failure === null ? Promise.resolve(value) : Promise.reject(this.failure);
@@ -135,7 +143,8 @@ export async function createWorld() {
   const pkgDocuments = new MemoryDocuments();
   const pkg = await firstPkg(pkgDocuments, engine, masterSecret);
   const proxyDocuments = new MemoryDocuments();
-  const shared = { engine, chain, network, clock, random: systemRandom, log: (event: ServiceEvent) => events.push(event) };
+  const { freshness } = chain;
+  const shared = { engine, chain, freshness, network, clock, random: systemRandom, log: (event: ServiceEvent) => events.push(event) };
 
   function enrolOnChain(keys: PseudonymKeys, roles: number, change: Partial<ChainEntity> = {}): void {
     const pseudonym = keys.account.address;

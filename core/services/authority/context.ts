@@ -12,6 +12,7 @@ import type { Documents } from '../../sharing/documents.ts';
 import type { Outbox } from '../../sharing/outbox.ts';
 import type { Markets } from '../../sharing/trade/markets.ts';
 import type { RequestAuthentication } from '../hosting/request-authentication.ts';
+import type { Freshness } from '../hosting/service-chain.ts';
 import type { FollowedNetwork } from '../network/following.ts';
 import type { Keeper } from './keeper/share-keeper.ts';
 import type { AuthorityKeys } from './keys.ts';
@@ -47,6 +48,7 @@ export interface AuthorityContext extends AuthorityBase {
   readonly followed: FollowedNetwork;
   readonly provider: ChainProvider;
   readonly chain: ChainReader;
+  readonly freshness?: Freshness | undefined;
   readonly trade: Markets;
   readonly applications: Applications;
   /** Null if the network has no contract `Authorities`. */

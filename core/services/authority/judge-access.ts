@@ -43,6 +43,15 @@ export class JudgeAccess {
 
   /** Returns the sales that are due. A sale is due during this judge's turn, unless the buyer has confirmed the sale. */
   async dueSales(): Promise<TradeOffer[]> {
+    const { freshness } = this.#context;
+    const due = await this.#salesInTurn();
+    if (due.length === 0 || freshness === undefined) return due;
+    // An old block can hide the buyer's confirmation.
+    await freshness.recentBlock();
+    return this.#salesInTurn();
+  }
+
+  async #salesInTurn(): Promise<TradeOffer[]> {
     const { trade } = this.#context;
     const state = await this.#issuer.state();
     const now = await trade.timeSeconds();
@@ -53,10 +62,14 @@ export class JudgeAccess {
    * Returns the key of an offer's dataset. If the network has several authorities, this judge gets the key only during its turn.
    * @throws AppError `JUDGE_NOT_IN_TURN`
    */
-  async saleKey(identity: string, offer: TradeOffer): Promise<IdentityKey> {
+  async saleKey(identity: string, known: TradeOffer): Promise<IdentityKey> {
+    const { freshness, trade } = this.#context;
+    await freshness?.recentBlock();
+    const offer = await trade.offer(known.offerId);
+    if (offer === null) throw notInTurn(null, known);
     const state = await this.#issuer.state();
     const turn = this.#turn(offer, state);
-    if ((state?.threshold ?? 1) > 1 && !isInTurn(turn, offer, await this.#context.trade.timeSeconds())) throw notInTurn(turn, offer);
+    if ((state?.threshold ?? 1) > 1 && !isInTurn(turn, offer, await trade.timeSeconds())) throw notInTurn(turn, offer);
     return this.#key(identity, { offerId: offer.offerId.toString() }, state);
   }
 
@@ -65,6 +78,7 @@ export class JudgeAccess {
    * @throws AppError `AUTHORITIES_WAITING` until a majority of the operators has approved the comparison
    */
   async comparisonKey(identity: string, comparison: readonly [Hex, Hex]): Promise<IdentityKey> {
+    await this.#context.freshness?.recentBlock();
     return this.#key(identity, { offerId: null, comparison }, await this.#issuer.state());
   }
 

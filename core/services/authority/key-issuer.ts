@@ -43,7 +43,7 @@ export class KeyIssuer {
       if (!(await issuer.#confirm(await issuer.state()))) context.log({ event: 'share-missing', data: { service: 'PKG' } });
     } catch (error) {
       // The service starts even if the chain is offline. The service then accepts applications, but issues no keys until the chain answers.
-      if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
+      if (!isAppError(error, 'CHAIN_UNREACHABLE') && !isAppError(error, 'CHAIN_FORKED')) throw error;
       context.log({ event: 'chain-unreachable', data: { service: 'PKG' } });
     }
     return issuer;
@@ -60,7 +60,7 @@ export class KeyIssuer {
     return (await this.#context.authorities?.state()) ?? null;
   }
 
-  /** Returns an encoded key part, and logs that the part was issued. The caller must first check the requester's right to the key. */
+  /** Returns an encoded key part, and logs that the part was issued. The caller must check the requester's right in a recent block. */
   async part(identity: string, state: AuthoritiesState | null): Promise<Uint8Array> {
     const { keeper, database, clock, log } = this.#context;
     if (!this.#isConfirmed) await this.#confirm(state);
@@ -85,8 +85,8 @@ export class KeyIssuer {
   }
 
   async #issueKey(request: FastifyRequest): Promise<{ version: 1; identity: string; box: Hex }> {
-    const { authentication, chain, keys } = this.#context;
-    const entity = await authentication.entity(request, chain, anyPseudonym);
+    const { authentication, chain, freshness, keys } = this.#context;
+    const entity = await authentication.entity(request, chain, { ...anyPseudonym, freshness });
     const { identity } = readJsonBody(bodyBytes(request), identityKeyRequestSchema);
     const state = await this.state();
     if (state?.accounts.some((account) => account !== keys.account.address)) throw updateNeeded();
@@ -96,8 +96,8 @@ export class KeyIssuer {
   }
 
   async #issuePart(request: FastifyRequest): Promise<KeyPartResponse> {
-    const { authentication, chain, followed, log } = this.#context;
-    const entity = await authentication.entity(request, withJudges(chain, followed), anyPseudonym);
+    const { authentication, chain, freshness, followed, log } = this.#context;
+    const entity = await authentication.entity(request, withJudges(chain, followed), { ...anyPseudonym, freshness });
     const { identity, ...purpose } = readJsonBody(bodyBytes(request), keyPartRequestSchema);
     const state = await this.state();
     await this.#rights.require(entity, identity, purpose, state);

@@ -19,6 +19,7 @@ import type { Hex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+import type { Freshness } from './service-chain.ts';
 
 /** The conditions that a signer must meet. */
 export interface EntityTerms {
@@ -30,6 +31,8 @@ export interface EntityTerms {
   readonly revokedAllowed?: boolean;
   /** Set if the body has not been read yet. The route must then check the body later with {@link requireSignedBody}. */
   readonly bodyFollows?: boolean;
+  /** Set if the route releases a key or a fragment. The signer's enrolment, and all later reads, then come from a recent block. */
+  readonly freshness?: Freshness | undefined;
 }
 
 interface RequestAuthenticationOptions {
@@ -58,12 +61,7 @@ export class RequestAuthentication {
     const signed = signable(request);
     const claim = readSignatureClaim(signed, clock);
     const key = await keyOf(claim.keyId);
-    if (!(await isSignedBy(signed, key)))
-      throw new AppError('REQUEST_SIGNATURE_INVALID', {
-        what: 'The signature is not valid for this request and key.',
-        consequence: 'The request was refused and changed nothing.',
-        remedy: 'Send the request again. If this repeats, your request key differs from the key that was enrolled for the pseudonym.',
-      });
+    if (!(await isSignedBy(signed, key))) throw signatureInvalid();
     if (!bodyFollows) requireSignedDigest(signed);
     takeFromRate(this.#limiter, claim.keyId, serviceName);
     // Mark the nonce as used before handling the request. If a copy of the request arrives meanwhile, the service refuses the copy.
@@ -94,7 +92,11 @@ export class RequestAuthentication {
       terms.bodyFollows,
     );
     // The cast is needed because the compiler does not see the assignment in the callback.
-    const entity = found as unknown as ChainEntity;
+    const signer = found as unknown as ChainEntity;
+    // The wait may send a transaction, so it follows the checks of the signature and the rate.
+    await terms.freshness?.recentBlock();
+    const entity = terms.freshness === undefined ? signer : await chain.entity(signer.pseudonym);
+    if (entity?.requestKey !== signer.requestKey) throw signatureInvalid();
     if (entity.revoked && terms.revokedAllowed !== true) throw enrolmentRevoked();
     if (!terms.expiredAllowed && BigInt(Math.floor(this.#options.clock.nowMs() / 1000)) > entity.expiry)
       throw new AppError('REQUEST_ENROLMENT_EXPIRED', {
@@ -110,6 +112,14 @@ export class RequestAuthentication {
       });
     return entity;
   }
+}
+
+function signatureInvalid(): AppError {
+  return new AppError('REQUEST_SIGNATURE_INVALID', {
+    what: 'The signature is not valid for this request and key.',
+    consequence: 'The request was refused and changed nothing.',
+    remedy: 'Send the request again. If this repeats, your request key differs from the key that was enrolled for the pseudonym.',
+  });
 }
 
 export function enrolmentRevoked(): AppError {

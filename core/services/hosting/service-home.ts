@@ -7,7 +7,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { providerOf } from '../../adapters/chain/connect.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
-import { createEthersChainReader } from '../../adapters/chain/ethers-chain-reader.ts';
 import { EthersTransactionSender } from '../../adapters/chain/ethers-transaction-sender.ts';
 import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../adapters/chain/index/indexed-trade.ts';
@@ -38,6 +37,7 @@ import { loadSeeds } from '../validator/seeds.ts';
 import type { ValidatorConfig } from '../validator/validator.ts';
 import { startRestartable } from './restartable.ts';
 import { servedCertificate } from './served-certificate.ts';
+import { freshnessOf, serviceChainReader } from './service-chain.ts';
 import { readServiceDescription, type ServiceDescription, type ServiceName, type ServicePlace } from './service-description.ts';
 
 /** A running service. */
@@ -250,7 +250,8 @@ async function startInNetwork(
     home,
     documents: homeDocuments(store),
     engine,
-    chain: createEthersChainReader(provider, network.contracts, confirmations),
+    chain: serviceChainReader(index),
+    freshness: provider.follower === null ? undefined : freshnessOf(provider.follower),
     network: { chainId: BigInt(chainId), ...network.contracts },
     clock: systemClock,
     timers,
@@ -269,7 +270,8 @@ async function startInNetwork(
     throw error;
   };
   const onRenewed = () => {
-    if (rpcUrl === undefined) provider.setNodes(followed.network.chain.rpcUrls);
+    provider.adopt(followed.network);
+    if (followed.network.agreement !== network.agreement) return restart();
     if (followed.network.contracts.entityRegistry !== network.contracts.entityRegistry) restart();
   };
   if (description.service === 'pkg') {

@@ -2,6 +2,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { createKeyedQueue } from '../../base/task-queue.ts';
 import type { DeletionOrder } from '../../sharing/trade/deletion.ts';
 
 export const deletionSchema = `
@@ -24,9 +25,15 @@ export interface DatasetOrder extends DeletionOrder {
 
 export class DeletionOrders {
   readonly #database: DatabaseSync;
+  readonly #mutex = createKeyedQueue<string>();
 
   constructor(database: DatabaseSync) {
     this.#database = database;
+  }
+
+  /** Runs `work` while no other deletion of this owner's file runs. */
+  exclusively<Result>(owner: Hex, sha256: Hex, work: () => Promise<Result>): Promise<Result> {
+    return this.#mutex(`${owner} ${sha256}`, work);
   }
 
   add({ datasetId, owner, headerHash, ciphertextHash, mark }: DatasetOrder): void {

@@ -9,13 +9,13 @@ import { inTransaction } from '../../adapters/home/service-database.ts';
 import { bodyBytes, readJsonBody, type ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { createKeyedQueue } from '../../base/task-queue.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
 import { parseIdentity } from '../../crypto/identity.ts';
 import { secondsView } from '../../operations/shapes.ts';
 import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
 import { deletionOrderSchema } from '../../sharing/trade/deletion.ts';
 import { isServed, KEPT_SECONDS, type TradeReader } from '../../sharing/trade/market.ts';
+import type { Freshness } from '../hosting/service-chain.ts';
 import type { DatasetOrder, DeletionOrders } from './deletion-orders.ts';
 import type { ProxyGrants } from './grants.ts';
 import { deletePreviewsOf } from './previews.ts';
@@ -25,6 +25,7 @@ interface DeletionsOptions {
   readonly database: DatabaseSync;
   readonly orders: DeletionOrders;
   readonly chain: ChainReader;
+  readonly freshness?: Freshness | undefined;
   /** Undefined if the network has no market of version 2. */
   readonly trade: TradeReader | undefined;
   readonly uploads: ProxyUploads;
@@ -34,9 +35,14 @@ interface DeletionsOptions {
   readonly authenticate: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
+/** The offers whose shares are to go, and for each sale that needs the data the time until which it does. */
+interface Sales {
+  readonly offerIds: string[];
+  readonly times: bigint[];
+}
+
 export class ProxyDeletions {
   readonly #options: DeletionsOptions;
-  readonly #mutex = createKeyedQueue<Hex>();
 
   constructor(options: DeletionsOptions) {
     this.#options = options;
@@ -87,8 +93,8 @@ export class ProxyDeletions {
   #carryOut(order: DatasetOrder): Promise<bigint | null> {
     const { database, uploads, grants, orders, log } = this.#options;
     const { datasetId, owner, headerHash, ciphertextHash } = order;
-    return this.#mutex(datasetId, async () => {
-      const { offerIds, times } = await this.#sales(order);
+    return orders.exclusively(owner, ciphertextHash, async () => {
+      const { offerIds, times } = await this.#currentSales(order);
       const [until] = [...times, ...(await grants.release(owner, headerHash))].sort((left, right) => Number(right - left));
       if (until !== undefined) return until;
       await uploads.forget(owner, ciphertextHash);
@@ -105,8 +111,16 @@ export class ProxyDeletions {
     });
   }
 
-  /** Returns the offers whose shares are to go, and for each sale that needs the data the time until which it does. */
-  async #sales({ datasetId, owner, ciphertextHash }: DatasetOrder): Promise<{ offerIds: string[]; times: bigint[] }> {
+  /** An old block can hide a sale, so only a new block and its time allow a deletion. An order that waits for a sale needs no block. */
+  async #currentSales(order: DatasetOrder): Promise<Sales> {
+    const { freshness } = this.#options;
+    const known = await this.#sales(order, 'timeSeconds');
+    if (known.times.length > 0 || freshness === undefined) return known;
+    await freshness.newBlock();
+    return this.#sales(order, 'blockSeconds');
+  }
+
+  async #sales({ datasetId, owner, ciphertextHash }: DatasetOrder, clock: 'timeSeconds' | 'blockSeconds'): Promise<Sales> {
     const { database, trade } = this.#options;
     if (trade === undefined) return { offerIds: [], times: [] };
     // Any owner can record any hash. Another owner's offers must not hold the deletion up, and this owner's other datasets need the file.
@@ -115,7 +129,7 @@ export class ProxyDeletions {
       .all(ciphertextHash)
       .filter(({ context }) => parseIdentity(decodeGrantContext(context as Uint8Array).ownerIdentity).pseudonym === owner)
       .map(({ offer_id }) => String(offer_id));
-    const now = await trade.timeSeconds();
+    const now = await trade[clock]();
     const times: bigint[] = [];
     for (const offerId of new Set([...offerIds.map(BigInt), ...(await trade.offerIds({ datasetId }))])) {
       const offer = await trade.offer(offerId);

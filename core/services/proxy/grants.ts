@@ -46,6 +46,8 @@ interface GrantsOptions {
   readonly log: ServiceLog;
   /** Authenticates the signer. Accepts expired pseudonyms too, because a trade must be able to finish after an enrolment has expired. */
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
+  /** Authenticates a request for a fragment, and waits for a recent block. */
+  readonly authenticateReceiver: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
 interface GrantRow {
@@ -263,7 +265,7 @@ export class ProxyGrants {
 
   async #fragment(request: FastifyRequest): Promise<SignedFragment> {
     const { chain, log } = this.#options;
-    const caller = await this.#options.authenticateParty(request);
+    const caller = await this.#options.authenticateReceiver(request);
     const { offerId } = readJsonBody(bodyBytes(request), fragmentRequestSchema);
     const row = this.#row(offerId);
     const { offer, live, ended } = await this.#standing(row);

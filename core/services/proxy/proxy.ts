@@ -37,6 +37,7 @@ import { type ProxyInfo, proxyMessagesVersion, uploadChunkBytesMax } from '../..
 import { ENTRIES_MAX } from '../../sharing/trade/catalogue.ts';
 import { type NodeLimits, tradeMessagesVersion } from '../../sharing/trade/messages.ts';
 import { type EntityTerms, RequestAuthentication } from '../hosting/request-authentication.ts';
+import type { Freshness } from '../hosting/service-chain.ts';
 import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './catalogue.ts';
 import { DeletionOrders, deletionSchema } from './deletion-orders.ts';
 import { ProxyDeletions } from './deletions.ts';
@@ -88,6 +89,7 @@ export interface ProxyConfig {
   /** The public parameters from the signed network file. */
   readonly parameters: PublicParameters;
   readonly chain: ChainReader;
+  readonly freshness?: Freshness | undefined;
   readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
   /** Set if the network has a market of version 2. */
   readonly sales?: SaleMarket;
@@ -210,7 +212,7 @@ async function followQuotas(app: FastifyInstance, { quotas, log }: ProxyConfig, 
 }
 
 async function addProxy(config: ProxyConfig, database: DatabaseSync, app: FastifyInstance): Promise<() => Promise<ProxyStorage>> {
-  const { clock, random, chain, network, engine, log } = config;
+  const { clock, random, chain, freshness, network, engine, log } = config;
   const limits = { ...defaultProxyLimits, ...config.limits };
   const keys = await openProxyKeys(config.documents, random);
   const blobs = await openBlobs(config.home, await bucketOf(config.documents), log);
@@ -225,7 +227,9 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const liveOwner: EntityTerms = { roles: entityRoles.owner, expiredAllowed: false };
   const authenticateOwner = authenticated(liveOwner);
   // A version 2 network accepts revoked pseudonyms here, because a revoked buyer must still receive the data that they have bought.
-  const authenticateParty = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined });
+  const party: EntityTerms = { roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined };
+  const authenticateParty = authenticated(party);
+  const authenticateReceiver = authenticated({ ...party, freshness });
   const orders = new DeletionOrders(database);
   const { requireKept, requireFileKept } = orders;
   const usage = new StorageUsage(database, limits);
@@ -241,7 +245,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   });
   const headers = new ProxyHeaders({ ...common, engine, network, authenticateParty, requireFreeDisk: () => uploads.requireFreeDisk(0) });
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
-  const kept = { database, log, engine, headers, shares, chain, network, keys, requireKept };
+  const kept = { database, log, engine, headers, shares, chain, freshness, network, keys, orders, authenticateReceiver };
   const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
   if (config.sales !== undefined) {
     sales = new ProxySales({
@@ -256,7 +260,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
     sales.addRoutes(app);
   }
   const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
-  const deletions = new ProxyDeletions({ database, orders, chain, trade: config.sales?.trade, uploads, grants, log, authenticate });
+  const deletions = new ProxyDeletions({ ...kept, trade: config.sales?.trade, uploads, grants, authenticate });
   deletions.addRoutes(app);
   deleteEndedDaily(app, [grants, ...(sales === undefined ? [] : [sales]), deletions], config);
 

@@ -29,6 +29,8 @@ import { type Markets, requireFreeElsewhere } from '../../sharing/trade/markets.
 import { saleFragmentSchema, saleGrantSchema, signReceipt, tradeMessagesVersion } from '../../sharing/trade/messages.ts';
 import { bindingClaimIn, newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../sharing/trade/preview-claim.ts';
 import { nodeRules } from '../../sharing/trade/rules.ts';
+import type { Freshness } from '../hosting/service-chain.ts';
+import type { DeletionOrders } from './deletion-orders.ts';
 import { decoded, type ProxyHeaders } from './headers.ts';
 import { deletePreviews, keepPreview, type PreviewLimits, storedPreview } from './previews.ts';
 import type { ProxyShares } from './shares.ts';
@@ -47,15 +49,17 @@ interface SalesOptions extends SaleMarket {
   readonly shares: ProxyShares;
   /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
   readonly hasFile: (record: ChainDataRecord) => Promise<boolean>;
-  /** Throws if the owner has deleted the dataset. */
-  readonly requireKept: (datasetId: Hex) => void;
+  readonly orders: DeletionOrders;
   readonly chain: ChainReader;
+  readonly freshness?: Freshness | undefined;
   readonly network: { readonly chainId: bigint; readonly dataRecords: Hex };
   readonly keys: ProxyKeys;
   readonly log: ServiceLog;
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Authenticates the signer. Accepts expired and revoked pseudonyms too, because the proxy must still deliver data that is sold. */
   readonly authenticateBuyer: (request: FastifyRequest) => Promise<ChainEntity>;
+  /** Authenticates a request for a fragment, and waits for a recent block. */
+  readonly authenticateReceiver: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Limits how often each signer may send HTTP requests that need a lot of CPU time. */
   readonly heavyLimiter: RateLimiter;
   readonly limits: PreviewLimits;
@@ -79,7 +83,7 @@ interface SaleIds {
 }
 
 interface SaleRow extends SaleIds {
-  readonly ciphertext_hash: string;
+  readonly ciphertext_hash: Hex;
   readonly grant_hash: Hex;
   readonly encoded_grant: Uint8Array;
   readonly context: Uint8Array;
@@ -101,7 +105,7 @@ export class ProxySales {
     }));
     app.get<OfferRoute>('/v2/grants/:offerId', async (request): Promise<StoredGrant> => {
       await this.#options.authenticateBuyer(request);
-      const row = this.#row(request.params.offerId);
+      const row = await this.#keptRow(request.params.offerId);
       return { version: proxyMessagesVersion, grant: toHex(row.encoded_grant), context: toHex(row.context) };
     });
     app.post('/v2/fragments', async (request) => this.#fragment(request));
@@ -157,7 +161,7 @@ export class ProxySales {
 
   /**
    * Returns the chain time until which the proxy must keep an offer's data. A sale of the offer can extend this time.
-   * Returns null if the proxy may delete the data.
+   * Returns null if the proxy may delete the data. No later block can undo that, so an old block is safe here.
    */
   async #boundUntil({ offer_id, request_id }: SaleIds): Promise<bigint | null> {
     const { trade } = this.#options;
@@ -185,7 +189,7 @@ export class ProxySales {
     const market = this.#marketOf(context);
     const asked = await this.#openRequest(body.requestId);
     const record = await this.#recordOf(context, asked, owner);
-    this.#options.requireKept(record.datasetId);
+    this.#options.orders.requireKept(record.datasetId);
     await requireFreeElsewhere(trade, asked, record.datasetId);
     // Decode the grant only after checking that the signer owns the dataset.
     // Decoding takes about 100 ms. Without that check, other members could overload the proxy by sending grants.
@@ -197,7 +201,7 @@ export class ProxySales {
     const grantHash = toHex(hashOfGrant(engine, context, grant));
     await this.#requireReplaceable(offerName, grantHash);
     await shares.requireShare(context, grant, fromHex(body.shareBox));
-    this.#options.requireKept(record.datasetId);
+    this.#options.orders.requireKept(record.datasetId);
     database
       .prepare(
         `INSERT INTO sale_grant (offer_id, request_id, ciphertext_hash, grant_hash, encoded_grant, context, share_box) VALUES (?, ?, ?, ?, ?, ?, ?)
@@ -207,7 +211,7 @@ export class ProxySales {
       .run(offerName, body.requestId, record.ciphertextHash, grantHash, fromHex(body.grant), fromHex(body.context), fromHex(body.shareBox));
     // Check the files again, because the owner may have deleted the encrypted file before the grant was stored.
     await this.#requireFiles(record);
-    this.#options.requireKept(record.datasetId);
+    this.#options.orders.requireKept(record.datasetId);
     log({ event: 'share-kept', data: { offerId: offerName } });
     return signReceipt(keys.account, { chainId: network.chainId, market: market.address }, context.offerId, grantHash);
   }
@@ -271,9 +275,17 @@ export class ProxySales {
   async #requireReplaceable(offerName: string, grantHash: Hex): Promise<void> {
     const known = this.#options.database.prepare('SELECT grant_hash FROM sale_grant WHERE offer_id = ?').get(offerName);
     if (known === undefined || known.grant_hash === grantHash) return;
+    await this.#options.freshness?.newBlock();
     const state = (await this.#options.trade.offer(BigInt(offerName)))?.state;
     if (state === undefined || state === 'unsold') return;
     throw refused(say`it is already recorded with another key`);
+  }
+
+  /** A buyer takes the grant as a sign that the data stays. A running deletion may not see the offer yet, so this waits for its end. */
+  #keptRow(offerName: string): Promise<SaleRow> {
+    const { context, ciphertext_hash } = this.#row(offerName);
+    const owner = parseIdentity(decodeGrantContext(context).ownerIdentity).pseudonym;
+    return this.#options.orders.exclusively(owner, ciphertext_hash, async () => this.#row(offerName));
   }
 
   #row(offerName: string): SaleRow {
@@ -314,7 +326,7 @@ export class ProxySales {
 
   async #fragment(request: FastifyRequest): Promise<SignedFragment> {
     const { trade, shares, heavyLimiter, log } = this.#options;
-    const caller = await this.#options.authenticateBuyer(request);
+    const caller = await this.#options.authenticateReceiver(request);
     const { offerId } = readJsonBody(bodyBytes(request), saleFragmentSchema);
     const row = this.#row(offerId);
     const offer = await trade.offer(BigInt(offerId));

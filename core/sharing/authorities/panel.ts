@@ -4,7 +4,7 @@
  */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
-import { say } from '../../base/sentence.ts';
+import { listed, say } from '../../base/sentence.ts';
 import { majorityOf } from '../../crypto/key-parts.ts';
 import type { AuthorityCard, Network } from '../network-file.ts';
 import { transientErrors } from '../service-ports.ts';
@@ -58,13 +58,16 @@ export function noMajority({ members, size, threshold }: Panel, { values, failur
   const [refusal] = largestGroup(refusals, ({ code }) => code);
   if (refusal !== undefined && refusals.length > size - threshold) return refusal;
   const names = members.flatMap((member) => (values.has(member) ? [] : [member.name]));
+  const missing =
+    names.length === 0
+      ? say`Your network file lists too few of the current authorities.`
+      : say`This step needs ${threshold} of the ${size} authorities. No usable answer came from: ${names.join(', ')}.`;
+  // A busy authority says why, for example that the chain has halted.
+  const busy = [...failures.values()].find(({ code }) => code === 'SERVICE_BUSY');
   return new AppError(
     'SERVICE_UNREACHABLE',
     {
-      what:
-        names.length === 0
-          ? say`Your network file lists too few of the current authorities.`
-          : say`This step needs ${threshold} of the ${size} authorities. No usable answer came from: ${names.join(', ')}.`,
+      what: busy === undefined ? missing : listed([missing, busy.sentences.what], ' '),
       consequence: 'The step is not finished. It is safe to repeat.',
       remedy: 'Repeat the step later. If it fails again, tell an operator of the network.',
     },

@@ -135,6 +135,7 @@ const commonStatuses: Readonly<Record<string, number>> = {
   SERVICE_BUSY: 503,
   SERVICE_STOPPING: 503,
   CHAIN_UNREACHABLE: 503,
+  CHAIN_FORKED: 503,
   NOT_FOUND: 404,
 };
 

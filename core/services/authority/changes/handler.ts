@@ -11,6 +11,7 @@ import {
   type ChangeTerms,
   documentId,
   isSignedPiece,
+  rounds,
   termsId,
   termsOf,
 } from '../../../sharing/authorities/changes/document.ts';
@@ -43,6 +44,8 @@ export class ChangeHandler {
     const { proposal } = request.attempt;
     const terms = termsOf(proposal);
     requireDistinct(terms.next);
+    // A deal passes this authority's share on, and an old block can hide that the share was replaced.
+    if (rounds[request.pieces.length] === 'deal') await this.#seat.freshness?.recentBlock();
     const state = await this.#seat.check(request.attempt, terms);
     const checked = state === null ? null : new ChangeRounds(engine, state, request);
     const decision = await this.#askOperator(request, terms, checked?.consentsNeeded ?? request.needed);

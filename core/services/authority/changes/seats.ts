@@ -27,6 +27,7 @@ import { hasCard, requireOnlyListChanged, wrongCard } from '../../../sharing/aut
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
 import { hexUpTo } from '../../../sharing/enrolment.ts';
 import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+import type { Freshness } from '../../hosting/service-chain.ts';
 import { requireKnownContracts } from '../../network/renewal.ts';
 import type { AuthorityBase, AuthorityContext } from '../context.ts';
 import type { Signatures } from '../signatures.ts';
@@ -39,6 +40,8 @@ export const invitationSchema = z.strictObject({ proposal: proposalSchema, param
 type Invitation = z.infer<typeof invitationSchema>;
 
 export interface Seat {
+  /** Undefined for a newcomer, which deals no stored share. */
+  readonly freshness?: Freshness | undefined;
   /** Returns the current authorities, or null for a newcomer. */
   present(): readonly AuthorityCard[] | null;
   /**
@@ -55,7 +58,7 @@ export interface Seat {
   make?(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void>;
 }
 
-export function memberSeat({ followed, authorities, keeper }: AuthorityContext, signatures: Signatures): Seat {
+export function memberSeat({ followed, freshness, authorities, keeper }: AuthorityContext, signatures: Signatures): Seat {
   const present = () => followed.network.authorities?.members ?? [];
   const isBehind = ({ networkFile }: AuthoritiesState) => networkFile !== null && networkFile !== networkFileHash(followed.text);
   const otherNetwork = () => changeInvalid(say`This authority already belongs to the network "${followed.network.name}".`);
@@ -72,6 +75,7 @@ export function memberSeat({ followed, authorities, keeper }: AuthorityContext, 
     return now;
   };
   return {
+    freshness,
     present,
     state,
     follow,
@@ -99,7 +103,7 @@ export function newcomerSeat(base: AuthorityBase, card: AuthorityCard, onJoined:
     async state(proposal) {
       if (!isDeepStrictEqual(checked, proposal)) await requireKnownCode(proposal, base);
       checked = proposal;
-      return invitedState(termsOf(proposal), base);
+      return invitedState(proposal, base);
     },
     parameters: async (terms) =>
       (await finalInvitations(base)).find(({ proposal }) => termsId(termsOf(proposal)) === termsId(terms))?.parameters,
@@ -119,7 +123,7 @@ export async function finalInvitations(base: AuthorityBase): Promise<Invitation[
   const checks = (await keeper.pending()).map(async ({ published, invitation: stored }) => {
     if (stored === undefined) return [];
     const invitation = invitationSchema.parse(stored);
-    const state = await invitedState(termsOf(invitation.proposal), base);
+    const state = await invitedState(invitation.proposal, base);
     await keeper.discardIfUnusable(published, state);
     return state.shares === published ? [invitation] : [];
   });
@@ -130,7 +134,10 @@ export async function finalInvitations(base: AuthorityBase): Promise<Invitation[
   return final;
 }
 
-function invitedState({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityBase): Promise<AuthoritiesState> {
+function invitedState(proposal: Proposal, { rpcUrl }: AuthorityBase): Promise<AuthoritiesState> {
+  const { contract } = termsOf(proposal);
+  // The terms lack the file's checkpoint, which makes proofs compulsory. The home keeps no anchor of a network that it has not joined.
+  const { network } = proposal.kind === 'change' ? readNetworkFile(proposal.file) : proposal;
   const provider = providerOf(network, { rpcUrl });
   const reader = createAuthoritiesReader(provider, contract, network.chain.confirmations);
   return reader.state().finally(() => provider.destroy());

@@ -29,7 +29,7 @@ import { Applications } from './state.ts';
 
 export interface PkgConfig
   extends ServerConfig,
-    Pick<AuthorityContext, 'followed' | 'provider' | 'chain' | 'trade' | 'authorities' | 'timers'> {
+    Pick<AuthorityContext, 'followed' | 'provider' | 'chain' | 'freshness' | 'trade' | 'authorities' | 'timers'> {
   readonly card?: AuthorityCard | undefined;
   readonly sender: TransactionSender;
   readonly limits?: Partial<EnrolmentLimits>;
@@ -40,11 +40,11 @@ export interface PkgConfig
  * @throws AppError if the port or the home is unusable, or if the public parameters on the chain are not those of this authority
  */
 export async function startPkg(config: PkgConfig): Promise<RunningService> {
-  const { followed, provider, chain, trade, authorities, documents, sender, timers } = config;
+  const { followed, provider, chain, freshness, trade, authorities, documents, sender, timers } = config;
   return startAuthorityServer(config, async (app, base) => {
     const outbox = new Outbox(documents, sender);
     const applications = await Applications.open(documents);
-    return addModules(app, { ...base, followed, provider, chain, trade, authorities, outbox, applications, timers }, config);
+    return addModules(app, { ...base, followed, provider, chain, freshness, trade, authorities, outbox, applications, timers }, config);
   });
 }
 
