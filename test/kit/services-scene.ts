@@ -84,8 +84,8 @@ export class MemoryChain implements ChainReader {
   /** Runs when a service waits for a block. A test reveals here what an old state has hidden, or throws for a halted chain. */
   onBlock: (kind: 'recent' | 'new') => unknown = () => undefined;
   readonly freshness = freshnessOf({
-    fresh: async () => void (await this.onBlock('recent')),
-    freshFromNow: async () => void (await this.onBlock('new')),
+    fresh: async () => this.onBlock('recent'),
+    freshFromNow: async () => this.onBlock('new'),
   });
 
   #respond<Value>(value: Value): Promise<Value> {

@@ -4,7 +4,6 @@
  */
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { indexedChainReader } from '../../adapters/chain/index/indexed-chain-reader.ts';
-import type { Follower } from '../../adapters/chain/verified/follower.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { ChainReader } from '../../sharing/chain-reader.ts';
 
@@ -17,13 +16,13 @@ const WAIT_MS = 8000;
  */
 export interface Freshness {
   /** Waits for a block of the last minute. Needed to release a key or a fragment. */
-  readonly recentBlock: () => Promise<void>;
+  readonly recentBlock: () => Promise<unknown>;
   /** Waits for a block that is made after this call. Needed to delete something that a new sale could require. */
-  readonly newBlock: () => Promise<void>;
+  readonly newBlock: () => Promise<unknown>;
 }
 
-export function freshnessOf(follower: Pick<Follower, 'fresh' | 'freshFromNow'>): Freshness {
-  const waitFor = (block: Promise<void>) =>
+export function freshnessOf(follower: { fresh(): Promise<unknown>; freshFromNow(): Promise<unknown> }): Freshness {
+  const waitFor = (block: Promise<unknown>) =>
     inTime(block, chainHalted).catch((error: unknown) => {
       throw isAppError(error) && error.data.halted === true ? chainHalted() : error;
     });
