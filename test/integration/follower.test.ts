@@ -162,7 +162,7 @@ describe('blocks and events', () => {
 
   it('refuses a batch without a valid certificate', async () => {
     const lie = changing('vouchsafe_blocks', (batch: object) => ({ ...batch, certificate: { kind: 'local', votes: '0x' } }));
-    await expect(connect([await relay(await startChain(3), lie)]).getBlock(1)).rejects.toMatchObject(unreachable);
+    await expect(connect([await relay(await startChain(3), lie)]).follower.blocks(1, 2)).rejects.toMatchObject(unreachable);
   });
 
   it('refuses an old block that former validators sign, names its node, and avoids that node for ten minutes', async () => {
@@ -349,6 +349,15 @@ describe('forks and restores', () => {
   it('stops at a certified batch that contradicts the anchor', async () => {
     const liar = await relay(await startChain(2), batchesOf(await startChain(2)));
     await expect(connect([liar]).follower.blocks(1, 2)).rejects.toMatchObject(forked);
+  });
+
+  it('believes no block or receipt that was lost in a restore', async () => {
+    const lost = await startChain(0);
+    const { hash } = await lost.addBlock();
+    const lie: Lie = (call, ask) => (call.method === 'eth_getTransactionReceipt' ? { blockNumber: '0x1' } : batchesOf(lost)(call, ask));
+    const liar = await relay(await startChain(3), lie);
+    await expect(connect([liar]).getBlock(1)).rejects.toMatchObject(forked);
+    await expect(connect([liar]).getTransactionReceipt(hash)).rejects.toMatchObject(forked);
   });
 
   it('compares all nodes before it accepts a new epoch', async () => {

@@ -52,7 +52,7 @@ export function forked({ height, blocks }: Fork): AppError {
     {
       what: say`The validators have signed two conflicting histories at block ${height} (${blocks.map(({ url }) => url).join(', ')}).`,
       consequence: 'This computer has stopped using the chain, and keeps both blocks as evidence.',
-      remedy: 'Tell the network operator. "vouchsafe network anchor" shows the evidence, and how to continue.',
+      remedy: 'Tell the network operator, who can replace a validator to set a new checkpoint. See "vouchsafe network anchor".',
     },
     { data: { height } },
   );

@@ -8,6 +8,7 @@ import { epochAfter } from '../../../ledger/system-transactions.ts';
 import { behind } from './failures.ts';
 import type { Heads } from './heads.ts';
 import { claimedBlock, falseReceipt, positionIn, receiptHeight } from './hints.ts';
+import { MARK_EVERY } from './known-chain.ts';
 import type { BlockNode } from './nodes.ts';
 
 export interface TransactionPlace {
@@ -22,8 +23,11 @@ export async function readBlocks(heads: Heads, node: BlockNode, from: number, to
   const { chain, verifier } = heads;
   const cached = from === to ? chain.cachedBlock(from) : undefined;
   if (cached !== undefined) return [cached];
+  const mark = chain.markFrom(from);
+  // A block that was lost in a restore keeps its valid certificate. Readers of a range notice that by the parent hashes.
+  if (from === to && mark.height - from <= MARK_EVERY) await linkIfUnknown(heads, node, from);
   // A batch that ends at a mark needs no further headers.
-  const end = Math.min(to, chain.markFrom(from).height);
+  const end = Math.min(to, mark.height);
   const batch = from > end ? null : await node.client.blocks(from, end);
   if (batch === null) throw behind(from - 1, chain.anchor);
   const blocks = verifier.linked(from, batch.blocks);
@@ -31,7 +35,7 @@ export async function readBlocks(heads: Heads, node: BlockNode, from: number, to
   const { header } = last.block;
   const { epoch } = chain.anchor;
   if (header.height <= epoch.startHeight) {
-    if (chain.hashAt(header.height) === undefined) await linkDown(heads, node, header.height);
+    await linkIfUnknown(heads, node, header.height);
     if (chain.hashAt(header.height) !== last.hash)
       throw new VerificationError(say`block ${header.height} is not part of the verified chain`);
   } else if (chain.hashAt(header.height) !== last.hash) {
@@ -52,6 +56,10 @@ export async function linkDown({ chain, verifier }: Heads, node: BlockNode, heig
     chain.remember({ height: header.height - 1, hash: header.parentHash });
 }
 
+async function linkIfUnknown(heads: Heads, node: BlockNode, height: number): Promise<void> {
+  if (heads.chain.hashAt(height) === undefined) await linkDown(heads, node, height);
+}
+
 /** Returns null if the node shows no receipt, which proves nothing. */
 export async function findTransaction(heads: Heads, node: BlockNode, hash: Hex): Promise<TransactionPlace | null> {
   const { chain, verifier } = heads;
@@ -60,6 +68,7 @@ export async function findTransaction(heads: Heads, node: BlockNode, hash: Hex):
   if (height === null) return null;
   if (height > chain.anchor.height) await heads.accept(node, await claimedBlock(node, height), anchor);
   if (height > chain.anchor.height) throw falseReceipt(height);
+  await linkIfUnknown(heads, node, height);
   const linked = (await readBlocks(heads, node, height, height))[0] as LinkedBlock;
   const index = positionIn(linked.block, hash, verifier);
   if (index < 0) throw falseReceipt(height);
