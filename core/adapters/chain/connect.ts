@@ -1,5 +1,6 @@
 /** Chooses how far a connection believes the nodes of a network (docs/spec/verified-reads.md). */
 import { chainNodesOf } from '../../sharing/network-file.ts';
+import { AgreeingProvider } from './agreeing-provider.ts';
 import { ChainProvider, type ConnectedNetwork } from './ethers-provider.ts';
 import { type VerifiedOptions, VerifiedProvider } from './verified/verified-provider.ts';
 
@@ -15,5 +16,9 @@ export function providerOf(network: ConnectedNetwork, options: ConnectOptions = 
   const { chain, authority, firstBlock } = network;
   if (chain.genesisHash !== null) return new VerifiedProvider(network, options);
   const { rpcUrl, batches } = options;
-  return new ChainProvider(chainNodesOf(network), chain.chainId, { authority, firstBlock, batches, rpcUrl });
+  // A company trusts its own node. Other connections can start to compare answers with the next network file.
+  const Provider = rpcUrl === undefined ? AgreeingProvider : ChainProvider;
+  const provider = new Provider(chainNodesOf(network), chain.chainId, { authority, firstBlock, batches, rpcUrl });
+  provider.adopt(network);
+  return provider;
 }
