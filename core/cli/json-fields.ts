@@ -22,7 +22,7 @@ import {
   trackRecordView,
 } from '../operations/listings.ts';
 import { certificateView, machineItemView, machineView, rule } from '../operations/machines.ts';
-import { ceremonyView, freshnessView, networkStatusView } from '../operations/network.ts';
+import { ceremonyView, freshnessView, networkStatusView, verificationView } from '../operations/network.ts';
 import { statedView } from '../operations/offers.ts';
 import { operatorOperations } from '../operations/operator.ts';
 import * as operator from '../operations/operator-views.ts';
@@ -100,6 +100,7 @@ const statementEntry = omit(statementOperations['statement.get'].response.shape.
 const event = { event: text, block, transactionHash: text };
 const activity = { time, ...event, ...pick(activityView, 'step', 'offerId', 'requestId', 'datasetId') };
 const status = pick(networkStatusView, 'name', 'chainId', 'makesBlocks', 'clockAheadSeconds', 'pkg', 'proxies', 'threshold');
+const verification = { verification: verificationView.shape.state, liars: list({ url: text, time }) };
 const freshness = { chain: freshnessView.shape.state, checkedAt: time.nullable(), block };
 const updatesNeeded = previewOperations['offer.updatesNeeded'].response;
 
@@ -229,8 +230,21 @@ export const jsonFields = {
   'network members remove': epoch,
   'network members replace': epoch,
   'network nodes': object(
-    { nodes: texts, changed: flag, behind: texts },
-    '`changed` and `behind` appear with `--add` or `--remove`. `behind` lists the services that lack the new network file.',
+    { nodes: texts, agreement: int, changed: flag, behind: texts },
+    '`agreement` appears on an external chain. `changed` and `behind` appear with `--add`, `--remove` or `--agreement`. `behind` lists the services that lack the new network file.',
+  ),
+  'network checkpoint': object(
+    {
+      ...pick(operator.checkpointView, 'state', 'checkpoint', 'mayPublish'),
+      steps: list({ text, isDone: flag.nullable() }),
+      changed: flag,
+      behind: texts,
+    },
+    '`isDone` is null if the program cannot check the step. `changed` and `behind` appear with `--publish`, as for `network nodes`.',
+  ),
+  'network anchor': list(
+    { home: text, ...verification, ...pick(verificationView, 'anchor', 'conflict') },
+    '`anchor` is the newest verified block. `conflict` has the blocks of a fork with their votes; save it before `--reset`.',
   ),
   'network settlement': list({ ...omit(settledMonthView, 'lines'), ...settled }),
   'network letterhead': object({ issuer: text, closing: text, recipients: list({ applicationId: text, address: text }) }),
@@ -322,6 +336,7 @@ export const jsonFields = {
     {
       ...status,
       ...freshness,
+      ...verification,
       authorities: texts,
       needed: int,
       warnings: list({ company: text, warning: text, time }),

@@ -2,9 +2,11 @@
  * Builds the `--json` values that several commands share (docs/manual/scripts.md).
  * Each function copies only selected fields, because printing a whole stored record would reveal secret keys.
  */
+
 import { AppError } from '../base/app-error.ts';
 import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
+import type { VerificationView } from '../operations/network.ts';
 import type { OfferView } from '../operations/offers.ts';
 import type { ErrorView } from '../operations/shapes.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
@@ -69,4 +71,8 @@ export function trialView(tried: readonly TriedSlot[], unitsAccepted = false) {
       })),
     };
   });
+}
+
+export function verificationJson({ state, liars }: VerificationView) {
+  return { verification: state, liars: liars.map(({ url, atMs }) => ({ url, time: isoTime(atMs / 1000) })) };
 }

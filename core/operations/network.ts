@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { noWindow, vault } from './operation.ts';
-import { address, done, line, localizedText, nothing, progressView, seconds, secondsMax } from './shapes.ts';
+import { address, done, id32, line, localizedText, nothing, progressView, seconds, secondsMax } from './shapes.ts';
 
 /**
  * A contributor to the proving keys. Contributors choose their own names, so a name proves nothing.
@@ -31,6 +31,26 @@ export const freshnessView = z.strictObject({
   fraction: z.number().min(0).max(1).nullable(),
 });
 export type FreshnessView = z.infer<typeof freshnessView>;
+/** How far the chain's answers are checked. */
+export const verificationView = z.strictObject({
+  /**
+   * `partly`: the network has no checkpoint. `agreed` and `unverified`: the chain is external.
+   * `forked` and `ahead`: the home has stopped reading, because blocks conflict, or because the nodes lack blocks that it has verified.
+   */
+  state: z.enum(['verified', 'partly', 'agreed', 'unverified', 'forked', 'ahead']),
+  /** The nodes that gave a false answer in the last 24 hours, the latest first. */
+  liars: z.array(z.strictObject({ url: line(300), atMs: z.number() })),
+  /** The state and the latest liar, in one line. */
+  summary: localizedText,
+  /** The newest verified block. */
+  anchor: z.int().nullable(),
+  /** The conflicting blocks with their certificates, in hexadecimal. */
+  conflict: z.array(z.strictObject({ url: line(300), height: z.int(), hash: id32, block: z.string(), votes: z.string() })),
+});
+export type VerificationView = z.infer<typeof verificationView>;
+/** The app's delegate has a home, and so an anchor, of its own. */
+const whichHome = z.strictObject({ ofDelegate: z.boolean().optional() });
+const inChosenHome = { inDelegate: ({ ofDelegate }: Record<string, unknown>) => ofDelegate === true };
 export const networkStatusView = z.strictObject({
   name: line(80),
   development: z.boolean(),
@@ -79,6 +99,10 @@ export const networkOperations = {
   'network.status': vault.query(z.strictObject({ readsClock: z.boolean().optional() }), networkStatusView),
   /** This query asks neither the chain nor a service. */
   'network.freshness': vault.query(nothing, freshnessView),
+  /** This query asks neither the chain nor a service. */
+  'network.verification': vault.query(whichHome, verificationView, inChosenHome),
+  /** Forgets the verified blocks. With `dropCheckpoint`, the home also ignores the present checkpoint. */
+  'network.resetAnchor': vault.action(whichHome.extend({ dropCheckpoint: z.boolean() }), done, inChosenHome),
   'network.dismissWarning': vault.action(z.strictObject({ company: line(80) }), done),
   /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
   'network.checkKeys': vault.action(nothing, done),

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { localizedTextShape } from '../base/localized-text-shape.ts';
-import { address, applicationIdText, errorView, id32, line, offerIdText, seconds, sentenceDepth, wei } from './shapes.ts';
+import { address, applicationIdText, errorView, id32, line, localizedText, offerIdText, seconds, sentenceDepth, wei } from './shapes.ts';
 
 export const applicationView = z.strictObject({
   applicationId: applicationIdText,
@@ -89,6 +89,17 @@ export const epochView = z.strictObject({
   validators: z.array(listedValidatorView.omit({ transportKey: true }).extend({ group: z.int(), state: memberView.shape.state })),
   clockWarning: z.string().nullable(),
 });
+/** Whether the network file's checkpoint protects the members, and what the operator must do otherwise. */
+export const checkpointView = z.strictObject({
+  /** `outdated`: the validators have changed since the checkpoint. */
+  state: z.enum(['missing', 'outdated', 'current']),
+  checkpoint: z.strictObject({ height: z.int(), hash: id32 }).nullable(),
+  summary: localizedText,
+  /** In order. `isDone` is null for a step that the program cannot check. */
+  steps: z.array(z.strictObject({ text: localizedText, isDone: z.boolean().nullable() })),
+  mayPublish: z.boolean(),
+});
+export type CheckpointView = z.infer<typeof checkpointView>;
 /** A validator's violation of the consensus rules. The proof of the violation is recorded on the chain. */
 export const misbehaviourView = z.strictObject({
   accused: id32,

@@ -10,7 +10,21 @@ import { noteLengthMax } from '../sharing/settlement.ts';
 import { ceremonyView } from './network.ts';
 import { noWindow, operator } from './operation.ts';
 import * as views from './operator-views.ts';
-import { address, applicationIdText, done, fileToken, final, id32, line, nothing, offerRef, path, shortName, wei } from './shapes.ts';
+import {
+  address,
+  applicationIdText,
+  done,
+  errorView,
+  fileToken,
+  final,
+  id32,
+  line,
+  nothing,
+  offerRef,
+  path,
+  shortName,
+  wei,
+} from './shapes.ts';
 import { letterheadChange, letterheadView, monthText, owedWei, settledMonthView, settlementView } from './statements.ts';
 import { quotaSettings } from './unattended.ts';
 
@@ -30,6 +44,8 @@ const validatorChange = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('remove'), key: id32 }),
   z.strictObject({ kind: z.literal('replace'), key: id32, by: views.listedValidatorView }),
 ]);
+/** `checkpointError` says why the network file did not get the next checkpoint. The change is final in any case. */
+const changedValidators = final.extend({ epoch: z.int(), checkpointError: errorView.nullable() });
 export const authorityAddresses = z.array(line(400)).max(authoritiesMax);
 /**
  * `name` gives this company's authority a new name.
@@ -74,9 +90,9 @@ export const operatorOperations = {
   'ownNetwork.validators': operator.query(nothing, views.validatorsView),
   'ownNetwork.epoch': noWindow.query(nothing, views.epochView),
   /** Waits until the change is final. Returns the new epoch, and the last block of the old one. */
-  'ownNetwork.changeValidators': operator.task(z.strictObject({ change: validatorChange }), final.extend({ epoch: z.int() }), {
-    cancellable: false,
-  }),
+  'ownNetwork.changeValidators': operator.task(z.strictObject({ change: validatorChange }), changedValidators, { cancellable: false }),
+  'ownNetwork.checkpoint': operator.query(nothing, views.checkpointView),
+  'ownNetwork.publishCheckpoint': operator.action(nothing, z.strictObject({ isNew: z.boolean() })),
   'ownNetwork.misbehaviour': operator.query(nothing, z.array(views.misbehaviourView)),
   'ownNetwork.pace': operator.query(z.strictObject({ minutes: z.int().min(1).max(1440) }), views.paceView),
   'ownNetwork.proxies': operator.query(nothing, z.array(views.proxyStorageView)),

@@ -22,6 +22,16 @@ groups:
         for: 0m
         annotations:
           summary: "{{ $labels.home }} found damage in its ledger. Check its disk."
+      - alert: VouchsafeNodeLies
+        expr: vouchsafe_chain_lying_nodes > 0
+        for: 0m
+        annotations:
+          summary: "A chain node gave {{ $labels.home }} a false answer. Its log or `vouchsafe status` names the node."
+      - alert: VouchsafeReadingStopped
+        expr: vouchsafe_chain_stopped == 1
+        for: 5m
+        annotations:
+          summary: "{{ $labels.home }} has stopped reading the chain. Run `vouchsafe network anchor`."
       - alert: VouchsafeDiskNearlyFull
         expr: vouchsafe_disk_free_bytes < 2e9
         for: 10m

@@ -33,6 +33,7 @@ import { networkFolders, smallestGroups } from '../../core/services/network/fold
 import { networkIn, renewedNetwork, renewNetworkFile } from '../../core/services/network/renewal.ts';
 import { changeAuthorities } from '../../core/services/operator/changes/authorities.ts';
 import { changeNodes, listNodes } from '../../core/services/operator/changes/chain-node-change.ts';
+import { publishCheckpoint } from '../../core/services/operator/changes/checkpoint-change.ts';
 import { changeProxies, servicesBehind } from '../../core/services/operator/changes/proxies.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import { handOver } from '../../core/services/operator/founding/hand-over.ts';
@@ -318,6 +319,12 @@ describe('three authorities', { timeout: 300_000 }, () => {
     expect(await replace()).toMatchObject({ number: 2, authorities: contract });
   });
 
+  test('sign the next checkpoint without their operators', async () => {
+    const { startHeight } = await as(cedar, (operator) => operator.validators());
+    expect(await publishCheckpoint(cedar, lock)).toEqual({ isNew: true });
+    expect((await renewedNetwork(birch)).network.checkpoint?.height).toBe(startHeight);
+  });
+
   test("move services and members to another company's chain node after all listed nodes are lost", async () => {
     const url = await startPublicValidator();
     const config = { home: join(folder, 'offline'), lock };
@@ -334,9 +341,9 @@ describe('three authorities', { timeout: 300_000 }, () => {
     const move = () => changeNodes(cedar, lock, { add: [url], remove: network.chain.rpcUrls });
     expect(await codeOf(move())).toBe('AUTHORITIES_WAITING');
     await decide(birch, `Add the chain node at ${url}/.`);
-    await expect.poll(() => listNodes(cedar), patient).toEqual([url]);
+    await expect.poll(async () => (await listNodes(cedar)).chain.rpcUrls, patient).toEqual([url]);
     const { network: next, isNew } = await move();
-    expect([isNew, await servicesBehind(next), await listNodes(alder)]).toEqual([false, [], [url]]);
+    expect([isNew, await servicesBehind(next), (await listNodes(alder)).chain.rpcUrls]).toEqual([false, [], [url]]);
     // Alder's authority must read the chain before it signs. So its signature shows that it switched to the new node without a restart.
     expect(await codeOf(fund(cedar, repeated('a4', 20)))).toBe('AUTHORITIES_WAITING');
     expect(await decide(alder, repeated('a4', 20))).toMatchObject({ state: 'done' });

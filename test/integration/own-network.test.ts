@@ -264,6 +264,11 @@ describe('a network hosted in the app', () => {
       operator.ask('ownNetwork.changeValidators', { networkId, change: what });
     const learner = await startService(place.home, place.lock, () => undefined);
     const { blockNumber: changedIn } = await change({ kind: 'add', group: 3, validator: liar }).finally(learner.stop);
+    expect(network.checkpoint).toEqual({ height: 0, hash: network.chain.genesisHash });
+    expect(await operator.ask('ownNetwork.checkpoint', { networkId })).toMatchObject({
+      state: 'current',
+      checkpoint: { height: changedIn },
+    });
     const changing = await operator.ask('ownNetwork.block', { networkId, number: changedIn });
     expect(changing.transactions.at(-1)).toMatchObject({ contract: 'membership', method: 'change', succeeded: true });
     expect(await operator.ask('ownNetwork.misbehaviour', { networkId })).toEqual([]);

@@ -145,6 +145,8 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'network start': ['ownNetwork.start'],
   verify: ['ownNetwork.block', 'ownNetwork.checkBlock'],
   'network members list': ['ownNetwork.validators'],
+  'network checkpoint': ['ownNetwork.checkpoint', 'ownNetwork.publishCheckpoint'],
+  'network anchor': ['network.verification', 'network.resetAnchor'],
   'network members replace': ['ownNetwork.changeValidators'],
   'network misbehaviour': ['ownNetwork.misbehaviour'],
   validator: ['ownNetwork.startGroup', 'validator.start'],

@@ -2,7 +2,7 @@
 
 import { english } from '../../base/sentence.ts';
 import { healthEntryJson, healthWords } from '../health-words.ts';
-import { isoTime } from '../json-views.ts';
+import { isoTime, verificationJson } from '../json-views.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -15,10 +15,11 @@ const chainWords = {
 };
 
 export async function showStatus(options: HomeOptions & { readonly dismiss?: string }): Promise<void> {
-  const [status, { state, checkedAtMs }, updatesNeeded, entries] = await withMember(options, async (call) => {
+  const [status, { state, checkedAtMs }, updatesNeeded, entries, verification] = await withMember(options, async (call) => {
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
     const [read, outdated] = await Promise.all([call('network.status', { readsClock: true }), call('offer.updatesNeeded', {})]);
-    return [read, await call('network.freshness', {}), outdated, await call('health.list', {})] as const;
+    const verified = await call('network.verification', {});
+    return [read, await call('network.freshness', {}), outdated, await call('health.list', {}), verified] as const;
   });
   const { name, chainId, blockNumber, blockSeconds, makesBlocks, clockAheadSeconds, pkg, proxies, threshold, trust } = status;
   const warnings = status.warnings.map(({ company, warning, atMs }) => ({
@@ -32,6 +33,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     chain: state,
     checkedAt: checkedAtMs === null ? null : isoTime(checkedAtMs / 1000),
     block: blockNumber,
+    ...verificationJson(verification),
     makesBlocks,
     clockAheadSeconds,
     pkg,
@@ -48,6 +50,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   printFields({
     network: name,
     chain: `${chainWords[state]}${makesBlocks === false ? ', but cannot make blocks' : ''}${lastRead}`,
+    verification: english(verification.summary),
     ...(blockSeconds !== null && { block: `${blockNumber}, made ${formatSeconds(BigInt(blockSeconds))}` }),
     ...(clockAheadSeconds !== null && {
       'your clock': `${Math.abs(clockAheadSeconds)} s ${clockAheadSeconds < 0 ? 'behind' : 'ahead of'} the chain`,

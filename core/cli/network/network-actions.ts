@@ -95,6 +95,9 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
     return serveUntilStopped([join(home, 'pkg')], options);
   }
   const folders = networkFolders(home, await networkShape(home));
+  const { chain, checkpoint } = (await companyNetwork(home)).network;
+  if (chain.genesisHash !== null && checkpoint === undefined)
+    printMessage(`This network has no checkpoint against false answers. See the steps with: ${command('network checkpoint', home)}`);
   const validators = folders.validators.flat();
   const all = [...validators, folders.pkg, ...folders.proxies];
   const absent = all.filter((folder) => !existsSync(folder));
@@ -201,6 +204,8 @@ export async function show(file: string): Promise<void> {
     code: signerCode(signer),
     chain: `${content.chain.chainId} at ${content.chain.rpcUrls.join(', ')}`,
     genesis: content.chain.genesisHash ?? 'an existing chain',
+    ...(content.checkpoint && { checkpoint: `block ${content.checkpoint.height}, ${content.checkpoint.hash}` }),
+    ...(content.agreement && { agreement: `${content.agreement} of ${content.chain.rpcUrls.length} chain nodes` }),
     market: content.contracts.tradeMarket ?? content.contracts.sharingMarket,
     PKG: content.pkg.url,
     proxies: `${content.threshold} of ${content.proxies.length}: ${content.proxies.map(({ url }) => url).join(', ')}`,

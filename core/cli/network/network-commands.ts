@@ -57,7 +57,19 @@ export function networkCommand(): Command {
   command('nodes', 'list or change the chain nodes that members and services use')
     .option('--add <urls...>', 'add running nodes of this chain')
     .option('--remove <urls...>', 'remove these nodes from the network file')
+    .option('--agreement <number>', 'on an external chain: how many nodes must give the same answer; a majority, or 1')
     .action(async (options) => (await import('./network-file-actions.ts')).nodes(options));
+  command('checkpoint', 'show whether the network file protects members from false answers, and the steps if it does not')
+    .option('--publish', 'put a checkpoint for the current validators into the network file')
+    .action(async (options) => (await import('./checkpoint-action.ts')).checkpoint(options));
+  command(
+    'anchor',
+    'show the newest verified block, or forget it after a fork or a restore',
+    'your home, or the folder of a stopped network or service',
+  )
+    .option('--reset', 'verify the chain again from the checkpoint; first ask the operator whether the network is repaired')
+    .option('--drop-checkpoint', 'with --reset: ignore the checkpoint too, because the network was restored to an earlier block')
+    .action(async (options) => (await import('./anchor-action.ts')).anchor(options));
   command('settlement', 'show what each member bought, sold and is owed, month by month')
     .option('--month <month>', 'only this month, such as 2026-03')
     .option('--paid <application>', "mark this member's total for --month as paid outside the network")

@@ -1,24 +1,35 @@
 /** Implements `vouchsafe network nodes`. After the network file has changed, this code also reports which services lack the new file. */
 import { changeNodes, listNodes } from '../../services/operator/changes/chain-node-change.ts';
-import type { NodeChange } from '../../services/operator/changes/chain-nodes.ts';
 import { servicesBehind } from '../../services/operator/changes/proxies.ts';
 import type { Network } from '../../sharing/network-file.ts';
+import { wholeNumber } from '../arguments.ts';
 import { addResult, print, printMessage } from '../output.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
 
-export async function nodes(options: HomeOptions & Partial<NodeChange>): Promise<void> {
+interface NodeOptions extends HomeOptions {
+  readonly add?: readonly string[];
+  readonly remove?: readonly string[];
+  readonly agreement?: string;
+}
+
+export async function nodes(options: NodeOptions): Promise<void> {
   const { home, add = [], remove = [] } = options;
-  if (add.length + remove.length === 0) return printNodes(await listNodes(home));
-  const { network, isNew } = await changeNodes(home, await lockOf(options), { add, remove });
+  const agreement = options.agreement === undefined ? undefined : wholeNumber(options.agreement, '--agreement');
+  if (add.length + remove.length === 0 && agreement === undefined) return printNodes(await listNodes(home));
+  const { network, isNew } = await changeNodes(home, await lockOf(options), { add, remove, agreement });
   addResult<'network nodes'>({ changed: isNew });
   print(isNew ? 'The network file now lists these chain nodes:' : 'Nothing was changed. The network file lists these chain nodes:');
-  printNodes(network.chain.rpcUrls);
+  printNodes(network);
   await waitForServices(network);
 }
 
-function printNodes(urls: string[]): void {
-  addResult<'network nodes'>({ nodes: urls });
-  for (const url of urls) print(url);
+function printNodes({ chain, agreement = 1 }: Network): void {
+  addResult<'network nodes'>({ nodes: chain.rpcUrls });
+  print(...chain.rpcUrls);
+  if (chain.genesisHash !== null) return;
+  addResult<'network nodes'>({ agreement });
+  if (agreement > 1) printMessage(`An answer counts if ${agreement} of these nodes give it.`);
+  else printMessage('Programs trust any one of these nodes. List three nodes of different providers, and set --agreement 2.');
 }
 
 export async function waitForServices(network: Network): Promise<void> {

@@ -1,20 +1,26 @@
 /** Implements `vouchsafe network members ...`. */
+import { isAppError } from '../../base/app-error.ts';
+import { english } from '../../base/sentence.ts';
 import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
 import type { MemberState } from '../../services/operator/inspection/validators.ts';
 import type { ValidatorChange } from '../../services/operator/operator.ts';
 import { argumentInvalid, hexArgument, jsonFile, wholeNumber } from '../arguments.ts';
-import { addEntries, addResult, print, printMessage } from '../output.ts';
+import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
+import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { withOperator } from './with-operator.ts';
 
 /** Shows the validators by group. */
 export async function list(options: HomeOptions): Promise<void> {
-  const { epoch, sinceBlock, validators, clockWarning } = await withOperator(options, (call) => call('ownNetwork.epoch', {}));
+  const [{ epoch, sinceBlock, validators, clockWarning }, { state, summary }] = await withOperator(options, (call) =>
+    Promise.all([call('ownNetwork.epoch', {}), call('ownNetwork.checkpoint', {})]),
+  );
   addEntries<'network members list'>(validators.map((validator) => ({ ...validator, epoch, sinceBlock })));
   print(`epoch ${epoch}, since block ${sinceBlock}`);
   for (const { key, group, host, port, state } of validators)
     print(`group ${group}  ${key}  ${host} port ${port}  ${absences[state] ?? ''}`.trimEnd());
   if (clockWarning !== null) printMessage(clockWarning);
+  if (state !== 'current') printMessage(`${english(summary)} See the steps with: ${command('network checkpoint', options.home)}`);
 }
 
 /** Adds a validator. */
@@ -38,9 +44,15 @@ export async function replace(text: string, file: string, options: HomeOptions):
 }
 
 async function change(options: HomeOptions, what: ValidatorChange, done: string): Promise<void> {
-  const { epoch, blockNumber } = await withOperator(options, (call) => call('ownNetwork.changeValidators', { change: what }));
+  const publishing = command('network checkpoint --publish', options.home);
+  const changing = withOperator(options, (call) => call('ownNetwork.changeValidators', { change: what }));
+  const { epoch, blockNumber, checkpointError } = await changing.catch((error: unknown) => {
+    if (isAppError(error, 'AUTHORITIES_WAITING')) printMessage(`Once the change is approved, run: ${publishing}`);
+    throw error;
+  });
   addResult<'network members add'>({ epoch, sinceBlock: blockNumber });
   print(`${done}. The change is final: epoch ${epoch} began after block ${blockNumber}.`);
+  if (checkpointError !== null) warn(`The next checkpoint was not published. ${english(checkpointError.what)} Run: ${publishing}`);
 }
 
 async function listedIn(file: string): Promise<ListedValidator> {

@@ -1,7 +1,7 @@
 /**
  * Checks a proposed network file before the operator sees the proposal.
- * Invariant: an accepted file adds one market, changes the chain nodes or changes one rate. All other content is unchanged,
- * except for the serial number and the signer.
+ * Invariant: an accepted file adds one market, or changes the chain nodes with their agreement, one rate, the checkpoint or the root
+ * certificate. All other content is unchanged, except for the serial number and the signer.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -16,6 +16,7 @@ import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from
 import { changedRates } from '../../sharing/rates.ts';
 import { nextNodes, requireServingNodes } from '../operator/changes/chain-nodes.ts';
 import { ruleOnCertificates } from './certificate-rule.ts';
+import { ruleOnCheckpoint } from './checkpoint-rule.ts';
 import type { AuthorityContext } from './context.ts';
 import { changesOnly, rawContent } from './file-change.ts';
 import { storeNetworkFile } from './network-files.ts';
@@ -39,10 +40,12 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (!isCurrent()) return refuse(say`the proposed network file is missing or is not based on the current network file`);
       if (networkFile === null) return { kind: 'ask', words: say`Require a majority of the authorities for changes to the network file.` };
       const proposed = readNetworkFile(text).network;
+      if (!isDeepStrictEqual(proposed.checkpoint, followed.network.checkpoint)) return ruleOnCheckpoint(context, text);
       if (!isDeepStrictEqual(proposed.rates, followed.network.rates)) return ruleOnRates(followed, text);
       if (!isDeepStrictEqual(proposed.authority, followed.network.authority)) return ruleOnCertificates(followed, text);
       const keepsNodes = isDeepStrictEqual(proposed.chain.rpcUrls, followed.network.chain.rpcUrls);
-      return keepsNodes ? ruleOnMarket(context, text, checkKeys) : ruleOnNodes(followed, text);
+      const keepsAgreement = proposed.agreement === followed.network.agreement;
+      return keepsNodes && keepsAgreement ? ruleOnMarket(context, text, checkKeys) : ruleOnNodes(followed, text);
     },
     async beforeSigning(call, text) {
       if (isNaming(call) && text !== undefined) await storeNetworkFile(home, text);
@@ -75,17 +78,18 @@ export function ruleOnRates({ network, text: presentText }: Pick<AuthorityContex
 
 async function ruleOnNodes({ network, text: presentText }: AuthorityContext['followed'], text: string): Promise<Ruling> {
   const known = network.chain.rpcUrls;
-  const proposed = readNetworkFile(text).network.chain.rpcUrls;
+  const { chain, agreement } = readNetworkFile(text).network;
+  const proposed = chain.rpcUrls;
   // The operator sees only which nodes are added and removed, and would not notice a new order of the nodes.
   // So build the expected list from those additions and removals, and refuse any other list.
   const rpcUrls = nextNodes(network, {
     add: proposed.filter((url) => !known.includes(url)),
     remove: known.filter((url) => !proposed.includes(url)),
   });
-  if (!changesOnly(presentText, text, { chain: { ...network.chain, rpcUrls } }))
+  if (!changesOnly(presentText, text, { agreement, chain: { ...network.chain, rpcUrls } }))
     return refuse(say`the proposed network file may only add or remove chain nodes`);
-  await requireServingNodes(network, rpcUrls);
-  return { kind: 'ask', words: chainNodeWords(known, rpcUrls) };
+  await requireServingNodes(network, rpcUrls, agreement);
+  return { kind: 'ask', words: chainNodeWords(known, { ...network, chain, agreement }) };
 }
 
 async function ruleOnMarket({ followed, provider }: AuthorityContext, text: string, checkKeys: KeysCheck): Promise<Ruling> {

@@ -12,6 +12,7 @@ import type { OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
 import type { ScheduleView } from '../../operations/unattended.ts';
 import { scheduleView } from '../backup/schedule.ts';
+import { verificationGauges } from '../network/verification-view.ts';
 import { viewOfError } from './link.ts';
 import { MetricsPage } from './metrics-page.ts';
 import { readServiceDescription } from './service-description.ts';
@@ -23,7 +24,12 @@ const responsesChannel = 'http.server.response.finish';
  * Each gauge has a name, a help text and a function that reads the value.
  * The function returns undefined if the gauge does not apply to the service.
  */
-const gauges: readonly [string, string, (service: Running, home: string) => number | undefined | Promise<number | undefined>][] = [
+type ServiceGauge = [string, string, (service: Running, home: string) => number | undefined | Promise<number | undefined>];
+
+const gauges: readonly ServiceGauge[] = [
+  ...verificationGauges.map(
+    ([name, help, read]): ServiceGauge => [name, help, ({ verification }) => verification?.().then((view) => view && read(view))],
+  ),
   ['height', 'Height of the last final block.', ({ status }) => status?.().height],
   ['lag_blocks', 'Number of blocks behind the highest height that a peer reports.', ({ status }) => status?.().lag],
   ['peers', 'Number of connected peer validators.', ({ status }) => status && connectedIn(status()).length],

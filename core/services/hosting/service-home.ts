@@ -24,6 +24,7 @@ import type { Verify } from '../../consensus/signing.ts';
 import { createMclEngine } from '../../crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import type { VerificationView } from '../../operations/network.ts';
 import { withJudges } from '../../sharing/authorities/judges.ts';
 import { startKeeper } from '../authority/keeper/keeper-client.ts';
 import type { Keeper } from '../authority/keeper/share-keeper.ts';
@@ -32,6 +33,7 @@ import { artifactsOf } from '../network/folders.ts';
 import { FollowedNetwork } from '../network/following.ts';
 import { trustIn } from '../network/home-trust.ts';
 import { networkIn } from '../network/renewal.ts';
+import { verificationOf } from '../network/verification-view.ts';
 import type { ProxyStorage } from '../proxy/proxy.ts';
 import { loadSeeds } from '../validator/seeds.ts';
 import type { ValidatorConfig } from '../validator/validator.ts';
@@ -46,6 +48,8 @@ export interface Running {
   readonly url: string;
   /** Proxies only. */
   readonly storage?: () => Promise<ProxyStorage>;
+  /** Proxies, and authorities that have joined a network. */
+  readonly verification?: () => Promise<VerificationView | undefined>;
   /** Validators only. */
   readonly status?: () => OrderingStatus;
   /** Validators only. Writes a snapshot of the ledger to a new folder. */
@@ -198,6 +202,7 @@ async function startPkgOrProxy(
   return {
     name,
     url,
+    verification: async () => (await service.current()).verification?.(),
     ...(storage && { storage: async () => ((await service.current()).storage ?? storage)() }),
     stop: () =>
       service
@@ -264,6 +269,7 @@ async function startInNetwork(
     await running.stop();
     provider.destroy();
   };
+  const verification = () => verificationOf(provider);
   const abandon = (error: unknown): never => {
     index.close();
     provider.destroy();
@@ -290,7 +296,7 @@ async function startInNetwork(
       rpcUrl,
     }).catch(abandon);
     followed.start('pkg', log, onRenewed, timers);
-    return { name: 'pkg', url: pkg.url, stop: () => shutDown(pkg) };
+    return { name: 'pkg', url: pkg.url, verification, stop: () => shutDown(pkg) };
   }
   const { startProxy } = await import('../proxy/proxy.ts');
   const artifactsFolder = artifactsOf(home, description.artifactsFolder);
@@ -310,5 +316,11 @@ async function startInNetwork(
   }).catch(abandon);
   followed.start('proxy', log, onRenewed, timers);
   const stopCopying = copyCeremonyFiles(artifactsFolder, followed, log);
-  return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => stopCopying().then(() => shutDown(proxy)) };
+  return {
+    name: 'proxy',
+    url: proxy.url,
+    verification,
+    storage: () => proxy.storage(),
+    stop: () => stopCopying().then(() => shutDown(proxy)),
+  };
 }

@@ -4,7 +4,7 @@
  * If this step is interrupted, the operator can revoke the member again to submit the remaining revocations.
  */
 
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { chainFailure } from '../../adapters/chain/chain-failure.ts';
 import { providerOf } from '../../adapters/chain/connect.ts';
@@ -31,6 +31,7 @@ import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { type ListedValidator, type ValidatorList, validatorChangeFault } from '../../ledger/validators.ts';
+import type { CheckpointView } from '../../operations/operator-views.ts';
 import type { IndexedPayment } from '../../sharing/chain-index.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import type { ApplicationList } from '../../sharing/pkg-messages.ts';
@@ -100,6 +101,8 @@ export interface NetworkOperator {
   fund(account: Hex, wei: bigint): Promise<{ readonly isResumed: boolean }>;
   /** Returns the current validators. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
   validators(): Promise<LedgerEpoch>;
+  /** Says whether `network`, the latest file, needs a new checkpoint. */
+  checkpoint(network: Network): Promise<CheckpointView>;
   /** Asks the validators how they are doing. */
   survey(): Promise<NetworkSurvey>;
   /** Applies a change, waits until it is final, and returns the new epoch. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
@@ -177,6 +180,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
     compare: (datasets) => answered(() => pkg.comparison(signer, datasets)),
     fund: (account, wei) => powers.pay(account, wei),
     validators: () => askValidators(provider, network),
+    checkpoint: async (latest) => (await import('./inspection/checkpoint.ts')).surveyCheckpoint(dirname(store.folder), latest, provider),
     survey: () => surveyNetwork(network),
     changeValidators: (change) => changeValidators(provider, network, powers, change),
     misbehaviour: () => recordedMisbehaviour(provider),

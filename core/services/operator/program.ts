@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
+import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { SharedResource } from '../../base/shared-resource.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
@@ -18,7 +19,7 @@ import type { Network } from '../../sharing/network-file.ts';
 import { cardAt } from '../authority/cards.ts';
 import { ceremonyWatch } from '../ceremony/call-watch.ts';
 import { findCeremony } from '../ceremony/hosts.ts';
-import type { CallContext, Link } from '../hosting/link.ts';
+import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
 import { networkIn } from '../network/renewal.ts';
 import { type NetworkOperator, type OperatedApplication, openNetworkOperator, openOwnAuthority, type ValidatorChange } from './operator.ts';
 
@@ -63,6 +64,22 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
     const known = await network();
     genesis ??= await genesisIn(home, known);
     return inspectNetwork(known, genesis);
+  }
+
+  async function publishCheckpoint() {
+    const change = await import('./changes/checkpoint-change.ts');
+    return operator.whileClosed(() => change.publishCheckpoint(home, lock));
+  }
+
+  /** Returns the failure, if there is one. The first checkpoint is left to the operator, because everybody must update before it. */
+  async function advanceCheckpoint() {
+    try {
+      if ((await networkIn(home)).network.checkpoint !== undefined) await publishCheckpoint();
+      return null;
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      return viewOfError(error);
+    }
   }
 
   const mustSplit = async () => (await import('./changes/pkg-split.ts')).needsSplit((await networkIn(home)).network);
@@ -126,8 +143,10 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
     'ownNetwork.changeValidators': async ({ change }, { onProgress }) => {
       onProgress({ step: 'change-validators', fraction: null });
       const { number, startHeight } = await operator.use((open) => open.changeValidators(change as ValidatorChange));
-      return { epoch: number, blockNumber: startHeight };
+      return { epoch: number, blockNumber: startHeight, checkpointError: await advanceCheckpoint() };
     },
+    'ownNetwork.checkpoint': () => operator.use(async (open) => open.checkpoint(await network())),
+    'ownNetwork.publishCheckpoint': publishCheckpoint,
     'ownNetwork.misbehaviour': async () => {
       const records = await operator.use((open) => open.misbehaviour());
       return records.map(({ recordedAt: _, ...record }) => {

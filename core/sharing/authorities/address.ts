@@ -16,6 +16,8 @@ export const authorityInfoSchema = z.object({
   version: z.literal(3),
   card: authorityCard,
   network: z.object({ chainId: z.int().positive(), contract: hexOfLength(20).nullable() }).nullable(),
+  /** Whether the authority's chain nodes prove their state to it. Absent in releases that verify nothing. */
+  verifiesReads: z.boolean().optional(),
 });
 export type AuthorityInfo = z.infer<typeof authorityInfoSchema>;
 

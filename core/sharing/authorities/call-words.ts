@@ -3,7 +3,7 @@ import canonicalize from 'canonicalize';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import type { ListedValidator, ValidatorList } from '../../ledger/validators.ts';
-import type { TradeMarket } from '../network-file.ts';
+import type { Network, TradeMarket } from '../network-file.ts';
 import type { Rates } from '../rates.ts';
 
 export function validatorChangeWords(present: ValidatorList, next: ValidatorList): Sentence {
@@ -34,10 +34,15 @@ export function marketWords(present: TradeMarket, next: TradeMarket): Sentence {
   return listed([market, ...before, ...removed, ...added], ' ');
 }
 
-export function chainNodeWords(present: readonly string[], next: readonly string[]): Sentence {
+export function chainNodeWords(present: readonly string[], { chain, checkpoint, agreement = 1 }: Network): Sentence {
+  const next = chain.rpcUrls;
   const removed = missingFrom(next, present).map((url) => say`Remove the chain node at ${shownUrl(url)}.`);
   const added = missingFrom(present, next).map((url) => say`Add the chain node at ${shownUrl(url)}.`);
-  return listed([...removed, ...added, say`Members trust the answers of every listed chain node.`], ' ');
+  const trust =
+    agreement > 1
+      ? say`Members trust an answer if ${agreement} of the ${next.length} chain nodes give it.`
+      : say`Members trust the answers of every listed chain node.`;
+  return listed([...removed, ...added, ...(checkpoint === undefined ? [trust] : [])], ' ');
 }
 
 export function rateWords(present: Rates | undefined, next: Rates | undefined): Sentence {

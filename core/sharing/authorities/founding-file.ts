@@ -31,8 +31,9 @@ export function withHash(engine: PairingEngine, parameters: Hex): FoundedParamet
 /** Whether `network` is the new network that the operators approved, and has the public parameters that the founders generated. */
 export function matchesFounding(network: Network, proposal: Proposal, founded: FoundedParameters): boolean {
   const { authorities, pkg, contracts, markets } = network;
-  // The founders have approved no rate.
+  // The founders have approved no rate, no agreement, and no block after the genesis block.
   if (authorities === undefined || network.rates !== undefined) return false;
+  if (network.agreement !== undefined || (network.checkpoint?.height ?? 0) > 0) return false;
   const { name, chain, authority, firstBlock } = network;
   const approved = termsOf(proposal);
   const stated = {

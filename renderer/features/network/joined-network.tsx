@@ -9,6 +9,7 @@ import { FaultyAuthorities, Judges } from '../authorities/trust.tsx';
 import { MemberKeys } from '../ceremony/contribute.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { type NetworkProblem, networkProblems } from './network-health.ts';
+import { Verification } from './verification.tsx';
 
 export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
   const t = useTexts('network');
@@ -24,6 +25,7 @@ export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
               {t('lookAgain')}
             </Button>
           </Row>
+          <Verification />
           {networkProblems(network).map((problem) => (
             <Problem key={problem} problem={problem} status={network} />
           ))}

@@ -11,6 +11,7 @@ import { Health } from '../network/health.tsx';
 import { isUp, useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { monthName } from '../settlement/statement.ts';
 import { QuotaWarning } from '../storage/quotas.tsx';
+import { CheckpointSteps } from '../validators/checkpoint.tsx';
 import { Backup } from './backup.tsx';
 import { NetworkFigures } from './figures.tsx';
 import { LastDay } from './last-day.tsx';
@@ -78,6 +79,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
           {() => (
             <>
               <Health network={network} />
+              <CheckpointSteps networkId={network.id} />
               {failing.map(({ id, error }) => (
                 <ErrorPanel key={id} error={error} compact />
               ))}

@@ -32,6 +32,7 @@ import { Health } from '../network/health.tsx';
 import styles from '../network/network.module.css';
 import { ShortTable } from '../network/short-table.tsx';
 import { ChangeValidators, type WantedChange } from './change-validators.tsx';
+import { CheckpointSteps } from './checkpoint.tsx';
 import { Member } from './member.tsx';
 import { Misbehaviour } from './misbehaviour.tsx';
 
@@ -49,6 +50,7 @@ export function Validators({ network }: { readonly network: OwnNetworkView }) {
           <Health network={network}>
             <p>{t('spareGroups', { count: seen.resilience.groupsToSpare })}</p>
           </Health>
+          <CheckpointSteps networkId={networkId} />
           <Misbehaviour networkId={networkId} groups={seen.groups} onReplace={(key) => setChange({ kind: 'replace', key })} />
           <Section
             title={t('groups')}

@@ -1,9 +1,11 @@
 /** Gathers the facts from which a feed's health follows. It reads only the latest periods, and never asks the network. */
+
 import type { LocalizedText } from '../../../base/sentence.ts';
 import type { ErrorView } from '../../../operations/shapes.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { viewOfError } from '../../hosting/link.ts';
+import { forkErrorOf } from '../../network/verification-view.ts';
 import type { Subject } from '../health/monitor.ts';
 import { type FeedFacts, feedHealth, idleFeed, UNSOLD_MAX } from '../health/rules.ts';
 import type { SeriesFlow } from '../health/silence.ts';
@@ -31,7 +33,7 @@ async function factsOf(ports: FeedPorts, feed: Feed, nowMs: number): Promise<Fee
     series,
     createdMs: feed.stored.createdAtMs,
     isOffline: ports.member.participant.index.status().trouble !== null,
-    error: feed.task.blockingError,
+    error: feed.task.blockingError ?? (await forkErrorOf(ports.member.participant.index.provider)),
     offerError: await offerErrorOf(ports, feed),
     hasOldReadings: newest !== undefined && (await cameTooLate(feed, newest)),
     unsold: await unsoldReasons(feed),

@@ -1,9 +1,11 @@
 /** Handles the operations on the network and the ceremony, and keeps the warnings about authorities. */
 
+import { requireValidators } from '../../../adapters/chain/epoch-reader.ts';
 import type { Sentence } from '../../../base/sentence.ts';
 import type { ProgressView } from '../../../operations/shapes.ts';
 import { ceremonyWatch } from '../../ceremony/call-watch.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../../ceremony/member.ts';
+import { verificationOf } from '../../network/verification-view.ts';
 import type { Handlers, Member, MemberHost } from '../member.ts';
 import { freshnessOf, networkStatusOf } from './network-status.ts';
 
@@ -21,6 +23,13 @@ export function networkHandlers(member: Member): Handlers<'network.' | 'ceremony
   return {
     'network.status': networkStatusOf(member),
     'network.freshness': () => freshnessOf(participant.index.status()),
+    'network.verification': () => verificationOf(participant.index.provider),
+    'network.resetAnchor': async ({ dropCheckpoint }) => {
+      requireValidators(participant.network);
+      await participant.index.provider.follower?.reset({ dropCheckpoint });
+      changed('network');
+      return {};
+    },
     'network.dismissWarning': ({ company }) => {
       warnings.delete(company);
       changed('network');

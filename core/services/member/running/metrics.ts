@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import { Gauge, Registry } from '@prometheus-io/client';
 import { isAppError } from '../../../base/app-error.ts';
 import { healthView } from '../../../operations/health.ts';
+import { verificationGauges } from '../../network/verification-view.ts';
 import type { Call } from '../member.ts';
 
 const helps = {
@@ -31,7 +32,7 @@ const helps = {
   disk_free_bytes: 'Free space on the disk that holds the home folder.',
 };
 
-type Put = (name: keyof typeof helps, value: number | boolean, labels?: Readonly<Record<string, string>>) => void;
+type Put = (name: keyof typeof helps | `chain_${string}`, value: number | boolean, labels?: Readonly<Record<string, string>>) => void;
 
 const coins = (wei: string | bigint) => Number(wei) / 1e18;
 
@@ -47,6 +48,10 @@ const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> =
     );
     const ends = pseudonyms.flatMap(({ expires, isRevoked }) => (isRevoked ? [] : (expires ?? [])));
     put('member_expiry_timestamp_seconds', ends.length === 0 ? 0 : Math.min(...ends));
+  },
+  async chain(call, put) {
+    const view = await call('network.verification', {});
+    for (const [name, , read] of verificationGauges) put(name, read(view));
   },
   async health(call, put) {
     for (const { about, health } of await call('health.list', {})) {
@@ -108,7 +113,10 @@ export async function memberMetrics(home: string, call: Call): Promise<string> {
   const registry = new Registry();
   const labelNames = ['home', 'part', 'source', 'feed', 'subscription', 'delegate', 'kind', 'name', 'state'];
   const gauges = new Map(
-    Object.entries(helps).map(([name, help]) => [name, new Gauge({ name: `vouchsafe_${name}`, help, labelNames, registers: [registry] })]),
+    [...Object.entries(helps), ...verificationGauges].map(([name, help]) => [
+      name,
+      new Gauge({ name: `vouchsafe_${name}`, help, labelNames, registers: [registry] }),
+    ]),
   );
   const put: Put = (name, value, labels) => gauges.get(name)?.set({ home: basename(home), ...labels }, Number(value));
   for (const [part, read] of Object.entries(parts)) {

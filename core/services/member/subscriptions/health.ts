@@ -1,5 +1,7 @@
 /** Gathers the facts from which a subscription's health follows. It reads the index as the last poll of the chain has left it. */
+
 import { periodRange } from '../../../sharing/listings/periods.ts';
+import { forkErrorOf } from '../../network/verification-view.ts';
 import type { Subject } from '../health/monitor.ts';
 import { endedSubscription, type SubscriptionFacts, subscriptionHealth } from '../health/rules.ts';
 import type { Member } from '../member.ts';
@@ -27,7 +29,7 @@ async function factsOf({ participant: { index } }: Member, subscription: Subscri
     isFeedEnded: snapshot.isFeedEnded,
     hasNewVersion: subscription.newVersion(snapshot) !== null,
     isOffline: index.status().trouble !== null,
-    error: subscription.task.blockingError,
+    error: subscription.task.blockingError ?? (await forkErrorOf(index.provider)),
     periodMs: 1000 * cadence.periodSeconds,
     // The clock may have been ahead at the time of subscribing. The first request has the chain's time.
     startMs: Math.max(periodRange(cadence, first).fromMs, subscribedMs(subscription, snapshot)),

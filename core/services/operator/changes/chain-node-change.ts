@@ -7,14 +7,14 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Network } from '../../../sharing/network-file.ts';
 import { requireUpgraded } from '../../member/home/trade-tools.ts';
 import { networkIn, renewedNetwork } from '../../network/renewal.ts';
-import { type NodeChange, nextNodes, requireServingNodes } from './chain-nodes.ts';
+import { type NodeChange, nextAgreement, nextNodes, requireServingNodes } from './chain-nodes.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
-export async function listNodes(home: string): Promise<string[]> {
+export async function listNodes(home: string): Promise<Network> {
   // Fetch a newer network file only for an operator. A member's home stores the hash of its network file in a sealed document.
   // Replacing a member's file would therefore need the home to be unlocked, and this function does not unlock it.
   const { network } = existsSync(join(home, 'operator')) ? await renewedNetwork(home) : await networkIn(home);
-  return network.chain.rpcUrls;
+  return network;
 }
 
 /**
@@ -27,16 +27,17 @@ export async function changeNodes(home: string, lock: DocumentLock, change: Node
     const known = await renewedNetwork(home);
     requireUpgraded(known);
     const rpcUrls = nextNodes(known.network, change);
-    if (isDeepStrictEqual(rpcUrls, known.network.chain.rpcUrls))
+    const agreement = nextAgreement(known.network, rpcUrls, change.agreement);
+    if (isDeepStrictEqual(rpcUrls, known.network.chain.rpcUrls) && agreement === known.network.agreement)
       return { network: await distributeNetworkFile(home, known.text), isNew: false };
-    await requireServingNodes(known.network, rpcUrls);
+    await requireServingNodes(known.network, rpcUrls, agreement);
     const network = await publishNetworkFile({
       home,
       operator,
       known,
       isFree: true,
-      intent: JSON.stringify({ rpcUrls }),
-      build: async (content) => ({ ...content, chain: { ...content.chain, rpcUrls } }),
+      intent: JSON.stringify({ rpcUrls, agreement }),
+      build: async (content) => ({ ...content, agreement, chain: { ...content.chain, rpcUrls } }),
     });
     return { network, isNew: true };
   } finally {

@@ -7,11 +7,12 @@ import { checkNetworkOnChain } from '../../../adapters/chain/network-check.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
-import { CHAIN_NODES_MAX, type Network, serviceUrl } from '../../../sharing/network-file.ts';
+import { CHAIN_NODES_MAX, isValidAgreement, type Network, serviceUrl } from '../../../sharing/network-file.ts';
 
 export interface NodeChange {
   readonly add: readonly string[];
   readonly remove: readonly string[];
+  readonly agreement?: number | undefined;
 }
 
 /** Returns the remaining nodes in their current order, followed by the added nodes. @throws AppError `NETWORK_PLAN_INVALID` */
@@ -31,13 +32,31 @@ export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add,
 }
 
 /**
- * Checks that every added node serves this network's chain. If no node is added, at least one of the remaining nodes must serve it.
+ * Returns the network file's `agreement` for the nodes `rpcUrls`, or undefined for 1. A majority stays one when the list changes.
  * @throws AppError `NETWORK_PLAN_INVALID`
  */
-export async function requireServingNodes(network: Network, next: string[]): Promise<void> {
+export function nextAgreement({ chain, agreement = 1 }: Network, rpcUrls: readonly string[], wanted?: number): number | undefined {
+  if (wanted !== undefined && chain.genesisHash !== null)
+    refuse(say`Only an external chain has an agreement. On this network's own chain, programs verify each answer.`);
+  const majority = Math.floor(rpcUrls.length / 2) + 1;
+  const next = wanted ?? (isValidAgreement(agreement, rpcUrls) ? agreement : Math.max(2, majority));
+  if (!isValidAgreement(next, rpcUrls))
+    refuse(say`An agreement of ${next} does not fit the number of chain nodes, which is ${rpcUrls.length}. Choose a majority, or 1.`);
+  return next === 1 ? undefined : next;
+}
+
+/**
+ * Checks that every added node serves this network's chain. If no node is added, at least one of the remaining nodes must serve it.
+ * With an `agreement`, that many nodes must also give the same answers, because the change could not be undone otherwise.
+ * @throws AppError `NETWORK_PLAN_INVALID`
+ */
+export async function requireServingNodes(network: Network, next: string[], agreement?: number): Promise<void> {
   const added = next.filter((url) => !network.chain.rpcUrls.includes(url));
-  for (const rpcUrls of added.length > 0 ? added.map((url) => [url]) : [next]) {
-    const provider = providerOf({ ...network, ownNode: undefined, chain: { ...network.chain, rpcUrls } });
+  const lists = added.map((url) => [url]);
+  if (added.length === 0 || agreement !== undefined) lists.push(next);
+  for (const rpcUrls of lists) {
+    const needed = rpcUrls === next ? agreement : undefined;
+    const provider = providerOf({ ...network, ownNode: undefined, agreement: needed, chain: { ...network.chain, rpcUrls } });
     try {
       await checkNetworkOnChain(provider, network);
     } catch (error) {

@@ -75,6 +75,7 @@ export async function deployNetwork(
     proxies: market.proxies.map(({ account }) => account),
     threshold: market.threshold,
   });
+  const { genesisHash } = site.network.chain;
   const content: NetworkContent = {
     format: 'vouchsafe-network',
     version: 2,
@@ -82,6 +83,7 @@ export async function deployNetwork(
     ...site.network,
     development: true,
     firstBlock,
+    ...(genesisHash !== null && { checkpoint: { height: 0, hash: genesisHash } }),
     pkg: { url: (members[0] as AuthorityCard).url, enrolmentAddress: contract, parameters, parametersHash },
     authorities: { contract, members },
     contracts: { entityRegistry, dataRecords, markets: [{ version: 2, address: tradeMarket, verifier: groth16Verifier, ...market }] },

@@ -6,7 +6,7 @@ import { json } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
 import { renewNetworkFile } from '../../../../../core/services/network/renewal.ts';
-import { nextNodes, requireServingNodes } from '../../../../../core/services/operator/changes/chain-nodes.ts';
+import { nextAgreement, nextNodes, requireServingNodes } from '../../../../../core/services/operator/changes/chain-nodes.ts';
 import { chainNodeWords } from '../../../../../core/sharing/authorities/call-words.ts';
 import { readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
 import { operatorKey, paperNetwork, repeated } from '../../../../kit/network-file.ts';
@@ -52,7 +52,18 @@ test.each([
 });
 
 test('describes removed and added nodes', () => {
-  expect(english(chainNodeWords([a, b], [b, c]))).toContain(`Remove the chain node at ${a}/. Add the chain node at ${c}/.`);
+  const { network } = fileWith(1, a, [a]);
+  expect(english(chainNodeWords([a, b], { ...network, chain: { ...network.chain, rpcUrls: [b, c] }, agreement: 2 }))).toBe(
+    `Remove the chain node at ${a}/. Add the chain node at ${c}/. Members trust an answer if 2 of the 2 chain nodes give it.`,
+  );
+});
+
+test('keeps the agreement a majority, and lowers it to 1 only on request', () => {
+  const network = { ...fileWith(1, a, [a]).network, agreement: 2 };
+  expect(nextAgreement(network, [a, b, c])).toBe(2);
+  expect(nextAgreement(network, [a, b, c, `${c}/4`])).toBe(3);
+  expect(() => nextAgreement(network, [a])).toThrow('Choose a majority, or 1');
+  expect(nextAgreement(network, [a], 1)).toBeUndefined();
 });
 
 test('refuses a node of another chain, both as an added node and as the last remaining node', async () => {

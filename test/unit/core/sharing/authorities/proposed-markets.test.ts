@@ -13,15 +13,21 @@ test.each(['account', 'messageKey'])('an operator sees the new %s of a storage n
   expect(english(marketWords(market({}), market({ [field]: '0xbad0' })))).toContain('0xbad0');
 });
 
-test('the founders refuse a first network file that lists a ceremony', () => {
+test('the founders refuse a first network file that lists a ceremony, an agreement or a later checkpoint', () => {
   const { name, chain, pkg } = paperNetwork;
   const place = { name, chain, firstBlock: 0 };
   const contract = pkg.enrolmentAddress;
   const next = [{ url: pkg.url }];
   const proposal = { kind: 'founding', network: place, contract, next } as FoundingProposal;
   const first = { ...place, pkg, serial: 1, development: true, contracts: { sharingMarket: noContract } };
-  const matches = (market: object) =>
-    matchesFounding({ ...first, authorities: { contract, members: next }, markets: [market] } as unknown as Network, proposal, pkg);
+  const matches = (market: object, fields = {}) =>
+    matchesFounding(
+      { ...first, ...fields, authorities: { contract, members: next }, markets: [market] } as unknown as Network,
+      proposal,
+      pkg,
+    );
   expect(matches({})).toBe(true);
+  expect([0, 1].map((height) => matches({}, { checkpoint: { height } }))).toEqual([true, false]);
+  expect(matches({}, { agreement: 2 })).toBe(false);
   expect(matches({ ceremony: { contributors: [] } })).toBe(false);
 });

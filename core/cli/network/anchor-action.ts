@@ -1,0 +1,41 @@
+/** Implements `vouchsafe network anchor`. */
+import { english } from '../../base/sentence.ts';
+import type { VerificationView } from '../../operations/network.ts';
+import { serviceAnchors, serviceHomesIn } from '../../services/network/service-anchors.ts';
+import { hasStopped } from '../../services/network/verification-view.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { verificationJson } from '../json-views.ts';
+import { addEntries, print, printMessage } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, lockOf, withMember } from '../unlock.ts';
+
+interface AnchorOptions extends HomeOptions {
+  readonly reset?: boolean;
+  readonly dropCheckpoint?: boolean;
+}
+
+export async function anchor(options: AnchorOptions): Promise<void> {
+  if (options.dropCheckpoint && !options.reset) throw argumentInvalid('--drop-checkpoint needs --reset');
+  const views = await anchorsOf(options);
+  for (const [home, view] of views) {
+    const { anchor, conflict, summary } = view;
+    addEntries<'network anchor'>([{ home, anchor, conflict, ...verificationJson(view) }]);
+    print(`${home}: ${english(summary)}`);
+    if (anchor !== null) print(`  newest verified block: ${anchor}`);
+    for (const { url, height, hash } of conflict) print(`  conflicting block ${height} from ${url}: ${hash}`);
+  }
+  if (options.reset)
+    print(`The anchor is reset. Verification starts again at the ${options.dropCheckpoint ? 'first block' : 'checkpoint'}.`);
+  else if ([...views.values()].some(hasStopped))
+    printMessage(`Once the operator confirms that the network is repaired, run: ${command('network anchor --reset', options.home)}`);
+}
+
+async function anchorsOf(options: AnchorOptions): Promise<Map<string, VerificationView>> {
+  const { home, dropCheckpoint = false } = options;
+  const reset = options.reset ? { dropCheckpoint } : undefined;
+  if ((await serviceHomesIn(home)).length > 0) return serviceAnchors(home, await lockOf(options), reset);
+  return withMember(options, async (call) => {
+    await (reset === undefined ? call('network.status', {}) : call('network.resetAnchor', reset));
+    return new Map([[home, await call('network.verification', {})]]);
+  });
+}

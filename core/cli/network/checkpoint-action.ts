@@ -1,0 +1,25 @@
+/** Implements `vouchsafe network checkpoint`. */
+import { english } from '../../base/sentence.ts';
+import { networkIn } from '../../services/network/renewal.ts';
+import { addResult, print } from '../output.ts';
+import { command } from '../turns.ts';
+import type { HomeOptions } from '../unlock.ts';
+import { waitForServices } from './network-file-actions.ts';
+import { withOperator } from './with-operator.ts';
+
+export async function checkpoint(options: HomeOptions & { readonly publish?: boolean }): Promise<void> {
+  const { state, checkpoint, summary, steps, mayPublish } = await withOperator(options, async (call) => {
+    if (options.publish) addResult<'network checkpoint'>({ changed: (await call('ownNetwork.publishCheckpoint', {})).isNew });
+    return call('ownNetwork.checkpoint', {});
+  });
+  addResult<'network checkpoint'>({
+    state,
+    checkpoint,
+    mayPublish,
+    steps: steps.map(({ text, isDone }) => ({ text: english(text), isDone })),
+  });
+  print(english(summary));
+  for (const [position, { text, isDone }] of steps.entries()) print(`${position + 1}. ${isDone ? 'Done: ' : ''}${english(text)}`);
+  if (mayPublish) print(`Publish it with: ${command('network checkpoint --publish', options.home)}`);
+  if (options.publish) await waitForServices((await networkIn(options.home)).network);
+}

@@ -1,0 +1,43 @@
+/** Reads and resets the anchors of stopped services and of the operator. */
+import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { providerOf } from '../../adapters/chain/connect.ts';
+import { requireValidators } from '../../adapters/chain/epoch-reader.ts';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import type { VerificationView } from '../../operations/network.ts';
+import { trustIn } from './home-trust.ts';
+import { networkIn } from './renewal.ts';
+import { verificationOf } from './verification-view.ts';
+
+/** Returns the homes that read the chain, in the folder of a network or a service. The list is empty for a member's home. */
+export async function serviceHomesIn(folder: string): Promise<string[]> {
+  if (existsSync(join(folder, 'service.json'))) return [folder];
+  if (!existsSync(join(folder, 'operator'))) return [];
+  const names = (await readdir(folder)).filter((name) => /^(operator|pkg|proxy-\d+)$/.test(name));
+  return names.sort().map((name) => join(folder, name));
+}
+
+/** Opens all homes first, so a running service prevents every change. @throws AppError `HOME_*`, `CHAIN_WITHOUT_VALIDATORS` */
+export async function serviceAnchors(folder: string, lock: DocumentLock, reset?: { readonly dropCheckpoint: boolean }) {
+  const stores: HomeStore[] = [];
+  try {
+    for (const home of await serviceHomesIn(folder)) stores.push(await HomeStore.open(home, lock));
+    const views = new Map<string, VerificationView>();
+    for (const { folder: home } of stores) {
+      const { network } = await networkIn(existsSync(join(home, 'network.json')) ? home : folder);
+      if (reset !== undefined) requireValidators(network);
+      const provider = providerOf(network, { trust: trustIn(home) });
+      try {
+        if (reset !== undefined) await provider.follower?.reset(reset);
+        views.set(home, await verificationOf(provider));
+      } finally {
+        provider.destroy();
+      }
+    }
+    return views;
+  } finally {
+    for (const store of stores) await store.close();
+  }
+}

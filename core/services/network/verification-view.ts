@@ -1,0 +1,65 @@
+/** Says how far a home checks the chain's answers, for `status`, the app and the metrics. */
+import { AgreeingProvider } from '../../adapters/chain/agreeing-provider.ts';
+import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import { forked } from '../../adapters/chain/verified/failures.ts';
+import type { TrustStatus } from '../../adapters/chain/verified/follower.ts';
+import { listed, type Sentence, say } from '../../base/sentence.ts';
+import type { VerificationView } from '../../operations/network.ts';
+import type { ErrorView } from '../../operations/shapes.ts';
+import { viewOfError } from '../hosting/link.ts';
+
+interface Finding {
+  readonly state: VerificationView['state'];
+  readonly words: Sentence;
+}
+
+/** Asks no node. */
+export async function verificationOf(provider: ChainProvider): Promise<VerificationView> {
+  const status = await provider.follower?.status();
+  const agreeing = provider instanceof AgreeingProvider ? provider : undefined;
+  const { state, words } = status === undefined ? ofExternalChain(agreeing?.agreement ?? 1, provider.nodeCount) : ofOwnChain(status);
+  const liars = (status?.liars ?? agreeing?.dissenters() ?? []).map(({ url, atMs }) => ({ url, atMs }));
+  liars.sort((left, right) => right.atMs - left.atMs);
+  const summary = listed([words, ...liarWords(liars)], ' ');
+  return { state, liars, summary, anchor: status?.height ?? null, conflict: [...(status?.fork?.blocks ?? [])] };
+}
+
+/** The name, help text and value of each gauge. Members and services report the same ones. */
+export const verificationGauges: readonly [`chain_${string}`, string, (view: VerificationView) => number][] = [
+  ['chain_verified', "1 if no single node's answer is trusted.", ({ state }) => Number(state !== 'partly' && state !== 'unverified')],
+  ['chain_lying_nodes', 'Nodes that gave a false answer in the last 24 hours.', ({ liars }) => liars.length],
+  ['chain_stopped', '1 if blocks conflict, or if the nodes lack verified blocks.', (view) => Number(hasStopped(view))],
+];
+
+export function hasStopped({ state }: VerificationView): boolean {
+  return state === 'forked' || state === 'ahead';
+}
+
+/** Returns the error of a fork. Unlike an outage, a fork does not end by itself. */
+export async function forkErrorOf({ follower }: ChainProvider): Promise<ErrorView | null> {
+  const fork = (await follower?.status())?.fork;
+  return fork ? viewOfError(forked(fork)) : null;
+}
+
+function ofOwnChain({ fork, isAheadOfNodes, requiresProofs }: TrustStatus): Finding {
+  if (fork !== null)
+    return { state: 'forked', words: say`Reading has stopped, because validators signed conflicting blocks. Tell the operator.` };
+  if (isAheadOfNodes)
+    return {
+      state: 'ahead',
+      words: say`The nodes lack blocks that were verified earlier. Ask the operator whether the network was restored.`,
+    };
+  if (requiresProofs) return { state: 'verified', words: say`The network's answers are verified.` };
+  return { state: 'partly', words: say`The network's answers are only partly verified. Ask the operator to publish a checkpoint.` };
+}
+
+function ofExternalChain(agreement: number, nodes: number): Finding {
+  if (agreement > 1) return { state: 'agreed', words: say`An answer counts only if ${agreement} of ${nodes} nodes give it.` };
+  return { state: 'unverified', words: say`The network's answers are not verified. They come from a single node of an external chain.` };
+}
+
+function liarWords([latest, ...others]: VerificationView['liars']): Sentence[] {
+  if (latest === undefined) return [];
+  if (others.length === 0) return [say`The node at ${latest.url} gave a false answer, which was ignored.`];
+  return [say`The node at ${latest.url} and ${others.length} more gave false answers, which were ignored.`];
+}

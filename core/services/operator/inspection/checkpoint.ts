@@ -1,0 +1,106 @@
+/** Finds out whether the network needs a new checkpoint, and lists the operator's steps towards it. */
+import { isDeepStrictEqual } from 'node:util';
+import { isRefusal } from '../../../adapters/chain/chain-failure.ts';
+import { asking } from '../../../adapters/chain/contract-events.ts';
+import { askValidators, requireValidators } from '../../../adapters/chain/epoch-reader.ts';
+import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
+import type { NodeLink } from '../../../adapters/chain/node-link.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import { listed, type Sentence, say } from '../../../base/sentence.ts';
+import type { CheckpointView } from '../../../operations/operator-views.ts';
+import type { AuthorityCard, Checkpoint, Network } from '../../../sharing/network-file.ts';
+import { infoAt } from '../../authority/cards.ts';
+import { genesisIn } from './inspection.ts';
+
+type Step = CheckpointView['steps'][number];
+
+interface Service {
+  readonly name: string;
+  /** Null if the service does not answer. */
+  readonly isUpdated: boolean | null;
+}
+
+/** @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
+export async function surveyCheckpoint(home: string, network: Network, provider: ChainProvider): Promise<CheckpointView> {
+  requireValidators(network);
+  const { checkpoint } = network;
+  const publishing = [
+    { text: say`Publish the checkpoint.`, isDone: false },
+    { text: say`Give only the new network file to new members. Present members receive it automatically.`, isDone: null },
+  ];
+  if (checkpoint === undefined) {
+    const before = await stepsBeforeFirst(network, provider);
+    const after = {
+      text: say`Update the storage nodes, and ask the members to update. Older programs keep working, unprotected.`,
+      isDone: null,
+    };
+    return {
+      state: 'missing',
+      checkpoint: null,
+      summary: say`This network has no checkpoint, so a single chain node can still deceive members and services.`,
+      steps: [...before, ...publishing, after],
+      mayPublish: before.every(({ isDone }) => isDone !== false),
+    };
+  }
+  if (await isCurrent(home, network, provider, checkpoint)) {
+    const summary = say`The checkpoint at block ${checkpoint.height} covers the current validators.`;
+    return { state: 'current', checkpoint, summary, steps: [], mayPublish: false };
+  }
+  const summary = say`The validators have changed since the checkpoint, so former validators could deceive new members.`;
+  return { state: 'outdated', checkpoint, summary, steps: publishing, mayPublish: true };
+}
+
+const isCurrent = asking(async (home: string, network: Network, provider: ChainProvider, { height }: Checkpoint): Promise<boolean> => {
+  const epoch = await askValidators(provider, network);
+  if (epoch.startHeight === height) return true;
+  // A founding ends with the hand-over, which begins an epoch with the same validators.
+  return epoch.number === 1 && isDeepStrictEqual(epoch.validators, (await genesisIn(home, network)).validators);
+});
+
+async function stepsBeforeFirst(network: Network, provider: ChainProvider): Promise<Step[]> {
+  const [nodes, authorities] = await Promise.all([
+    Promise.all(provider.links().map(askNode)),
+    Promise.all((network.authorities?.members ?? []).map((card) => askAuthority(card, network))),
+  ]);
+  const steps = [
+    updateStep(say`Update Vouchsafe on all validators, and restart them.`, nodes),
+    updateStep(say`Update and restart each authority, and its own chain node if it has one.`, authorities),
+    { text: say`Update the program of each operator. An older one cannot change a network file with a checkpoint.`, isDone: null },
+  ];
+  if (network.markets.length === 0) steps.push({ text: say`Upgrade the network to version 2.`, isDone: false });
+  return steps;
+}
+
+/** A silent service does not hold up the step, because a removed validator stays in the network file. */
+function updateStep(task: Sentence, services: readonly Service[]): Step {
+  const namesOf = (wanted: boolean | null) => services.filter(({ isUpdated }) => isUpdated === wanted).map(({ name }) => name);
+  const outdated = namesOf(false);
+  const silent = namesOf(null);
+  const sentences = [task];
+  if (outdated.length > 0) sentences.push(say`Not updated: ${shortList(outdated)}.`);
+  if (silent.length > 0) sentences.push(say`No answer from: ${shortList(silent)}.`);
+  const text = listed(sentences, ' ');
+  if (services.length === 0) return { text, isDone: null };
+  if (outdated.length > 0 || silent.length === services.length) return { text, isDone: false };
+  return { text, isDone: silent.length === 0 ? true : null };
+}
+
+function shortList(names: readonly string[]): string {
+  return [...names.slice(0, 12), ...(names.length > 12 ? ['…'] : [])].join(', ');
+}
+
+async function askNode(node: NodeLink): Promise<Service> {
+  const [reply] = await Promise.allSettled([node.call('vouchsafe_provenCall', [null, [], '0x0'])]);
+  if (reply.status === 'fulfilled') return { name: node.url, isUpdated: true };
+  return { name: node.url, isUpdated: isRefusal(reply.reason) ? false : null };
+}
+
+async function askAuthority({ name, url, authority }: AuthorityCard, network: Network): Promise<Service> {
+  try {
+    const { verifiesReads = false } = await infoAt({ url, authority: authority ?? network.authority });
+    return { name, isUpdated: verifiesReads };
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    return { name, isUpdated: null };
+  }
+}

@@ -1,0 +1,60 @@
+/** Says in one line whether the network's answers are verified. After a fork or a restore, the user can start verifying again. */
+import { useState } from 'react';
+import { call, useCall } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { useTrader } from '../../app/trader.ts';
+import { Button, Checkbox, ConfirmDialog, ErrorPanel, Notice, Stack } from '../../ui/index.ts';
+
+const kinds = {
+  verified: 'success',
+  agreed: 'success',
+  partly: 'warning',
+  unverified: 'warning',
+  forked: 'danger',
+  ahead: 'danger',
+} as const;
+const everyMs = 10_000;
+
+export function Verification() {
+  const t = useTexts('network');
+  const inWords = useLocalizedText();
+  const hasDelegate = Boolean(useTrader()?.delegate);
+  const own = useCall('network.verification', {}, { everyMs });
+  const delegated = useCall('network.verification', { ofDelegate: true }, { everyMs, enabled: hasDelegate });
+  const [isAsking, setAsking] = useState(false);
+  const [dropCheckpoint, setDropCheckpoint] = useState(false);
+  if (own.data === undefined) return <ErrorPanel error={own.error} compact />;
+  const views = [own.data, ...(delegated.data === undefined ? [] : [delegated.data])];
+  const stopped = views.find(({ state }) => kinds[state] === 'danger');
+  const deceived = views.find(({ liars }) => liars.length > 0);
+  const { state, summary } = stopped ?? deceived ?? own.data;
+  const reset = async () => {
+    await call('network.resetAnchor', { dropCheckpoint });
+    if (hasDelegate) await call('network.resetAnchor', { dropCheckpoint, ofDelegate: true });
+  };
+  return (
+    <>
+      <Notice
+        kind={deceived && !stopped ? 'warning' : kinds[state]}
+        action={stopped && <Button onPress={() => setAsking(true)}>{t('anchor.open')}</Button>}
+      >
+        {inWords(summary)}
+      </Notice>
+      <ConfirmDialog
+        isOpen={isAsking}
+        danger
+        onClose={() => setAsking(false)}
+        title={t('anchor.title')}
+        confirmLabel={t('anchor.reset')}
+        onConfirm={reset}
+      >
+        <Stack gap={3}>
+          <p>{t('anchor.text')}</p>
+          <Checkbox isSelected={dropCheckpoint} onChange={setDropCheckpoint}>
+            {t('anchor.dropCheckpoint')}
+          </Checkbox>
+        </Stack>
+      </ConfirmDialog>
+    </>
+  );
+}

@@ -1,0 +1,38 @@
+/** Shows the operator the steps to a new checkpoint. It shows nothing while the checkpoint is current. */
+import { useAction, useCall } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Badge, Button, ErrorPanel, Notice, Row, Stack, toast } from '../../ui/index.ts';
+import styles from '../network/network.module.css';
+
+export function CheckpointSteps({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('network');
+  const inWords = useLocalizedText();
+  // The health notice beside this one reports a chain that does not answer.
+  const { data } = useCall('ownNetwork.checkpoint', { networkId }, { everyMs: 30_000 });
+  const publishing = useAction('ownNetwork.publishCheckpoint');
+  if (data === undefined || data.state === 'current') return null;
+  const publish = () =>
+    publishing.run({ networkId }).then(
+      () => toast({ kind: 'success', text: t('checkpoint.published') }),
+      () => undefined, // the error panel shows the error
+    );
+  return (
+    <Notice kind="warning" title={inWords(data.summary)}>
+      <Stack gap={3}>
+        <ol className={styles.steps}>
+          {data.steps.map(({ text, isDone }) => (
+            <li key={inWords(text)}>
+              {inWords(text)} {isDone && <Badge tone="success">{t('checkpoint.done')}</Badge>}
+            </li>
+          ))}
+        </ol>
+        <Row>
+          <Button busy={publishing.running} isDisabled={!data.mayPublish} onPress={() => void publish()}>
+            {t('checkpoint.publish')}
+          </Button>
+        </Row>
+        <ErrorPanel error={publishing.error} compact />
+      </Stack>
+    </Notice>
+  );
+}
