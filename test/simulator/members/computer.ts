@@ -2,9 +2,7 @@
 
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type JsonRpcResult, makeError } from 'ethers';
-import type { Payload } from '../../../core/adapters/chain/chain-node.ts';
-import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
+import { providerOf } from '../../../core/adapters/chain/connect.ts';
 import { createProver } from '../../../core/adapters/proving/prover.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
@@ -17,9 +15,9 @@ import type { Call, Member, MemberEvents, MemberHost } from '../../../core/servi
 import { KeptProgram, restored } from '../../../core/services/member/running/kept-program.ts';
 import { runEnded } from '../../../core/services/member/running/messages.ts';
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
-import type { Network } from '../../../core/sharing/network-file.ts';
 import { proveByTrapdoor } from '../../bench/trapdoor.ts';
 import { seededRandom } from '../../kit/seeded-random.ts';
+import { ChainLink } from './link.ts';
 import { COIN, lock, type SimulatedNetwork } from './network.ts';
 import type { Story } from './story.ts';
 import type { VirtualTime } from './time.ts';
@@ -32,37 +30,6 @@ export interface Environment {
   readonly time: VirtualTime;
   readonly story: Story;
   readonly network: SimulatedNetwork;
-}
-
-class ChainLink {
-  isDown = false;
-  /** The link breaks after this many transactions. The last one reaches the chain, but its response is lost. */
-  transactionsLeft = Infinity;
-  /** The methods that the chain node answers with null. */
-  nullMethods: readonly string[] = [];
-  calls = 0;
-}
-
-class FaultyProvider extends ChainProvider {
-  readonly #link: ChainLink;
-
-  constructor({ chain, firstBlock }: Pick<Network, 'chain' | 'firstBlock'>, link: ChainLink) {
-    super(chain.rpcUrls, chain.chainId, { firstBlock });
-    this.#link = link;
-  }
-
-  override async _send(payload: Payload): Promise<JsonRpcResult[]> {
-    const link = this.#link;
-    const responses: JsonRpcResult[] = [];
-    for (const call of [payload].flat()) {
-      if (link.isDown || link.transactionsLeft === 0) break;
-      link.calls++;
-      if (call.method === 'eth_sendRawTransaction') link.transactionsLeft--;
-      responses.push(...(link.nullMethods.includes(call.method) ? [{ id: call.id, result: null }] : await super._send(call)));
-    }
-    if (link.isDown || link.transactionsLeft === 0) throw makeError('the link is down', 'NETWORK_ERROR', { event: 'ENETDOWN' });
-    return responses;
-  }
 }
 
 export class Computer {
@@ -98,7 +65,7 @@ export class Computer {
         clock: { nowMs: () => Date.now() + this.clockErrorMs },
         timers: environment.time,
         random,
-        chain: (network) => new FaultyProvider(network, this.link),
+        chain: (network, options) => providerOf({ ...network, chain: { ...network.chain, rpcUrls: this.link.urls } }, options),
         prover: (filesOf) => Object.assign(createProver(filesOf), { prove: proveByTrapdoor }),
       },
     };
@@ -117,6 +84,7 @@ export class Computer {
   /** Creates the home, has the operator admit and fund the member, and starts the program. */
   async join(roles: number): Promise<void> {
     const { home, held } = this.#environment.network;
+    await this.link.open(this.#environment.network);
     const participant = await this.#createHome();
     this.address = participant.keysOf(0).account.address;
     const { applicationId } = await participant.membership.apply({ name: this.name, contact: this.name, roles });

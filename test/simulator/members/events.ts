@@ -4,6 +4,17 @@ import { existsSync, readdirSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { isAppError } from '../../../core/base/app-error.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
+import {
+  droppedEvents,
+  failedReceipts,
+  hiddenReceipts,
+  hugeHeight,
+  lowGasEstimates,
+  missingTrieNode,
+  otherCode,
+  releasedValidator,
+} from '../../kit/lies.ts';
+import { honest } from '../../kit/lying-node.ts';
 import type { Seeded } from '../seeded.ts';
 import type { Computer } from './computer.ts';
 import { COIN, type Service } from './network.ts';
@@ -40,8 +51,20 @@ const buyers = (world: World): readonly Buyer[] => world.buyers;
 const buyersOfDelta = (world: World): readonly Buyer[] => [world.buyers[0], world.buyers[2]];
 const authority = (world: World): readonly Service[] => [world.network.authority];
 const chain = [{ name: 'the chain' }];
+const chainNode = [{ name: 'a chain node' }];
 const storage = [{ name: 'the storage' }];
 const operator = [{ name: 'the operator' }];
+
+const lies = Object.entries({
+  'drops all events': droppedEvents,
+  'hides receipts': hiddenReceipts,
+  'marks receipts as failed': failedReceipts,
+  'estimates too little gas': lowGasEstimates,
+  'leaves a trie node out of its proofs': missingTrieNode(-1),
+  'serves other code': otherCode,
+  'claims a huge height': hugeHeight,
+  'poses as a released validator': releasedValidator,
+});
 
 /** A user repeats a failed command once a day, for longer than the outages last. */
 const ATTEMPTS_MAX = 14;
@@ -80,6 +103,21 @@ export const events: Readonly<Record<string, Event>> = {
     },
   ),
 
+  /** Programs leave a node that lies, so the two nodes take turns. */
+  'lying-node': event(
+    () => chainNode,
+    async function* (_, { world, random, note }) {
+      for (const node of world.network.nodes) {
+        const [words, lie] = random.pick(lies);
+        note(words);
+        node.lie = lie;
+        yield 3;
+        node.lie = honest;
+      }
+      note('is honest again');
+    },
+  ),
+
   'lost-response': event(members, async function* (computer, context) {
     const { random, note } = context;
     computer.link.transactionsLeft = 1 + random.below(2);
@@ -94,7 +132,7 @@ export const events: Readonly<Record<string, Event>> = {
   'null-receipts': event(members, async function* (computer, context) {
     const { random, note } = context;
     const delegate = computer.delegate ?? (yield* addDelegate(computer, context));
-    computer.link.nullMethods = ['eth_getTransactionReceipt', 'eth_getBlockReceipts'].slice(0, 1 + random.below(2));
+    computer.link.nullMethods = ['eth_getTransactionReceipt', 'vouchsafe_blocks'].slice(0, 1 + random.below(2));
     note(`gets null for ${computer.link.nullMethods.join(' and ')}, and pays a coin to its delegate`);
     delegate.wei += COIN;
     const pay = () => computer.call('delegate.change', { number: delegate.number, workingBalance: String(delegate.wei) });

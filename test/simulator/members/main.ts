@@ -58,6 +58,7 @@ async function run(): Promise<void> {
   const world = await createWorld(seed, folder, story);
   const result = await play(world, days, eventNames, () => watchdog.refresh());
   for (const computer of world.members) await computer.stop();
+  for (const { link } of world.members) await link.close();
   await world.network.stop();
   rmSync(folder, { recursive: true });
   const { user, system } = process.cpuUsage();

@@ -1,28 +1,19 @@
-/** The simulated network: the real ledger without consensus, an authority and three storage nodes, all in this process. */
+/** The simulated network: the real ledger behind two nodes that can lie, an authority and three storage nodes, all in this process. */
 
-import { basename, join } from 'node:path';
-import { providerOf } from '../../../core/adapters/chain/connect.ts';
+import { basename } from 'node:path';
+import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
 import { ChainIndex } from '../../../core/adapters/chain/index/chain-index.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
-import { fromHex } from '../../../core/base/bytes.ts';
 import type { Timers } from '../../../core/base/ports.ts';
-import { addressOfPrivateKey } from '../../../core/crypto/key-derivation.ts';
-import { createGenesisDocument } from '../../../core/ledger/genesis.ts';
 import { startOpened } from '../../../core/services/hosting/service-home.ts';
-import { networkFolders } from '../../../core/services/network/folders.ts';
 import { changeProxies } from '../../../core/services/operator/changes/proxies.ts';
-import { createNetwork } from '../../../core/services/operator/founding/creation.ts';
-import { openOperatorKeys } from '../../../core/services/operator/keys.ts';
-import { start as startValidator } from '../../../core/services/validator/validator.ts';
+import { createCertifiedNetwork } from '../../kit/certified-network.ts';
 import { cheapCost } from '../../kit/cheap-passphrase.ts';
-import { alone } from '../../kit/local-proposer.ts';
 import type { Story } from './story.ts';
 
 export const COIN = 10n ** 18n;
 export const lock = { passphrase: 'a passphrase of the simulator', cost: cheapCost };
-const CHAIN_ID = 7331;
-const shape = { proxies: 3, groups: [] };
 
 /** An authority or a storage node. */
 export class Service {
@@ -77,34 +68,21 @@ export class Service {
 export type SimulatedNetwork = Awaited<ReturnType<typeof startNetwork>>;
 
 export async function startNetwork(home: string, timers: Timers, story: Story) {
-  const folders = networkFolders(home, shape);
-  const operator = await HomeStore.openOrCreate(folders.operator, lock);
-  const treasury = addressOfPrivateKey(fromHex((await openOperatorKeys(operator)).treasuryKey));
-  await operator.close();
-  const validator = await startValidator({
-    folder: join(home, 'ledger'),
-    genesis: createGenesisDocument({
-      chainId: CHAIN_ID,
-      timestampSeconds: Math.floor(Date.now() / 1000),
-      development: true,
-      alloc: { [treasury]: 1_000_000n * COIN },
-    }),
-    port: 0,
-    order: alone,
-    onFailure: (error) => story.addFault(`the ledger fails: ${error}`),
-  });
-  const externalChain = { rpcUrl: validator.rpcUrl, confirmations: 0 };
-  const plan = { ...shape, home, lock, name: 'Simulated network', externalChain, chainId: CHAIN_ID, threshold: 2, firstPort: 0 };
-  const held = { network: await createNetwork(plan) };
+  const plan = { home, lock, name: 'Simulated network', proxies: 3, threshold: 2 };
+  const onFailure = (error: unknown) => story.addFault(`the ledger fails: ${error}`);
+  const { network, folders, validator, nodes } = await createCertifiedNetwork(plan, onFailure);
+  const held = { network };
   const authority = new Service(folders.pkg, timers, story);
   const storageNodes = folders.proxies.map((folder) => new Service(folder, timers, story));
   const services = [authority, ...storageNodes];
   for (const service of services) await service.start();
-  const index = new ChainIndex(providerOf(held.network), held, null);
+  const index = new ChainIndex(new ChainProvider([validator.rpcUrl], network.chain.chainId), held, null);
   return {
     home,
     folders,
     held,
+    validatorUrl: validator.rpcUrl,
+    nodes,
     authority,
     storageNodes,
     services,
@@ -119,7 +97,7 @@ export async function startNetwork(home: string, timers: Timers, story: Story) {
       for (const service of services) await service.stop();
       index.close();
       index.provider.destroy();
-      await validator.stop();
+      for (const node of [...nodes, validator]) await node.stop();
     },
   };
 }
