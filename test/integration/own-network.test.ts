@@ -363,7 +363,8 @@ describe('a network hosted in the app', () => {
     const again = await new Supervised().start((surroundings) => startOperator(place, surroundings));
     services.push(again);
     const { address } = person.keysOf(0).account;
-    const coins = await person.coins(address);
+    // The member knows a block that the backup lacks. It goes back only once the restored validators make blocks.
+    const coins = await vi.waitFor(() => person.coins(address), { timeout: 120_000, interval: 500 });
     await again.ask('ownNetwork.fund', { networkId, address, amount: '1' });
     expect(await person.coins(address)).toBe(coins + 1n);
     expect(await person.chain.entity(address)).toEqual(before);
