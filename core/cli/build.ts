@@ -13,7 +13,7 @@ const core = join(root, 'core', sep);
 
 /** The packages that most commands need. The others stay in node_modules, where they find their native code and data files. */
 const bundledPackages =
-  /^(?:@noble|@scure|canonicalize|commander|ethers|http-message-signatures|mcl-wasm\/dist|structured-headers|zod)(?:\/|$)/;
+  /^(?:@ethereumjs|@noble|@scure|canonicalize|commander|ethers|hash-wasm|http-message-signatures|mcl-wasm\/dist|structured-headers|zod)(?:\/|$)/;
 
 /** Each of these chunks holds the named files, and those of their imports that no earlier chunk has. */
 const chunks = [
