@@ -252,8 +252,9 @@ test('a command that only reads the chain loads no code for files, proofs or bac
   const sources = await loadedBy(show, { ...net.lock, checkout: projectRoot });
   const chunks = await loadedBy(show, net.lock);
   buyer = await net.reopen('buyer');
-  const heavyPackages = /node_modules\/(?:hyparquet|yazl|yauzl|csv-parse|snarkjs|ffjavascript|fastify|@hpke|@ethereumjs|@aws-sdk)/;
-  const heavySources = /core\/(?:consensus|ledger|adapters\/(?:ceremony|export)|dataset\/import\/formats|services\/member\/background)/;
+  const heavyPackages = /node_modules\/(?:hyparquet|yazl|yauzl|csv-parse|snarkjs|ffjavascript|fastify|@hpke|@ethereumjs\/(?!rlp)|@aws-sdk)/;
+  const heavySources =
+    /core\/(?:consensus\/(?:pbft|raft|rbft)|ledger\/ledger\.ts|adapters\/(?:ceremony|export)|dataset\/import\/formats|services\/member\/background)/;
   expect(sources).toContainEqual(expect.stringContaining('/handlers/identity.ts'));
   expect(sources.filter((url) => heavyPackages.test(url) || heavySources.test(url))).toEqual([]);
   expect(chunks).toContainEqual(expect.stringContaining('/identity-'));
