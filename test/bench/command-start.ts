@@ -1,10 +1,11 @@
 /**
  * Measures the processor time of commands that read the chain, beside the released program. It needs Linux.
- * The programs take turns on one home, which has the real passphrase hash. `--no-package` leaves out the packaged apps.
+ * The programs take turns. Each has its own copy of one home with the real passphrase hash, because their indexes differ.
+ * `--no-package` leaves out the packaged apps.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -53,13 +54,14 @@ async function secondsOf(program: Program, line: string): Promise<number> {
 
 async function compare(place: string, current: Program, released: Program): Promise<void> {
   for (const command of ['identity show', 'offer list']) {
-    const line = `${command} --home ada`;
+    const line = `${command} --home copy`;
+    const releasedLine = `${command} --home ada`;
     // This first call also fills the caches.
-    assert.equal(await outputOf(current, line), await outputOf(released, line));
+    assert.equal(await outputOf(current, line), await outputOf(released, releasedLine));
     const mean = { current: 0, released: 0 };
     for (let round = 0; round < ROUNDS; round++) {
       mean.current += (await secondsOf(current, line)) / ROUNDS;
-      mean.released += (await secondsOf(released, line)) / ROUNDS;
+      mean.released += (await secondsOf(released, releasedLine)) / ROUNDS;
     }
     const what = `\`${command}\` ${place}, processor time`;
     const ratio = (mean.current / mean.released).toFixed(2);
@@ -78,6 +80,7 @@ try {
     const { applicationId } = JSON.parse(await outputOf(released, 'join --home ada --network net/network.json --name Ada'));
     await outputOf(released, `pkg approve ${applicationId} --network-home net`);
     await outputOf(released, 'identity enrol --home ada');
+    cpSync(join(folder, 'ada'), join(folder, 'copy'), { recursive: true });
     await compare('in a checkout', launcherOf(projectRoot), released);
     if (!process.argv.includes('--no-package'))
       await compare('in the packaged app', await packagedApp(projectRoot), await packagedApp(checkout));
