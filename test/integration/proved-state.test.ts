@@ -1,11 +1,14 @@
 /** Tests R12 and R15 of docs/spec/verified-reads.md. */
+import { keccak_256 } from '@noble/hashes/sha3.js';
 import { toBeHex } from 'ethers';
 import { expect, test } from 'vitest';
 import type { VerifiedProvider } from '../../core/adapters/chain/verified/verified-provider.ts';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import { decodeHeader, encodeHeader } from '../../core/ledger/block.ts';
+import { genesisBlock } from '../../core/ledger/genesis.ts';
 import { emptyTrieRoot } from '../../core/ledger/merkle-patricia-trie.ts';
-import { testWallet } from '../kit/ledger-network.ts';
+import { collectProof } from '../../core/ledger/state-proof.ts';
+import { memoryStore, testGenesis, testWallet } from '../kit/ledger-network.ts';
 import { changing, honest, together, without } from '../kit/lying-node.ts';
 import { stateScene } from '../kit/state-scene.ts';
 
@@ -97,7 +100,7 @@ test('never believes a node without proofs after a checkpoint', async (context) 
   first.lie = posingAsReleased;
   expect(await connect().getBalance(stranger)).toBe(0n);
   second.lie = posingAsReleased;
-  await expect(connect().getBalance(stranger)).rejects.toMatchObject(unreachable);
+  await expect(connect().getBalance(stranger)).rejects.toThrow('give no proofs');
 });
 
 test('before a checkpoint, falls back with a warning only while no node gives a proof', async (context) => {
@@ -123,4 +126,27 @@ test('reads from a released validator although another node offers false proofs'
   );
   second.lie = without(METHOD);
   expect(await connect({ hasCheckpoint: false }).getBalance(stranger)).toBe(0n);
+});
+
+test('skips a released validator that lags behind the anchor', async (context) => {
+  const { first, second, connect, send, deploy } = await stateScene(context);
+  await send({ to: stranger, value: 1 });
+  first.lie = together(
+    posingAsReleased,
+    changing('eth_blockNumber', () => '0x0'),
+  );
+  second.lie = without(METHOD);
+  const provider = connect({ hasCheckpoint: false });
+  expect(await provider.getBalance(stranger)).toBe(1n);
+  await expect(provider.call({ to: await deploy('reverts') })).rejects.toMatchObject({ code: 'CALL_EXCEPTION' });
+});
+
+test('a validator gives no proof above 4 MB', async () => {
+  const ledger = { store: { ...memoryStore(), get: () => new Uint8Array(1 << 20) }, keccak256: keccak_256 };
+  const proofOf = (contracts: number) =>
+    collectProof(ledger, genesisBlock(testGenesis()).header, async (state) => {
+      for (let index = 0; index < contracts; index++) state.code(fromHex(word(index)));
+    });
+  expect((await proofOf(4))?.codes).toHaveLength(4);
+  expect(await proofOf(5)).toBeNull();
 });

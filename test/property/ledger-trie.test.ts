@@ -56,6 +56,7 @@ describe('the trie', () => {
           content = changed;
           root = apply(nodes, fork);
           trie = next === 'reopen' ? trieOver(nodes, root) : fork;
+          for (const [at] of changes) expect(trie.get(at)).toEqual(content.get(toHex(at)));
           const stock = new StockTrie();
           const fresh = trieOver(new Map(), emptyTrieRoot);
           for (const [at, to] of content) {

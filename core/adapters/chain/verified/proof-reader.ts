@@ -1,6 +1,7 @@
 /** Fetches proofs of the state, and reads from them (docs/spec/verified-reads.md, R12 and R15). */
+import { isError } from 'ethers';
 import { z } from 'zod';
-import { isAppError } from '../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { blockHash, decodeHeader } from '../../../ledger/block.ts';
@@ -10,6 +11,7 @@ import { rpcErrorCodes } from '../../../ledger/json-rpc.ts';
 import { proofBytesMax, provedState, type StateProof, type TrieState } from '../../../ledger/state-proof.ts';
 import { hexBytes } from '../block-client.ts';
 import { askAll, rpcErrorIn } from './all-nodes.ts';
+import { behind } from './failures.ts';
 import type { MethodContext } from './method-table.ts';
 
 interface ProofQuery {
@@ -48,9 +50,10 @@ export class ProofReader {
   async read<Result>(query: ProofQuery, read: (state: TrieState) => Promise<Result>): Promise<Result | null> {
     const { follower, provider, clock } = this.#context;
     const isOptional = !(await follower.requiresProofs());
-    // An unproved read must still notice a fork or a frozen node.
-    if (isOptional && Math.abs(clock.nowMs() - this.#unprovedAtMs) < UNPROVED_MS) return follower.ask(async () => null);
-    let result = await this.#ask(query, read, isOptional);
+    if (isOptional && Math.abs(clock.nowMs() - this.#unprovedAtMs) < UNPROVED_MS) return null;
+    let result = await this.#ask(query, read, isOptional).catch((error: unknown) => {
+      throw isAppError(error, 'CHAIN_UNREACHABLE') && lacksMethod(error.cause) ? noProofs(error) : error;
+    });
     if (result !== null) return result;
     // Asking one node after the other would wait for each silent one.
     const { results } = await askAll(provider, METHOD, paramsOf({}), ({ results }) => results.length > 0);
@@ -64,6 +67,22 @@ export class ProofReader {
     return result;
   }
 
+  /** Believes one node. That node must claim to have the anchor, because even an honest one may lag. */
+  async readUnproved(method: string, params: readonly unknown[]): Promise<unknown> {
+    const response = await this.#context.follower.ask(async (node, anchor) => {
+      const height = Number(await node.call('eth_blockNumber', [])) || 0;
+      if (height < anchor.height) throw behind(height, anchor);
+      try {
+        return { result: await node.call(method, params) };
+      } catch (error) {
+        if (isError(error, 'CALL_EXCEPTION')) return { revert: error };
+        throw error;
+      }
+    });
+    if ('revert' in response) throw response.revert;
+    return response.result;
+  }
+
   /** If `stopsAtReleased`, returns null at the first node that lacks the method. */
   #ask<Result>(query: ProofQuery, read: (state: TrieState) => Promise<Result>, stopsAtReleased: boolean): Promise<Result | null> {
     const { follower } = this.#context;
@@ -72,7 +91,7 @@ export class ProofReader {
       try {
         response = await node.call(METHOD, paramsOf(query));
       } catch (error) {
-        if (stopsAtReleased && rpcErrorIn(error)?.code === rpcErrorCodes.method) return null;
+        if (stopsAtReleased && lacksMethod(error)) return null;
         throw error;
       }
       const proof = parseProof(response);
@@ -81,6 +100,22 @@ export class ProofReader {
       return read(provedState(proof, keccak256));
     });
   }
+}
+
+function lacksMethod(error: unknown): boolean {
+  return rpcErrorIn(error)?.code === rpcErrorCodes.method;
+}
+
+function noProofs(cause: unknown): AppError {
+  return new AppError(
+    'CHAIN_UNREACHABLE',
+    {
+      what: 'The validators that answer give no proofs, but this network requires them.',
+      consequence: 'Their answers were not used. Any transactions in the outbox are kept.',
+      remedy: 'Ask the network operator to update all validators, then repeat the step.',
+    },
+    { cause },
+  );
 }
 
 function paramsOf({ call = null, accounts = [], seconds = 0 }: ProofQuery): unknown[] {

@@ -32,7 +32,7 @@ export function stateMethods(context: MethodContext): MethodTable {
       const account = address.parse(of);
       const proved = await proofs.read({ accounts: [account] }, async (state) => pick(state.accountAt(account)));
       follower.noteStateRead(proved !== null);
-      return proved ?? hint(method, [account, 'latest']);
+      return proved ?? proofs.readUnproved(method, [account, 'latest']);
     };
 
   return {
@@ -44,7 +44,7 @@ export function stateMethods(context: MethodContext): MethodTable {
       if (tag === 'pending' && (fields as { data?: unknown }).data === RETURN_BLOCK_TIME) return hint('eth_call', [fields, tag]);
       const outcome = await provedCall(fields, tag);
       follower.noteStateRead(outcome !== null);
-      if (outcome === null) return hint('eth_call', [fields, 'latest']);
+      if (outcome === null) return proofs.readUnproved('eth_call', [fields, 'latest']);
       if (outcome.kind !== 'returned') throw callError(outcome);
       return toHex(outcome.data);
     },
