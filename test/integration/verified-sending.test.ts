@@ -1,7 +1,7 @@
 /** Tests R5 and R13 of docs/spec/verified-reads.md. The payee's balance shows how often a step took effect. */
 import { Transaction, Wallet, ZeroHash } from 'ethers';
 import { expect, type TestContext, test } from 'vitest';
-import { EthersTransactionSender, sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { EthersTransactionSender, sendAndWait, waitUntilIncluded } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { RpcError, rpcErrorCodes } from '../../core/ledger/json-rpc.ts';
 import type { ContractCall } from '../../core/sharing/chain.ts';
@@ -78,6 +78,21 @@ test.concurrent.for([true, false])('overrules an invented revert, with proofs: %
   const reverting = answering('eth_estimateGas', new RpcError(rpcErrorCodes.reverted, 'execution reverted', '0x'));
   second.lie = hasProofs ? reverting : without('vouchsafe_provenCall');
   first.lie = together(reverting, second.lie);
+  await outbox.perform('pay', account, payment());
+  expect(await paid()).toBe(5n);
+});
+
+test.concurrent('keeps a refused transaction, and notices if the nodes have passed it on', async (context) => {
+  const { lieEverywhere, truth, outbox, paid } = await scene(context);
+  const refusal = new RpcError(rpcErrorCodes.server, 'insufficient funds');
+  lieEverywhere(answering(SEND, refusal));
+  await expect(outbox.perform('pay', account, payment())).rejects.toMatchObject({ code: 'CHAIN_INSUFFICIENT_FUNDS' });
+  expect(await outbox.pending()).toEqual(['pay']);
+  lieEverywhere(async (call, ask) => {
+    if (call.method !== SEND) return ask(call);
+    if ((await paid()) === 0n) await waitUntilIncluded(truth, String(await ask(call)));
+    throw refusal;
+  });
   await outbox.perform('pay', account, payment());
   expect(await paid()).toBe(5n);
 });

@@ -41,9 +41,14 @@ export async function occupiesNonce(provider: ChainProvider, transaction: Signed
   try {
     return (await broadcast(provider, transaction)).kind !== 'underpriced';
   } catch (error) {
-    if (isAppError(error, 'CHAIN_LIMIT_REACHED') || rpcErrorIn(error) !== undefined) return false;
+    if (isRefusedTransaction(error)) return false;
     throw error;
   }
+}
+
+/** Returns whether {@link broadcast} has failed with the answer of a node. */
+export function isRefusedTransaction(error: unknown): boolean {
+  return isAppError(error, 'CHAIN_LIMIT_REACHED') || rpcErrorIn(error) !== undefined;
 }
 
 async function submit(provider: ChainProvider, { raw }: SignedTransaction, reach: Reach): Promise<void> {

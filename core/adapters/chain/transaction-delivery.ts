@@ -15,7 +15,7 @@ import type { ChainProvider } from './ethers-provider.ts';
 import { bidOf, feeFields, feeTooHigh, firstBid, gasPrices, least, lowestReplacement, most, tipLeft } from './fees.ts';
 import { finalBlock, finalStateTag } from './finality.ts';
 import { transactionWithNonce } from './nonce-search.ts';
-import { broadcast, type Reach, type Reception } from './transaction-broadcast.ts';
+import { broadcast, isRefusedTransaction, type Reach, type Reception } from './transaction-broadcast.ts';
 
 /** The first attempts are quick, because our own chain needs less than a second. Hosted nodes count every call. */
 export const receiptPace = { everyMs: 50, mostMs: 3_200 };
@@ -27,6 +27,8 @@ const NEXT_NODE_ATTEMPT = 9;
 const RIVAL_ATTEMPT_MAX = 12;
 /** A node may report the nonce before it has the receipt, so we look this often before we search its blocks. */
 const MISSES_MAX = 5;
+/** After a refusal, we watch the nonce for about the time that a block takes. */
+const REFUSED_MS = 1_000;
 
 interface Delivery {
   readonly confirmations: number;
@@ -140,7 +142,10 @@ async function send(
   if (attempt >= NEXT_NODE_ATTEMPT) provider.askAnother();
   // The transaction may be final already, in a block that the current node hides.
   if (attempt > 0) await provider.follower?.compare();
-  const reception = await broadcast(provider, transaction, reachAt(attempt));
+  const reception = await broadcast(provider, transaction, reachAt(attempt)).catch(async (error: unknown): Promise<Reception> => {
+    if (await isRecordedDespite(error, provider, transaction)) return { kind: 'taken' };
+    throw error;
+  });
   if (reception.kind === 'rival' && attempt >= RIVAL_ATTEMPT_MAX) throw accountInUse(transaction.from);
   // Outbidding a rival would cancel the other program's step.
   if (reception.kind === 'rival' || (reception.kind === 'taken' && attempt === 0)) return transaction;
@@ -149,6 +154,13 @@ async function send(
   await delivery.replacing?.store(next);
   await broadcast(provider, next);
   return next;
+}
+
+/** On a verified chain, a refusal is only a hint: the node may have passed the transaction on. */
+async function isRecordedDespite(error: unknown, provider: ChainProvider, { from, nonce }: SignedTransaction): Promise<boolean> {
+  if (provider.follower === null || !isRefusedTransaction(error)) return false;
+  const isUsed = async () => (await provider.getTransactionCount(from, 'latest')) > nonce || undefined;
+  return (await poll(isUsed, { ...receiptPace, forMs: REFUSED_MS })) ?? false;
 }
 
 function reachAt(attempt: number): Reach {
