@@ -190,11 +190,6 @@ export class Follower {
     if (certified.hash !== hash) throw new VerificationError(say`block ${height} is not part of the verified chain`);
   }
 
-  /** Returns the nodes that have not lied lately. */
-  nodes(): NodeLink[] {
-    return this.#nodes.preferred();
-  }
-
   avoids(url: string): boolean {
     return this.#trust.avoids(url);
   }
