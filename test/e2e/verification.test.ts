@@ -1,0 +1,75 @@
+/** Tests the steps to the first checkpoint, the line about verified answers, and a member of a network that was restored past an epoch. */
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { signNetworkFile } from '../../core/sharing/network-file.ts';
+import { operatorKey } from '../kit/network-file.ts';
+import { newFolder } from './app.ts';
+import { ask } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { expectGoodLayout, says } from './installations.ts';
+import { launchSample, type SampleApp } from './sample-app.ts';
+
+const backup = join(newFolder(), 'network');
+const verified = "The network's answers are verified.";
+let running: SampleApp;
+let networkId: string;
+let home: string;
+
+beforeAll(async () => {
+  running = await launchSample();
+  running.window.setDefaultTimeout(60_000);
+  networkId = (await ask(running.window, 'app.get', {})).networks[0]?.id ?? '';
+  home = join(running.userData, 'networks', networkId);
+}, 900_000);
+afterAll(() => running.close());
+
+async function whileStopped(work: () => void): Promise<void> {
+  await ask(running.window, 'ownNetwork.stop', { networkId });
+  work();
+  await ask(running.window, 'ownNetwork.start', { networkId });
+}
+
+test('an operator without a checkpoint sees the steps, and publishes one', async () => {
+  const { become, press } = handsAt(running.window);
+  await whileStopped(() => {
+    cpSync(home, backup, { recursive: true });
+    const file = join(home, 'network.json');
+    writeFileSync(file, signNetworkFile({ ...JSON.parse(readFileSync(file, 'utf8')).network, checkpoint: undefined }, operatorKey));
+  });
+  await become('Operator');
+  await says(running, /This network has no checkpoint/, 60_000);
+  await expectGoodLayout(running, 'checkpoint-steps');
+  await press('Publish checkpoint');
+  await running.window.getByText(/This network has no checkpoint/).waitFor({ state: 'hidden' });
+});
+
+test('a member reads that answers are verified, and verifies again after a restore', async () => {
+  const { window } = running;
+  const { become, press } = handsAt(window);
+  const { validatorId, listed } = await ask(window, 'validator.join', { network: { own: networkId }, host: '127.0.0.1' });
+  await ask(window, 'validator.follow', { validatorId, height: (await ask(window, 'ownNetwork.validators', { networkId })).height });
+  const { blockNumber } = await ask(window, 'ownNetwork.changeValidators', {
+    networkId,
+    change: { kind: 'add', group: 0, validator: listed },
+  });
+  await become('Ada');
+  await window.evaluate(() => location.assign('#/settings/network'));
+  await says(running, verified, 60_000);
+  await expectGoodLayout(running, 'verified');
+  await expect.poll(() => ask(window, 'network.status', {}), { timeout: 60_000 }).toMatchObject({ blockNumber });
+
+  await ask(window, 'validator.stop', { validatorId });
+  await whileStopped(() => {
+    rmSync(home, { recursive: true });
+    cpSync(backup, home, { recursive: true });
+  });
+  await says(running, /The nodes lack blocks that were verified earlier/, 60_000);
+  await expectGoodLayout(running, 'anchor-lost');
+  await press('Verify again…');
+  await window.getByText('The operator says that the checkpoint was lost too').click();
+  await expectGoodLayout(running, 'anchor-reset');
+  await window.getByRole('button', { name: 'Verify again', exact: true }).click();
+  await expect.poll(() => ask(window, 'network.status', {}), { timeout: 60_000 }).toMatchObject({ online: true });
+  await says(running, verified, 60_000);
+});
