@@ -1,5 +1,6 @@
 /** Tests R12 and R15 of docs/spec/verified-reads.md. */
 import { keccak_256 } from '@noble/hashes/sha3.js';
+import { setTimeout as delay } from 'node:timers/promises';
 import { toBeHex } from 'ethers';
 import { expect, test } from 'vitest';
 import type { VerifiedProvider } from '../../core/adapters/chain/verified/verified-provider.ts';
@@ -64,6 +65,14 @@ test('refuses a proof that lacks any node, or has other code, another root or a 
     second.lie = first.lie;
     await expect(provider.call(call)).rejects.toMatchObject(unreachable);
   }
+});
+
+test('leaves a node that reports its height at once, but delays its proofs', async (context) => {
+  const { first, second, connect } = await stateScene(context);
+  first.lie = changing(METHOD, (proof) => delay(4_500, proof, { ref: false }));
+  const provider = connect();
+  expect(await provider.getBalance(stranger)).toBe(0n);
+  expect(provider.links()[0]?.url).toBe(second.url);
 });
 
 test('refuses a true proof of a block before the anchor', async (context) => {

@@ -230,7 +230,7 @@ export class ChainProvider extends JsonRpcProvider {
         // If all nodes are silent, we do not wait for each of them.
         if (isTimeout && attempt.responding === null) tried = Math.max(tried, count - 1);
         if (attempt.responding === null || attempt.responding === node || left.has(attempt.responding)) this.askAnother();
-        else this.#failOver(attempt.responding);
+        else this.switchTo(attempt.responding.url);
       }
     }
   }
@@ -292,9 +292,11 @@ export class ChainProvider extends JsonRpcProvider {
     if (outcome.status === 'fulfilled') forgetFailover(first.url);
   }
 
-  #failOver(node: ChainNode): void {
-    this.#current = Math.max(0, this.#nodes.indexOf(node));
-    rememberFailover({ from: (this.#nodes[0] as ChainNode).url, to: node.url, atMs: systemClock.nowMs() });
+  /** Makes a node the current one, also for new connections. */
+  protected switchTo(url: string): void {
+    const position = this.#nodes.findIndex((node) => node.url === url);
+    this.#current = Math.max(0, position);
+    rememberFailover({ from: (this.#nodes[0] as ChainNode).url, to: url, atMs: systemClock.nowMs() });
   }
 
   /**

@@ -8,10 +8,11 @@ import type { ServiceLog } from '../../http/server/http-service.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { systemRandom } from '../../system/system-random.ts';
 import { closed } from '../chain-node.ts';
-import { ChainProvider, type ConnectedNetwork } from '../ethers-provider.ts';
+import { ChainProvider, type ConnectedNetwork, type NodeLink } from '../ethers-provider.ts';
 import { blockMethods } from './block-methods.ts';
 import { forked } from './failures.ts';
 import { Follower } from './follower.ts';
+import { Hedging } from './hedging.ts';
 import type { MethodContext, MethodTable } from './method-table.ts';
 import type { Transport } from './nodes.ts';
 import { stateMethods } from './state-methods.ts';
@@ -35,6 +36,10 @@ export interface VerifiedOptions {
 export class VerifiedProvider extends ChainProvider {
   override readonly follower: Follower;
   readonly #methods: MethodTable;
+  readonly #hedging = new Hedging({
+    others: () => this.links().filter(({ url }, position) => position > 0 && !this.follower.avoids(url)),
+    switchTo: (url) => this.switchTo(url),
+  });
 
   constructor(network: ConnectedNetwork, options: VerifiedOptions = {}) {
     const { authority, firstBlock } = network;
@@ -90,6 +95,10 @@ export class VerifiedProvider extends ChainProvider {
       const { code, message, data } = error;
       throw this.getRpcError({ jsonrpc: '2.0', id: 0, method, params }, { id: 0, error: { code, message, data } });
     }
+  }
+
+  protected override withFailover<Result>(work: (node: NodeLink) => Promise<Result>): Promise<Result> {
+    return this.#hedging.race(super.withFailover(work), work);
   }
 
   async #hint(method: string, params: readonly unknown[]): Promise<unknown> {

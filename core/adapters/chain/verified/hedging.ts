@@ -1,0 +1,49 @@
+/** Repeats a slow request at a second node. A node that answers just before each timeout would otherwise never be left. */
+import { randomInt } from 'node:crypto';
+import type { NodeLink } from '../node-link.ts';
+
+/** Longer than the failover from a silent node, and short enough for a member's lookup of the network file. */
+const SLOW_MS = 1250;
+/** If the second node is slow too, our own line may be the cause. We then repeat nothing for this long. */
+const PAUSE_MS = 30_000;
+
+interface Choice {
+  /** Returns the nodes that could replace the current one. */
+  others(): NodeLink[];
+  switchTo(url: string): void;
+}
+
+export class Hedging {
+  readonly #choice: Choice;
+  #pausedUntilMs = 0;
+
+  constructor(choice: Choice) {
+    this.#choice = choice;
+  }
+
+  /** Ends like `usual`, unless another node finishes `work` first. That node then becomes the current one. */
+  async race<Result>(usual: Promise<Result>, work: (node: NodeLink) => Promise<Result>): Promise<Result> {
+    const second = Promise.withResolvers<{ url: string; result: Result }>();
+    const timer = setTimeout(() => void this.#askAnother(work).then((answer) => answer && second.resolve(answer)), SLOW_MS);
+    try {
+      const { url, result } = await Promise.race([usual.then((result) => ({ url: null, result })), second.promise]);
+      if (url !== null) this.#choice.switchTo(url);
+      return result;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** Returns null after a failure, because the usual request tries every node and reports the error. */
+  async #askAnother<Result>(work: (node: NodeLink) => Promise<Result>) {
+    const others = this.#choice.others();
+    const begunMs = performance.now();
+    if (others.length === 0 || begunMs < this.#pausedUntilMs) return null;
+    this.#pausedUntilMs = begunMs + PAUSE_MS;
+    // The next node in the list often belongs to the same company.
+    const node = others[randomInt(others.length)] as NodeLink;
+    const [outcome] = await Promise.allSettled([work(node)]);
+    if (performance.now() - begunMs < SLOW_MS) this.#pausedUntilMs = 0;
+    return outcome.status === 'fulfilled' ? { url: node.url, result: outcome.value } : null;
+  }
+}
