@@ -1,6 +1,7 @@
 /** Tests R12 and R15 of docs/spec/verified-reads.md. */
-import { keccak_256 } from '@noble/hashes/sha3.js';
+
 import { setTimeout as delay } from 'node:timers/promises';
+import { keccak_256 } from '@noble/hashes/sha3.js';
 import { toBeHex } from 'ethers';
 import { expect, test } from 'vitest';
 import type { VerifiedProvider } from '../../core/adapters/chain/verified/verified-provider.ts';

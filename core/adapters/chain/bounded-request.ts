@@ -6,6 +6,12 @@ import { type FetchRequest, type GetUrlResponse, makeError } from 'ethers';
 
 /** The limit before and after unpacking. It is above the longest response of a validator. */
 const responseBytesMax = 40_000_000;
+/** Parsing 40 MB of tiny values needs over a gigabyte. The longest list of events has about half this many values. */
+const valuesMax = 2_000_000;
+/** In JSON, one of these comes before each nested value. */
+const valueMarks = Buffer.from(',[{');
+/** ethers needs about 25 bytes of memory for each byte of a body that it reports in an error. */
+export const errorBytesMax = 65_536;
 /** A request may take twice its timeout. For slow lines, it gets one more millisecond for every 8 bytes, up to a limit. */
 const bytesPerExtraMs = 8;
 const extraMsMax = 120_000;
@@ -19,11 +25,14 @@ export async function boundedRequest(request: FetchRequest, agent: Agent): Promi
   const outgoing = (protocol === 'https:' ? httpsRequest : httpRequest)(url, { method, headers, agent });
   try {
     const { response, bytes } = await exchange(outgoing, body ?? new Uint8Array(0), timeout);
+    const { statusCode = 0 } = response;
+    const content = response.headers['content-encoding'] === 'gzip' && bytes.length > 0 ? unpacked(bytes) : bytes;
+    if (hasTooManyValues(content)) throw makeError('the answer has too many values', 'BAD_DATA');
     return {
-      statusCode: response.statusCode ?? 0,
+      statusCode,
       statusMessage: response.statusMessage ?? '',
       headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, String(value)])),
-      body: response.headers['content-encoding'] === 'gzip' && bytes.length > 0 ? unpacked(bytes) : bytes,
+      body: statusCode === 200 ? content : content.subarray(0, errorBytesMax),
     };
   } catch (error) {
     outgoing.destroy();
@@ -54,6 +63,13 @@ function exchange(outgoing: ClientRequest, body: Uint8Array, timeoutMs: number):
   });
   outgoing.end(body);
   return promise.finally(() => clearInterval(deadline));
+}
+
+function hasTooManyValues(json: Buffer): boolean {
+  let values = 0;
+  for (const mark of valueMarks)
+    for (let at = json.indexOf(mark); at >= 0 && values <= valuesMax; at = json.indexOf(mark, at + 1)) values++;
+  return values > valuesMax;
 }
 
 function unpacked(bytes: Buffer): Buffer {

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type FetchGetUrlFunc, FetchRequest, isError, type JsonRpcPayload, type JsonRpcResult, makeError } from 'ethers';
 import { tryParseJson } from '../../base/json.ts';
 import { type Destination, newAgent } from '../http/connection/outgoing.ts';
-import { boundedRequest } from './bounded-request.ts';
+import { boundedRequest, errorBytesMax } from './bounded-request.ts';
 import { askedPauseMs, isBusyResponse, NodeBusyError } from './busy-responses.ts';
 
 export type Payload = JsonRpcPayload | JsonRpcPayload[];
@@ -97,7 +97,10 @@ export class ChainNode {
       throw error;
     });
     response.assertOk();
+    const text = new TextDecoder().decode(response.body ?? undefined);
+    const parsed = tryParseJson(text) ?? null;
+    if (parsed === null && text.length > errorBytesMax) throw makeError('the answer is not JSON-RPC', 'BAD_DATA');
     // `bodyJson` decodes UTF-8 slowly, so it only reports a body that is no JSON.
-    return [tryParseJson(new TextDecoder().decode(response.body ?? undefined)) ?? response.bodyJson].flat();
+    return [parsed ?? response.bodyJson].flat();
   }
 }

@@ -30,6 +30,13 @@ test('refuses an answer that is too long, packed or not', async () => {
   await expect(heightFrom(packed(gzipSync(answer)))).rejects.toMatchObject({ code: 'BAD_DATA' });
 });
 
+test('refuses an answer that would need far more memory than its size', async () => {
+  const text = 'x'.repeat(100_000);
+  for (const answer of [`[${'{},'.repeat(1_000_000)}{}]`, text])
+    await expect(heightFrom((response) => response.end(answer))).rejects.toMatchObject({ code: 'BAD_DATA' });
+  await expect(heightFrom((response) => response.writeHead(500).end(text))).rejects.toHaveProperty('info.responseBody.length', 65_536);
+});
+
 test.each([
   ['a body', (response: ServerResponse) => response.write(' ')],
   ['interim responses', (response: ServerResponse) => response.writeProcessing()],
