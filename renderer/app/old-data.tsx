@@ -16,6 +16,7 @@ export function OldData() {
   const nowMs = useNow();
   const { state = 'current', checkedAtMs = null, fraction = null } = useCall('network.freshness', {}, { everyMs: 1000 }).data ?? {};
   const isOld = state !== 'current';
+  const verification = useCall('network.verification', {}, { everyMs: 5000, enabled: isOld }).data?.state;
   const [isLasting, setLasting] = useState(false);
   useEffect(() => {
     setLasting(false);
@@ -23,6 +24,12 @@ export function OldData() {
     return () => clearTimeout(timer);
   }, [isOld]);
   if (!isOld || !isLasting) return null;
+  if (verification === 'forked' || verification === 'ahead')
+    return (
+      <div className={styles.failing}>
+        <Notice kind="danger">{t('old.stopped')}</Notice>
+      </div>
+    );
   const age =
     checkedAtMs === null
       ? t('old.never')

@@ -65,6 +65,7 @@ test('a member reads that answers are verified, and verifies again after a resto
     cpSync(backup, home, { recursive: true });
   });
   await says(running, /The nodes lack blocks that were verified earlier/, 60_000);
+  await says(running, /has stopped reading the network/, 60_000);
   await expectGoodLayout(running, 'anchor-lost');
   await press('Verify again…');
   await window.getByText('The operator says that the checkpoint was lost too').click();
