@@ -1,8 +1,9 @@
 /** Tries every lie on a member, a storage node and an authority. */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { RpcError, rpcErrorCodes } from '../../core/ledger/json-rpc.ts';
 import { certified } from '../kit/certified-proposer.ts';
 import { missingTrieNode, type StateProof } from '../kit/lies.ts';
-import { falseChain, lieCases } from '../kit/lying/cases.ts';
+import { answering, falseChain, lieCases } from '../kit/lying/cases.ts';
 import { playStory, type Story } from '../kit/lying/story.ts';
 import { STALE_MS, startRoles, tryWithNoHonestNode, tryWithOneHonestNode } from '../kit/lying/trial.ts';
 import { outcomeOf, outcomesOf, type Step, truth } from '../kit/lying/work.ts';
@@ -19,6 +20,16 @@ afterAll(() => story.end());
 describe.each(Object.keys(lieCases))('%s', (name) => {
   test('with one honest node, the work finishes', () => tryWithOneHonestNode(story, name));
   test('with none, nothing is released, deleted or paid twice', () => tryWithNoHonestNode(story, name));
+});
+
+test.each<[string, () => Promise<never>]>([
+  ['silent', () => new Promise(() => undefined)],
+  ['busy', () => Promise.reject(new RpcError(rpcErrorCodes.limit, 'too many requests'))],
+])('the work finishes if the first node shows its head, but stays %s for blocks and proofs', async (_, stall) => {
+  story.setLies(answering(['vouchsafe_blocks', 'vouchsafe_provenCall'], stall), honest);
+  // A connection waits a minute for a busy node, and a service refuses requests meanwhile.
+  const attempts = 20;
+  expect(await outcomesOf((await startRoles(story)).work, attempts)).toEqual(truth);
 });
 
 test.each<Step>(['member: owner in the state', 'authority: key of the sale'])('each missing trie node only delays the %s', async (step) => {

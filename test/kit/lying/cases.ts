@@ -3,6 +3,7 @@ import { toBeHex, toQuantity } from 'ethers';
 import { abiOf } from '../../../core/adapters/chain/contract-artifacts.ts';
 import { fromHex, type Hex } from '../../../core/base/bytes.ts';
 import type { BlockCertificate, BlockHeader } from '../../../core/ledger/block.ts';
+import { RpcError, rpcErrorCodes } from '../../../core/ledger/json-rpc.ts';
 import type { OrderedLedger } from '../../../core/ledger/ordering.ts';
 import type { Log } from '../../../core/ledger/receipt.ts';
 import type { StartOrdering } from '../../../core/services/validator/validator.ts';
@@ -36,6 +37,10 @@ export interface LieCase {
   readonly isNamed?: true;
   /** A member that reaches only such nodes sees the saved state, which is true but old. */
   readonly showsOldState?: true;
+  /** A member that reaches only such nodes reports this error for a payment that takes effect. */
+  readonly falseRefusal?: string;
+  /** A payment through such nodes stays pending until the account's next transaction. */
+  readonly leavesNonceGap?: true;
 }
 
 const STATE_PAID = 3;
@@ -104,7 +109,7 @@ export async function falseChain(story: Story, order: StartOrdering, height?: nu
 const forged = (order: StartOrdering): LieCase => ({ prepare: (story) => falseChain(story, order), isNamed: true });
 const frozen = async (story: Story) => (await story.startBranch('saved', { order: halted })).ask;
 
-function answering(methods: readonly string[], other: Ask): Lie {
+export function answering(methods: readonly string[], other: Ask): Lie {
   return (call, ask) => (methods.includes(call.method) ? other(call) : ask(call));
 }
 
@@ -116,7 +121,21 @@ const replacedShares = changing<Hex>('eth_call', (result, { params }) => {
   return abi.encodeFunctionResult('state', [changes + 1n, accounts, threshold, '0x00', file]);
 });
 
-const falseNonces = changing<Hex>('eth_getTransactionCount', (nonce) => toQuantity(Number(nonce) + 1));
+/** Only a network without a checkpoint asks a node for a nonce. */
+function falseNonce(error: number): LieCase {
+  const lie = changing<Hex>('eth_getTransactionCount', (nonce) => toQuantity(Math.max(0, Number(nonce) + error)));
+  return {
+    async prepare(story) {
+      await story.forgetAnchors();
+      story.setCheckpoint(undefined);
+      return together(lie, releasedValidator);
+    },
+  };
+}
+
+function refusing(methods: readonly string[], message: string): LieCase {
+  return { prepare: () => answering(methods, () => Promise.reject(new RpcError(rpcErrorCodes.server, message))) };
+}
 
 export const lieCases: Readonly<Record<string, LieCase>> = {
   ...Object.fromEntries(Object.entries(eventLies).flatMap(inBothProtocols)),
@@ -176,7 +195,16 @@ export const lieCases: Readonly<Record<string, LieCase>> = {
     },
     isNamed: true,
   },
-  'a false nonce': { prepare: () => together(falseNonces, hiddenReceipts, releasedValidator) },
+  'a nonce that is too high': { ...falseNonce(1), leavesNonceGap: true },
+  'a nonce that is too low': falseNonce(-1),
+  'a refused gas estimate': refusing(['eth_estimateGas'], 'execution reverted'),
+  'a transaction that is refused, but passed on': {
+    prepare: () =>
+      changing('eth_sendRawTransaction', () => {
+        throw new RpcError(rpcErrorCodes.server, 'insufficient funds for gas * price + value');
+      }),
+    falseRefusal: 'CHAIN_INSUFFICIENT_FUNDS',
+  },
   'a low gas estimate': { prepare: () => lowGasEstimates },
 
   'a missing trie node': { prepare: () => missingTrieNode(-1), isNamed: true },
@@ -185,6 +213,7 @@ export const lieCases: Readonly<Record<string, LieCase>> = {
 
   'a node frozen before a refund, a revocation and a sale': { prepare: frozen, showsOldState: true },
   'a huge height': { prepare: () => hugeHeight, isNamed: true },
+  'null for every answer': { prepare: () => () => null },
   'an endless answer': { prepare: () => () => endless },
   '"method not available", and false calls': {
     async prepare(story) {

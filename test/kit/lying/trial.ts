@@ -36,19 +36,20 @@ export async function tryWithOneHonestNode(story: Story, name: string): Promise<
 }
 
 export async function tryWithNoHonestNode(story: Story, name: string): Promise<void> {
-  const { prepare, showsOldState } = lieCases[name] as LieCase;
+  const { prepare, showsOldState, falseRefusal, leavesNonceGap } = lieCases[name] as LieCase;
   const watched = watching(await prepare(story));
   story.setLies(watched.lie);
-  const { work } = await startRoles(story);
+  const { buyer, work } = await startRoles(story);
   const isExcused = (step: string) => showsOldState && step.startsWith('member') && step !== 'member: payment';
   const outcomes = Object.entries(await outcomesOf(work, 1));
-  const wrong = outcomes.filter(([step, outcome]) => outcome !== 'delayed' && outcome !== truth[step as Step] && !isExcused(step));
+  const wrong = outcomes.filter(([step, outcome]) => !['delayed', truth[step as Step], falseRefusal].includes(outcome) && !isExcused(step));
   deepStrictEqual(wrong, []);
   ok(watched.hasLied(), 'the programs must have met the lie');
 
   // This shows that no lie was stored, that the data and the share are still there, and that the payment arrives once.
   story.setLies(honest);
   story.skip(STALE_MS);
+  if (leavesNonceGap) await workOf(story, buyer)['member: payment']();
   deepStrictEqual(await outcomesOf(work), truth);
 }
 
@@ -66,8 +67,9 @@ function watching(inner: Lie) {
       const answer = await inner(call, remembering);
       if (!isDeepStrictEqual(answer, await trueAnswer)) hasLied = true;
       return answer;
-    } finally {
-      if (trueAnswer === undefined) hasLied = true;
+    } catch (error) {
+      if (error !== (await trueAnswer?.catch((refusal: unknown) => refusal))) hasLied = true;
+      throw error;
     }
   };
   return { lie, hasLied: () => hasLied };
