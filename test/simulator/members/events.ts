@@ -132,7 +132,7 @@ export const events: Readonly<Record<string, Event>> = {
   'null-receipts': event(members, async function* (computer, context) {
     const { random, note } = context;
     const delegate = computer.delegate ?? (yield* addDelegate(computer, context));
-    computer.link.nullMethods = ['eth_getTransactionReceipt', 'vouchsafe_blocks'].slice(0, 1 + random.below(2));
+    computer.link.nullMethods = ['eth_getTransactionReceipt', 'eth_getTransactionByHash'].slice(0, 1 + random.below(2));
     note(`gets null for ${computer.link.nullMethods.join(' and ')}, and pays a coin to its delegate`);
     delegate.wei += COIN;
     const pay = () => computer.call('delegate.change', { number: delegate.number, workingBalance: String(delegate.wei) });
