@@ -7,10 +7,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { InfluxDB, Point } from '@influxdata/influxdb-client';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
 import { english } from '../../core/base/sentence.ts';
 import { savePreset } from '../../core/services/member/datasets/import-presets.ts';
 import { certificate, writeCertificate } from '../kit/certificate.ts';
 import { begin, vouchsafe } from '../kit/command-line.ts';
+import { sendLines } from '../kit/line-protocol.ts';
+import { askerOf, startLyingNode } from '../kit/lying-node.ts';
 import { type SourceScene, sourceScene } from '../kit/source-scene.ts';
 import { startTradeNetwork } from '../kit/trade-network.ts';
 
@@ -210,4 +213,28 @@ test('the commands add, show and remove a source, whose process ends with a kill
   expect(await types('show', 'press')).toMatchObject({ state: 'stopped', keepBytes: 5e6, series: [{ name: 'm.v', last: '1' }] });
   await types('remove', 'press');
   expect(await types('list')).toEqual([]);
+});
+
+test('`run` collects readings while it builds the index of the chain', async () => {
+  const node = await startLyingNode('');
+  onTestFinished(() => node.stop());
+  const site = await startTradeNetwork(undefined, (chainUrl) => {
+    node.lie = askerOf(chainUrl);
+    return node.url;
+  });
+  onTestFinished(() => site.end());
+  const { home } = site.owner;
+  await site.owner.close();
+  rmSync(join(home, indexFileName));
+  const building = Promise.withResolvers<void>();
+  const relay = node.lie;
+  node.lie = (call, ask) => (call.method === 'eth_getLogs' ? new Promise(() => building.resolve()) : relay(call, ask));
+  const types = async (...words: string[]) =>
+    JSON.parse((await vouchsafe(['source', ...words, '--home', home, '--json'], site.lock)).output);
+  const { url, token } = await types('add', 'press', 'influx://127.0.0.1:0');
+  const program = begin(['run', '--home', home], site.lock);
+  await Promise.all([program.says('ready: '), building.promise]);
+  await sendLines({ port: Number(new URL(url).port), token }, lines(0, 2));
+  expect(await types('show', 'press')).toMatchObject({ state: 'receiving', series: [{ name: 'm.v', last: '1' }] });
+  await program.end('SIGTERM');
 });

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { id, toBeHex } from 'ethers';
+import { id, toBeHex, Wallet } from 'ethers';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
@@ -32,7 +32,8 @@ async function addMarket(): Promise<void> {
   const push = (word: string) => `7f${toBeHex(word, 32).slice(2)}`;
   const data = `0x${push(id('Deployed()'))}5f5fa1${push(feedOwner)}${push(id('Withdrawn(address,address,uint256)'))}60405fa2`;
   const provider = new ChainProvider([ledger.rpcUrl], genesis.chainId);
-  const receipt = await sendAndWait(provider, testWallet(1).connect(provider), { data }, 0).finally(() => provider.destroy());
+  const wallet = new Wallet(testWallet(1).privateKey, provider);
+  const receipt = await sendAndWait(provider, wallet, { data }, 0).finally(() => provider.destroy());
   markets.push({ address: receipt.contractAddress?.toLowerCase() as Hex, transactionHash: receipt.hash, blockNumber: receipt.blockNumber });
 }
 

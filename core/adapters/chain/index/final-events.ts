@@ -39,7 +39,7 @@ export type StoredEvent = {
 }[IndexedContract];
 
 /** The parts of a network file that decide what the index holds. */
-export type IndexedNetwork = Pick<Network, 'contracts' | 'markets' | 'authorities'> & {
+export type IndexedNetwork = Pick<Network, 'contracts' | 'markets' | 'authorities' | 'agreement'> & {
   readonly chain: Pick<Network['chain'], 'chainId' | 'confirmations'>;
 };
 

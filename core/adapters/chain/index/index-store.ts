@@ -110,5 +110,7 @@ export class IndexStore {
 }
 
 function sourceOf(network: IndexedNetwork): string {
-  return JSON.stringify([network.chain.chainId, ...contractsOf({ ...network, markets: [] })]);
+  // An index from a single node may hold a lie, so it ends when nodes must agree.
+  const isAgreed = (network.agreement ?? 1) > 1;
+  return JSON.stringify([network.chain.chainId, isAgreed, ...contractsOf({ ...network, markets: [] })]);
 }

@@ -44,6 +44,10 @@ it('gets the same totals from the daily payments as from each payment, also with
   expect(totals(tables.dailyPayments({}))).toEqual(totals(tables.payments({}).items));
 });
 
+it('does not keep what a single node said once several must agree', () => {
+  expect([1, 2].map((agreement) => store.isOf({ ...feedNetwork, agreement }))).toEqual([true, false]);
+});
+
 it('stays usable after a batch that it could not store', () => {
   const other = IndexStore.open(null, feedNetwork);
   expect(() => other.append(events.slice(1, 5), cursor, feedNetwork)).toThrow('an earlier event');
