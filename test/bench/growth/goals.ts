@@ -29,7 +29,7 @@ const headlines = ['owner: Home', 'identity restore'];
 export function report(sizes: readonly [number, number], small: Figures, large: Figures): boolean {
   const row = (name: string, ...cells: readonly string[]) =>
     console.log(`${name.padEnd(36)}${cells.map((cell) => cell.padStart(17)).join('')}`);
-  row(`at ${sizes[0]} / ${sizes[1]} requests`, 'processor ms', 'calls', 'kB', 'time ratio', 'goal');
+  row(`at ${sizes[0]} / ${sizes[1]} requests`, 'processor ms', 'calls', 'to other nodes', 'kB', 'time ratio', 'goal');
   let isMet = true;
   for (const [name, after] of Object.entries(large)) {
     const before = small[name] as Figure;
@@ -43,6 +43,7 @@ export function report(sizes: readonly [number, number], small: Figures, large: 
       name,
       both(({ cpuMs }) => cpuMs),
       both((cost) => cost.calls),
+      both((cost) => cost.comparisons),
       both(({ bytes }) => bytes / 1000),
       ratio.toFixed(1),
       verdict,

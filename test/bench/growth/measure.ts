@@ -50,8 +50,8 @@ try {
 }
 console.log(JSON.stringify(figures));
 
-function note(name: string, goal: Figure['goal'], { cpuMs, calls, bytes }: Cost): void {
-  figures[name] = { goal, cpuMs, calls, bytes };
+function note(name: string, goal: Figure['goal'], { cpuMs, calls, comparisons, bytes }: Cost): void {
+  figures[name] = { goal, cpuMs, calls, comparisons, bytes };
   console.error(`${size} requests, ${name}: ${Math.round(cpuMs)} ms, ${calls} calls`);
 }
 
@@ -59,7 +59,12 @@ function note(name: string, goal: Figure['goal'], { cpuMs, calls, bytes }: Cost)
 async function least(runs: number, measure: () => Promise<Cost>): Promise<Cost> {
   const costs = await mapConcurrently(Array.from({ length: runs }), 1, measure);
   const all = (field: keyof Cost) => costs.map((cost) => cost[field]);
-  return { cpuMs: Math.min(...all('cpuMs')), calls: Math.max(...all('calls')), bytes: Math.max(...all('bytes')) };
+  return {
+    cpuMs: Math.min(...all('cpuMs')),
+    calls: Math.max(...all('calls')),
+    comparisons: Math.max(...all('comparisons')),
+    bytes: Math.max(...all('bytes')),
+  };
 }
 
 /** Counts only the lasting requests, because `measureBlock` adds short ones. */

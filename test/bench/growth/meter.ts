@@ -9,11 +9,13 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 export interface Cost {
   readonly cpuMs: number;
   readonly calls: number;
+  /** The calls to the other listed nodes. They are not part of `calls`. */
+  readonly comparisons: number;
   readonly bytes: number;
 }
 
 export const reportVariable = 'VOUCHSAFE_BENCH_REPORT_FD';
-const counted = { calls: 0, bytes: 0 };
+const counted = { calls: 0, comparisons: 0, bytes: 0 };
 
 subscribe('http.client.request.created', (message) => {
   const { request } = message as { readonly request: ClientRequest };
@@ -25,7 +27,7 @@ subscribe('http.client.request.created', (message) => {
       const text = typeof body === 'string' ? body : body instanceof Uint8Array ? Buffer.from(body).toString('latin1') : '';
       const found = text.split('"jsonrpc"').length - 1;
       calls += found;
-      counted.calls += found;
+      counted[request.path.includes('?witness=') ? 'comparisons' : 'calls'] += found;
       return send(...values);
     };
   }
@@ -44,7 +46,12 @@ export async function costOf(work: () => Promise<unknown>): Promise<Cost> {
   const before = costSoFar();
   await work();
   const after = costSoFar();
-  return { cpuMs: after.cpuMs - before.cpuMs, calls: after.calls - before.calls, bytes: after.bytes - before.bytes };
+  return {
+    cpuMs: after.cpuMs - before.cpuMs,
+    calls: after.calls - before.calls,
+    comparisons: after.comparisons - before.comparisons,
+    bytes: after.bytes - before.bytes,
+  };
 }
 
 const report = process.env[reportVariable];
