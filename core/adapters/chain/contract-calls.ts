@@ -47,17 +47,39 @@ export function contractReader<Contract extends Name>(
   };
 }
 
+interface EncodedLog {
+  readonly topics: readonly string[];
+  readonly data: string;
+}
+
 /** Decodes a log of the contract. Returns null if the contract has no such event. */
-export function decodeEvent<Contract extends Name>(
-  contract: Contract,
-  log: { readonly topics: readonly string[]; readonly data: string },
-): EventOf<Contract> | null {
+export function decodeEvent<Contract extends Name>(contract: Contract, log: EncodedLog): EventOf<Contract> | null {
   const event = eventsOf(contract).get(log.topics[0] ?? '');
   if (event === undefined) return null;
   return {
     event: event.name,
-    args: fields(event.inputs, abiOf(contract).decodeEventLog(event, log.data, log.topics)),
+    args: wordFields(event, log) ?? fields(event.inputs, abiOf(contract).decodeEventLog(event, log.data, log.topics)),
   } as EventOf<Contract>;
+}
+
+/**
+ * Decodes an event that has only hashes, addresses and unsigned numbers. Returns null for any other log.
+ * Most events are of this kind, and ethers is the slowest part of building the index.
+ */
+function wordFields({ inputs }: EventFragment, log: EncodedLog): object | null {
+  const topics = log.topics.slice(1);
+  const args: Record<string, string | bigint> = {};
+  let end = 2;
+  for (const { name, type, indexed } of inputs) {
+    if (!indexed) end += 64;
+    const word = indexed ? topics.shift() : `0x${log.data.slice(end - 64, end)}`;
+    if (word?.length !== 66) return null;
+    if (type === 'bytes32') args[name] = word.toLowerCase();
+    else if (type === 'address') args[name] = `0x${word.slice(-40).toLowerCase()}`;
+    else if (/^uint\d+$/.test(type)) args[name] = BigInt.asUintN(Number(type.slice(4)), BigInt(word));
+    else return null;
+  }
+  return args;
 }
 
 const eventsByTopic = new Map<Name, Map<string, EventFragment>>();
