@@ -57,6 +57,8 @@ export async function* falseAlarms({ owners, buyers, trades }: World & Snapshot)
     }
   for (const owner of owners)
     for (const { health } of await owner.call('health.list', {})) {
+      // With two clocks, the period seems to have closed before its readings arrived.
+      if (health.cause === 'old-readings' && owner.wasClockBehind) continue;
       const mayBeSilent = owner.isFromBackup || Date.now() - owner.sentMs > HOUR_MS;
       const isExcused = mayBeSilent && ['silent', 'source', 'waiting'].includes(health.cause);
       if (health.state !== 'working' && !isExcused) yield `${owner.name} sees ${JSON.stringify(health)}`;

@@ -22,6 +22,8 @@ export class Owner extends Computer {
   /** The sent days that every subscriber must get. A wider feed or a lost journal ends that duty for earlier days. */
   owedDays: number[] = [];
   isMachineDead = false;
+  /** Whether the computer's clock was behind that of its source's process when the machine last sent readings. */
+  wasClockBehind = false;
   /** When the machine last sent readings, and the pauses before. */
   sentMs = Date.now();
   readonly pausesMs: number[] = [];
@@ -83,6 +85,7 @@ export class Owner extends Computer {
     const lines = readingTimes(day).map((ms) => `${NAME} ${fieldsAt(ms)} ${ms / 1000}\n`);
     this.pausesMs.push(Date.now() - this.sentMs);
     this.sentMs = Date.now();
+    this.wasClockBehind = this.clockErrorMs < 0;
     return sendLines(this.#source, lines.join(''));
   }
 }
