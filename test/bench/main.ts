@@ -58,6 +58,8 @@ const asked = process.argv.slice(2);
 const firstOption = asked.findIndex((word) => word.startsWith('--'));
 /** The options are passed on to the benchmarks. */
 const options = firstOption === -1 ? [] : asked.splice(firstOption);
+/** `--folder` changes no figure, and names a place on this machine. */
+const shownOptions = options.filter((word, at) => !word.startsWith('--folder') && options[at - 1] !== '--folder');
 const namesOf = (word: string) => Object.keys(benches).filter((name) => name === word || benches[name]?.file === word);
 const unknown = asked.find((word) => namesOf(word).length === 0);
 if (unknown !== undefined) {
@@ -72,7 +74,7 @@ for (const name of asked.length > 0 ? asked.flatMap(namesOf) : Object.keys(bench
   try {
     writeFileSync(rows, '');
     await run(name, rows);
-    const command = ['npm run bench --', name, ...options].join(' ');
+    const command = ['npm run bench --', name, ...shownOptions].join(' ');
     writeFileSync(documentPath, withFigures(readFileSync(documentPath, 'utf8'), readFileSync(rows, 'utf8'), command, machine));
   } finally {
     rmSync(folder, { recursive: true });
