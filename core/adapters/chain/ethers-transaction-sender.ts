@@ -22,7 +22,7 @@ import { chainFailure } from './chain-failure.ts';
 import { abiOf } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { defaultFeeLimit, feeFields, feeTooHigh, firstBid, gasPrices, most } from './fees.ts';
-import { occupiesNonce } from './transaction-broadcast.ts';
+import { mayBeRecorded, occupiesNonce } from './transaction-broadcast.ts';
 import { finalReceipt, insufficientFunds, receiptPace, signed } from './transaction-delivery.ts';
 import { allowedGas, higherGasLimit } from './verified/gas-estimates.ts';
 
@@ -136,7 +136,7 @@ export class EthersTransactionSender implements TransactionSender {
       return receipt === null ? { kind: 'replaced' } : await this.#fateOf(receipt, transaction);
     } catch (error) {
       if (isError(error, 'INSUFFICIENT_FUNDS'))
-        throw insufficientFunds(transaction.from, say`a transaction that was signed earlier`, error);
+        throw insufficientFunds(transaction.from, say`a transaction that was signed earlier`, error, mayBeRecorded);
       throw chainFailure(error);
     }
   }
@@ -194,7 +194,7 @@ export async function sendAndWait(
       next = { ...request, gasLimit };
     }
   } catch (error) {
-    if (isError(error, 'INSUFFICIENT_FUNDS')) throw insufficientFunds(wallet.address, say`this transaction`, error);
+    if (isError(error, 'INSUFFICIENT_FUNDS')) throw insufficientFunds(wallet.address, say`this transaction`, error, mayBeRecorded);
     throw chainFailure(error);
   }
 }

@@ -1,13 +1,16 @@
 /** Hands a signed transaction to the nodes, and interprets their response. */
 import { isError } from 'ethers';
 import { AppError, isAppError } from '../../base/app-error.ts';
-import { say } from '../../base/sentence.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
 import type { SignedTransaction } from '../../sharing/chain.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { askAll, commonRefusal, isOneNodesFailure, rpcErrorIn } from './verified/all-nodes.ts';
 
 /** The EIP-1474 error code for a request that exceeds a limit of the node. Our validators return it when a quota is used up. */
 const LIMIT_EXCEEDED = -32_005;
+
+/** The consequence of a refusal after sending. A node can refuse a transaction, and still keep it or pass it on. */
+export const mayBeRecorded = say`The transaction was refused. It is signed, so the chain may still record it.`;
 
 /** A node's response to a transaction. `rival` means that another transaction with the same nonce is pending. */
 export type Reception = { readonly kind: 'taken' | 'rival' } | { readonly kind: 'underpriced'; readonly error: unknown };
@@ -26,7 +29,7 @@ export async function broadcast(provider: ChainProvider, transaction: SignedTran
     if (isError(error, 'REPLACEMENT_UNDERPRICED')) return { kind: 'rival' };
     const response = (error as { error?: { code?: unknown; message?: unknown } }).error;
     const message = String(response?.message ?? (error as Error).message);
-    if (response?.code === LIMIT_EXCEEDED) throw limitReached(message, error);
+    if (response?.code === LIMIT_EXCEEDED) throw limitReached(message, mayBeRecorded, error);
     // The node has this transaction, or the nonce is used. The next attempt finds out which transaction used it.
     if (/already ?known|already imported|nonce too low|oldnonce|known transaction|nonce has already been used/i.test(message))
       return { kind: 'taken' };
@@ -63,12 +66,12 @@ async function submit(provider: ChainProvider, { raw }: SignedTransaction, reach
   if (results.length <= (reach === 'majority' ? refusals.length : 0)) throw commonRefusal(refusals);
 }
 
-export function limitReached(reason: string, cause?: unknown): AppError {
+export function limitReached(reason: string, consequence: Sentence, cause?: unknown): AppError {
   return new AppError(
     'CHAIN_LIMIT_REACHED',
     {
       what: say`The node accepts no more transactions from this account now: ${reason.replace(/\.$/, '')}.`,
-      consequence: 'The chain is unchanged.',
+      consequence,
       remedy: 'Wait until your earlier transactions are final, or ask the network operator for coins. Then repeat the step.',
     },
     { data: { reason }, cause },

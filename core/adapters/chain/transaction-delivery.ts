@@ -218,12 +218,12 @@ function outcomeUnknown(hash: Hex): AppError {
   );
 }
 
-export function insufficientFunds(account: string, purpose: Sentence, cause: unknown): AppError {
+export function insufficientFunds(account: string, purpose: Sentence, cause: unknown, consequence = say`Nothing was sent.`): AppError {
   return new AppError(
     'CHAIN_INSUFFICIENT_FUNDS',
     {
       what: say`The account ${account} does not hold enough coins for ${purpose}.`,
-      consequence: 'Nothing was sent.',
+      consequence,
       remedy: 'Ask the network operator for coins, then repeat the step.',
     },
     { data: { account }, cause },

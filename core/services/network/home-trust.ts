@@ -1,8 +1,11 @@
 /** Seals what a home has verified of the chain (docs/spec/verified-reads.md). It is an ordinary document, so backups contain it. */
+
 import { join } from 'node:path';
 import { type TrustStore, trustRecordSchema } from '../../adapters/chain/verified/trust-store.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
+import { notifySlowService } from '../../adapters/http/connection/slow-services.ts';
 import { ifWritable } from '../../adapters/system/atomic-file.ts';
+import { say } from '../../base/sentence.ts';
 import { isDamage } from '../../sharing/finished-steps.ts';
 
 const document = 'chain-trust';
@@ -27,8 +30,9 @@ function sealedTrust(home: HomeStore): TrustStore {
       try {
         return isOpen() ? await home.read(document, trustRecordSchema) : null;
       } catch (error) {
-        if (isDamage(error)) return null;
-        throw error;
+        if (!isDamage(error)) throw error;
+        notifySlowService(say`The record of verified blocks in ${home.folder} is damaged. Verifying starts again at the network file.`);
+        return null;
       }
     },
     async write(record) {

@@ -2,7 +2,9 @@
  * Chooses gas limits on a verified chain, where an estimate is only a hint (docs/spec/verified-reads.md, R13).
  * Invariant: validators accept every limit that we choose. A stored transaction that they refuse would stay pending for ever.
  */
+
 import { Transaction } from 'ethers';
+import { say } from '../../../base/sentence.ts';
 import { callError } from '../../../ledger/ethereum-calls.ts';
 import { amount, call } from '../../../ledger/ethereum-params.ts';
 import type { CallOutcome } from '../../../ledger/evm.ts';
@@ -45,7 +47,10 @@ async function estimateOfAll(provider: ChainProvider, from: string | undefined, 
   const gas = await highestAllowed(provider, from, estimates);
   if (gas !== undefined) return gas;
   if (estimates.length <= refusals.length) throw commonRefusal(refusals);
-  throw limitReached(`account ${from} holds less than 0.01 coin, so its transactions may have at most ${unfundedTransactionGasMax} gas`);
+  throw limitReached(
+    `account ${from} holds less than 0.01 coin, so its transactions may have at most ${unfundedTransactionGasMax} gas`,
+    say`Nothing was sent.`,
+  );
 }
 
 /** For a transaction that has failed, returns a higher gas limit with which some node expects it to succeed. */

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { TrustRecord } from '../../../../../core/adapters/chain/verified/trust-store.ts';
 import { HomeStore } from '../../../../../core/adapters/home/home-store.ts';
+import { onSlowService } from '../../../../../core/adapters/http/connection/slow-services.ts';
+import { english } from '../../../../../core/base/sentence.ts';
 import { trustIn } from '../../../../../core/services/network/home-trust.ts';
 import { repeated } from '../../../../kit/network-file.ts';
 
@@ -38,8 +40,11 @@ test('an open home has one trust store, which is sealed, backed up and left alon
 });
 
 test('a damaged record or a full disk does not stop a home from reading the chain', async () => {
+  const notices: string[] = [];
+  onSlowService((notice) => notices.push(english(notice)));
   writeFileSync(file(), 'damaged');
   vi.spyOn(home, 'write').mockRejectedValue(Object.assign(new Error('the disk is full'), { code: 'ENOSPC' }));
   await trustIn(company)?.write(record);
   expect(await trustIn(company)?.read()).toBeNull();
+  expect(notices).toEqual([expect.stringContaining('is damaged')]);
 });
