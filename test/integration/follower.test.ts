@@ -15,6 +15,7 @@ import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import { type Block, blockHash, decodeBlock, encodeBlock, encodeHeader } from '../../core/ledger/block.ts';
 import type { BlockId } from '../../core/ledger/chain-verifier.ts';
 import { genesisBlock, genesisHash } from '../../core/ledger/genesis.ts';
+import { RpcError, rpcErrorCodes } from '../../core/ledger/json-rpc.ts';
 import { encodeReceipts } from '../../core/ledger/receipt.ts';
 import { start } from '../../core/services/validator/validator.ts';
 import { certificateFor, certified, certifiedGenesis, replaceValidator } from '../kit/certified-proposer.ts';
@@ -279,6 +280,19 @@ describe('freshness', () => {
     clock.aheadMs = 30_000;
     expect(await running.getBlockNumber()).toBe(2);
     expect(await liarsOf(running)).toEqual([]);
+  });
+
+  it('moves all waiting requests away from a busy node', async () => {
+    const chain = await startChain(1);
+    const busy = await relay(chain, (call, ask) => {
+      if (call.method === 'vouchsafe_provenCall') throw new RpcError(rpcErrorCodes.limit, 'too many requests');
+      return ask(call);
+    });
+    const provider = connect([busy, chain]);
+    const accounts = Array.from({ length: 8 }, () => toHex(systemRandom.bytes(20)));
+    expect(await Promise.all(accounts.map((account) => provider.getBalance(account)))).toEqual(accounts.map(() => 0n));
+    // Four requests that wait to the end are sent about 90 times.
+    expect(busy.calls.filter(({ method }) => method === 'vouchsafe_provenCall').length).toBeLessThan(50);
   });
 
   it('does not wait for a slow node, and uses its answer afterwards', async () => {

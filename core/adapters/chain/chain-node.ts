@@ -42,8 +42,8 @@ export class ChainNode {
     this.#destination = destination;
   }
 
-  /** Asks the node, and repeats the calls that the node refuses as busy. @throws NodeBusyError */
-  async ask(payload: Payload, timeoutMs: number, signal: AbortSignal): Promise<JsonRpcResult[]> {
+  /** Asks the node, and repeats the calls that the node refuses as busy, until `isLeft`. @throws NodeBusyError */
+  async ask(payload: Payload, timeoutMs: number, signal: AbortSignal, isLeft = () => false): Promise<JsonRpcResult[]> {
     const responses: JsonRpcResult[] = [];
     let open = payload;
     let resets = 0;
@@ -65,7 +65,7 @@ export class ChainNode {
       // The random part keeps clients that were refused together from returning together.
       const pauseMs = Math.max(askedMs, backoffMs * (0.5 + Math.random() / 2));
       pausedMs += pauseMs;
-      if (pausedMs > busyPauses.totalMs) throw new NodeBusyError('the node stays busy');
+      if (pausedMs > busyPauses.totalMs || isLeft()) throw new NodeBusyError('the node stays busy');
       await delay(pauseMs, undefined, { signal }).catch(() => {
         throw closed();
       });

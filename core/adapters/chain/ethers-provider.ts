@@ -138,9 +138,9 @@ export class ChainProvider extends JsonRpcProvider {
     return [...this.#nodes.slice(this.#current), ...this.#nodes.slice(0, this.#current)];
   }
 
-  #link(node: ChainNode, timeoutMs: number, signal: AbortSignal): NodeLink {
+  #link(node: ChainNode, timeoutMs: number, signal: AbortSignal, isLeft?: () => boolean): NodeLink {
     const send = (payload: Payload) =>
-      node.ask(payload, timeoutMs, signal).catch((error: unknown) => {
+      node.ask(payload, timeoutMs, signal, isLeft).catch((error: unknown) => {
         throw networkFailure(error);
       });
     return nodeLink(node.url, send, this);
@@ -260,8 +260,10 @@ export class ChainProvider extends JsonRpcProvider {
       ended.abort(null);
     });
     const attempt = { result, responding: null as ChainNode | null };
+    // A verifying provider leaves a slow node. Requests that went on waiting for it would fill the queue.
+    const isLeft = () => this.follower !== null && this.#url !== node.url;
     this.#waitUntilCaughtUp(node, timeoutMs, signal)
-      .then(() => work(this.#link(node, timeoutMs, signal)))
+      .then(() => work(this.#link(node, timeoutMs, signal, isLeft)))
       .then(resolve, reject);
     return attempt;
   }
