@@ -141,6 +141,13 @@ test.concurrent('never signs more gas than an account without coins may use', as
   await expect(prepare()).rejects.toMatchObject({ code: 'CHAIN_LIMIT_REACHED' });
 });
 
+test.concurrent('signs no payment above the balance, although a node estimates its gas', async (context) => {
+  const { first, outbox } = await scene(context);
+  first.lie = answering('eth_estimateGas', '0x10000');
+  await expect(outbox.perform('dear', account, payment(10n ** 30n))).rejects.toMatchObject({ code: 'CHAIN_INSUFFICIENT_FUNDS' });
+  expect(await outbox.pending()).toEqual([]);
+});
+
 test.concurrent('reports a true refusal, with the reason from the proof', async (context) => {
   const { lieEverywhere, deploy, outbox } = await scene(context);
   await expect(outbox.perform('dear', account, payment(10n ** 30n))).rejects.toMatchObject({ code: 'CHAIN_INSUFFICIENT_FUNDS' });

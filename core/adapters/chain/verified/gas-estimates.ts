@@ -21,7 +21,8 @@ type ProvedCall = (tag: 'latest' | 'finalized') => Promise<CallOutcome | null>;
 
 /** Asks the current node, and checks a refusal with a proof. If that gives no gas that the sender may use, asks all nodes. */
 export async function estimateGas({ provider, hint }: MethodContext, fields: unknown, provedCall: ProvedCall): Promise<bigint> {
-  const { from, to, data = new Uint8Array(0) } = call.parse(fields);
+  const { from, to, value = 0n, data = new Uint8Array(0) } = call.parse(fields);
+  if (from !== undefined && value > 0n) await requireBalance(provider, from, value);
   let gas: bigint | undefined;
   try {
     gas = await highestAllowed(provider, from, estimatesIn([await hint('eth_estimateGas', [fields])]));
@@ -30,6 +31,16 @@ export async function estimateGas({ provider, hint }: MethodContext, fields: unk
     gas = await highestAllowed(provider, from, await provedEstimates(provedCall));
   }
   return most(gas ?? (await estimateOfAll(provider, from, fields)), intrinsicGas(data, !to));
+}
+
+/** A payment above the balance must not be signed. It would be refused now, and take effect when coins arrive. @throws RpcError */
+async function requireBalance(provider: ChainProvider, from: string, value: bigint): Promise<void> {
+  if ((await provider.getBalance(from)) >= value) return;
+  // The current node may hide the block that brought the coins.
+  await provider.follower?.compare();
+  const balance = await provider.getBalance(from);
+  if (balance < value)
+    throw callError({ kind: 'failed', reason: `insufficient funds for transfer: balance ${balance}, transfer ${value}` });
 }
 
 /** Returns one estimate, or none if the proof leaves the outcome open. @throws RpcError if the call reverts */
