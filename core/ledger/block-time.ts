@@ -1,11 +1,20 @@
 /** Compares block timestamps with the local clock. */
 import type { Clock } from '../base/ports.ts';
 import type { BlockHeader } from './block.ts';
-import { clockDriftSecondsMax } from './limits.ts';
+import { clockDriftSecondsMax, clockLagSecondsMax } from './limits.ts';
 
 /** Returns how many seconds a block's timestamp is ahead of the clock. The result is negative if the timestamp is in the past. */
-export function secondsAhead({ timestampSeconds }: Pick<BlockHeader, 'timestampSeconds'>, clock: Clock): number {
+function secondsAhead({ timestampSeconds }: Pick<BlockHeader, 'timestampSeconds'>, clock: Clock): number {
   return timestampSeconds - Math.floor(clock.nowMs() / 1000);
+}
+
+/** Returns why a validator refuses the timestamp of a new proposal, or null if it accepts it. */
+export function clockFault(header: BlockHeader, parent: BlockHeader, clock: Clock): string | null {
+  const seconds = secondsAhead(header, clock);
+  if (seconds < -clockLagSecondsMax) return `timestamp is in the past: ${-seconds} seconds behind this validator's clock`;
+  // Reusing the parent's time keeps the chain running when clocks are set back, and cannot advance the chain's time.
+  if (seconds <= clockDriftSecondsMax || header.timestampSeconds === parent.timestampSeconds) return null;
+  return `timestamp is in the future: ${seconds} seconds ahead of this validator's clock`;
 }
 
 /** Returns a warning if the timestamp of the last final block is too far ahead of the local clock. Otherwise returns null. */

@@ -9,7 +9,7 @@ import type { Clock } from '../base/ports.ts';
 import type { Verify } from '../consensus/signing.ts';
 import { type Block, type BlockCertificate, type BlockHeader, encodeHeader } from './block.ts';
 import { BlockBuilder } from './block-builder.ts';
-import { secondsAhead } from './block-time.ts';
+import { clockFault } from './block-time.ts';
 import { blockWrites } from './block-writes.ts';
 import { Epochs } from './epochs.ts';
 import type { AccountState, BlockContext, CallOutcome, CallRequest, Evm } from './evm.ts';
@@ -17,15 +17,7 @@ import { type FinalBlock, FinalBlocks } from './final-blocks.ts';
 import { encodeHeadRecord } from './head-record.ts';
 import { type ChainOptions, openChain } from './ledger-opening.ts';
 import { headKey } from './ledger-store.ts';
-import {
-  blockBytesMax,
-  blockGasMax,
-  blockHashesMax,
-  blockTransactionsMax,
-  callsWaitingMax,
-  clockDriftSecondsMax,
-  proposalMsMax,
-} from './limits.ts';
+import { blockBytesMax, blockGasMax, blockHashesMax, blockTransactionsMax, callsWaitingMax, proposalMsMax } from './limits.ts';
 import { completeTopics } from './log-index.ts';
 import type { Misbehaviour } from './misbehaviour.ts';
 import type { BlockVerdict, ExecutedBlock, OrderedLedger, ProposalPlace, SubmitVerdict } from './ordering.ts';
@@ -200,13 +192,7 @@ export class Ledger implements OrderedLedger {
     if (header.height !== parent.header.height + 1 || header.parentHash !== parent.hash) return 'block does not follow the head';
     if (header.epoch !== this.epoch.number) return 'block belongs to another epoch';
     if (header.timestampSeconds < parent.header.timestampSeconds) return 'timestamp is before that of the parent';
-    const aheadSeconds = secondsAhead(header, this.#options.clock);
-    // A block may reuse its parent's timestamp, even if that time is in the future.
-    // This exception keeps the chain running when the validators' clocks are set back.
-    // A leader cannot use this exception to advance the chain's time, because the timestamp stays the same.
-    return checkClock && aheadSeconds > clockDriftSecondsMax && header.timestampSeconds > parent.header.timestampSeconds
-      ? `timestamp is in the future: ${aheadSeconds} seconds ahead of this validator's clock`
-      : null;
+    return checkClock ? clockFault(header, parent.header, this.#options.clock) : null;
   }
 
   async #execute(block: Block): Promise<BlockVerdict> {

@@ -16,6 +16,8 @@ export const transactionBytesMax = 131_072;
 export const blockBytesMax = 4_194_304;
 /** How far a proposal's timestamp may be ahead of the local clock. A proposal may always reuse the parent block's timestamp. */
 export const clockDriftSecondsMax = 5;
+/** How far a proposal's timestamp may be behind the local clock. A backdated sale would reach its deadline before any judge acts. */
+export const clockLagSecondsMax = 600;
 
 /** A proposer spends about this long filling a block, and then adds no more transactions. */
 export const proposalMsMax = 250;

@@ -53,7 +53,7 @@ export interface OrderedLedger {
   propose(place: ProposalPlace): Promise<ExecutedBlock>;
   /**
    * Executes a proposed block on top of the head, and compares the resulting roots with the block's header.
-   * `checkClock` refuses a block whose timestamp is too far in the future. Turn it off if the block is proposed again or is already final.
+   * `checkClock` refuses a block whose timestamp is too far from the clock. Turn it off if the block is proposed again or is already final.
    * If another ledger in this process has executed the block, pass its result as `known` to skip the execution.
    */
   verify(block: Block, options: { checkClock: boolean; known?: ExecutedBlock | undefined }): Promise<BlockVerdict>;

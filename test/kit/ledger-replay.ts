@@ -28,7 +28,7 @@ export async function replayLedger(folder: string, genesis: GenesisDocument): Pr
       const { block, certificate } = final;
       if (genesis.validators.length > 0) verifier.certify(replayed.epoch, block.header, certificate);
       else if (certificate.kind !== 'local') throw new Error(`block ${next} was not made by the local proposer`);
-      const verdict = await replayed.verify(block, { checkClock: true });
+      const verdict = await replayed.verify(block, { checkClock: false });
       if (!verdict.ok) throw new Error(`block ${next}: ${verdict.reason}`);
       await replayed.commit(verdict.executed, certificate);
     }

@@ -139,6 +139,17 @@ describe("the ledger's interface to consensus", () => {
     });
   });
 
+  it('refuses a new block that is over ten minutes old, but takes it when it is proposed again or final', async () => {
+    let nowMs = startMs;
+    const ledger = await openLedger({ nowMs: () => nowMs });
+    const { block } = await ledger.propose(place);
+    nowMs += 600_000;
+    expect(await ledger.verify(block, { checkClock: true })).toMatchObject({ ok: true });
+    nowMs += 1_000;
+    expect(await ledger.verify(block, { checkClock: true })).toMatchObject({ ok: false, reason: expect.stringContaining('601 seconds') });
+    expect(await ledger.verify(block, { checkClock: false })).toMatchObject({ ok: true });
+  });
+
   it('limits the transaction count and execution time of a block', async () => {
     let elapsedMs = 0;
     const ledger = await openLedger();
