@@ -58,6 +58,7 @@ function apply(members: Members, change: MembershipChange): Members | null {
 export function transitionFault(members: Members, next: Members): Sentence | null {
   const fault = membershipFault(next);
   if (fault !== null) return fault;
+  if (next.length !== members.length) return groupChangeFault(members, next);
   const had = new Set(members.flat().map(toHex));
   const has = new Set(next.flat().map(toHex));
   const leaving = members.flat().filter((key) => !has.has(toHex(key)));
@@ -69,6 +70,13 @@ export function transitionFault(members: Members, next: Members): Sentence | nul
   return isSame(reached.members, next)
     ? null
     : say`remaining validators must keep their group and position, and a new validator must come last`;
+}
+
+/** A new group comes last. If a group leaves, the later ones move up. */
+function groupChangeFault(members: Members, next: Members): Sentence | null {
+  const isAdded = isSame(members, next.slice(0, -1));
+  const isRemoved = members.some((_, group) => isSame(members.toSpliced(group, 1), next));
+  return isAdded || isRemoved ? null : say`only one group may be added at the end or removed, and the others must stay as they are`;
 }
 
 function changeOf(leaving: Uint8Array | undefined, coming: { key: Uint8Array; group: number } | undefined): MembershipChange | null {

@@ -61,13 +61,22 @@ export interface MembershipOrder {
   readonly validators: ValidatorList;
   /** The contract that approves all later membership changes. The hand-over is the first change that sets this field. */
   readonly authorities?: Hex;
+  /** Set if the change adds or removes a whole group. */
+  readonly changesGroups?: true;
 }
 
-/** A membership change has format version 2 if it sets `authorities`, and version 1 otherwise. */
-export const orderVersionMax = 2;
-const versionOf = ({ authorities }: MembershipOrder): number => (authorities === undefined ? 1 : orderVersionMax);
+/** The format versions that introduced `authorities` and `changesGroups`. */
+export const handOverOrderVersion = 2;
+export const groupOrderVersion = 3;
+export const orderVersionMax = groupOrderVersion;
+
+function versionOf({ authorities, changesGroups }: MembershipOrder): number {
+  if (changesGroups) return groupOrderVersion;
+  return authorities === undefined ? 1 : handOverOrderVersion;
+}
+
 const membershipOrderFormat = withAuthorities(
-  fields<Omit<MembershipOrder, 'authorities'> & { readonly version: number }>({
+  fields<Omit<MembershipOrder, 'authorities' | 'changesGroups'> & { readonly version: number }>({
     version: uint(2, orderVersionMax),
     genesisHash: hash,
     epoch: uint(8),
@@ -88,6 +97,7 @@ export function decodeMembershipOrder(data: Uint8Array): MembershipOrder | null 
   const decoded = decodedOrNull(membershipOrderFormat, data);
   if (decoded === null) return null;
   const { version, ...order } = decoded;
+  if (version === groupOrderVersion) return { ...order, changesGroups: true };
   return version === versionOf(order) ? order : null;
 }
 
@@ -182,10 +192,18 @@ function membershipFaultOf(
 export function orderFault(order: MembershipOrder, genesisHash: Hex, epoch: LedgerEpoch): Sentence | null {
   if (order.genesisHash !== genesisHash) return say`it is for another network`;
   if (order.epoch !== epoch.number) return say`it is for epoch ${order.epoch}, but the current epoch is ${epoch.number}`;
-  if (order.authorities === epoch.authorities) return validatorChangeFault(epoch.validators, order.validators);
+  if (order.authorities === epoch.authorities)
+    return validatorChangeFault(epoch.validators, order.validators) ?? versionFault(order, epoch);
   if (epoch.authorities !== undefined) return say`it does not contain the address of the current Authorities contract`;
   const isSameList = equalBytes(encodeAs(validatorListFormat, order.validators), encodeAs(validatorListFormat, epoch.validators));
-  return isSameList ? null : say`a hand-over must not change the list of validators`;
+  return isSameList ? versionFault(order, epoch) : say`a hand-over must not change the list of validators`;
+}
+
+/** Older programs sign lists that they have not verified. With a version of its own, a change of groups cannot hide in such a list. */
+function versionFault({ changesGroups, validators }: MembershipOrder, epoch: LedgerEpoch): Sentence | null {
+  const keepsGroups = validators.length === epoch.validators.length;
+  if (changesGroups) return keepsGroups ? say`an order of version 3 must add or remove a group` : null;
+  return keepsGroups ? null : say`only an order of version 3 can add or remove a group`;
 }
 
 function decodedOrNull<T>(format: Format<T>, data: Uint8Array): T | null {

@@ -66,7 +66,8 @@ export function validatorListFault(validators: ValidatorList): Sentence | null {
 }
 
 /**
- * Returns why the change from `present` to `next` is invalid, or null if it is valid. The two lists must differ in exactly one validator.
+ * Returns why the change from `present` to `next` is invalid, or null if it is valid.
+ * The two lists must differ in exactly one validator, or in one whole group that is added or removed.
  * This rule protects operators, who make a change by editing a copy of the current list. An attacker could forge entries in that copy.
  * If several validators could change at once, the operator would approve the forged entries along with the intended change.
  */
@@ -76,11 +77,11 @@ export function validatorChangeFault(present: ValidatorList, next: ValidatorList
   const has = new Map(next.flat().map((validator) => [validator.key, validator]));
   const kept = present.flat().filter(({ key }) => has.has(key));
   const isOther = kept.length < present.flat().length || kept.length < has.size;
-  const moved = kept.filter((validator) => !isEqual(validator, has.get(validator.key))).length;
+  const moved = kept.filter((validator) => !isSameValidator(validator, has.get(validator.key))).length;
   if (!isOther && moved === 0) return say`it changes nothing`;
   return moved > (isOther ? 0 : 1) ? say`only one validator may be changed at a time` : null;
 }
 
-function isEqual(left: ListedValidator, right: ListedValidator | undefined): boolean {
-  return left.transportKey === right?.transportKey && left.host === right.host && left.port === right.port;
+export function isSameValidator(left: ListedValidator, right: ListedValidator | undefined): boolean {
+  return left.key === right?.key && left.transportKey === right.transportKey && left.host === right.host && left.port === right.port;
 }

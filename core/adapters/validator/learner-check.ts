@@ -1,57 +1,88 @@
 /**
- * Checks that a new validator has caught up, before it gets a vote. One that cannot vote weakens its group, and can stop the chain for good.
- * We call it as its peers will, so the check also covers its host, port and transport key.
+ * Checks that the validators of the next list are ready, before an order is signed. Otherwise the order could stop the chain for good.
+ * We call them as their peers will, so the check also covers their hosts, ports and transport keys.
  */
 import { generateKeyPairSync } from 'node:crypto';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { type Sentence, say, sentenceOf } from '../../base/sentence.ts';
+import { listed, type Sentence, say, sentenceOf } from '../../base/sentence.ts';
 import { pollMs } from '../../consensus/limits.ts';
-import type { MembershipOrder } from '../../ledger/system-transactions.ts';
-import type { ListedValidator, ValidatorList } from '../../ledger/validators.ts';
+import { resilienceOf } from '../../consensus/resilience.ts';
+import { groupOrderVersion, type MembershipOrder } from '../../ledger/system-transactions.ts';
+import { isSameValidator, type ListedValidator, type ValidatorList } from '../../ledger/validators.ts';
 import { asking } from '../chain/contract-events.ts';
 import type { ChainProvider } from '../chain/ethers-provider.ts';
 import { poll } from '../system/polling.ts';
+import type { PeerFault } from './peer-faults.ts';
 import { heightShownBy, pollFor } from './peer-progress.ts';
-import { PeerTransport } from './peer-transport.ts';
-import { publicKeyName } from './transport-certificate.ts';
+import { type PeerAddress, PeerTransport } from './peer-transport.ts';
+import { certifiedOrderVersion, publicKeyName } from './transport-certificate.ts';
 
 /** A validator that has just been started gets this time. It is below the timeout of a request between authorities. */
 const WAIT_MS = 8_000;
+const consequence = 'Nothing was sent; the validators are as before.';
 
-/**
- * Checks that the validator which `order` adds to `present` has the newest block. Does nothing if the order adds no new key.
- * @param knownHeight a height that other nodes report, in case the node of `provider` lags
- * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_UNREACHABLE`
- */
-export async function requireCaughtUp(
-  provider: ChainProvider,
-  present: ValidatorList,
-  order: MembershipOrder,
-  knownHeight = 0,
-): Promise<void> {
-  const keys = new Set(present.flat().map(({ key }) => key));
-  const learner = order.validators.flat().find(({ key }) => !keys.has(key));
-  if (learner === undefined) return;
-  const newest = Math.max(knownHeight, await asking(() => provider.getBlockNumber())());
-  const { height, fault } = await askHeight(learner, order.genesisHash, newest);
-  if (height !== null && height >= newest) return;
-  if (height === null)
-    throw notReady(
-      fault ? say`The new validator does not answer. ${sentenceOf(fault.sentences.what)}` : say`The new validator does not answer.`,
-      say`Start it, and make sure that the authorities and this computer can reach its port. Then repeat the step.`,
-    );
-  throw notReady(
-    say`The new validator has not caught up: it lacks block ${newest}.`,
-    say`Repeat the step when it has all blocks. If it fetches none, create it again from the current network file.`,
-  );
+type Chain = Pick<ChainProvider, 'getBlockNumber'>;
+
+/** What a validator has shown so far. */
+interface Report {
+  readonly validator: ListedValidator;
+  hasConnected: boolean;
+  hasBlock: boolean;
+  isOutdated: boolean;
+  fault: PeerFault | null;
 }
 
-/** Connects as an observer, and asks for the block `wanted` until it comes. The height is null if no connection was made. */
-async function askHeight({ key, transportKey, host, port }: ListedValidator, genesisHash: Hex, wanted: number) {
-  const name = key as Hex;
+const isReady = ({ hasBlock, isOutdated }: Report): boolean => hasBlock && !isOutdated;
+
+/**
+ * Checks that the validator which `order` adds to `present` has the newest block.
+ * If the order adds or removes a group, all validators of the next list must have that block, and must be updated.
+ * @param knownHeight a height that other nodes report, in case the node of `chain` lags
+ * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED`, `CHAIN_UNREACHABLE`
+ */
+export async function requireCaughtUp(chain: Chain, present: ValidatorList, order: MembershipOrder, knownHeight = 0): Promise<void> {
+  const keys = new Set(present.flat().map(({ key }) => key));
+  const needed = order.validators.flat().filter(({ key }) => order.changesGroups || !keys.has(key));
+  if (needed.length === 0) return;
+  const newest = Math.max(knownHeight, await asking(() => chain.getBlockNumber())());
+  const [blocking] = await probe(needed, order.genesisHash, newest, (reports) =>
+    reports.filter((report) => !(order.changesGroups ? isReady(report) : report.hasBlock)),
+  );
+  if (blocking !== undefined) throw order.changesGroups ? notReady(blocking, newest) : learnerNotReady(blocking, newest);
+}
+
+/**
+ * Checks that a quorum of the next list is updated and has the newest block, and so is each validator that the order adds or moves.
+ * An outdated validator does not count, because it cannot call validators that share a port.
+ * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED`, `CHAIN_UNREACHABLE`
+ */
+export async function requireQuorumAfter(chain: Chain, present: ValidatorList, order: MembershipOrder): Promise<void> {
+  const newest = await asking(() => chain.getBlockNumber())();
+  const [blocking] = await probe(order.validators.flat(), order.genesisHash, newest, (reports) => {
+    const missing = reports.filter((report) => !isReady(report));
+    const changed = missing.filter(({ validator }) => !present.flat().some((known) => isSameValidator(known, validator)));
+    const strengths = order.validators.map((group) => ({
+      members: group.length,
+      able: group.length - missing.filter(({ validator }) => group.includes(validator)).length,
+    }));
+    return changed.length > 0 || resilienceOf(strengths).makesBlocks ? changed : missing;
+  });
+  if (blocking !== undefined) throw notReady(blocking, newest);
+}
+
+/** Connects as an observer, and asks for the block `wanted` until no validator blocks the order. Returns those that still do. */
+async function probe(
+  validators: readonly ListedValidator[],
+  genesisHash: Hex,
+  wanted: number,
+  blockingOf: (reports: readonly Report[]) => Report[],
+): Promise<Report[]> {
+  const reports = validators.map(
+    (validator): Report => ({ validator, hasConnected: false, hasBlock: false, isOutdated: false, fault: null }),
+  );
+  const reportOf = (name: Hex) => reports.find(({ validator }) => validator.key === name) as Report;
   const { privateKey } = generateKeyPairSync('ed25519');
-  let height = 0;
   const transport = await PeerTransport.start({
     name: publicKeyName(privateKey),
     privateKey,
@@ -60,23 +91,66 @@ async function askHeight({ key, transportKey, host, port }: ListedValidator, gen
     port: 0,
     limits: { observersMax: 0, retryMaxMs: 500 },
     random: () => 1,
-    onEnvelope: (_, { messages }) => {
-      for (const message of messages) height = Math.max(height, heightShownBy(message) ?? 0);
+    onCertificate: (name, certificate) => {
+      reportOf(name).isOutdated = certifiedOrderVersion(certificate) < groupOrderVersion;
+    },
+    onEnvelope: (name, { messages }) => {
+      reportOf(name).hasBlock ||= messages.some((message) => (heightShownBy(message) ?? 0) >= wanted);
     },
   });
-  try {
-    transport.setPeers([{ name, transportKey: transportKey as Hex, host, port }], false);
-    const hasBlock = async () => {
+  const ask = async () => {
+    // A validator has few places for observers, and all authorities ask at once. So leave those that have answered.
+    transport.setPeers(reports.filter(({ hasBlock }) => !hasBlock).map(addressOf), false);
+    for (const { name, state, fault } of transport.peers) {
+      const report = reportOf(name);
+      report.fault = fault;
+      report.hasConnected ||= state === 'connected';
+      // The greeting has shown the genesis block.
+      report.hasBlock = wanted === 0 && report.hasConnected;
       transport.send(name, pollFor(wanted, 0));
-      return (transport.connected.length > 0 && height >= wanted) || undefined;
-    };
-    await poll(hasBlock, { everyMs: 50, mostMs: pollMs, forMs: WAIT_MS });
-    return { height: transport.connected.length > 0 ? height : null, fault: transport.peers[0]?.fault };
-  } finally {
-    await transport.close();
-  }
+    }
+    return blockingOf(reports).length === 0 || reports.every(({ hasBlock }) => hasBlock) || undefined;
+  };
+  await poll(ask, { everyMs: 50, mostMs: pollMs, forMs: WAIT_MS }).finally(() => transport.close());
+  return blockingOf(reports);
 }
 
-function notReady(what: Sentence, remedy: Sentence): AppError {
-  return new AppError('MEMBERSHIP_CHANGE_REFUSED', { what, consequence: 'Nothing was sent; the validators are as before.', remedy });
+function addressOf({ validator: { key, transportKey, host, port } }: Report): PeerAddress {
+  return { name: key as Hex, transportKey: transportKey as Hex, host, port };
+}
+
+function learnerNotReady({ hasConnected, fault }: Report, newest: number): AppError {
+  if (hasConnected)
+    return refused(
+      say`The new validator has not caught up: it lacks block ${newest}.`,
+      say`Repeat the step when it has all blocks. If it fetches none, create it again from the current network file.`,
+    );
+  return unreachable(
+    fault ? say`The new validator does not answer. ${sentenceOf(fault.sentences.what)}` : say`The new validator does not answer.`,
+  );
+}
+
+function notReady({ validator, hasConnected, isOutdated, fault }: Report, newest: number): AppError {
+  const address = `${validator.host}:${validator.port}`;
+  if (isOutdated)
+    return new AppError('VALIDATORS_OUTDATED', {
+      what: say`The validator at ${address} runs a version of Vouchsafe that cannot follow this change.`,
+      consequence,
+      remedy: 'Update all validators, including stopped ones. Then repeat the step.',
+    });
+  if (hasConnected)
+    return refused(
+      say`The validator at ${address} has not caught up: it lacks block ${newest}.`,
+      say`Wait until it has all blocks. If it fetches none, check that it can reach the other validators.`,
+    );
+  const silence = say`The validator at ${address} does not answer.`;
+  return unreachable(fault ? listed([silence, sentenceOf(fault.sentences.what)], ' ') : silence);
+}
+
+function unreachable(what: Sentence): AppError {
+  return refused(what, say`Start it, and make sure that the authorities and this computer can reach its port. Then repeat the step.`);
+}
+
+function refused(what: Sentence, remedy: Sentence): AppError {
+  return new AppError('MEMBERSHIP_CHANGE_REFUSED', { what, consequence, remedy });
 }

@@ -4,7 +4,7 @@
  * A few other nodes may connect as observers, with lower rate limits.
  * Delivery is not guaranteed: the transport drops messages for slow or offline peers, and counts the dropped messages.
  */
-import { constants, type KeyObject } from 'node:crypto';
+import { constants, type KeyObject, type X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { connect, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import type { Hex } from '../../base/bytes.ts';
@@ -88,6 +88,8 @@ interface TransportOptions {
   readonly host: string;
   readonly port: number;
   readonly onEnvelope: (from: Hex, envelope: Envelope) => void;
+  /** Receives the certificate of each peer that this node has dialled, before any of its envelopes. */
+  readonly onCertificate?: (from: Hex, certificate: X509Certificate) => void;
   /** Returns a random number from 0 to 1, for the jitter of the reconnect delay. */
   readonly random: () => number;
   readonly limits?: Partial<TransportLimits>;
@@ -283,8 +285,11 @@ export class PeerTransport {
       if (peer.calling !== socket) return;
       socket.setTimeout(0);
       peer.calling = null;
-      if (certifiedKey(socket.getPeerX509Certificate()) === peer.address.transportKey) this.#connect(peer, socket);
-      else {
+      const certificate = socket.getPeerX509Certificate();
+      if (certificate !== undefined && certifiedKey(certificate) === peer.address.transportKey) {
+        this.#options.onCertificate?.(peer.address.name, certificate);
+        this.#connect(peer, socket);
+      } else {
         socket.destroy();
         this.#onClosed(peer, 'PEER_WRONG_KEY');
       }

@@ -6,6 +6,7 @@ import { createPublicKey, type KeyObject, sign, type X509Certificate } from 'nod
 import { assert } from '../../base/assert.ts';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { publicKeyBytes } from '../../consensus/limits.ts';
+import { orderVersionMax } from '../../ledger/system-transactions.ts';
 import { bytesOf, element, pem, sequence } from '../system/der.ts';
 
 const commonName = 'Vouchsafe validator';
@@ -28,7 +29,7 @@ export function transportIdentity(privateKey: KeyObject): TransportIdentity {
   const validity = sequence(element(0x18, utf8('19700101000000Z')), element(0x18, utf8('99991231235959Z')));
   const keyInfo = new Uint8Array(createPublicKey(privateKey).export({ format: 'der', type: 'spki' }));
   const version3 = element(0xa0, bytesOf('020102'));
-  const serialNumber = bytesOf('020101');
+  const serialNumber = element(0x02, Uint8Array.of(orderVersionMax));
   const content = sequence(version3, serialNumber, algorithm, name, validity, name, keyInfo);
   const signature = element(0x03, Uint8Array.of(0), new Uint8Array(sign(null, content, privateKey)));
   return {
@@ -41,6 +42,14 @@ export function transportIdentity(privateKey: KeyObject): TransportIdentity {
 export function certifiedKey(certificate: X509Certificate | undefined): Hex | null {
   const key = certificate?.publicKey;
   return key?.asymmetricKeyType === 'ed25519' ? publicKeyName(key) : null;
+}
+
+/**
+ * Returns the newest version of an order that a validator accepts, which is its certificate's serial number. Released validators have 1.
+ * The greeting has no room for it, and a released peer bans the sender of an unknown message.
+ */
+export function certifiedOrderVersion({ serialNumber }: X509Certificate): number {
+  return Number.parseInt(serialNumber, 16);
 }
 
 /** Returns the 32-byte public key of a private or public Ed25519 key object. */

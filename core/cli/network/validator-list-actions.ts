@@ -1,14 +1,16 @@
 /** Implements `vouchsafe network members ...`. */
 import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
+import type { ValidatorChange } from '../../ledger/validator-changes.ts';
 import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
 import type { MemberState } from '../../services/operator/inspection/validators.ts';
-import type { ValidatorChange } from '../../services/operator/operator.ts';
 import { argumentInvalid, hexArgument, jsonFile, wholeNumber } from '../arguments.ts';
 import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
 import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
 import { withOperator } from './with-operator.ts';
+
+type SingleChange = Extract<ValidatorChange, { kind: 'add' | 'remove' | 'replace' }>;
 
 /** Shows the validators by group. */
 export async function list(options: HomeOptions): Promise<void> {
@@ -43,7 +45,7 @@ export async function replace(text: string, file: string, options: HomeOptions):
   await change(options, { kind: 'replace', key, by }, `${by.key} took the place of ${key}`);
 }
 
-async function change(options: HomeOptions, what: ValidatorChange, done: string): Promise<void> {
+async function change(options: HomeOptions, what: SingleChange, done: string): Promise<void> {
   const publishing = command('network checkpoint --publish', options.home);
   const changing = withOperator(options, (call) => call('ownNetwork.changeValidators', { change: what }));
   const { epoch, blockNumber, checkpointError } = await changing.catch((error: unknown) => {

@@ -3,18 +3,18 @@
 import { argumentsOf, revocationEffect } from '../../adapters/chain/call-effects.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
-import { sendOrder } from '../../adapters/chain/membership-orders.ts';
 import { isRevokedIn } from '../../adapters/chain/revocation-check.ts';
 import { requireCaughtUp } from '../../adapters/validator/learner-check.ts';
-import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import type { Hex } from '../../base/bytes.ts';
 import { formatCoins } from '../../base/coins.ts';
 import { say } from '../../base/sentence.ts';
-import { decodeMembershipOrder, encodeMembershipOrder, orderFault } from '../../ledger/system-transactions.ts';
+import { orderFault } from '../../ledger/system-transactions.ts';
 import { validatorChangeWords } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import { addressOf } from '../../sharing/chain.ts';
 import type { AuthorityContext } from './context.ts';
 import type { CallPolicy, Signatures } from './signatures.ts';
+import { deliverOrder, orderIn } from './validator-orders.ts';
 
 export function paymentPolicy({ followed, provider, applications }: AuthorityContext): CallPolicy {
   const treasuryWei = asking(() => provider.getBalance(addressOf(followed.network.contracts, 'authorities')));
@@ -73,14 +73,11 @@ export function revocationPolicy({ followed, provider, applications }: Authority
   };
 }
 
-export function validatorPolicy({ followed, provider, random }: AuthorityContext): CallPolicy {
-  const orderIn = (call: AuthoritiesCall) => {
-    const [data] = argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'order') ?? [];
-    return data === undefined ? null : decodeMembershipOrder(fromHex(data));
-  };
+export function validatorPolicy(context: AuthorityContext): CallPolicy {
+  const { followed, provider } = context;
   return {
     async rule(call) {
-      const order = orderIn(call);
+      const order = orderIn(context, call);
       const { genesisHash } = followed.network.chain;
       if (order === null || genesisHash === null) return null;
       const epoch = await askValidators(provider, followed.network);
@@ -92,22 +89,12 @@ export function validatorPolicy({ followed, provider, random }: AuthorityContext
     },
     // An approval can come days after the proposal. It stays valid, and the authority signs once the new validator is ready.
     async beforeSigning(call) {
-      const order = orderIn(call);
+      const order = orderIn(context, call);
       if (order !== null) await requireCaughtUp(provider, (await askValidators(provider, followed.network)).validators, order);
     },
     async afterMade(call) {
-      const order = orderIn(call);
-      if (order === null) return;
-      const isPending = async () => (await askValidators(provider, followed.network)).number === order.epoch;
-      try {
-        // An order is the instruction to use a new list of validators. Any account may send an approved order, without fees.
-        // Send the order from a fresh account. With the authority's own account, this transaction and one from the outbox
-        // could get the same nonce.
-        if (await isPending()) await sendOrder(provider, toHex(random.bytes(32)), encodeMembershipOrder(order));
-      } catch (error) {
-        // Another authority may have sent the order first.
-        if (await isPending()) throw error;
-      }
+      const order = orderIn(context, call);
+      if (order !== null) await deliverOrder(context, order);
     },
   };
 }

@@ -30,7 +30,8 @@ import { resilienceOf } from '../../consensus/resilience.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
-import { type ListedValidator, type ValidatorList, validatorChangeFault } from '../../ledger/validators.ts';
+import { changedList, orderFor, type ValidatorChange } from '../../ledger/validator-changes.ts';
+import { type ValidatorList, validatorChangeFault } from '../../ledger/validators.ts';
 import type { CheckpointView } from '../../operations/operator-views.ts';
 import type { IndexedPayment } from '../../sharing/chain-index.ts';
 import type { Network } from '../../sharing/network-file.ts';
@@ -64,13 +65,6 @@ interface BlockSummary {
   /** The proposer's address. */
   readonly proposer: string;
 }
-
-/** A change to the validator set. */
-export type ValidatorChange =
-  | { readonly kind: 'add'; readonly group: number; readonly validator: ListedValidator }
-  | { readonly kind: 'remove'; readonly key: Hex }
-  /** `by` is the new validator. If it has the same key as the old one, only the connection details change. */
-  | { readonly kind: 'replace'; readonly key: Hex; readonly by: ListedValidator };
 
 /**
  * After the hand-over, `fund`, `changeValidators` and a revocation need the approval of a majority of the authorities.
@@ -232,7 +226,7 @@ async function changeValidators(
   // So call `powers.majority` before reading the epoch.
   await powers.mutex(powers.majority);
   const now = await askValidators(provider, network);
-  const { number: epoch, validators: present, authorities } = now;
+  const present = now.validators;
   if (isDone(present, change)) return now;
   const validators = changedList(present, change);
   if (validators === null) throw changeRefused(say`no validator has this key, or there is no such group`);
@@ -240,7 +234,7 @@ async function changeValidators(
   if (fault !== null) throw changeRefused(fault);
   const survey = await surveyNetwork(network);
   requireBlocksAfter(survey, present, validators, change);
-  const order = { genesisHash: network.chain.genesisHash as Hex, epoch, validators, ...(authorities && { authorities }) };
+  const order = orderFor(network.chain.genesisHash as Hex, now, validators);
   // Take the median, because one validator's false height must not prevent its replacement.
   const heights = survey.groups
     .flat()
@@ -297,20 +291,6 @@ function requireBlocksAfter({ groups }: NetworkSurvey, present: ValidatorList, c
     consequence: 'Nothing was sent; the validators are as before.',
     remedy: 'Look at the list of validators. Start or replace each validator that is not connected, then repeat the change.',
   });
-}
-
-function changedList(present: ValidatorList, change: ValidatorChange): ValidatorList | null {
-  if (change.kind === 'add') {
-    if (present[change.group] === undefined) return null;
-    return present.map((group, index) => (index === change.group ? [...group, change.validator] : group));
-  }
-  if (!present.flat().some(({ key }) => key === change.key)) return null;
-  return present.map((group) =>
-    group.flatMap((validator) => {
-      if (validator.key !== change.key) return [validator];
-      return change.kind === 'replace' ? [change.by] : [];
-    }),
-  );
 }
 
 /** Polls until the answer is not null. */

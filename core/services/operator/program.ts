@@ -21,7 +21,7 @@ import { ceremonyWatch } from '../ceremony/call-watch.ts';
 import { findCeremony } from '../ceremony/hosts.ts';
 import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
 import { networkIn } from '../network/renewal.ts';
-import { type NetworkOperator, type OperatedApplication, openNetworkOperator, openOwnAuthority, type ValidatorChange } from './operator.ts';
+import { type NetworkOperator, type OperatedApplication, openNetworkOperator, openOwnAuthority } from './operator.ts';
 
 const BLOCKS_PER_PAGE = 50;
 /** The number of points in the charts of throughput and latency. */
@@ -142,7 +142,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
     'ownNetwork.epoch': () => operator.use(viewOfEpoch),
     'ownNetwork.changeValidators': async ({ change }, { onProgress }) => {
       onProgress({ step: 'change-validators', fraction: null });
-      const { number, startHeight } = await operator.use((open) => open.changeValidators(change as ValidatorChange));
+      const { number, startHeight } = await operator.use((open) => open.changeValidators(change));
       return { epoch: number, blockNumber: startHeight, checkpointError: await advanceCheckpoint() };
     },
     'ownNetwork.checkpoint': () => operator.use(async (open) => open.checkpoint(await network())),

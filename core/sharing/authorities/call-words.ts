@@ -2,11 +2,13 @@
 import canonicalize from 'canonicalize';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
+import { quorumOf } from '../../consensus/committee.ts';
 import type { ListedValidator, ValidatorList } from '../../ledger/validators.ts';
 import type { Network, TradeMarket } from '../network-file.ts';
 import type { Rates } from '../rates.ts';
 
 export function validatorChangeWords(present: ValidatorList, next: ValidatorList): Sentence {
+  if (next.length !== present.length) return groupChangeWords(present, next);
   const placed = (list: ValidatorList) => list.flatMap((group, index) => group.map((validator) => ({ ...validator, group: index + 1 })));
   const address = ({ host, port }: ListedValidator) => `${host}:${port}`;
   const removed = missingFrom(placed(next), placed(present)).map(
@@ -16,6 +18,15 @@ export function validatorChangeWords(present: ValidatorList, next: ValidatorList
     (come) => say`Add the validator at ${address(come)} (key ${come.key}, transport key ${come.transportKey}) to group ${come.group}.`,
   );
   return listed([...removed, ...added], ' ');
+}
+
+/** Names only the group that comes or goes, although later groups get other numbers. */
+function groupChangeWords(present: ValidatorList, next: ValidatorList): Sentence {
+  const only = (list: ValidatorList, groups: ValidatorList) => list.map((group) => (groups.includes(group) ? group : []));
+  const longer = next.length > present.length ? next : present;
+  const validators = validatorChangeWords(only(longer, missingFrom(next, present)), only(longer, missingFrom(present, next)));
+  const count = say`Change the number of groups from ${present.length} to ${next.length}. A block then needs ${quorumOf(next.length)} of them.`;
+  return listed([count, validators], ' ');
 }
 
 /**

@@ -15,7 +15,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { encodeMembershipOrder, orderVersionMax } from '../../../ledger/system-transactions.ts';
+import { encodeMembershipOrder, handOverOrderVersion } from '../../../ledger/system-transactions.ts';
 import { type Network, networkFileHash } from '../../../sharing/network-file.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
@@ -91,7 +91,7 @@ export async function requireUpdatedValidators({ chain, authority }: Network): P
   const asked = chain.rpcUrls.map(async (url) => {
     try {
       const { orderVersion = 1 } = await new ValidatorClient(url, VALIDATOR_MS, authority).status();
-      return orderVersion >= orderVersionMax ? [] : [url];
+      return orderVersion >= handOverOrderVersion ? [] : [url];
     } catch (error) {
       // A validator that was removed is still listed in the network file.
       // So skip validators that do not answer. Otherwise a removed validator would block the hand-over.
