@@ -1,11 +1,14 @@
 /**
  * Accepts connections from other nodes. Anyone can reach the port, and TLS handshakes are expensive.
  * The listener therefore limits the number of unfinished handshakes, and the rate of handshakes from each IP network.
+ * All validators of one process that listen on the same address share one listener.
  */
 import type { AddressInfo, Socket } from 'node:net';
-import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
+import { createSecureContext, createServer, type SecureContext, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
+import { createQueue } from '../../base/task-queue.ts';
 import { networkOf, type RateLimit, RateLimiter } from '../http/server/rate-limiter.ts';
 import { type PeerFault, type PeerFaultCode, peerFault } from './peer-faults.ts';
 
@@ -27,27 +30,63 @@ export interface StrangerStatus {
   readonly fault: PeerFault | null;
 }
 
+/** A validator that listens on a port. */
+interface Callee {
+  readonly transportKey: Hex;
+  readonly security: SecureContextOptions;
+  /** Receives each socket after its handshake. */
+  readonly onCaller: (socket: TLSSocket) => void;
+}
+
+interface ListeningCallee extends Callee {
+  readonly context: SecureContext;
+  /** Each validator adds its own allowance to the port, because each has its own connections. */
+  readonly handshakes: RateLimiter;
+}
+
+const SERVER_NAME_SUFFIX = '.validator.invalid';
+
+/** Returns the TLS server name with which a caller chooses a validator. It only routes; the certificate proves the whole key. */
+export function serverNameOf(transportKey: Hex): string {
+  return `${transportKey.slice(2, 34)}${SERVER_NAME_SUFFIX}`;
+}
+
+/** The open listeners of this process. */
+const listeners = new Set<PeerListener>();
+/** Keeps two validators that start together from both opening the port. */
+const opening = createQueue();
+
 export class PeerListener {
   readonly #server: Server;
+  readonly #host: string;
   readonly #limits: ListenerLimits;
-  readonly #handshakes: RateLimiter;
+  /** The validators by server name. The first one also takes the callers that name none, as released validators do. */
+  readonly #callees = new Map<string, ListeningCallee>();
   /** Unfinished handshakes by remote address, oldest first. */
   readonly #strangers = new Map<string, Socket>();
   #refused = 0;
   #fault: PeerFault | null = null;
 
-  /** `onCaller` receives each socket after its handshake. */
-  constructor(security: SecureContextOptions, limits: ListenerLimits, onCaller: (socket: TLSSocket) => void) {
+  private constructor(host: string, security: SecureContextOptions, limits: ListenerLimits) {
+    this.#host = host;
     this.#limits = limits;
-    this.#handshakes = new RateLimiter(limits.handshakes, { nowMs: () => performance.now() });
     // `rejectUnauthorized` is off because the certificates are self-signed. The handshake still proves that the client holds its private
     // key. peer-transport.ts then looks for the client's public key in the validator list.
-    this.#server = createServer({ ...security, requestCert: true, rejectUnauthorized: false, handshakeTimeout: limits.handshakeMs });
+    this.#server = createServer({
+      ...security,
+      requestCert: true,
+      rejectUnauthorized: false,
+      handshakeTimeout: limits.handshakeMs,
+      SNICallback: (name, done) => done(null, this.#callees.get(name)?.context),
+    });
     this.#server.on('connection', (socket) => this.#admit(socket));
     this.#server.on('secureConnection', (socket) => {
       this.#strangers.delete(remoteOf(socket));
       socket.on('error', () => socket.destroy());
-      onCaller(socket);
+      const name = socket.servername || '';
+      const callee = name.endsWith(SERVER_NAME_SUFFIX) ? this.#callees.get(name) : this.#first;
+      if (callee === undefined) this.refuse(socket, 'PEER_WRONG_KEY');
+      else callee.onCaller(socket);
     });
     // Count the errors that occur while the server accepts a connection. The function `listen` handles errors in opening the port.
     this.#server.on('error', (error) => this.#count('PEER_HANDSHAKE_FAILED', 'unknown', error));
@@ -57,9 +96,29 @@ export class PeerListener {
     });
   }
 
-  /** @throws AppError `TRANSPORT_PORT_TAKEN`, `TRANSPORT_NOT_LISTENING` */
-  listen(host: string, port: number): Promise<void> {
-    return listen(this.#server, host, port);
+  /** Adds a validator to a port, which is opened if necessary. @throws AppError `TRANSPORT_PORT_TAKEN`, `TRANSPORT_NOT_LISTENING` */
+  static join(host: string, port: number, callee: Callee, limits: ListenerLimits): Promise<PeerListener> {
+    return opening(async () => {
+      // A second validator with the same key finds the port taken.
+      let listener = [...listeners].find((open) => open.#host === host && open.port === port && !open.#has(callee.transportKey));
+      if (listener === undefined) {
+        listener = new PeerListener(host, callee.security, limits);
+        await listen(listener.#server, host, port);
+        listeners.add(listener);
+      }
+      listener.#callees.set(serverNameOf(callee.transportKey), {
+        ...callee,
+        context: createSecureContext(callee.security),
+        handshakes: new RateLimiter(limits.handshakes, { nowMs: () => performance.now() }),
+      });
+      return listener;
+    });
+  }
+
+  /** Returns the local address of a validator on this port. Its public address may be unreachable from behind the same router. */
+  localAddressOf(transportKey: Hex): { readonly host: string; readonly port: number } | undefined {
+    if (!this.#has(transportKey)) return undefined;
+    return { host: ['0.0.0.0', '::'].includes(this.#host) ? '127.0.0.1' : this.#host, port: this.port };
   }
 
   get port(): number {
@@ -76,22 +135,34 @@ export class PeerListener {
     socket.destroy();
   }
 
-  async close(): Promise<void> {
+  /** Removes a validator. The port closes with the last one. */
+  async leave(transportKey: Hex): Promise<void> {
+    this.#callees.delete(serverNameOf(transportKey));
+    if (this.#first !== undefined) return this.#server.setSecureContext(this.#first.security);
+    listeners.delete(this);
     for (const socket of this.#strangers.values()) socket.destroy();
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));
+  }
+
+  get #first(): Callee | undefined {
+    return this.#callees.values().next().value;
+  }
+
+  #has(transportKey: Hex): boolean {
+    return this.#callees.get(serverNameOf(transportKey))?.transportKey === transportKey;
   }
 
   /** Tracks a new connection until its handshake ends or times out. */
   #admit(socket: Socket): void {
     const network = networkOf(socket.remoteAddress ?? '');
-    if (this.#handshakes.take(network) > 0) {
+    if ([...this.#callees.values()].every(({ handshakes }) => handshakes.take(network) > 0)) {
       socket.destroy(); // counted as a failed handshake
       return;
     }
     const remote = remoteOf(socket);
     this.#strangers.set(remote, socket);
     socket.once('close', () => this.#strangers.delete(remote));
-    if (this.#strangers.size <= this.#limits.strangersMax) return;
+    if (this.#strangers.size <= this.#limits.strangersMax * this.#callees.size) return;
     const earlier = [...this.#strangers].slice(0, -1) as [[string, Socket], ...[string, Socket][]];
     const [oldest, other] = earlier.find(([, { remoteAddress = '' }]) => networkOf(remoteAddress) === network) ?? earlier[0];
     this.#strangers.delete(oldest);

@@ -23,7 +23,7 @@ import {
   queueBytesMax,
 } from './peer-connection.ts';
 import { type PeerFault, type PeerFaultCode, peerFault } from './peer-faults.ts';
-import { type ListenerLimits, PeerListener, type StrangerStatus } from './peer-listener.ts';
+import { type ListenerLimits, PeerListener, type StrangerStatus, serverNameOf } from './peer-listener.ts';
 import { certifiedKey, publicKeyName, transportIdentity } from './transport-certificate.ts';
 
 /** Another validator. */
@@ -119,6 +119,8 @@ interface Peer {
   calling: TLSSocket | null;
   retry: NodeJS.Timeout | null;
   attempts: number;
+  /** Whether we have closed a call of the peer to dial back, and have not reached it since. */
+  isCallBackDue: boolean;
   connections: number;
   cutOffUntilMs: number;
   /** When the peer became disconnected. */
@@ -129,7 +131,8 @@ interface Peer {
 export class PeerTransport {
   readonly #options: TransportOptions;
   readonly #limits: TransportLimits;
-  readonly #listener: PeerListener;
+  /** Set by `start`. */
+  #listener!: PeerListener;
   readonly #security: SecureContextOptions;
   readonly #peers = new Map<Hex, Peer>();
   /** The observers by transport key, oldest first. */
@@ -154,13 +157,14 @@ export class PeerTransport {
       // Disables session resumption, so every connection presents a certificate.
       secureOptions: constants.SSL_OP_NO_TICKET,
     };
-    this.#listener = new PeerListener(this.#security, this.#limits, (socket) => this.#onCaller(socket));
   }
 
   /** Creates a transport and starts listening. @throws AppError `TRANSPORT_PORT_TAKEN`, `TRANSPORT_NOT_LISTENING` */
   static async start(options: TransportOptions): Promise<PeerTransport> {
     const transport = new PeerTransport(options);
-    await transport.#listener.listen(options.host, options.port);
+    const onCaller = (socket: TLSSocket) => transport.#onCaller(socket);
+    const callee = { transportKey: transport.#ownKey, security: transport.#security, onCaller };
+    transport.#listener = await PeerListener.join(options.host, options.port, callee, transport.#limits);
     transport.#ticking = setInterval(() => transport.#tick(), transport.#limits.tickMs);
     return transport;
   }
@@ -242,10 +246,11 @@ export class PeerTransport {
   }
 
   async close(): Promise<void> {
+    if (this.#isClosed) return;
     this.#isClosed = true;
     if (this.#ticking !== null) clearInterval(this.#ticking);
     for (const [name, peer] of [...this.#peers, ...this.#observers]) this.#forget(name, peer);
-    await this.#listener.close();
+    await this.#listener.leave(this.#ownKey);
   }
 
   #tick(): void {
@@ -263,13 +268,14 @@ export class PeerTransport {
   #call(peer: Peer): void {
     peer.retry = null;
     if (peer.connection !== null) return; // the peer has connected in the meantime
-    const { host, port } = peer.address;
+    const { transportKey } = peer.address;
+    const { host, port } = this.#listener.localAddressOf(transportKey) ?? peer.address;
     const socket = connect({
       host,
       port,
       ...this.#security,
       rejectUnauthorized: false,
-      ...(isIP(host) === 0 ? { servername: host } : {}),
+      servername: serverNameOf(transportKey),
     });
     peer.calling = socket;
     const onFailed = (error?: Error): void => {
@@ -309,7 +315,9 @@ export class PeerTransport {
     const key = certifiedKey(certificate);
     const known = [...this.#peers.values()].find(({ address }) => address.transportKey === key);
     const peer = known ?? (key === null || this.#isClosed ? null : this.#admit(key, socket));
-    if (peer !== null && this.#isMember && this.#calls(peer) && !this.#isClosed) {
+    // We accept the second call of a peer that we cannot reach. A validator that has moved can then vote for its own new address.
+    if (peer !== null && this.#isMember && this.#calls(peer) && !peer.isCallBackDue && !this.#isClosed) {
+      peer.isCallBackDue = peer.connection === null;
       socket.destroy();
       this.#callNow(peer);
     } else if (peer === null || this.#isClosed) {
@@ -349,6 +357,7 @@ export class PeerTransport {
       allowance: peer.allowance,
       onGreeted: () => {
         peer.attempts = 0;
+        peer.isCallBackDue = false;
         peer.connections++;
         peer.fault = null;
       },
@@ -376,7 +385,6 @@ export class PeerTransport {
   #forget(name: Hex, peer: Peer): void {
     if (this.#peers.get(name) === peer) this.#peers.delete(name);
     else this.#observers.delete(name);
-    if (peer.retry !== null) clearTimeout(peer.retry);
     hangUp(peer);
     peer.connection?.close();
   }
@@ -399,8 +407,10 @@ function isIdle({ connection, calling, retry }: Peer): boolean {
   return connection === null && calling === null && retry === null;
 }
 
-/** Cancels an outgoing connection attempt. */
+/** Cancels an outgoing connection attempt, and the next one. */
 function hangUp(peer: Peer): void {
+  if (peer.retry !== null) clearTimeout(peer.retry);
+  peer.retry = null;
   const { calling } = peer;
   peer.calling = null;
   calling?.destroy();
@@ -415,6 +425,7 @@ function newPeer(address: PeerAddress, allowance: Allowance = { bytes: new Token
     calling: null,
     retry: null,
     attempts: 0,
+    isCallBackDue: false,
     connections: 0,
     cutOffUntilMs: 0,
     aloneSinceMs: nowMs(),

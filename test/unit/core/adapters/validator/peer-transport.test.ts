@@ -235,11 +235,65 @@ describe('peers', () => {
   });
 
   it('report a port that is already in use', async () => {
-    const [first, second] = keys(2) as [KeyObject, KeyObject];
-    const { transport } = await start(first);
-    const taken = start(second, { port: transport.port });
+    const [key] = keys(1) as [KeyObject];
+    const { transport } = await start(key);
+    const taken = start(key, { port: transport.port });
     await expect(taken).rejects.toMatchObject({ code: 'TRANSPORT_PORT_TAKEN' });
     await expect(taken).rejects.toSatisfy((error) => isAppError(error));
+  });
+
+  it('connect to a peer that has moved, before its address changes', async () => {
+    const [first, second] = keys(2) as [KeyObject, KeyObject];
+    const dialler = await start(first);
+    const moved = await start(second, { limits: { orphanMs: 0, tickMs: 20 } });
+    dialler.transport.setPeers([callerOf(second)]);
+    moved.transport.setPeers([addressOf(dialler)]);
+    await connected(dialler, moved);
+  });
+});
+
+describe('validators on one port', () => {
+  async function company() {
+    const [outside, own, ...others] = keys(4) as [KeyObject, KeyObject, ...KeyObject[]];
+    const first = await start(own);
+    const [second, third] = (await Promise.all(others.map((key) => start(key, { port: first.transport.port })))) as [Node, Node];
+    return { peer: await start(outside), first, second, third };
+  }
+
+  it('each get their own messages', async () => {
+    const { peer, first, second, third } = await company();
+    const nodes = [first, second, third];
+    introduce(peer, ...nodes);
+    await connected(peer, ...nodes);
+    for (const [height, { name }] of nodes.entries()) peer.transport.send(name, poll(height));
+    for (const [height, { received }] of nodes.entries())
+      await until(() => expect(received).toEqual([{ from: peer.name, envelope: poll(height) }]));
+  });
+
+  it('stay connected while one of them restarts', async () => {
+    const { peer, first, second, third } = await company();
+    introduce(peer, first, second, third);
+    await connected(peer, first, second, third);
+    await first.transport.close();
+    await until(() => expect(statusOf(peer, first.name).fault?.code).toBe('PEER_WRONG_KEY'));
+    const restarted = await start(first.key, { port: second.transport.port });
+    introduce(peer, restarted, second, third);
+    await connected(peer, restarted, second, third);
+    expect(statusOf(peer, second.name).connections).toBe(1);
+  });
+
+  it('reach each other without their public address', async () => {
+    const { first, second } = await company();
+    for (const { transport } of [first, second]) transport.setPeers([callerOf(first.key), callerOf(second.key)]);
+    await connected(first, second);
+  });
+
+  it('pass a caller that names none of them to the first that runs', async () => {
+    const { peer, first, second } = await company();
+    await first.transport.close();
+    second.transport.setPeers([callerOf(peer.key)]);
+    const socket = await connectAsMember(second, peer.key);
+    expect(certifiedKey(socket.getPeerX509Certificate())).toBe(second.name);
   });
 });
 
