@@ -24,6 +24,7 @@ export const NETWORK_FILE_VERSION = 2;
 export const NETWORK_FILE_BYTES_MAX = 1 << 20;
 export const MARKETS_MAX = 64;
 export const CHAIN_NODES_MAX = 64;
+const NODE_VALIDATORS_MAX = 256;
 
 const hexOf = (byteLength: number) =>
   z.custom<Hex>((text) => isHex(text) && text.length === 2 + 2 * byteLength, `must be ${byteLength} bytes in lower-case hexadecimal`);
@@ -149,6 +150,28 @@ export type AuthorityCard = z.infer<typeof authorityCard>;
 
 const authorities = z.object({ contract: hexOf(20), members: z.array(authorityCard).min(1).max(authoritiesMax) });
 
+/** A company's node: where it is, and which services belong to it. */
+export const networkNode = z.object({
+  name: authorityCard.shape.name,
+  /** The account of the company's authority. It identifies the node. */
+  account: hexOf(20),
+  /** The members' port. */
+  url: serviceUrl.refine((url) => URL.parse(url)?.origin === url, 'must be an origin without a path'),
+  /** The company's root certificate. Clients trust it for the chain endpoint under `url`. */
+  authority: authority.optional(),
+  /** The signing keys of the storage nodes. A key's position decides its path. */
+  storage: z.array(hexOf(32)).max(proxiesMax),
+  /** The consensus keys of the validators, including those without a seat. */
+  validators: z.array(hexOf(32)).max(NODE_VALIDATORS_MAX),
+});
+export type NetworkNode = z.infer<typeof networkNode>;
+
+/** During a change, the list holds both the joining and the leaving companies. */
+const nodes = z
+  .array(networkNode)
+  .max(2 * authoritiesMax)
+  .refine((list) => new Set(list.map(({ account }) => account)).size === list.length, 'each node must have a different account');
+
 /** The contracts that a network used before its PKG was split into several authorities. */
 const earlier = z.object({
   entityRegistry: hexOf(20),
@@ -188,7 +211,8 @@ const secondVersion = z.object({
   authorities: authorities.optional(),
   earlier: earlier.optional(),
   rates: ratesSchema.optional(),
-  // These two are outside `chain`, because older programs refuse unknown fields there.
+  // These three are outside `chain`, because older programs refuse unknown fields there.
+  nodes: nodes.optional(),
   checkpoint: checkpointSchema.optional(),
   agreement: z.int().min(1).max(CHAIN_NODES_MAX).optional(),
   contracts: z.object({
@@ -218,6 +242,8 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   /** A network that began with version 1 has this field only after its PKG is split into several authorities. */
   readonly authorities?: z.infer<typeof authorities> | undefined;
   readonly earlier?: z.infer<typeof earlier> | undefined;
+  /** The companies that run a node. */
+  readonly nodes?: readonly NetworkNode[] | undefined;
   /** What a coin is worth. Absent until the operator sets a rate. */
   readonly rates?: Rates | undefined;
   /** Only on the network's own chain. With a checkpoint, nodes must prove the state that they report. */

@@ -13,12 +13,12 @@ export interface ConnectOptions extends VerifiedOptions {
 
 /** Connects to the network's nodes, or only to `rpcUrl`. */
 export function providerOf(network: ConnectedNetwork, options: ConnectOptions = {}): ChainProvider {
-  const { chain, authority, firstBlock } = network;
+  const { chain, authority, nodes, firstBlock } = network;
   if (chain.genesisHash !== null) return new VerifiedProvider(network, options);
   const { rpcUrl, batches } = options;
   // A company trusts its own node. Other connections can start to compare answers with the next network file.
   const Provider = rpcUrl === undefined ? AgreeingProvider : ChainProvider;
-  const provider = new Provider(chainNodesOf(network), chain.chainId, { authority, firstBlock, batches, rpcUrl });
+  const provider = new Provider(chainNodesOf(network), chain.chainId, { authority, nodes, firstBlock, batches, rpcUrl });
   provider.adopt(network);
   return provider;
 }

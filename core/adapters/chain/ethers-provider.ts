@@ -15,6 +15,7 @@ import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
+import { issuerAt } from '../../sharing/network-certificates.ts';
 import { chainNodesOf, type Network } from '../../sharing/network-file.ts';
 import { notifySlowService } from '../http/connection/slow-services.ts';
 import { systemClock } from '../system/system-clock.ts';
@@ -27,9 +28,9 @@ import type { Follower } from './verified/follower.ts';
 export type { NodeLink };
 
 /** The parts of a network file that a connection needs. */
-export type ConnectedNetwork = Pick<Network, 'chain' | 'authority' | 'firstBlock' | 'ownNode' | 'checkpoint' | 'agreement'>;
+export type ConnectedNetwork = Pick<Network, 'chain' | 'authority' | 'nodes' | 'firstBlock' | 'ownNode' | 'checkpoint' | 'agreement'>;
 
-interface ProviderOptions extends Pick<Network, 'authority'> {
+interface ProviderOptions extends Pick<Network, 'authority' | 'nodes'> {
   /** Sends concurrent requests as one batch. Set it only when reading data that does not change. */
   readonly batches?: boolean | undefined;
   readonly firstBlock?: number;
@@ -111,10 +112,11 @@ export class ChainProvider extends JsonRpcProvider {
   /** Replaces the list of nodes. The current node stays in use if the new list contains it. Running requests are not cancelled. */
   setNodes(rpcUrls: readonly string[]): void {
     assert(rpcUrls.length > 0, 'a chain needs the URL of at least one node');
-    const { rpcUrl, authority, acceptsAnyCertificate } = this.#options;
+    const { rpcUrl, acceptsAnyCertificate } = this.#options;
     const urls = rpcUrl === undefined ? [...new Set(rpcUrls)] : [rpcUrl];
     this.#current = Math.max(0, urls.indexOf(this.#url));
     this.#nodes = urls.map((url) => {
+      const authority = issuerAt(this.#options, url);
       const key = JSON.stringify([url, authority]);
       const node = this.#opened.get(key) ?? new ChainNode({ url, authority, acceptsAnyCertificate });
       this.#opened.set(key, node);
@@ -124,7 +126,7 @@ export class ChainProvider extends JsonRpcProvider {
 
   /** Applies a renewed network file. Another certificate authority gets new connections. */
   adopt(network: ConnectedNetwork): void {
-    this.#options = { ...this.#options, authority: network.authority };
+    this.#options = { ...this.#options, authority: network.authority, nodes: network.nodes };
     this.setNodes(chainNodesOf(network));
   }
 

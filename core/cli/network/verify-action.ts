@@ -23,7 +23,7 @@ export async function verify(options: {
   if (!URL.canParse(options.node)) throw argumentInvalid(`"${options.node}" is not an address such as http://127.0.0.1:17604`);
   const document = await readGenesisFile(options.genesis);
   const file = options.network === undefined ? undefined : readNetworkFile(await textFile(options.network, say`the network file`));
-  const provider = new ChainProvider([options.node], document.chainId, { authority: file?.network.authority });
+  const provider = new ChainProvider([options.node], document.chainId, { authority: file?.network.authority, nodes: file?.network.nodes });
   try {
     const verified = await verifyBlock(document, new BlockClient((payload) => provider._send(payload)), height, file?.network.checkpoint);
     if (verified === null) throw argumentInvalid(`there is no final block ${height} yet`);

@@ -181,8 +181,8 @@ async function currentHash(known: HeldNetwork, network: Network, asking: Asking)
   if (asking.rpcUrl !== undefined) return namedHash(network, asking);
   const askKnownNodes = (limited: Asking) => namedHash(network, limited);
   const askNewerNodes = async (limited: Asking) => {
-    const rpcUrls = (await vouchedFile(known, limited))?.network.chain.rpcUrls;
-    return rpcUrls && namedHash({ ...network, chain: { ...network.chain, rpcUrls } }, limited);
+    const newer = (await vouchedFile(known, limited))?.network;
+    return newer && namedHash({ ...network, nodes: newer.nodes, chain: { ...network.chain, rpcUrls: newer.chain.rpcUrls } }, limited);
   };
   return withFallback(asking, askKnownNodes, askNewerNodes);
 }

@@ -27,6 +27,7 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { type GenesisDocument, genesisHash } from '../../ledger/genesis.ts';
 import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
 import { largestGroup } from '../../sharing/authorities/panel.ts';
+import { issuerAt } from '../../sharing/network-certificates.ts';
 import { chainNodesOf, type Network, readNetworkFile } from '../../sharing/network-file.ts';
 import { writeServiceDescription } from '../hosting/service-description.ts';
 import { companyNetwork } from '../network/renewal.ts';
@@ -122,7 +123,7 @@ export async function chainOf(network: Network): Promise<Chain> {
 /** Returns the epoch that the company's own node reports, or most chain nodes. A node in epoch 0 may be stuck there, and adds nothing. */
 async function seedsOf(network: Network): Promise<Seeds | undefined> {
   const asked = await askAll(chainNodesOf(network), (url, signal) =>
-    new ValidatorClient(url, timeoutMs, network.authority, signal).epoch(),
+    new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).epoch(),
   );
   const epochs = asked.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
   const later = epochs.filter(({ number }) => number > 0);
@@ -139,7 +140,7 @@ async function seedsOf(network: Network): Promise<Seeds | undefined> {
 export async function genesisOf(network: Network): Promise<GenesisDocument> {
   requireValidators(network);
   const { found, failures } = await askFirst(chainNodesOf(network), async (url, signal) => {
-    const document = await new ValidatorClient(url, timeoutMs, network.authority, signal).genesis();
+    const document = await new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).genesis();
     if (genesisHash(document) === network.chain.genesisHash) return document;
     throw planInvalid(say`${url} belongs to another chain`, 'Ask the operator for the current network file.');
   });

@@ -42,11 +42,11 @@ export class VerifiedProvider extends ChainProvider {
   });
 
   constructor(network: ConnectedNetwork, options: VerifiedOptions = {}) {
-    const { authority, firstBlock } = network;
+    const { authority, nodes, firstBlock } = network;
     const { chainId, genesisHash } = network.chain;
     const { rpcUrl, trust, log, acceptsAnyCertificate = false, clock = systemClock, random = systemRandom } = options;
     assert(genesisHash !== null, 'an external chain cannot be verified');
-    super(chainNodesOf(network), chainId, { authority, firstBlock, rpcUrl, acceptsAnyCertificate });
+    super(chainNodesOf(network), chainId, { authority, nodes, firstBlock, rpcUrl, acceptsAnyCertificate });
     const transport: Transport = {
       links: () => this.links(),
       withFailover: (work) => this.withFailover(work),

@@ -16,6 +16,7 @@ import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { encodeMembershipOrder, handOverOrderVersion } from '../../../ledger/system-transactions.ts';
+import { issuerAt } from '../../../sharing/network-certificates.ts';
 import { type Network, networkFileHash } from '../../../sharing/network-file.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
@@ -86,11 +87,12 @@ export async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolea
  * A validator with an older release would refuse the block that contains the hand-over, and all later blocks.
  * @throws AppError `VALIDATORS_OUTDATED`
  */
-export async function requireUpdatedValidators({ chain, authority }: Network): Promise<void> {
+export async function requireUpdatedValidators(network: Network): Promise<void> {
+  const { chain } = network;
   if (chain.genesisHash === null) return;
   const asked = chain.rpcUrls.map(async (url) => {
     try {
-      const { orderVersion = 1 } = await new ValidatorClient(url, VALIDATOR_MS, authority).status();
+      const { orderVersion = 1 } = await new ValidatorClient(url, VALIDATOR_MS, issuerAt(network, url)).status();
       return orderVersion >= handOverOrderVersion ? [] : [url];
     } catch (error) {
       // A validator that was removed is still listed in the network file.

@@ -20,6 +20,7 @@ import { joinedPace, type Pace } from '../../../ledger/pace.ts';
 import type { Receipt } from '../../../ledger/receipt.ts';
 import { membershipAddress } from '../../../ledger/system-transactions.ts';
 import type { ContractName } from '../../../sharing/chain.ts';
+import { issuerAt } from '../../../sharing/network-certificates.ts';
 import { chainNodesOf, type Network } from '../../../sharing/network-file.ts';
 import { genesisOf } from '../../validator/creation.ts';
 import { type VerifiedBlock, verifyBlock } from './block-verification.ts';
@@ -80,7 +81,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
     try {
       const verified = await verifyBlock(
         document,
-        new ValidatorClient(url, blockResponseMs, network.authority).blocks,
+        new ValidatorClient(url, blockResponseMs, issuerAt(network, url)).blocks,
         height,
         network.checkpoint,
       );
@@ -98,7 +99,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
     survey: () => surveyNetwork(network, members),
     async pace(fromMs) {
       const responses = await askAll(network.chain.rpcUrls, (url, signal) =>
-        new ValidatorClient(url, timeoutMs, network.authority, signal).pace(fromMs),
+        new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).pace(fromMs),
       );
       return joinedPace(responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value] : [])));
     },
@@ -113,9 +114,9 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
 }
 
 /** Returns the URL of the first validator that claims to have the block. */
-async function nodeWith(height: number, urls: readonly string[], { authority }: Network): Promise<string> {
+async function nodeWith(height: number, urls: readonly string[], network: Network): Promise<string> {
   const { found, failures } = await askFirst(urls, async (url, signal) => {
-    const headers = await new ValidatorClient(url, blockResponseMs, authority, signal).blocks.headers(height, height);
+    const headers = await new ValidatorClient(url, blockResponseMs, issuerAt(network, url), signal).blocks.headers(height, height);
     return headers.length === 0 ? null : url;
   });
   if (found !== null) return found;

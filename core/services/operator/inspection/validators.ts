@@ -11,6 +11,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { groupMembersMax, groupMembersMin } from '../../../consensus/limits.ts';
 import { type Resilience, resilienceOf } from '../../../consensus/resilience.ts';
 import { clockDriftSecondsMax, lagMax } from '../../../ledger/limits.ts';
+import { issuerAt } from '../../../sharing/network-certificates.ts';
 import { chainNodesOf, type Network } from '../../../sharing/network-file.ts';
 
 /** After this timeout a validator counts as unreachable. */
@@ -90,7 +91,7 @@ export interface NetworkSurvey {
  */
 export async function surveyNetwork(network: Network, members: readonly (readonly Hex[])[] = []): Promise<NetworkSurvey> {
   const urls = chainNodesOf(network);
-  const outcomes = await askAll(urls, (url, signal) => new ValidatorClient(url, timeoutMs, network.authority, signal).status());
+  const outcomes = await askAll(urls, (url, signal) => new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).status());
   const askedAt = (url: string): AskedValidator => {
     const outcome = outcomes[urls.indexOf(url)] as (typeof outcomes)[number];
     if (outcome.status === 'fulfilled') return { key: null, url, answer: { status: outcome.value } };

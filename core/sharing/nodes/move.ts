@@ -1,0 +1,49 @@
+/** Gives a company's services another address and root certificate in the network file. No key, share or contract changes. */
+import { isSameIssuer } from '../network-certificates.ts';
+import type { NetworkContent, NetworkNode } from '../network-file.ts';
+import { nodeUrls } from './urls.ts';
+
+type Content = Extract<NetworkContent, { version: 2 }>;
+type Place = Pick<NetworkNode, 'url' | 'authority'>;
+
+/**
+ * Returns the content with all listed services of `node` at its address. Older markets change too, so their offers stay buyable.
+ * A node that is not listed yet is added, with its chain endpoint. The serial number stays.
+ */
+export function movedContent(content: Content, node: NetworkNode): Content {
+  const urls = nodeUrls(node.url);
+  const { nodes = [], authorities } = content;
+  const former = nodes.find(({ account }) => account === node.account);
+  const card = authorities?.members.find(({ account }) => account === node.account);
+  const markets = content.contracts.markets.map((market) => ({
+    ...market,
+    proxies: market.proxies.map((proxy) => {
+      const position = node.storage.indexOf(proxy.signingKey);
+      return position < 0 ? proxy : placed(proxy, urls.storage(position), node);
+    }),
+  }));
+  const moved: Content = {
+    ...content,
+    chain: { ...content.chain, rpcUrls: replaced(content.chain.rpcUrls, former && nodeUrls(former.url).chain, urls.chain) },
+    contracts: { ...content.contracts, markets },
+    nodes: replaced(nodes, former, node),
+  };
+  if (authorities !== undefined && card !== undefined) {
+    moved.authorities = { ...authorities, members: replaced(authorities.members, card, placed(card, urls.authority, node)) };
+    if (content.pkg.url === card.url) moved.pkg = { ...content.pkg, url: urls.authority };
+  }
+  // Released members trust only the network's own root for chain endpoints, so it follows the node that has it.
+  if (former !== undefined && node.authority !== undefined && isSameIssuer(former.authority, content.authority))
+    moved.authority = node.authority;
+  return moved;
+}
+
+function placed<Service extends Place>(service: Service, url: string, { authority }: Place) {
+  const { authority: _former, ...kept } = service;
+  return { ...kept, url, ...(authority && { authority }) };
+}
+
+/** Puts `next` in the place of `former`, or at the end. */
+function replaced<Item>(items: readonly Item[], former: Item | undefined, next: Item): Item[] {
+  return [...new Set([...items.map((item) => (item === former ? next : item)), next])];
+}
