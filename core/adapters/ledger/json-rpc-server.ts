@@ -1,8 +1,8 @@
 /**
  * Serves JSON-RPC over HTTP POST and WebSocket on one port. To block websites, an Origin header is allowed only if it has a loopback host.
  * To prevent DNS rebinding, the Host header must be a loopback host or a configured public name.
- * If the server has a TLS certificate, its clients may be on other machines ("guests").
- * The server then accepts only POST requests, and limits their rate.
+ * Clients that come over TLS or through a node's front may be on other machines ("guests").
+ * The server accepts only POST requests from them, and limits their rate.
  */
 import { once } from 'node:events';
 import { promisify } from 'node:util';
@@ -14,8 +14,10 @@ import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { handleRpc, type RpcGuest, type RpcHandler, type RpcSession, refuseRpc, rpcErrorCodes } from '../../ledger/json-rpc.ts';
 import { requestBytesMax, webSocketBufferedBytesMax, webSocketsMax } from '../../ledger/limits.ts';
-import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../http/certificates/service-certificate.ts';
-import { boundConnections, defaultHttpLimits, type ListenAddress } from '../http/server/http-service.ts';
+import { keepCertificateFresh, readCertificate } from '../http/certificates/service-certificate.ts';
+import { frontAddress, isForwarded, trustInFront } from '../http/server/forwarding.ts';
+import { defaultHttpLimits, type ListenAddress } from '../http/server/http-service.ts';
+import { boundConnections } from '../http/server/listening.ts';
 import { networkOf, RateLimiter } from '../http/server/rate-limiter.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { Guests } from './guests.ts';
@@ -55,7 +57,7 @@ interface ServerOptions {
  * @throws AppError `LEDGER_PORT_TAKEN`, `LEDGER_HOST_REFUSED`, `SERVICE_CERTIFICATE_UNUSABLE`
  */
 export async function startJsonRpcServer({ listen, handler, refusal }: ServerOptions): Promise<JsonRpcServer> {
-  const { host, port, tls, publicHosts = [] } = listen;
+  const { host, port, tls, front, publicHosts = [] } = listen;
   if (!loopbackNames.has(host) && tls === undefined) {
     throw new AppError('LEDGER_HOST_REFUSED', {
       what: say`The JSON-RPC server cannot listen on ${host} without a certificate.`,
@@ -63,9 +65,11 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
       remedy: 'Give it a certificate and its key, or let it listen on 127.0.0.1 behind a reverse proxy that speaks HTTPS.',
     });
   }
-  const server = tls === undefined ? fastify({ bodyLimit: requestBytesMax, forceCloseConnections: true }) : secureServer(tls);
+  const server = createServer(listen);
+  const hosts = [...publicHosts, ...(front?.urls ?? []).map((url) => new URL(url).host)];
+  const isGuest = (request: FastifyRequest) => tls !== undefined || isForwarded(request);
   if (tls !== undefined) {
-    boundConnections(server, connectionsPerNetwork);
+    boundConnections(server.server, connectionsPerNetwork, frontAddress(front));
     keepCertificateFresh(server.server, tls, (error) => handler.onFailure('certificate', error));
   }
   server.removeAllContentTypeParsers();
@@ -73,10 +77,10 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
   await server.register(websocket, { options: { maxPayload: requestBytesMax } });
 
   server.addHook('onRequest', async (request, reply) => {
-    if (!isForThisServer(request, publicHosts))
+    if (!isForThisServer(request, hosts))
       return reply.code(403).type('application/json').send(refuseRpc(rpcErrorCodes.request, 'the Host or Origin header is not allowed'));
     if (refusal !== undefined) return reply.code(503).type('application/json').send(refuseRpc(rpcErrorCodes.limit, refusal));
-    const waitSeconds = tls === undefined ? 0 : limiter.take(networkOf(request.ip));
+    const waitSeconds = isGuest(request) ? limiter.take(networkOf(request.ip)) : 0;
     if (waitSeconds > 0) return refuseBusy(reply, waitSeconds);
   });
   server.setErrorHandler<Error & { statusCode?: number }>(async (error, _request, reply) => {
@@ -84,7 +88,7 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
     if (status === 500) handler.onFailure('HTTP', error);
     const response =
       status === 413
-        ? refuseRpc(rpcErrorCodes.limit, `request is longer than ${tls === undefined ? requestBytesMax : guestRequestBytesMax} bytes`)
+        ? refuseRpc(rpcErrorCodes.limit, `request is longer than ${server.initialConfig.bodyLimit} bytes`)
         : refuseRpc(rpcErrorCodes.request, 'request is malformed');
     await reply.code(status).type('application/json').send(response);
   });
@@ -93,8 +97,8 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
     url: '/',
     handler: async (_request, reply) =>
       reply.code(405).type('application/json').send(refuseRpc(rpcErrorCodes.request, 'send JSON-RPC by POST or WebSocket')),
-    wsHandler: (socket) => {
-      if (tls !== undefined) socket.close(1008, 'WebSocket is for clients of this machine: send JSON-RPC by POST');
+    wsHandler: (socket, request) => {
+      if (isGuest(request)) socket.close(1008, 'WebSocket is for clients of this machine: send JSON-RPC by POST');
       else if (server.websocketServer.clients.size > webSocketsMax) socket.close(1013, 'too many connections');
       else serveSocket(socket, handler);
     },
@@ -113,7 +117,7 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
       // Wait until the response is sent, so that we keep at most one long response in memory for a slow client.
       if (guest !== null && (response?.length ?? 0) > responseAheadMax && !reply.raw.destroyed) await once(reply.raw, 'close');
     };
-    if (tls === undefined) await responseFor(null);
+    if (!isGuest(request)) await responseFor(null);
     else if (!(await guests.serve(networkOf(request.ip), responseFor))) refuseBusy(reply, 1);
     return reply;
   });
@@ -135,15 +139,16 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
   }
 }
 
-function secureServer(files: ServiceCertificate): FastifyInstance {
+function createServer({ tls, front }: ListenAddress): FastifyInstance {
+  if (tls === undefined && front === undefined) return fastify({ bodyLimit: requestBytesMax, forceCloseConnections: true });
   const { idleTimeoutMs: connectionTimeout, requestTimeoutMs: requestTimeout } = defaultHttpLimits;
-  const https = readCertificate(files);
   return fastify({
     bodyLimit: guestRequestBytesMax,
     forceCloseConnections: true,
     connectionTimeout,
     requestTimeout,
-    https,
+    trustProxy: trustInFront(front),
+    https: tls === undefined ? null : readCertificate(tls),
   }) as unknown as FastifyInstance;
 }
 

@@ -11,7 +11,7 @@ import {
   type SignableRequest,
   signatureWindowMs,
 } from '../../adapters/http/request-signature.ts';
-import { bodyBytes, takeFromRate } from '../../adapters/http/server/http-service.ts';
+import { baseUrlOf, bodyBytes, takeFromRate } from '../../adapters/http/server/http-service.ts';
 import { type RateLimit, RateLimiter } from '../../adapters/http/server/rate-limiter.ts';
 import type { ReplayStore } from '../../adapters/http/server/replay-store.ts';
 import { AppError } from '../../base/app-error.ts';
@@ -140,7 +140,7 @@ function signable(request: FastifyRequest): SignableRequest {
   for (const [name, value] of Object.entries(request.headers)) if (typeof value === 'string') headers[name] = value;
   return {
     method: request.method,
-    url: `${request.protocol}://${request.headers.host}${request.raw.url}`,
+    url: `${baseUrlOf(request)}${request.raw.url}`,
     headers,
     body: bodyBytes(request),
   };

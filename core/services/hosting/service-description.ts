@@ -26,6 +26,8 @@ const listen = z.strictObject({
     .strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) })
     .or(z.literal('sealed'))
     .optional(),
+  /** The service's URLs on the members' port of its node. The first is the current one. */
+  front: z.strictObject({ urls: z.array(serviceUrl).min(1).max(16).readonly() }).optional(),
 });
 /** The listen address in `service.json`. */
 export type ServicePlace = z.infer<typeof listen>;

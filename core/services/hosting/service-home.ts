@@ -164,10 +164,15 @@ async function startOrderingValidator(
   };
 }
 
-async function listenAddress({ host, port, publicHosts, tls }: ServicePlace, store: HomeStore, log: ServiceLog): Promise<ListenAddress> {
+async function listenAddress(
+  { host, port, publicHosts, tls, front }: ServicePlace,
+  store: HomeStore,
+  log: ServiceLog,
+): Promise<ListenAddress> {
   return {
     host,
     port,
+    front,
     ...(publicHosts && { publicHosts }),
     ...(tls && { tls: tls === 'sealed' ? await servedCertificate(store, log) : tls }),
   };

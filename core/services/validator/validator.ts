@@ -198,14 +198,14 @@ function serve(
   keccak256: Keccak256,
   fail: (error: unknown) => void,
 ): Promise<JsonRpcServer> {
-  const { host = '127.0.0.1', port, tls, publicHosts, clock = systemClock } = config;
+  const { host = '127.0.0.1', port, tls, publicHosts, front, clock = systemClock } = config;
   const ofEthereum = ethereumMethods({ ledger: chain.ledger, clock, random: systemRandom, keccak256, clientVersion: 'Vouchsafe/0.1.0' });
   const onFailure = (method: string, error: unknown): void => {
     config.log?.(`${method} failed: ${error instanceof Error ? error.message : String(error)}`);
     if (isAppError(error, 'LEDGER_DISK_FAILED') || isAppError(error, 'LEDGER_STORE_CORRUPT')) fail(error);
   };
   return startJsonRpcServer({
-    listen: { host, port, ...(tls && { tls }), ...(publicHosts && { publicHosts }) },
+    listen: { host, port, front, ...(tls && { tls }), ...(publicHosts && { publicHosts }) },
     handler: { methods: new Map([...ofEthereum, ...orderingMethods(chain)]), onFailure, pause: nextEvents },
     refusal: chain.ordering.isRefilling ? 'this validator is copying the ledger: ask another one' : undefined,
   });

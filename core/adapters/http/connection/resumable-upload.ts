@@ -143,7 +143,8 @@ function signedRequest(
     async send(part: FilePart | null) {
       onFailure(undefined);
       try {
-        const path = new URL(url).pathname;
+        const basePath = new URL(connection.addressOf('/')).pathname;
+        const path = new URL(url).pathname.slice(basePath.length - 1);
         if (connection.addressOf(path) !== url) throw connection.malformed(say`it redirects the upload to another address`);
         const response = await connection.exchange({
           method,

@@ -3,15 +3,15 @@
  * Routes receive the request body unparsed, because the client signs the exact bytes of the body.
  * Invariant: every queue has a limit. We limit connections, requests in flight, request sizes, waiting times and each client's rate.
  */
-import { Server as SecureServer } from 'node:https';
-import type { Socket } from 'node:net';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { AppError, type ErrorText } from '../../../base/app-error.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { english, type LocalizedText, plainly, type Sentence, say } from '../../../base/sentence.ts';
-import { systemClock } from '../../system/system-clock.ts';
 import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../certificates/service-certificate.ts';
+import { ClientSlots } from './client-slots.ts';
+import { type FrontUrls, frontAddress, frontUrlOf, isForwarded, trustInFront } from './forwarding.ts';
+import { boundConnections, listenFailure, tlsRequired } from './listening.ts';
 import { networkOf, type RateLimit, RateLimiter } from './rate-limiter.ts';
 
 /** The address that a service listens on. The service needs a certificate if other machines can reach this address. */
@@ -23,6 +23,8 @@ export interface ListenAddress {
   readonly tls?: ServiceCertificate;
   /** Additional `host[:port]` names of the service, for example behind a reverse proxy. The first name is used in the public URL. */
   readonly publicHosts?: readonly string[];
+  /** Set if a node's front forwards requests to this address. */
+  readonly front?: FrontUrls | undefined;
 }
 
 export interface HttpLimits {
@@ -107,6 +109,9 @@ const smallBodyBytesMax = 256 * 1024;
 /** The server reads and discards the body of a refused request, up to this size. The client can then finish sending and read the error. */
 const droppedBodyBytesMax = 16 * 2 ** 20;
 
+/** The name under which a server keeps its listen address. */
+const LISTEN_ADDRESS = 'listenAddress';
+
 export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1'];
 
 /** Returns the public base URL for a listen address. */
@@ -115,7 +120,12 @@ export function addressFor({
   port,
   tls,
   publicHosts,
-}: Pick<ListenAddress, 'host' | 'port'> & { readonly tls?: unknown; readonly publicHosts?: readonly string[] | undefined }): string {
+  front,
+}: Pick<ListenAddress, 'host' | 'port' | 'front'> & {
+  readonly tls?: unknown;
+  readonly publicHosts?: readonly string[] | undefined;
+}): string {
+  if (front?.urls[0] !== undefined) return front.urls[0];
   return tls === undefined ? `http://${host}:${port}` : `https://${publicHosts?.[0] ?? `${host}:${port}`}`;
 }
 
@@ -142,14 +152,10 @@ const commonStatuses: Readonly<Record<string, number>> = {
 /** Creates a server without routes. Add the routes, then call {@link startHttpService}. */
 export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
   const { limits, listen, name } = options;
-  if (!loopbackHosts.includes(listen.host) && listen.tls === undefined)
-    throw new AppError('SERVICE_TLS_REQUIRED', {
-      what: say`The ${name} was told to listen on ${listen.host} without a certificate.`,
-      consequence: 'The service was not started, because requests from other machines must be encrypted.',
-      remedy: 'Give it a certificate and its key, or let it listen on 127.0.0.1 behind a reverse proxy that speaks HTTPS.',
-    });
+  if (!loopbackHosts.includes(listen.host) && listen.tls === undefined) throw tlsRequired(name, listen.host);
   const app = fastify({
     logger: false,
+    trustProxy: trustInFront(listen.front),
     bodyLimit: limits.bodyBytesMax,
     requestTimeout: limits.requestTimeoutMs,
     connectionTimeout: limits.idleTimeoutMs,
@@ -171,12 +177,13 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
         }),
   }) as unknown as FastifyInstance;
   app.server.maxConnections = limits.connectionsMax;
-  boundConnections(app, limits.addressConnectionsMax);
+  boundConnections(app.server, limits.addressConnectionsMax, frontAddress(listen.front));
   if (listen.tls !== undefined)
     keepCertificateFresh(app.server, listen.tls, (error) =>
       options.log({ event: 'certificate-unusable', data: { reason: error instanceof Error ? error.message : String(error) } }),
     );
 
+  app.decorate(LISTEN_ADDRESS, listen);
   app.removeAllContentTypeParsers();
   for (const type of ['application/json', 'application/offset+octet-stream'])
     app.addContentTypeParser(type, { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
@@ -186,7 +193,7 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
   const hasLargeBody = (request: FastifyRequest): boolean => (request.routeOptions.bodyLimit ?? 0) > smallBodyBytesMax;
   app.addHook('onRequest', async (request, reply) => {
     reply.header('cache-control', 'no-store').header('x-content-type-options', 'nosniff');
-    refuseForeign(request, allowedHosts(app, listen));
+    refuseForeign(request, baseUrlOf(request) !== undefined);
     const waitSeconds = addressLimiter.take(networkOf(request.ip));
     if (waitSeconds > 0) throw rateLimited(name, waitSeconds);
     if (hasLargeBody(request)) begin(request, reply);
@@ -206,42 +213,15 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
 }
 
 /**
- * Limits the rate of TLS handshakes per client address. All services in this process share the limit.
- * Each handshake costs a few milliseconds of CPU time.
- */
-const handshakes = new RateLimiter({ burst: 300, perSecond: 30 }, systemClock);
-
-/** Drops new connections from an address that already has `max` open connections, or that starts TLS handshakes too often. */
-export function boundConnections(app: Pick<FastifyInstance, 'server'>, max: number): void {
-  const open = new Map<string, number>();
-  const isSecure = app.server instanceof SecureServer;
-  app.server.on('connection', (socket: Socket) => {
-    const client = networkOf(socket.remoteAddress ?? '');
-    const count = (open.get(client) ?? 0) + 1;
-    if (count > max || (isSecure && handshakes.take(client) > 0)) {
-      socket.destroy();
-      return;
-    }
-    open.set(client, count);
-    socket.once('close', () => {
-      const left = (open.get(client) ?? 1) - 1;
-      if (left > 0) open.set(client, left);
-      else open.delete(client);
-    });
-  });
-}
-
-/**
  * Returns a hook that counts a request as in flight until the request is answered or its client disconnects.
  * The hook throws `SERVICE_BUSY` if too many requests are in flight.
  */
 function boundRequests(name: Sentence, limits: HttpLimits): (request: FastifyRequest, reply: FastifyReply) => void {
   let inFlight = 0;
-  const inFlightOf = new Map<string, number>();
+  const slots = new ClientSlots(limits.addressInFlightMax);
   return (request, reply) => {
     const client = networkOf(request.ip);
-    const ofAddress = inFlightOf.get(client) ?? 0;
-    if (inFlight >= limits.requestsInFlightMax || ofAddress >= limits.addressInFlightMax)
+    if (inFlight >= limits.requestsInFlightMax || !slots.take(client))
       throw new AppError(
         'SERVICE_BUSY',
         {
@@ -252,12 +232,9 @@ function boundRequests(name: Sentence, limits: HttpLimits): (request: FastifyReq
         { data: { retryAfterSeconds: 1 } },
       );
     inFlight++;
-    inFlightOf.set(client, ofAddress + 1);
     reply.raw.once('close', () => {
       inFlight--;
-      const left = (inFlightOf.get(client) ?? 1) - 1;
-      if (left > 0) inFlightOf.set(client, left);
-      else inFlightOf.delete(client);
+      slots.release(client);
     });
   };
 }
@@ -280,6 +257,14 @@ export function takeFromRate(limiter: RateLimiter, client: string, serviceName: 
   if (waitSeconds > 0) throw rateLimited(serviceName, waitSeconds);
 }
 
+/** Returns the service's URL as the client of `request` knows it, or undefined if the request names a foreign host. */
+export function baseUrlOf(request: FastifyRequest): string | undefined {
+  const listen = request.server.getDecorator<ListenAddress>(LISTEN_ADDRESS);
+  if (isForwarded(request)) return frontUrlOf(listen.front, request);
+  const host = request.headers.host?.toLowerCase() ?? '';
+  return allowedHosts(request.server, listen).includes(host) ? `${request.protocol}://${host}` : undefined;
+}
+
 function allowedHosts(app: FastifyInstance, listen: ListenAddress): string[] {
   const address = app.server.address();
   const port = address !== null && typeof address === 'object' ? address.port : listen.port;
@@ -291,8 +276,8 @@ function allowedHosts(app: FastifyInstance, listen: ListenAddress): string[] {
 /**
  * Blocks requests from web pages. This function refuses cross-origin requests, and it refuses unknown host names to prevent DNS rebinding.
  */
-function refuseForeign(request: FastifyRequest, hosts: readonly string[]): void {
-  if (!hosts.includes(request.headers.host?.toLowerCase() ?? ''))
+function refuseForeign(request: FastifyRequest, isOwnHost: boolean): void {
+  if (!isOwnHost)
     throw new AppError('REQUEST_HOST_REFUSED', {
       what: 'The request is addressed to another host.',
       consequence: 'It was refused and changed nothing.',
@@ -385,20 +370,7 @@ export async function startHttpService(
     await app.listen({ host, port });
   } catch (error) {
     await app.close();
-    const taken = (error as { code?: unknown }).code === 'EADDRINUSE';
-    throw new AppError(
-      taken ? 'SERVICE_PORT_TAKEN' : 'SERVICE_NOT_LISTENING',
-      {
-        what: taken
-          ? say`Port ${String(port)} on ${host} is used by another program.`
-          : say`The ${options.name} cannot listen on ${host}:${String(port)}.`,
-        consequence: say`The ${options.name} was not started; its data was not touched.`,
-        remedy: taken
-          ? 'Stop the other program and start again. Other machines expect this service on this port.'
-          : 'Check the address, and that this user is allowed to listen on this port.',
-      },
-      { data: { host, port }, cause: error },
-    );
+    throw listenFailure(options.name, options.listen, error);
   }
   const address = app.server.address();
   const bound = address !== null && typeof address === 'object' ? address.port : port;

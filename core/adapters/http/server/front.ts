@@ -1,0 +1,121 @@
+/**
+ * A node's front: serves the members' port, and forwards each request to the role that its path names.
+ * It holds no key but that of TLS. The roles check hosts, signatures and rates as they do on a port of their own.
+ */
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
+import { type AddressInfo, isIP, type Socket } from 'node:net';
+import { createSecureContext } from 'node:tls';
+import { say } from '../../../base/sentence.ts';
+import { nodePaths } from '../../../sharing/nodes/urls.ts';
+import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../certificates/service-certificate.ts';
+import type { RunningService, ServiceLog } from './http-service.ts';
+import { boundConnections, isSameAddress, listenFailure, tlsRequired } from './listening.ts';
+import { Upstream } from './upstream.ts';
+
+export interface FrontOptions {
+  readonly host: string;
+  readonly port: number;
+  /** The first is the current one. The others serve members that still know a former name. Without any, the front speaks plain HTTP. */
+  readonly certificates: readonly { readonly host: string; readonly tls: ServiceCertificate }[];
+  /** The IP address of a reverse proxy. Only it may name a client, in `X-Forwarded-For`. */
+  readonly reverseProxy?: string | undefined;
+  readonly card: () => Promise<unknown>;
+  /** The roles' URLs on 127.0.0.1. */
+  readonly routes: { readonly authority: string; readonly storage: readonly string[]; readonly chain: string };
+  readonly log: ServiceLog;
+}
+
+const CONNECTIONS_MAX = 2048;
+const CLIENT_CONNECTIONS_MAX = 256;
+/** One client's open requests at one role. They equal the connections that the role allows on a port of its own. */
+const requestsMax = { service: 64, chain: 128 };
+const IDLE_MS = 60_000;
+const HANDSHAKE_MS = 10_000;
+const timeouts = { headersTimeout: 10_000, requestTimeout: 120_000, keepAliveTimeout: 5_000, connectionsCheckingInterval: 1000 };
+
+/** @throws AppError `SERVICE_PORT_TAKEN`, `SERVICE_NOT_LISTENING`, `SERVICE_TLS_REQUIRED`, `SERVICE_CERTIFICATE_UNUSABLE` */
+export async function startFront(options: FrontOptions): Promise<RunningService> {
+  const { host, port, routes, reverseProxy, log } = options;
+  const upstreams = [
+    new Upstream(nodePaths.authority, routes.authority, requestsMax.service, log),
+    new Upstream(nodePaths.chain, routes.chain, requestsMax.chain, log),
+    // The first storage node takes every path, so it comes last.
+    ...routes.storage.map((url, position) => new Upstream(nodePaths.storage(position), url, requestsMax.service, log)).reverse(),
+  ];
+  const server = serverFor(options);
+  server.maxConnections = CONNECTIONS_MAX;
+  server.setTimeout(IDLE_MS);
+  boundConnections(server, CLIENT_CONNECTIONS_MAX, reverseProxy);
+  const sockets = openSockets(server);
+  server.on('request', (request, response) => {
+    const upstream = upstreams.find((candidate) => candidate.serves(request));
+    if (request.url === nodePaths.card && request.method === 'GET') void sendCard(response, options);
+    else if (upstream === undefined) response.writeHead(404).end();
+    else upstream.forward(request, response, clientAddress(request, reverseProxy));
+  });
+  try {
+    await once(server.listen(port, host), 'listening');
+  } catch (error) {
+    server.close();
+    throw listenFailure(say`node`, options, error);
+  }
+  server.on('error', (error) => log({ event: 'request-failed', data: { service: 'front', reason: String(error) } }));
+  const scheme = options.certificates.length === 0 ? 'http' : 'https';
+  return {
+    url: `${scheme}://${isIP(host) === 6 ? `[${host}]` : host}:${(server.address() as AddressInfo).port}`,
+    async stop() {
+      const closed = new Promise((resolve) => server.close(resolve));
+      for (const socket of sockets) socket.destroy();
+      for (const upstream of upstreams) upstream.close();
+      await closed;
+    },
+  };
+}
+
+function serverFor({ host, certificates, log }: FrontOptions): Server {
+  // A client that dials an IP address names no host, and gets the default certificate.
+  const unnamed = certificates.find((certificate) => isIP(certificate.host) !== 0) ?? certificates[0];
+  if (unnamed === undefined) {
+    if (host !== '127.0.0.1') throw tlsRequired(say`node`, host);
+    return createServer(timeouts);
+  }
+  const named = certificates
+    .filter((certificate) => certificate.host !== unnamed.host)
+    .map((certificate) => ({ host: certificate.host, context: createSecureContext(readCertificate(certificate.tls)) }));
+  const server = createSecureServer({
+    ...timeouts,
+    ...readCertificate(unnamed.tls),
+    handshakeTimeout: HANDSHAKE_MS,
+    SNICallback: (name, done) => done(null, named.find((certificate) => certificate.host === name)?.context),
+  });
+  keepCertificateFresh(server, unnamed.tls, (error) => log({ event: 'certificate-unusable', data: { reason: String(error) } }));
+  return server;
+}
+
+/** Includes the sockets with an unfinished handshake, which `closeAllConnections` would miss. */
+function openSockets(server: Server): ReadonlySet<Socket> {
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket) => {
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+  });
+  return sockets;
+}
+
+function clientAddress({ socket, headers }: IncomingMessage, reverseProxy: string | undefined): string {
+  // A reverse proxy appends to the header, so only the last address is its own word.
+  const named = String(headers['x-forwarded-for']).split(',').at(-1)?.trim() ?? '';
+  return isSameAddress(socket.remoteAddress, reverseProxy) && isIP(named) !== 0 ? named : (socket.remoteAddress ?? 'unknown');
+}
+
+async function sendCard(response: ServerResponse, { card, log }: FrontOptions): Promise<void> {
+  try {
+    const body = JSON.stringify(await card());
+    response.writeHead(200, { 'content-type': 'application/json', 'cache-control': 'no-store' }).end(body);
+  } catch (error) {
+    log({ event: 'request-failed', data: { service: 'front', reason: String(error) } });
+    response.writeHead(500).end();
+  }
+}

@@ -1,0 +1,60 @@
+/** What every HTTP server needs at its port: limits on connections, and the errors of listening. */
+import type { Server } from 'node:http';
+import { Server as SecureServer } from 'node:https';
+import type { Socket } from 'node:net';
+import { AppError } from '../../../base/app-error.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import { systemClock } from '../../system/system-clock.ts';
+import { ClientSlots } from './client-slots.ts';
+import { networkOf, RateLimiter } from './rate-limiter.ts';
+
+/**
+ * Limits the rate of TLS handshakes per client address. All services in this process share the limit.
+ * Each handshake costs a few milliseconds of CPU time.
+ */
+const handshakes = new RateLimiter({ burst: 300, perSecond: 30 }, systemClock);
+
+/**
+ * Drops new connections from an address that already has `max` open connections, or that starts TLS handshakes too often.
+ * @param gateway An address that connects for many clients, and has no limit of its own.
+ */
+export function boundConnections(server: Server, max: number, gateway?: string): void {
+  const slots = new ClientSlots(max);
+  const isSecure = server instanceof SecureServer;
+  server.on('connection', (socket: Socket) => {
+    if (isSameAddress(socket.remoteAddress, gateway)) return;
+    const client = networkOf(socket.remoteAddress ?? '');
+    if ((isSecure && handshakes.take(client) > 0) || !slots.take(client)) socket.destroy();
+    else socket.once('close', () => slots.release(client));
+  });
+}
+
+/** A socket that listens on IPv6 reports an IPv4 address with a prefix. */
+export function isSameAddress(remote: string | undefined, known: string | undefined): boolean {
+  return known !== undefined && (remote === known || remote === `::ffff:${known}`);
+}
+
+export function tlsRequired(name: Sentence, host: string): AppError {
+  return new AppError('SERVICE_TLS_REQUIRED', {
+    what: say`The ${name} was told to listen on ${host} without a certificate.`,
+    consequence: 'The service was not started, because requests from other machines must be encrypted.',
+    remedy: 'Give it a certificate and its key, or let it listen on 127.0.0.1 behind a reverse proxy that speaks HTTPS.',
+  });
+}
+
+export function listenFailure(name: Sentence, { host, port }: { readonly host: string; readonly port: number }, error: unknown): AppError {
+  const taken = (error as { code?: unknown }).code === 'EADDRINUSE';
+  return new AppError(
+    taken ? 'SERVICE_PORT_TAKEN' : 'SERVICE_NOT_LISTENING',
+    {
+      what: taken
+        ? say`Port ${String(port)} on ${host} is used by another program.`
+        : say`The ${name} cannot listen on ${host}:${String(port)}.`,
+      consequence: say`The ${name} was not started; its data was not touched.`,
+      remedy: taken
+        ? 'Stop the other program and start again. Other machines expect this service on this port.'
+        : 'Check the address, and that this user is allowed to listen on this port.',
+    },
+    { data: { host, port }, cause: error },
+  );
+}

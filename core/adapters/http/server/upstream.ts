@@ -1,0 +1,102 @@
+/** One role behind a node's front. Bodies are streamed in both directions, so the front keeps none in memory. */
+import {
+  Agent,
+  type ClientRequest,
+  request as httpRequest,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type ServerResponse,
+} from 'node:http';
+import { Agent as SecureAgent } from 'node:https';
+import { ClientSlots } from './client-slots.ts';
+import { forwardingHeaders } from './forwarding.ts';
+import type { ServiceLog } from './http-service.ts';
+import { networkOf } from './rate-limiter.ts';
+
+/** We close an idle connection before the role does. */
+const pooling = { keepAlive: true, timeout: 2_000, maxFreeSockets: 16 };
+/** Headers that concern one connection, or that only the front may set. */
+const unforwardedHeader = /^(connection|keep-alive|transfer-encoding|te|trailer|upgrade|expect|forwarded|proxy-.*|x-forwarded-.*)$/;
+
+export class Upstream {
+  readonly #path: string;
+  readonly #url: URL;
+  readonly #agent: Agent;
+  readonly #slots: ClientSlots;
+  readonly #log: ServiceLog;
+  #isDown = false;
+
+  /** @param requestsMax The open requests of one client. */
+  constructor(path: string, url: string, requestsMax: number, log: ServiceLog) {
+    this.#path = path;
+    this.#url = new URL(url);
+    // A role that also has a public port speaks TLS. Its certificate is not for 127.0.0.1, where plain HTTP would do.
+    this.#agent =
+      this.#url.protocol === 'https:' ? new SecureAgent({ ...pooling, rejectUnauthorized: false, servername: '' }) : new Agent(pooling);
+    this.#slots = new ClientSlots(requestsMax);
+    this.#log = log;
+  }
+
+  serves({ url = '' }: IncomingMessage): boolean {
+    return /^[!-~]+$/.test(url) && `${url}/`.startsWith(`${this.#path}/`);
+  }
+
+  forward(request: IncomingMessage, response: ServerResponse, clientAddress: string): void {
+    const { socket, method, url = '' } = request;
+    const client = networkOf(clientAddress);
+    if (socket.destroyed || !this.#slots.take(client)) {
+      socket.destroy();
+      return;
+    }
+    const headers: IncomingHttpHeaders = { ...forwardable(request), ...forwardingHeaders(clientAddress) };
+    // Without this header, the role would read the body of a GET as a second request from this machine.
+    if (request.headers['transfer-encoding'] !== undefined) headers['transfer-encoding'] = 'chunked';
+    const outgoing = httpRequest(this.#url, { method, path: url.slice(this.#path.length) || '/', headers, agent: this.#agent });
+    let isOpen = true;
+    const end = () => {
+      if (!isOpen) return;
+      isOpen = false;
+      socket.off('close', end);
+      this.#slots.release(client);
+      if (!outgoing.writableFinished || !response.writableEnded) outgoing.destroy();
+      // A role may refuse a request before its body has arrived. The client must finish sending to read the reason.
+      request.unpipe(outgoing).resume();
+    };
+    // A pipelined response gets no event when its connection closes.
+    socket.setMaxListeners(0).once('close', end);
+    response.once('close', end);
+    outgoing.once('response', (reply) => this.#respond(reply, response));
+    outgoing.on('error', (error) => {
+      if (isOpen && !response.headersSent) this.#fail(outgoing, response, error);
+    });
+    request.pipe(outgoing);
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+
+  #respond(reply: IncomingMessage, response: ServerResponse): void {
+    this.#isDown = false;
+    const headers = forwardable(reply);
+    if (headers.location?.startsWith('/')) headers.location = `${this.#path}${headers.location}`;
+    if (reply.headers.connection === 'close') headers.connection = 'close';
+    response.writeHead(reply.statusCode ?? 502, headers);
+    reply.on('error', (error) => response.destroy(error)).pipe(response);
+  }
+
+  #fail(outgoing: ClientRequest, response: ServerResponse, error: Error): void {
+    // The role has closed a pooled connection. Clients repeat a request when the same happens to theirs.
+    if (outgoing.reusedSocket) {
+      response.destroy();
+      return;
+    }
+    if (!this.#isDown) this.#log({ event: 'role-unreachable', data: { path: this.#path || '/', reason: error.message } });
+    this.#isDown = true;
+    response.writeHead(502).end();
+  }
+}
+
+function forwardable({ headers }: IncomingMessage): IncomingHttpHeaders {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !unforwardedHeader.test(name)));
+}
