@@ -53,6 +53,7 @@ export function draftRequest(
   { account, index }: PseudonymKeys,
   requirement: Requirement,
   terms: StoredTerms,
+  salt = toHex(random.bytes(32)),
 ): RequestWork {
   const words = publishedWords(requirement);
   if (words === null)
@@ -67,7 +68,6 @@ export function draftRequest(
       consequence: 'Nothing was proved and nothing was published.',
       remedy: 'Set a higher price.',
     });
-  const salt = toHex(random.bytes(32));
   const requestId = tradeRequestId(place.chainId, place.market.address, account.address, salt);
   return { version: 2, state: 'drafted', requestId, salt, pseudonymIndex: index, buyer: account.address, words, terms };
 }

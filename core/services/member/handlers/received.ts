@@ -10,7 +10,7 @@ import { renamedColumns } from '../../../sharing/trade/as-requested.ts';
 import type { Handlers, Member } from '../member.ts';
 import { watchFor } from '../progress.ts';
 import { checkBought, exportReceived, saveBought } from '../trade/buying.ts';
-import { orderDocument, orderRecordSchema } from '../trade/order-record.ts';
+import { orderDocument, orderRecordSchema, requestsOf } from '../trade/order-record.ts';
 import { columnNotes, originOf, type SavedFile, writeOriginNote } from '../trade/origin.ts';
 import { requireReceivedKept } from '../trade/received-deletion.ts';
 import { termsView } from './catalogue.ts';
@@ -71,7 +71,7 @@ export async function listReceived(
   );
   const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
   const orders = await member.participant.records(orderDocument('0x'), orderRecordSchema);
-  const titles = new Map<string, string>(orders.map(({ requestId, listing }) => [requestId, listing.title]));
+  const titles = new Map<string, string>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing.title] as const)));
   const viewsOf = async (entries: typeof all) => {
     const views: ReceivedView[] = [];
     for (const entry of entries)

@@ -1,8 +1,9 @@
 /**
- * An order of a listed dataset: one request, and a rule that buys one offer for it (docs/spec/subscriptions.md).
+ * An order of a listed dataset: one open request, and a rule that buys one offer for it (docs/spec/subscriptions.md).
  * Its state is read from the chain, so a restored backup buys nothing twice.
  */
 
+import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { LocalizedText } from '../../../base/sentence.ts';
 import { say } from '../../../base/sentence.ts';
@@ -17,11 +18,14 @@ import type { Member } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import type { Task } from '../scheduler/task.ts';
 import { boughtNamed, publishRequest } from '../trade/buying.ts';
-import { type OrderRecord, orderDocument, orderRecordSchema } from '../trade/order-record.ts';
+import { type OrderRecord, orderDocument, orderRecordSchema, requestsOf } from '../trade/order-record.ts';
 import { closeRequest } from '../trade/request-closing.ts';
 import { collect, guardOf, hasPassed, runPurchase, unlessObjected, whyAbsent } from './by-rule.ts';
+import { draftSuccessor, hasRetiredNodes } from './successor.ts';
 
 const POLL_MS = 10 * 60_000;
+/** The codes with which a purchase fails if the storage nodes of its offer are gone. */
+const LOST_OFFER = /^(OFFER_DATA_GONE|NOT_FOUND|SERVICE_|PROXY_)/;
 
 export class Order {
   record: OrderRecord;
@@ -83,18 +87,31 @@ export class Order {
   }
 
   /** Stores the user's wish first, so that nothing is bought even if the request cannot be closed now. */
-  async cancel(): Promise<void> {
-    this.record = { ...this.record, isCancelled: true };
+  cancel(): Promise<void> {
+    return this.#save({ isCancelled: true });
+  }
+
+  get #newestRequest(): Hex {
+    return this.record.successors?.at(-1) ?? this.record.requestId;
+  }
+
+  async #save(change: Partial<OrderRecord>): Promise<void> {
+    this.record = { ...this.record, ...change };
     await this.#member.participant.documents.save(orderDocument(this.record.requestId), orderRecordSchema, this.record);
   }
 
   /** Publishes the request, unless it is on the chain. */
   async publish({ signal, onProgress }: Caller): Promise<void> {
     const { participant } = this.#member;
-    const { requestId } = this.record;
+    const requestId = this.#newestRequest;
     const isOnChain = (await participant.trade.request(requestId)) !== null;
     // A backup may hold the draft of a request that was published later.
     if (isOnChain && !(await participant.outbox.has(`publish-${requestId.slice(2)}`))) return;
+    if (this.record.successors !== undefined) {
+      // The earlier request is closed first. A backup that knows only that one then buys nothing.
+      await this.#close((await this.#read()).openRequests.filter((id) => id !== requestId));
+      if ((await this.#read()).bought !== undefined) return;
+    }
     await publishRequest(participant, requestId, { signal, onState: (step) => onProgress({ step, fraction: null }) });
   }
 
@@ -104,10 +121,15 @@ export class Order {
     const { participant, agenda, changed } = member;
     const before = await this.#read();
     if (before.state === 'waiting' && !before.isOpen) await this.publish(caller);
-    if (before.bought === undefined && before.wanted !== undefined) await this.#buy(before.wanted, caller);
+    if (before.state === 'waiting') await this.#move(caller);
+    if (before.bought === undefined && before.wanted !== undefined)
+      await this.#buy(before.wanted, caller).catch(async (error: unknown) => {
+        const isLost = isAppError(error) && LOST_OFFER.test(error.code);
+        if (!isLost || !(await this.#move(caller))) throw error;
+      });
     const work = before.bought && (await boughtNamed(participant, String(before.bought.offerId)));
     if (before.bought?.state === 'sold' && work?.state !== 'refused') await runPurchase(member, String(before.bought.offerId), caller);
-    const { state, bought, isOpen } = await this.#read();
+    const { state, bought, openRequests } = await this.#read();
     if (bought?.state === 'paid' && !this.#isCollected) await collect(member, String(bought.offerId), caller);
     this.#isCollected = bought?.state === 'paid';
     if (state !== before.state) changed('orders', 'received');
@@ -121,9 +143,29 @@ export class Order {
     agenda.expect(this.record.requestId, isRunning);
     if (isRunning) return POLL_MS;
     // An open request would keep getting offers, which lock their owners' deposits.
-    const request = isOpen && (await participant.documents.load(requestDocument(this.record.requestId), requestWorkSchema));
-    if (request) await closeRequest(participant, request);
+    await this.#close(openRequests);
     return null;
+  }
+
+  async #close(requestIds: readonly Hex[]): Promise<void> {
+    const { participant } = this.#member;
+    for (const requestId of requestIds) {
+      const request = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
+      if (request !== undefined) await closeRequest(participant, request);
+    }
+  }
+
+  /** Asks again on the newest market, if the order's market has lost storage nodes. Returns whether it has asked. */
+  async #move(caller: Caller): Promise<boolean> {
+    const { participant } = this.#member;
+    if (participant.network.markets.length === 1) return false;
+    const { isOpen, bought, market } = await this.#read();
+    if (!isOpen || bought !== undefined || !hasRetiredNodes(participant.network, market)) return false;
+    const successor = await draftSuccessor(participant, this.record);
+    if (successor === null) return false;
+    await this.#save({ successors: [...(this.record.successors ?? []), successor] });
+    await this.publish(caller);
+    return true;
   }
 
   async #buy(offer: IndexedOffer, caller: Caller): Promise<void> {
@@ -136,22 +178,24 @@ export class Order {
     await runPurchase(this.#member, String(offer.offerId), caller, rule).catch(unlessObjected);
   }
 
-  /** Reads the order's request and offers from one block. */
+  /** Reads the order's requests and offers from one block. */
   #read() {
     const { index, clock } = this.#member.participant;
     return index.read((tables, cursor) => {
-      const { requestId, deadline, isCancelled } = this.record;
-      const request = tables.request(requestId);
-      const offers = tables.offers({ requestId }).items;
-      const isClosed = tables.named('Closed', requestId).length > 0;
+      const { deadline, isCancelled } = this.record;
+      const requestIds = requestsOf(this.record);
+      const newest = this.#newestRequest;
+      const offers = requestIds.flatMap((requestId) => tables.offers({ requestId }).items);
+      const isClosed = (requestId: Hex) => tables.named('Closed', requestId).length > 0;
       const isPast = Math.max(cursor.seconds, clock.nowMs() / 1000) > deadline;
-      const isOpen = request !== undefined && !isClosed && !isPast;
+      const openRequests = requestIds.filter((id) => tables.request(id) !== undefined && !isClosed(id) && !isPast);
+      const isOpen = openRequests.includes(newest);
       const bought = offers.findLast(({ state }) => state !== 'open' && state !== 'unsold');
-      const open = isOpen && !isCancelled ? offers.filter(({ state }) => state === 'open') : [];
+      const open = isOpen && !isCancelled ? offers.filter(({ state, requestId }) => state === 'open' && requestId === newest) : [];
       const wanted = open.find((offer) => refusalOfOrdered(offer, this.record) === null);
-      const unbought = isClosed || isCancelled ? 'cancelled' : isPast ? 'lapsed' : wanted === undefined ? 'waiting' : 'buying';
+      const unbought = isClosed(newest) || isCancelled ? 'cancelled' : isPast ? 'lapsed' : wanted === undefined ? 'waiting' : 'buying';
       const state: OrderView['state'] = bought === undefined ? unbought : (boughtStates[bought.state] ?? 'refunded');
-      return { state, isOpen, bought, open, wanted };
+      return { state, isOpen, openRequests, market: tables.request(newest)?.market, bought, open, wanted };
     });
   }
 }

@@ -16,7 +16,7 @@ import type { Member } from '../member.ts';
 import type { Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
 import { askFor, boughtNamed, boughtOffers } from '../trade/buying.ts';
-import { type OrderRecord, orderDocument, orderRecordSchema } from '../trade/order-record.ts';
+import { type OrderRecord, orderDocument, orderRecordSchema, requestsOf } from '../trade/order-record.ts';
 import { cannotBuy, readAccepted, termsFor } from './accepted.ts';
 import { hasPassed, isStillServed } from './by-rule.ts';
 import { failedCheck, Order } from './order.ts';
@@ -63,7 +63,7 @@ export async function openOrders(member: Member): Promise<Part<'order.'>> {
     begin() {
       hasBegun = true;
       participant.index.onChange(({ everything, requests }) => {
-        for (const order of everything ? orders.values() : [...requests].map((id) => orders.get(id))) order?.task.wake();
+        for (const { record, task } of orders.values()) if (everything || requestsOf(record).some((id) => requests.has(id))) task.wake();
       });
       for (const order of orders.values()) order.task.start();
     },
@@ -73,7 +73,7 @@ export async function openOrders(member: Member): Promise<Part<'order.'>> {
 async function withoutData({ participant }: Member, orders: readonly Order[]): Promise<Order[]> {
   const received = (await boughtOffers(participant)).filter(({ offerId }) => existsSync(participant.receivedFolder(offerId)));
   const requestIds = new Set(received.map(({ requestId }) => requestId));
-  return orders.filter(({ record }) => !requestIds.has(record.requestId));
+  return orders.filter(({ record }) => !requestsOf(record).some((id) => requestIds.has(id)));
 }
 
 /** Returns the order that runs or is paid, so that a repeated command does not pay twice. Otherwise stores a new one. */
@@ -125,7 +125,7 @@ async function adoptOrder(member: Member, link: string, newest: KnownListing, st
   for (const { index: pseudonymIndex, address } of pseudonyms)
     for (const { requestId, words, atSeconds } of (await index.requests({ buyers: [address] })).items) {
       const order = orderIn(words);
-      if (order?.listing !== listingId || stored.some(({ record }) => record.requestId === requestId)) continue;
+      if (order?.listing !== listingId || stored.some(({ record }) => requestsOf(record).includes(requestId))) continue;
       const bought = (await index.offers({ requestId, states: ['sold', 'paid'] })).items.at(-1);
       if (bought?.datasetId !== datasetId || !(await isStillGood(member, String(bought.offerId)))) continue;
       const known = await readListing(participant, link, order.version);
