@@ -135,3 +135,12 @@ export class Decoder {
     if (!this.isAtEnd) throw new DecodeError('bytes after the end');
   }
 }
+
+export function decodedOrNothing<Value>(decode: () => Value): Value | undefined {
+  try {
+    return decode();
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined;
+    throw error;
+  }
+}

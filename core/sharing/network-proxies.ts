@@ -1,10 +1,16 @@
 /** Lists proxies across markets. Each market can have different proxies. */
-import type { Network, NetworkProxy } from './network-file.ts';
+import type { Network, NetworkProxy, TradeMarket } from './network-file.ts';
 
 /** Returns the proxies of these markets without duplicates. The proxies of the newest market come first. */
 export function proxiesOfAll<Proxy extends NetworkProxy>(markets: readonly { readonly proxies: readonly Proxy[] }[]): Proxy[] {
   const listed = markets.toReversed().flatMap(({ proxies }) => proxies);
   return listed.filter((proxy) => proxy === listed.find(({ signingKey }) => signingKey === proxy.signingKey));
+}
+
+/** Returns the proxies that may have the files of a market's offers: its own in their order, and then those of later markets. */
+export function holdersOf(markets: readonly TradeMarket[], address: string): NetworkProxy[] {
+  const [own, ...later] = markets.slice(markets.findIndex((market) => market.address === address));
+  return own === undefined ? [] : proxiesOfAll([...later, own]);
 }
 
 /** Returns the proxies that serve only older markets. */

@@ -47,6 +47,11 @@ groups:
         for: 10m
         annotations:
           summary: "A member has used 80 % of its quota on {{ $labels.home }}. Raise it with `vouchsafe proxy quota --per-pseudonym`."
+      - alert: VouchsafeCopiesMissing
+        expr: vouchsafe_missing_copies + vouchsafe_damaged_files > 0
+        for: 6h
+        annotations:
+          summary: "{{ $labels.home }} cannot copy or repair some files. Search its log for `copy-failed` and `file-damaged`."
       - alert: VouchsafeBackupOverdue
         expr: vouchsafe_backup_overdue == 1
         for: 10m

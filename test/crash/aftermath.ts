@@ -185,7 +185,8 @@ async function examinePkg(
  * have a record in the proxy's database. Returns the hashes of the stored files.
  */
 async function examineProxy(home: string, acknowledged: readonly Acknowledgement[], found: Aftermath): Promise<string[]> {
-  const held = readColumn(join(home, 'proxy.sqlite'), 'SELECT sha256 AS value FROM ciphertext');
+  // An interrupted copy is marked as damaged.
+  const held = readColumn(join(home, 'proxy.sqlite'), 'SELECT sha256 AS value FROM ciphertext WHERE sha256 NOT IN damaged_file');
   const grants = readColumn(join(home, 'proxy.sqlite'), 'SELECT offer_id AS value FROM sale_grant');
   const files = await readdir(join(home, 'ciphertexts'));
   for (const { event, data } of acknowledged) {

@@ -10,9 +10,10 @@ import { join } from 'node:path';
 import { CreateBucketCommand, DeleteBucketCommand, DeleteObjectCommand, PutObjectLockConfigurationCommand } from '@aws-sdk/client-s3';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
-import { type BucketChoice, bucketOf, moveStorage } from '../../core/services/proxy/storage.ts';
+import { type BucketChoice, bucketOf, moveStorage, openBlobs } from '../../core/services/proxy/storage.ts';
 import { bucketClient, startBucketServer } from '../kit/bucket-servers.ts';
 import { vouchsafe } from '../kit/command-line.ts';
+import { copyScene } from '../kit/copy-scene.ts';
 import { codeOf } from '../kit/services-scene.ts';
 import { storageScene, storageSuite } from '../kit/storage-suite.ts';
 import { startTradeNetwork, writeReadings } from '../kit/trade-network.ts';
@@ -43,6 +44,23 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
   });
 
   storageSuite(() => bucket);
+
+  test('copies between buckets, repairs a lost object, and takes an outage for no damage', async () => {
+    const { world, dataset, addNode, logged } = await copyScene();
+    const { failing, relayed } = await relayTo(bucket);
+    const first = await addNode('first', {}, relayed);
+    const second = await addNode('second', {}, bucket);
+    await first.upload(dataset);
+    expect([await second.round(), await second.has(dataset)]).toMatchObject([{ missing: 0 }, true]);
+    world.clock.offsetMs += 30 * 86_400_000;
+    failing.add('GET');
+    await first.round();
+    expect([logged('file-check-failed').length, logged('file-damaged').length]).toEqual([1, 0]);
+    failing.clear();
+    const blobs = await openBlobs(first.home, await bucketOf(first.documents));
+    await blobs.remove(dataset.file.sha256).finally(() => blobs.close?.());
+    expect([await first.round(), await first.has(dataset)]).toMatchObject([{ damaged: 0 }, true]);
+  });
 
   test('refuses a wrong secret access key', async () => {
     await expect(storageScene({ ...bucket, secretAccessKey: 'wrong' })).rejects.toThrow('HTTP 403');

@@ -48,6 +48,7 @@ test('promtool accepts the alerts and the metrics page, and the page has every m
         .matchAll(/vouchsafe_(?!member_)\w+/g))
         expect(page).toContain(`# TYPE ${name} `);
       expect(page).toContain('vouchsafe_stored_bytes{home="proxy-1"} 0');
+      expect(page).toContain('vouchsafe_missing_copies{home="proxy-1"} 0');
       expect(page).toContain('vouchsafe_home_bytes{home="pkg"}');
     } finally {
       await stopService(child);

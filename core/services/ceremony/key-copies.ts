@@ -1,12 +1,16 @@
-/** Copies the files of finished ceremonies to a proxy, which serves them to the members. */
+/** Copies the proving keys and the files of finished ceremonies to a proxy, which serves them to the members. */
 
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { ArtifactStore } from '../../adapters/proving/artifact-store.ts';
 import { repeatUntilAborted } from '../../adapters/system/polling.ts';
 import type { CeremonyFile } from '../../sharing/ceremony.ts';
 import type { Network } from '../../sharing/network-file.ts';
+import { retiredProxies } from '../../sharing/network-proxies.ts';
 import { FOLLOW_MS } from '../network/following.ts';
-import { ceremonySources } from './hosts.ts';
+import { proxyClients } from '../network/proxy-clients.ts';
+import { keySources } from './hosts.ts';
 
 /** Lists the proving keys and phase 1 files of the network's ceremonies, newest first. */
 export function servedFiles({ markets }: Pick<Network, 'markets'>): CeremonyFile[] {
@@ -17,12 +21,22 @@ export function servedFiles({ markets }: Pick<Network, 'markets'>): CeremonyFile
     );
 }
 
-/** Periodically downloads the ceremony files that `folder` lacks. Returns a function that stops the downloads. */
-export function copyCeremonyFiles(folder: string, followed: { readonly network: Network }, log: ServiceLog): () => Promise<void> {
+/** Lists the files that members need and `folder` lacks. */
+export function missingKeyFiles(folder: string, network: Network): CeremonyFile[] {
+  const newest = Object.values(network.circuits).flatMap(({ witnessCalculator, provingKey }) => [witnessCalculator, provingKey]);
+  const files = new Map([...newest, ...servedFiles(network)].map((file) => [file.sha256, file]));
+  return [...files.values()].filter(
+    ({ sha256, bytes }) => statSync(join(folder, sha256.slice(2)), { throwIfNoEntry: false })?.size !== bytes,
+  );
+}
+
+/** Periodically downloads the files that `folder` lacks. Returns a function that stops the downloads. */
+export function copyKeyFiles(folder: string, followed: { readonly network: Network }, log: ServiceLog): () => Promise<void> {
   const stopped = new AbortController();
   const { signal } = stopped;
   const copy = async ({ network } = followed) => {
-    for (const file of servedFiles(network)) await new ArtifactStore(folder, network, ceremonySources(network)).file(file, { signal });
+    const sources = [...keySources(network), ...proxyClients(network, retiredProxies(network))];
+    for (const file of missingKeyFiles(folder, network)) await new ArtifactStore(folder, network, sources).file(file, { signal });
   };
   const onFailure = (error: unknown) => {
     if (!signal.aborted) log({ event: 'proving-keys-not-copied', data: { reason: String(error) } });

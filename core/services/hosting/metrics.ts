@@ -46,6 +46,8 @@ const gauges: readonly ServiceGauge[] = [
     'The most that one pseudonym uses of its quota.',
     async ({ storage }) => (await storage?.())?.largestOwnerBytes,
   ],
+  ['missing_copies', 'Number of items that a storage node has yet to copy.', async ({ copies }) => (await copies?.())?.missing],
+  ['damaged_files', 'Number of files on a storage node that wait for repair.', async ({ copies }) => (await copies?.())?.damaged],
   ['home_bytes', 'Size of the home folder.', (_, home) => realpath(home).then(bytesIn)],
   [
     'disk_free_bytes',

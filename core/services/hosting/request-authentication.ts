@@ -74,6 +74,11 @@ export class RequestAuthentication {
     return claim.keyId;
   }
 
+  /** Returns the key id that a request names, without checking its signature. @throws AppError `REQUEST_*` */
+  claimedSigner(request: FastifyRequest): Hex {
+    return readSignatureClaim(signable(request), this.#options.clock).keyId;
+  }
+
   /** Authenticates a request and returns the enrolled pseudonym that signed it. Throws if the pseudonym does not meet `terms`. */
   async entity(request: FastifyRequest, chain: ChainReader, terms: EntityTerms): Promise<ChainEntity> {
     let found: ChainEntity | null = null;

@@ -26,9 +26,10 @@ import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { VerificationView } from '../../operations/network.ts';
 import { withJudges } from '../../sharing/authorities/judges.ts';
+import type { CopyStatus } from '../../sharing/copies.ts';
 import { startKeeper } from '../authority/keeper/keeper-client.ts';
 import type { Keeper } from '../authority/keeper/share-keeper.ts';
-import { copyCeremonyFiles } from '../ceremony/key-copies.ts';
+import { copyKeyFiles } from '../ceremony/key-copies.ts';
 import { artifactsOf } from '../network/folders.ts';
 import { FollowedNetwork } from '../network/following.ts';
 import { trustIn } from '../network/home-trust.ts';
@@ -48,6 +49,7 @@ export interface Running {
   readonly url: string;
   /** Proxies only. */
   readonly storage?: () => Promise<ProxyStorage>;
+  readonly copies?: () => Promise<CopyStatus | undefined>;
   /** Proxies, and authorities that have joined a network. */
   readonly verification?: () => Promise<VerificationView | undefined>;
   /** Validators only. */
@@ -208,6 +210,7 @@ async function startPkgOrProxy(
     name,
     url,
     verification: async () => (await service.current()).verification?.(),
+    copies: async () => (await service.current()).copies?.(),
     ...(storage && { storage: async () => ((await service.current()).storage ?? storage)() }),
     stop: () =>
       service
@@ -316,16 +319,17 @@ async function startInNetwork(
     chain: withJudges(common.chain, followed),
     artifactsFolder,
     quotas: () => readServiceDescription(home).then((read) => (read.service === 'proxy' && read.quotas) || {}),
-    ...(hasMarket && { sales: { trade, index } }),
+    ...(hasMarket && { sales: { trade, index }, copying: { followed } }),
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
   }).catch(abandon);
   followed.start('proxy', log, onRenewed, timers);
-  const stopCopying = copyCeremonyFiles(artifactsFolder, followed, log);
+  const stopCopying = copyKeyFiles(artifactsFolder, followed, log);
   return {
     name: 'proxy',
     url: proxy.url,
     verification,
     storage: () => proxy.storage(),
+    copies: () => proxy.copies(),
     stop: () => stopCopying().then(() => shutDown(proxy)),
   };
 }

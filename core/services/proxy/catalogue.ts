@@ -1,6 +1,6 @@
 /**
  * Stores and serves the catalogue and the owners' terms of use at a proxy (docs/spec/catalogue.md).
- * Only members can read the catalogue and the terms.
+ * Only members and other proxies can read the catalogue and the terms.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -39,20 +39,25 @@ export interface CatalogueLimits {
   readonly totalEntriesMax: number;
 }
 
-interface CatalogueOptions {
+export interface CatalogueStore {
   readonly database: DatabaseSync;
   readonly chain: ChainReader;
   readonly network: CataloguePlace;
   readonly limits: CatalogueLimits;
   /** Throws if the owner has deleted the dataset. */
   readonly requireKept: (datasetId: Hex) => void;
-  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
+interface CatalogueOptions extends CatalogueStore {
+  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
+  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
+  readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
+}
+
+const selectEntries = 'SELECT 2 AS version, dataset_id AS datasetId, owner, serial, words, signature FROM catalogue';
+
 export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueOptions): void {
-  const { database, authenticateOwner, authenticateParty } = options;
-  const textOf = (hash: string) => database.prepare('SELECT text FROM terms WHERE hash = ?').get(hash)?.text;
+  const { database, authenticateOwner, authenticateParty, authenticateReader } = options;
   app.put('/v2/catalogue', async (request, reply) => {
     keepEntry(options, await entryIn(options, request));
     return reply.code(204).send();
@@ -60,25 +65,27 @@ export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueOptio
   app.get<{ Params: { from: string } }>('/v2/catalogue/:from', async (request): Promise<CataloguePage> => {
     await authenticateParty(request);
     const entries = database
-      .prepare(
-        'SELECT 2 AS version, dataset_id AS datasetId, owner, serial, words, signature FROM catalogue WHERE dataset_id >= ? ORDER BY dataset_id LIMIT ?',
-      )
+      .prepare(`${selectEntries} WHERE dataset_id >= ? ORDER BY dataset_id LIMIT ?`)
       .all(request.params.from, PAGE_ENTRIES + 1) as Entry[];
     return { version: 2, entries: entries.slice(0, PAGE_ENTRIES), next: entries[PAGE_ENTRIES]?.datasetId ?? null };
+  });
+  app.get<{ Params: { id: string } }>('/v2/catalogue-entries/:id', async (request) => {
+    await authenticateReader(request);
+    return { version: 2, entry: storedEntry(database, request.params.id) ?? null };
   });
   app.put('/v2/terms', async (request, reply) => {
     const { pseudonym } = await authenticateOwner(request);
     const { text } = readJsonBody(bodyBytes(request), termsSchema);
     const hash = termsHash(text);
-    if (textOf(hash) === undefined) {
+    if (storedTerms(database, hash) === undefined) {
       requireRoom(options, 'terms', pseudonym);
       database.prepare('INSERT INTO terms (hash, owner, text) VALUES (?, ?, ?)').run(hash, pseudonym, text);
     }
     return reply.code(204).send();
   });
   app.get<{ Params: { hash: string } }>('/v2/terms/:hash', async (request) => {
-    await authenticateParty(request);
-    const text = textOf(request.params.hash);
+    await authenticateReader(request);
+    const text = storedTerms(database, request.params.hash);
     if (text !== undefined) return { version: 2, text };
     throw new AppError('PROXY_TERMS_UNKNOWN', {
       what: 'These terms of use are not stored here.',
@@ -88,20 +95,36 @@ export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueOptio
   });
 }
 
+export function storedEntry(database: DatabaseSync, datasetId: string): Entry | undefined {
+  return database.prepare(`${selectEntries} WHERE dataset_id = ?`).get(datasetId) as Entry | undefined;
+}
+
+export function storedTerms(database: DatabaseSync, hash: string): string | undefined {
+  return database.prepare('SELECT text FROM terms WHERE hash = ?').get(hash)?.text as string | undefined;
+}
+
+/** Nobody signs terms. A copy therefore counts against the proxy that it came from, and takes no room from members. */
+export function keepCopiedTerms({ database, limits }: CatalogueStore, signingKey: Hex, text: string): void {
+  const source = `proxy ${signingKey}`;
+  const copied = Number(database.prepare('SELECT COUNT(*) AS count FROM terms WHERE owner = ?').get(source)?.count);
+  if (copied >= limits.totalEntriesMax) throw noRoom();
+  database.prepare('INSERT INTO terms (hash, owner, text) VALUES (?, ?, ?) ON CONFLICT DO NOTHING').run(termsHash(text), source, text);
+}
+
+export async function isOwnersEntry({ chain, network }: CatalogueStore, entry: Entry): Promise<boolean> {
+  return (await chain.dataRecord(entry.datasetId))?.owner === entry.owner && isEntrySigned(entry, network);
+}
+
 /**
  * Parses the catalogue entry in an HTTP request, and checks that the sender may store it.
  * Only the owner can add a dataset to the catalogue.
  * Any member may forward an entry that withdraws a dataset, if the owner has signed that entry.
  */
-async function entryIn(
-  { chain, network, authenticateOwner, authenticateParty }: CatalogueOptions,
-  request: FastifyRequest,
-): Promise<Entry> {
+async function entryIn(options: CatalogueOptions, request: FastifyRequest): Promise<Entry> {
   const entry = readJsonBody(bodyBytes(request), entrySchema);
   const takesBack = entry.words === '';
-  const { pseudonym } = await (takesBack ? authenticateParty : authenticateOwner)(request);
-  const isOwned = (await chain.dataRecord(entry.datasetId))?.owner === entry.owner;
-  if (isOwned && (takesBack || pseudonym === entry.owner) && isEntrySigned(entry, network)) return entry;
+  const { pseudonym } = await (takesBack ? options.authenticateParty : options.authenticateOwner)(request);
+  if ((takesBack || pseudonym === entry.owner) && (await isOwnersEntry(options, entry))) return entry;
   throw new AppError('PROXY_NOT_THE_OWNER', {
     what: 'The entry does not come from the owner of a recorded dataset.',
     consequence: 'Nothing was changed.',
@@ -109,13 +132,13 @@ async function entryIn(
   });
 }
 
-function keepEntry(options: CatalogueOptions, { datasetId, owner, serial, words, signature }: Entry): void {
+export function keepEntry(options: CatalogueStore, { datasetId, owner, serial, words, signature }: Entry): void {
   const { database } = options;
   if (words !== '') options.requireKept(datasetId);
-  const known = database.prepare('SELECT serial, words FROM catalogue WHERE dataset_id = ?').get(datasetId);
+  const known = storedEntry(database, datasetId);
   if (known === undefined) requireRoom(options, 'catalogue', owner);
   else if (known.serial === serial && known.words === words) return;
-  else if (Number(known.serial) >= serial)
+  else if (known.serial >= serial)
     throw new AppError('PROXY_ENTRY_OUTDATED', {
       what: 'The catalogue has a newer entry for this dataset.',
       consequence: 'Nothing was changed.',
@@ -126,10 +149,16 @@ function keepEntry(options: CatalogueOptions, { datasetId, owner, serial, words,
     .run(datasetId, owner, serial, words, signature);
 }
 
-function requireRoom({ database, limits }: CatalogueOptions, table: 'catalogue' | 'terms', owner: Hex): void {
-  const counts = database.prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${table}`).get(owner);
+function requireRoom({ database, limits }: CatalogueStore, table: 'catalogue' | 'terms', owner: Hex): void {
+  const counts = database
+    .prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${table} WHERE owner NOT LIKE 'proxy %'`)
+    .get(owner);
   if (Number(counts?.total) < limits.totalEntriesMax && Number(counts?.own) < limits.ownerEntriesMax) return;
-  throw new AppError('PROXY_QUOTA_EXCEEDED', {
+  throw noRoom();
+}
+
+function noRoom(): AppError {
+  return new AppError('PROXY_QUOTA_EXCEEDED', {
     what: 'There is no room for more catalogue entries or terms of use from this pseudonym.',
     consequence: 'Nothing was changed.',
     remedy: 'You can still offer the dataset, under a standard licence or terms that you have used before.',

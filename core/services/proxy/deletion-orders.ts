@@ -46,6 +46,19 @@ export class DeletionOrders {
     this.#database.prepare('UPDATE deletion SET finished = 1 WHERE dataset_id = ? AND owner = ?').run(datasetId, owner);
   }
 
+  /** Makes the dataset's order run again, if there is one. */
+  reopen(datasetId: Hex): void {
+    this.#database.prepare('UPDATE deletion SET finished = 0 WHERE dataset_id = ?').run(datasetId);
+  }
+
+  has(datasetId: Hex): boolean {
+    return this.#database.prepare('SELECT 1 FROM deletion WHERE dataset_id = ?').get(datasetId) !== undefined;
+  }
+
+  hasFile(owner: Hex, sha256: Hex): boolean {
+    return this.#database.prepare('SELECT 1 FROM deletion WHERE ciphertext_hash = ? AND owner = ?').get(sha256, owner) !== undefined;
+  }
+
   unfinished(): DatasetOrder[] {
     const fields = 'dataset_id AS datasetId, owner, header_hash AS headerHash, ciphertext_hash AS ciphertextHash, mark';
     return this.#database.prepare(`SELECT ${fields} FROM deletion WHERE finished = 0`).all() as unknown as DatasetOrder[];
@@ -58,13 +71,12 @@ export class DeletionOrders {
 
   /** Call it right before storing something, with no `await` in between. @throws AppError `PROXY_DATASET_DELETED` */
   readonly requireKept = (datasetId: Hex): void => {
-    if (this.#database.prepare('SELECT 1 FROM deletion WHERE dataset_id = ?').get(datasetId) !== undefined) throw deleted();
+    if (this.has(datasetId)) throw deleted();
   };
 
   /** @throws AppError `PROXY_DATASET_DELETED` */
   readonly requireFileKept = (owner: Hex, sha256: Hex): void => {
-    if (this.#database.prepare('SELECT 1 FROM deletion WHERE ciphertext_hash = ? AND owner = ?').get(sha256, owner) !== undefined)
-      throw deleted();
+    if (this.hasFile(owner, sha256)) throw deleted();
   };
 }
 

@@ -1,6 +1,6 @@
 /**
  * Deletes a dataset at its owner's order: the ciphertext, the header, the shares, the previews and the catalogue entry.
- * Invariants: the proxy stores the order first, and from then on accepts nothing for the dataset and signs no receipt for it.
+ * Invariants: the proxy stores the order first, and from then on accepts no upload for the dataset and signs no receipt for it.
  * It deletes nothing while a buyer may need the data. An order that has to wait, or that a crash interrupts, is finished later.
  */
 import type { DatabaseSync } from 'node:sqlite';
@@ -12,7 +12,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
 import { parseIdentity } from '../../crypto/identity.ts';
 import { secondsView } from '../../operations/shapes.ts';
-import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+import type { ChainDataRecord, ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
 import { deletionOrderSchema } from '../../sharing/trade/deletion.ts';
 import { isServed, KEPT_SECONDS, type TradeReader } from '../../sharing/trade/market.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
@@ -69,6 +69,27 @@ export class ProxyDeletions {
     for (const order of this.#options.orders.unfinished()) await this.#carryOut(order);
   }
 
+  /** Takes an order that another proxy has passed on. The caller must have checked its mark. */
+  async adopt(asked: DatasetOrder): Promise<void> {
+    const { orders, uploads } = this.#options;
+    const order = await this.#accept(asked);
+    const { owner, ciphertextHash } = order;
+    // A new proxy gets many orders for data that it never had. They need no new block.
+    const hasData = await orders.exclusively(owner, ciphertextHash, async () => {
+      if (this.#hasHeader(order) || uploads.holds(owner, ciphertextHash)) return true;
+      orders.finish(order);
+      return false;
+    });
+    if (hasData) await this.#carryOut(order);
+  }
+
+  /** Whether the proxy may store a copy of the dataset: its owner has not deleted it, or a sale still needs it. */
+  async mayKeep(record: ChainDataRecord): Promise<boolean> {
+    const { orders } = this.#options;
+    if (!orders.has(record.datasetId)) return !orders.hasFile(record.owner, record.ciphertextHash);
+    return (await this.#sales(record, 'timeSeconds')).times.length > 0;
+  }
+
   /** An order for a dataset without a record is not stored, because anybody could make up any number of them. */
   async #accept(asked: DatasetOrder): Promise<DatasetOrder> {
     const { chain, orders, database } = this.#options;
@@ -120,7 +141,7 @@ export class ProxyDeletions {
     return this.#sales(order, 'blockSeconds');
   }
 
-  async #sales({ datasetId, owner, ciphertextHash }: DatasetOrder, clock: 'timeSeconds' | 'blockSeconds'): Promise<Sales> {
+  async #sales({ datasetId, owner, ciphertextHash }: Omit<DatasetOrder, 'mark'>, clock: 'timeSeconds' | 'blockSeconds'): Promise<Sales> {
     const { database, trade } = this.#options;
     if (trade === undefined) return { offerIds: [], times: [] };
     // Any owner can record any hash. Another owner's offers must not hold the deletion up, and this owner's other datasets need the file.

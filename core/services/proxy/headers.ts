@@ -4,7 +4,6 @@
 
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { inTransaction } from '../../adapters/home/service-database.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -29,8 +28,8 @@ interface HeadersOptions {
   readonly requireKept: (datasetId: Hex) => void;
   /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Accepts any pseudonym, even with an expired enrolment. */
-  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
+  /** Accepts any pseudonym, even with an expired enrolment, and the proxies that copy. */
+  readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
 }
 
 export class ProxyHeaders {
@@ -47,7 +46,7 @@ export class ProxyHeaders {
       return reply.code(204).send();
     });
     app.get<HeaderRoute>('/v1/headers/:headerHash', async (request) => {
-      await this.#options.authenticateParty(request);
+      await this.#options.authenticateReader(request);
       return this.stored(request.params.headerHash);
     });
   }
@@ -57,7 +56,7 @@ export class ProxyHeaders {
   }
 
   async #put(request: FastifyRequest, name: string): Promise<void> {
-    const { engine, database, network, usage } = this.#options;
+    const { engine, network } = this.#options;
     const owner = await this.#options.authenticateOwner(request);
     const body = readJsonBody(bodyBytes(request), storedHeaderSchema);
     const header = decoded(say`header`, () => decodeHeader(engine, fromHex(body.header)));
@@ -75,15 +74,23 @@ export class ProxyHeaders {
         remedy: "Send it with the owner's pseudonym, to a storage node of the dataset's network.",
       });
     // A full node still accepts a header that it has, so an owner can repeat an upload.
-    const isNew = () => database.prepare('SELECT 1 FROM header WHERE header_hash = ?').get(name) === undefined;
-    if (isNew()) await this.#options.requireFreeDisk();
-    inTransaction(database, () => {
-      this.#options.requireKept(context.datasetId);
-      if (isNew()) usage.requireRoomForHeader(owner.pseudonym);
-      database
-        .prepare('INSERT INTO header (header_hash, owner, header, context) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING')
-        .run(name, owner.pseudonym, fromHex(body.header), fromHex(body.context));
-    });
+    if (!this.has(name)) await this.#options.requireFreeDisk();
+    this.#options.requireKept(context.datasetId);
+    this.keep(name, owner.pseudonym, body);
+  }
+
+  has(name: string): boolean {
+    return this.#options.database.prepare('SELECT 1 FROM header WHERE header_hash = ?').get(name) !== undefined;
+  }
+
+  /** Stores a header that the caller has checked. @throws AppError `PROXY_QUOTA_EXCEEDED` */
+  keep(name: string, owner: Hex, { header, context }: Omit<StoredHeader, 'version'>): void {
+    const { database, usage } = this.#options;
+    if (this.has(name)) return;
+    usage.requireRoomForHeader(owner);
+    database
+      .prepare('INSERT INTO header (header_hash, owner, header, context) VALUES (?, ?, ?, ?)')
+      .run(name, owner, fromHex(header), fromHex(context));
   }
 
   /** @throws AppError `PROXY_HEADER_UNKNOWN` */

@@ -36,29 +36,33 @@ CREATE TABLE listing_version (
 /** There is room for this many times as many versions as listings. */
 const VERSIONS_EACH = 4;
 
-interface ListingOptions {
+export interface ListingStore {
   readonly database: DatabaseSync;
   readonly network: CataloguePlace;
   readonly limits: CatalogueLimits & PreviewLimits;
+}
+
+interface ListingOptions extends ListingStore {
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
+  readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
 }
 
 export function addListingRoutes(app: FastifyInstance, options: ListingOptions): void {
-  const { database, network, limits, authenticateOwner, authenticateParty } = options;
+  const { database, network, authenticateOwner, authenticateParty, authenticateReader } = options;
   app.put('/v2/listings', { bodyLimit: 4 * PRICED_BYTES_MAX }, async (request, reply) => {
     const { listing } = readJsonBody(bodyBytes(request), listingMessageSchema);
     // An owner whose enrolment has expired can still end a listing.
-    const isEnd = listing.ended && stored(database, listing.listingId) !== undefined;
+    const isEnd = listing.ended && storedListing(database, listing.listingId) !== undefined;
     const { pseudonym } = await (isEnd ? authenticateParty : authenticateOwner)(request);
     if (pseudonym !== listing.owner || !isListingSigned(listing, network)) throw notTheOwner();
     keepListing(options, listing);
     return reply.code(204).send();
   });
   app.get<{ Params: { id: string; version: string } }>('/v2/listings/:id/:version', async (request) => {
-    await authenticateParty(request);
+    await authenticateReader(request);
     const { id, version } = request.params;
-    return { version: 2, listing: stored(database, id, version === 'newest' ? undefined : Number(version) || 0) ?? unknown() };
+    return { version: 2, listing: storedListing(database, id, version === 'newest' ? undefined : Number(version) || 0) ?? unknown() };
   });
   app.get<{ Params: { whose: string; from: string } }>('/v2/listing-pages/:whose/:from', async (request): Promise<ListingPage> => {
     const { pseudonym } = await authenticateParty(request);
@@ -69,7 +73,7 @@ export function addListingRoutes(app: FastifyInstance, options: ListingOptions):
       .map((row) => row.listing_id as Hex);
     return {
       version: 2,
-      listings: ids.slice(0, PAGE_LISTINGS).flatMap((id) => stored(database, id) ?? []),
+      listings: ids.slice(0, PAGE_LISTINGS).flatMap((id) => storedListing(database, id) ?? []),
       next: ids[PAGE_LISTINGS] ?? null,
     };
   });
@@ -77,37 +81,56 @@ export function addListingRoutes(app: FastifyInstance, options: ListingOptions):
   app.put<{ Params: { id: string } }>('/v2/listing-previews/:id', { bodyLimit }, async (request, reply) => {
     const { pseudonym } = await authenticateOwner(request);
     const { hash, box } = readJsonBody(bodyBytes(request), newPreviewSchema);
-    const { listingId, owner, ended } = stored(database, request.params.id) ?? unknown();
-    if (owner !== pseudonym) throw notTheOwner();
-    if (ended) throw outdated();
-    // The preview outlives the period that it shows, so it belongs to the listing and not to a dataset.
-    keepPreview(database, limits, { name: previewName(listingId), datasetId: listingId, owner, hash, content: fromHex(box) });
+    const listing = storedListing(database, request.params.id) ?? unknown();
+    if (listing.owner !== pseudonym) throw notTheOwner();
+    if (listing.ended) throw outdated();
+    keepListingPreview(options, listing, hash, fromHex(box));
     return reply.code(204).send();
   });
   app.get<{ Params: { id: string } }>('/v2/listing-previews/:id', async (request) => {
-    await authenticateParty(request);
-    const content = database.prepare('SELECT content FROM preview WHERE name = ?').get(previewName(request.params.id))?.content;
-    return { version: 2, box: toHex((content as Uint8Array | undefined) ?? unknown()) };
+    await authenticateReader(request);
+    return { version: 2, box: toHex(storedListingPreview(database, request.params.id) ?? unknown()) };
   });
 }
 
 const previewName = (listingId: string) => `listing ${listingId}`;
 
-function stored(database: DatabaseSync, listingId: string, version?: number): SignedListing | undefined {
+export function storedListingPreview(database: DatabaseSync, listingId: string): Uint8Array | undefined {
+  return database.prepare('SELECT content FROM preview WHERE name = ?').get(previewName(listingId))?.content as Uint8Array | undefined;
+}
+
+/** The preview outlives the period that it shows, so it belongs to the listing and not to a dataset. */
+export function keepListingPreview(
+  { database, limits }: ListingStore,
+  { listingId, owner }: SignedListing,
+  hash: Hex,
+  content: Uint8Array,
+): void {
+  keepPreview(database, limits, { name: previewName(listingId), datasetId: listingId, owner, hash, content });
+}
+
+export function storedListing(database: DatabaseSync, listingId: string, version?: number): SignedListing | undefined {
   const row = database
     .prepare('SELECT signed FROM listing_version JOIN listing USING (listing_id) WHERE listing_id = ? AND version = IFNULL(?, newest)')
     .get(listingId, version ?? null);
   return row && JSON.parse(row.signed as string);
 }
 
-function keepListing(options: ListingOptions, listing: SignedListing): void {
+/** Whether the version's number is free, and no version would follow an end. */
+export function fitsVersions(database: DatabaseSync, { listingId, version, ended }: SignedListing): boolean {
+  const newest = storedListing(database, listingId);
+  const followsEnd = version > (newest?.version ?? 0) ? newest?.ended : ended;
+  return !followsEnd && storedListing(database, listingId, version) === undefined;
+}
+
+export function keepListing(options: ListingStore, listing: SignedListing): void {
   const { database } = options;
   const { listingId, owner, version, sealed, ended } = listing;
-  const same = stored(database, listingId, version);
-  const newest = stored(database, listingId);
+  const same = storedListing(database, listingId, version);
+  const newest = storedListing(database, listingId);
   if (same?.signature === listing.signature) return;
   const isNewest = version > (newest?.version ?? 0);
-  if (same !== undefined || (isNewest ? newest?.ended : ended)) throw outdated();
+  if (!fitsVersions(database, listing)) throw outdated();
   // There is always room for the end of a listing, because nothing can follow it.
   if (newest === undefined || !ended) requireRoom(options, owner, newest === undefined);
   database.exec('BEGIN');
@@ -140,7 +163,7 @@ export function listingRoom(database: DatabaseSync, limits: CatalogueLimits, own
   return { freeListings: Math.min(free('listing', 1), freeListingVersions), freeListingVersions };
 }
 
-function requireRoom({ database, limits }: ListingOptions, owner: Hex, isNew: boolean): void {
+function requireRoom({ database, limits }: ListingStore, owner: Hex, isNew: boolean): void {
   const { freeListings, freeListingVersions } = listingRoom(database, limits, owner);
   if ((isNew ? freeListings : freeListingVersions) > 0) return;
   throw new AppError('PROXY_QUOTA_EXCEEDED', {

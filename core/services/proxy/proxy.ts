@@ -32,6 +32,7 @@ import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
 import { defaultQuotas, type QuotaSettings } from '../../operations/unattended.ts';
 import type { RecordAddresses } from '../../sharing/chain.ts';
 import { type ChainReader, entityRoles } from '../../sharing/chain-reader.ts';
+import type { CopyStatus } from '../../sharing/copies.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { type ProxyInfo, proxyMessagesVersion, uploadChunkBytesMax } from '../../sharing/proxy-messages.ts';
 import { ENTRIES_MAX } from '../../sharing/trade/catalogue.ts';
@@ -39,11 +40,17 @@ import { type NodeLimits, tradeMessagesVersion } from '../../sharing/trade/messa
 import { type EntityTerms, RequestAuthentication } from '../hosting/request-authentication.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
 import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './catalogue.ts';
+import { type Copying, ProxyCopies } from './copies.ts';
+import { copyQueueSchema } from './copy-queue.ts';
+import { DamagedFiles, damagedFileSchema } from './damaged-files.ts';
 import { DeletionOrders, deletionSchema } from './deletion-orders.ts';
 import { ProxyDeletions } from './deletions.ts';
+import { fileCheckSchema } from './file-checks.ts';
 import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { ProxyHeaders } from './headers.ts';
+import { addInventoryRoute, inventorySchema } from './inventory.ts';
 import { addListingRoutes, listingRoom, listingTables } from './listings.ts';
+import { peerAuthentication } from './peer-authentication.ts';
 import { type PreviewLimits, previewSchema } from './previews.ts';
 import { quotaWatch } from './quota-watch.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './sales.ts';
@@ -93,6 +100,8 @@ export interface ProxyConfig {
   readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
   /** Set if the network has a market of version 2. */
   readonly sales?: SaleMarket;
+  /** With this and `sales`, the proxy copies from the other proxies, and checks its files. */
+  readonly copying?: Copying;
   readonly clock: Clock;
   readonly timers?: Timers | undefined;
   readonly random: Random;
@@ -150,13 +159,14 @@ const statuses = {
 
 export type ProxyStorage = UploadStorage & GrantStorage & Required<QuotaSettings>;
 
-interface RunningProxy extends RunningService {
+interface ProxyReports {
   /** Returns storage statistics from the database. This method is cheap enough to be called every second. */
   storage(): Promise<ProxyStorage>;
+  copies(): Promise<CopyStatus | undefined>;
 }
 
 /** Starts a proxy. @throws AppError if the port or the home is unusable */
-export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
+export async function startProxy(config: ProxyConfig): Promise<RunningService & ProxyReports> {
   const database = openServiceDatabase(config.home, 'proxy.sqlite', [
     `${replayStoreSchema}; ${proxySchema}`,
     saleSchema,
@@ -164,6 +174,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
     previewSchema,
     deletionSchema,
     listingTables,
+    `${inventorySchema}; ${copyQueueSchema}; ${damagedFileSchema}; ${fileCheckSchema}`,
   ]);
   try {
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
@@ -178,9 +189,9 @@ export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
       statuses,
     };
     const app = createHttpServer(options);
-    const storage = await addProxy(config, database, app);
+    const reports = await addProxy(config, database, app);
     const running = await startHttpService(app, options, async () => database.close());
-    return { ...running, storage };
+    return { ...running, ...reports };
   } catch (error) {
     database.close();
     throw error;
@@ -211,11 +222,12 @@ async function followQuotas(app: FastifyInstance, { quotas, log }: ProxyConfig, 
   return poll;
 }
 
-async function addProxy(config: ProxyConfig, database: DatabaseSync, app: FastifyInstance): Promise<() => Promise<ProxyStorage>> {
+async function addProxy(config: ProxyConfig, database: DatabaseSync, app: FastifyInstance): Promise<ProxyReports> {
   const { clock, random, chain, freshness, network, engine, log } = config;
   const limits = { ...defaultProxyLimits, ...config.limits };
   const keys = await openProxyKeys(config.documents, random);
-  const blobs = await openBlobs(config.home, await bucketOf(config.documents), log);
+  const bucket = await bucketOf(config.documents);
+  const blobs = await openBlobs(config.home, bucket, log);
   app.addHook('onClose', async () => blobs.close?.());
   const authentication = new RequestAuthentication({
     serviceName: say`storage node`,
@@ -230,23 +242,29 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const party: EntityTerms = { roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined };
   const authenticateParty = authenticated(party);
   const authenticateReceiver = authenticated({ ...party, freshness });
+  const { authenticatePeer, authenticateReader } = peerAuthentication(authentication, config.copying, authenticateParty);
+  const damaged = new DamagedFiles(database);
   const orders = new DeletionOrders(database);
   const { requireKept, requireFileKept } = orders;
   const usage = new StorageUsage(database, limits);
-  const common = { database, clock, limits, usage, log, authenticateOwner, requireKept, requireFileKept };
+  const common = { database, clock, limits, usage, damaged, log, authenticateOwner, authenticateReader, requireKept, requireFileKept };
   let sales: ProxySales | undefined;
   const uploads = await ProxyUploads.open({
     ...common,
     folder: join(config.home, 'uploads'),
     blobs,
     authenticateUploader: authenticated({ ...liveOwner, bodyFollows: true }),
-    authenticateReader: authenticateParty,
     requireFree: async (sha256) => sales?.requireFree(sha256),
   });
-  const headers = new ProxyHeaders({ ...common, engine, network, authenticateParty, requireFreeDisk: () => uploads.requireFreeDisk(0) });
+  const headers = new ProxyHeaders({ ...common, engine, network, requireFreeDisk: () => uploads.requireFreeDisk(0) });
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
   const kept = { database, log, engine, headers, shares, chain, freshness, network, keys, orders, authenticateReceiver };
   const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
+  const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
+  const deletions = new ProxyDeletions({ ...kept, trade: config.sales?.trade, uploads, grants, authenticate });
+  const files = { home: config.home, artifactsFolder: config.artifactsFolder, blobs, hasBucket: bucket !== null, uploads, deletions };
+  const copies = config.sales && config.copying && new ProxyCopies({ ...common, ...kept, ...files, ...config.sales, ...config.copying });
+  copies?.attach(app);
   if (config.sales !== undefined) {
     sales = new ProxySales({
       ...kept,
@@ -254,13 +272,12 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
       limits,
       heavyLimiter: new RateLimiter(limits.heavyRate, clock),
       hasFile: (record) => uploads.hasWhole(record),
+      copyNow: async (record) => copies?.copyNow(record),
       authenticateOwner,
       authenticateBuyer: authenticateParty,
     });
     sales.addRoutes(app);
   }
-  const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
-  const deletions = new ProxyDeletions({ ...kept, trade: config.sales?.trade, uploads, grants, authenticate });
   deletions.addRoutes(app);
   deleteEndedDaily(app, [grants, ...(sales === undefined ? [] : [sales]), deletions], config);
 
@@ -300,9 +317,10 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   grants.addRoutes(app);
   addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
   addListingRoutes(app, { ...common, network, authenticateParty });
+  addInventoryRoute(app, { database, random, authenticatePeer });
   if (config.artifactsFolder !== undefined) addArtifactRoutes(app, new DiskBlobStore(config.artifactsFolder));
   const quotaUse = await followQuotas(app, config, limits, uploads);
-  return async () => ({ ...(await quotaUse()), ...grants.storage() });
+  return { storage: async () => ({ ...(await quotaUse()), ...grants.storage() }), copies: async () => copies?.status };
 }
 
 /** These routes are public, because a new member has no pseudonym yet. The client checks the hash of each file that it downloads. */

@@ -49,6 +49,8 @@ interface SalesOptions extends SaleMarket {
   readonly shares: ProxyShares;
   /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
   readonly hasFile: (record: ChainDataRecord) => Promise<boolean>;
+  /** Tries to get the dataset from another proxy, if this one lacks it. */
+  readonly copyNow: (record: ChainDataRecord) => Promise<void>;
   readonly orders: DeletionOrders;
   readonly chain: ChainReader;
   readonly freshness?: Freshness | undefined;
@@ -197,6 +199,7 @@ export class ProxySales {
     const named = market.proxies.map(({ signingKey }) => signingKey).join();
     if (grant.threshold !== market.threshold || grant.proxies.map(toHex).join() !== named)
       throw refused(say`it is not for the storage nodes of this market`);
+    await this.#options.copyNow(record);
     await this.#requireFiles(record);
     const grantHash = toHex(hashOfGrant(engine, context, grant));
     await this.#requireReplaceable(offerName, grantHash);

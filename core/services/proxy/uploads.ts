@@ -25,6 +25,7 @@ import { say } from '../../base/sentence.ts';
 import type { ChainDataRecord, ChainEntity } from '../../sharing/chain-reader.ts';
 import { uploadChunkBytesMax, uploadIdOf } from '../../sharing/proxy-messages.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
+import type { DamagedFiles, HeldFile } from './damaged-files.ts';
 import type { StorageUsage } from './usage.ts';
 
 export interface UploadLimits {
@@ -44,6 +45,7 @@ interface UploadsOptions {
   readonly folder: string;
   readonly database: DatabaseSync;
   readonly blobs: BlobStore;
+  readonly damaged: DamagedFiles;
   readonly clock: Clock;
   readonly limits: UploadLimits;
   readonly usage: StorageUsage;
@@ -56,8 +58,8 @@ interface UploadsOptions {
   readonly requireFree: (sha256: Hex) => Promise<void>;
   /** Throws if the owner has deleted the dataset of this file. */
   readonly requireFileKept: (owner: Hex, sha256: Hex) => void;
-  /** Returns the signer, who may be any enrolled pseudonym. */
-  readonly authenticateReader: (request: FastifyRequest) => Promise<ChainEntity>;
+  /** Accepts any enrolled pseudonym, and the proxies that copy. */
+  readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
 }
 
 /** Statistics on a proxy's ciphertexts, unfinished uploads and free disk space. */
@@ -71,11 +73,8 @@ export interface UploadStorage {
   readonly freeBytes: number;
 }
 
-interface UploadRow {
+interface UploadRow extends HeldFile {
   readonly id: string;
-  readonly owner: Hex;
-  readonly sha256: Hex;
-  readonly size: number;
 }
 
 const uploadPath = '/v1/uploads';
@@ -257,14 +256,14 @@ export class ProxyUploads {
   }
 
   async #create(request: FastifyRequest, reply: FastifyReply, owner: ChainEntity): Promise<FastifyReply> {
-    const { database, clock, limits, blobs, usage, requireFileKept } = this.#options;
+    const { database, clock, limits, requireFileKept } = this.#options;
     await this.dropExpired();
     const size = announcedSize(request.headers['upload-length'], limits.ciphertextBytesMax);
     const sha256 = announcedHash(request.headers['upload-metadata']);
     const id = uploadIdOf(owner.pseudonym, sha256);
     await this.#settled(id);
     await this.#removing.get(sha256);
-    if ((await blobs.size(sha256)) === size) {
+    if ((await this.#intactSize(sha256)) === size) {
       // Another owner may have uploaded the same file. Record this owner too, so the proxy keeps the file until both have deleted it.
       inTransaction(database, () => {
         requireFileKept(owner.pseudonym, sha256);
@@ -279,7 +278,7 @@ export class ProxyUploads {
       });
     }
     await this.requireFreeDisk(size);
-    usage.requireRoom(size);
+    this.#requireRoom(sha256, size);
     inTransaction(database, () => {
       requireFileKept(owner.pseudonym, sha256);
       this.#requireQuota(owner.pseudonym, id, size);
@@ -288,6 +287,12 @@ export class ProxyUploads {
         .run(id, owner.pseudonym, sha256, size, clock.nowMs());
     });
     return this.#passToTus(request, reply, id);
+  }
+
+  /** The total quota counts each file once. */
+  #requireRoom(sha256: Hex, size: number): void {
+    const { database, usage } = this.#options;
+    if (database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ? AND size = ?').get(sha256, size) === undefined) usage.requireRoom(size);
   }
 
   #requireQuota(owner: Hex, id: string, size: number): void {
@@ -361,7 +366,7 @@ export class ProxyUploads {
   }
 
   async #checkAndStore(upload: UploadRow): Promise<void> {
-    const { folder, blobs, usage, log } = this.#options;
+    const { folder, blobs, damaged, log } = this.#options;
     const path = join(folder, upload.id);
     const hash = createHash('sha256');
     await pipeline(createReadStream(path), hash);
@@ -373,15 +378,15 @@ export class ProxyUploads {
         remedy: 'Upload it again. If this repeats, the file changed after it was encrypted: encrypt it again.',
       });
     }
-    const isNew = (await blobs.size(upload.sha256)) === null;
     try {
       // Check the total quota again, because another upload may have used the remaining space.
-      if (isNew) usage.requireRoom(upload.size);
+      this.#requireRoom(upload.sha256, upload.size);
     } catch (error) {
       await this.#drop(upload.id);
       throw error;
     }
     await blobs.adopt(upload.sha256, path);
+    damaged.remove(upload.sha256);
     this.#record(upload);
     log({ event: 'ciphertext-stored', data: { sha256: upload.sha256, bytes: upload.size } });
   }
@@ -394,9 +399,37 @@ export class ProxyUploads {
     });
   }
 
+  /** @throws AppError `PROXY_QUOTA_EXCEEDED`, `REQUEST_TOO_LARGE` */
+  requireRoomForCopy({ owner, sha256, size }: HeldFile): void {
+    if (this.holds(owner, sha256)) return;
+    requireSize(size, this.#options.limits.ciphertextBytesMax);
+    this.#requireRoom(sha256, size);
+    this.#options.usage.requireQuota(owner, size, uploadIdOf(owner, sha256));
+  }
+
+  /** Stores the file at `path`, which comes from another proxy. The caller must have checked its hash. */
+  async keepCopy(file: HeldFile, path: string): Promise<void> {
+    const { database, blobs, damaged } = this.#options;
+    await this.#removing.get(file.sha256);
+    // The file counts as damaged until it is stored. A crash then leads to a repair, and leaves no unknown object in a bucket.
+    inTransaction(database, () => {
+      this.requireRoomForCopy(file);
+      if (this.holds(file.owner, file.sha256)) return;
+      this.#hold(file);
+      damaged.add(file.sha256);
+    });
+    await blobs.adopt(file.sha256, path);
+    damaged.remove(file.sha256);
+  }
+
+  async #intactSize(sha256: Hex): Promise<number | null> {
+    const size = await this.#options.blobs.size(sha256);
+    return this.#options.damaged.has(sha256) ? null : size;
+  }
+
   /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
   async hasWhole({ owner, ciphertextHash, ciphertextSize }: ChainDataRecord): Promise<boolean> {
-    const size = await this.#options.blobs.size(ciphertextHash);
+    const size = await this.#intactSize(ciphertextHash);
     // Query the size first, and call `holds` second. The owner may delete the file while the proxy waits for the bucket's answer.
     return BigInt(size ?? -1) === ciphertextSize && !this.#removing.has(ciphertextHash) && this.holds(owner, ciphertextHash);
   }
@@ -406,7 +439,7 @@ export class ProxyUploads {
     return this.#options.database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ? AND owner = ?').get(sha256, owner) !== undefined;
   }
 
-  #hold({ sha256, owner, size }: Omit<UploadRow, 'id'>): void {
+  #hold({ sha256, owner, size }: HeldFile): void {
     const { database, clock } = this.#options;
     database
       .prepare('INSERT INTO ciphertext (sha256, owner, size, stored_ms) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING')
@@ -475,13 +508,17 @@ function announcedSize(field: string | string[] | undefined, bytesMax: number): 
       consequence: 'Nothing was uploaded.',
       remedy: 'Give the size in Upload-Length. It must be greater than zero.',
     });
+  requireSize(size, bytesMax);
+  return size;
+}
+
+function requireSize(size: number, bytesMax: number): void {
   if (size > bytesMax)
     throw new AppError('REQUEST_TOO_LARGE', {
       what: say`The file has ${size} bytes; the storage node takes files up to ${bytesMax} bytes.`,
       consequence: 'Nothing was uploaded.',
       remedy: 'Split the dataset, or use a storage node that takes larger files.',
     });
-  return size;
 }
 
 /**

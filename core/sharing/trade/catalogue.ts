@@ -35,6 +35,9 @@ export const entrySchema = z.strictObject({
 });
 export type Entry = z.infer<typeof entrySchema>;
 
+/** A proxy's response to `GET /v2/catalogue-entries/:id`. */
+export const storedEntrySchema = z.object({ version: z.literal(2), entry: entrySchema.nullable() });
+
 /** A proxy's response to `GET /v2/catalogue/:from`. `next` is the id of the first dataset on the next page. */
 export const pageSchema = z.object({
   version: z.literal(2),

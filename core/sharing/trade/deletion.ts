@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { Encoder } from '../../base/codec.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
-import { signWithRequestKey } from '../../crypto/request-key.ts';
+import { signWithRequestKey, verifyRequestSignature } from '../../crypto/request-key.ts';
 import { hexOfLength } from '../enrolment.ts';
 
 const version = z.literal(2);
@@ -28,6 +28,13 @@ export const deletionMarkSchema = z.object({ version, mark: hexOfLength(64).null
  * A proxy cannot make it up, and therefore cannot make a restored home delete a dataset.
  */
 export function deletionMark({ requestKey }: PseudonymKeys, chainId: number, datasetId: Hex): Hex {
-  const statement = new Encoder().text('vouchsafe:delete-dataset:1').uint(chainId, 8).fixed(fromHex(datasetId), 32).finish();
-  return toHex(signWithRequestKey(requestKey, statement));
+  return toHex(signWithRequestKey(requestKey, markStatement(chainId, datasetId)));
+}
+
+export function isDeletionMark(requestKey: Hex, chainId: number, datasetId: Hex, mark: Hex): boolean {
+  return verifyRequestSignature(fromHex(requestKey), markStatement(chainId, datasetId), fromHex(mark));
+}
+
+function markStatement(chainId: number, datasetId: Hex): Uint8Array {
+  return new Encoder().text('vouchsafe:delete-dataset:1').uint(chainId, 8).fixed(fromHex(datasetId), 32).finish();
 }

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { DecodeError } from '../../base/codec.ts';
+import { decodedOrNothing } from '../../base/codec.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
 import { type FileLabel, fileLabelOf } from '../../crypto/file-stream.ts';
@@ -189,13 +189,17 @@ async function refunded(tools: TradeTools, work: BoughtWork): Promise<BoughtWork
  * @throws AppError `HEADER_MISLEADING`, `HEADER_NOT_RECORDED` or a proxy's error
  */
 async function fetchFile(
-  { engine, place, proxies, keysOf, transfer }: TradeTools,
+  { engine, place, holders, keysOf, transfer }: TradeTools,
   { ciphertextPath: destination, onFaultyProxy }: BoughtPorts,
   work: BoughtWork,
   record: ChainDataRecord,
 ): Promise<{ readonly header: Hex; readonly context: Hex }> {
   const file = { ...transfer, sha256: record.ciphertextHash, bytes: Number(record.ciphertextSize), destination };
-  const asked = proxies(keysOf(work.pseudonymIndex));
+  const asked = holders(keysOf(work.pseudonymIndex));
+  const reportFaulty = (position: number) => {
+    // The report names a proxy by its number in the offer's market.
+    if (position < place.market.proxies.length) onFaultyProxy?.(position + 1);
+  };
   const failures: AppError[] = [];
   for await (const response of resultsOf(asked, (proxy, _, signal) => proxy.getHeader(record.headerHash, signal))) {
     try {
@@ -204,14 +208,14 @@ async function fetchFile(
       const reading = readHeader(engine, place, record, given);
       if (reading.kind === 'misleading') throw misleading(reading.reason);
       if (reading.kind === 'other') {
-        onFaultyProxy?.(response.position + 1);
+        reportFaulty(response.position);
         continue;
       }
       await asked[response.position]?.downloadCiphertext(file);
       return given;
     } catch (error) {
       if (!(error instanceof AppError) || error.code === 'HEADER_MISLEADING') throw error;
-      if (error.code === 'DOWNLOAD_HASH_MISMATCH') onFaultyProxy?.(response.position + 1);
+      if (error.code === 'DOWNLOAD_HASH_MISMATCH') reportFaulty(response.position);
       failures.push(error);
     }
   }
@@ -348,15 +352,6 @@ async function openWithFragments(
     if (verdict.party !== 'proxies') return null;
   }
   return null;
-}
-
-export function decodedOrNothing<Value>(decode: () => Value): Value | undefined {
-  try {
-    return decode();
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
-  }
 }
 
 export function unknownHere(code: string, kind: Sentence, id: string): AppError {

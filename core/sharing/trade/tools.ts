@@ -33,6 +33,8 @@ export interface TradeTools {
   readonly outbox: Pick<Outbox, 'perform' | 'performAgain'>;
   readonly pkg: TradePkg;
   readonly proxies: SaleProxies;
+  /** `proxies`, followed by the proxies that have copies of their files but no key shares. */
+  readonly holders: SaleProxies;
   readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;
   readonly random: Random;
   readonly transfer: TransferOptions;

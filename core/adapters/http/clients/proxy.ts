@@ -7,6 +7,13 @@ import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
+import {
+  type CopyStatus,
+  copyStatusSchema,
+  type InventoryCursor,
+  type InventoryPage,
+  inventoryPageSchema,
+} from '../../../sharing/copies.ts';
 import type { ListingPage, SignedListing } from '../../../sharing/listings/listing.ts';
 import {
   type DeletionReceipt,
@@ -22,7 +29,7 @@ import {
   storedHeaderSchema,
   uploadIdOf,
 } from '../../../sharing/proxy-messages.ts';
-import { type CataloguePage, type Entry, pageSchema } from '../../../sharing/trade/catalogue.ts';
+import { type CataloguePage, type Entry, pageSchema, storedEntrySchema } from '../../../sharing/trade/catalogue.ts';
 import { type DeletionOrder, deletionMarkSchema, deletionResponseSchema } from '../../../sharing/trade/deletion.ts';
 import {
   type NodeLimits,
@@ -63,7 +70,7 @@ interface FileRequest {
 /** Few commands read listings, and their format would slow the start of all. */
 const listingFormat = () => import('../../../sharing/listings/listing.ts');
 
-/** A released proxy lacks the routes of listings and limits. */
+/** A released proxy lacks the routes of listings, limits and copies. */
 function nullIfAbsent(error: unknown): null {
   if (error instanceof AppError && (error.code === 'NOT_FOUND' || error.code === 'PROXY_LISTING_UNKNOWN')) return null;
   throw error;
@@ -138,17 +145,18 @@ export class ProxyClient {
   }
 
   async hasCiphertext(sha256: Hex): Promise<boolean> {
-    const response = await this.#connection.exchange({ method: 'HEAD', path: ciphertextPath(sha256), signer: this.#signer() });
-    if (response.status === 200) return true;
-    if (response.status === 404) return false;
+    return (await this.ciphertextSize(sha256)) !== null;
+  }
+
+  /** Returns null if the proxy does not have the file. */
+  async ciphertextSize(sha256: Hex, signal?: AbortSignal): Promise<number | null> {
+    const request = { path: ciphertextPath(sha256), signer: this.#signer(), signal };
+    const response = await this.#connection.exchange({ ...request, method: 'HEAD' });
+    if (response.status === 200) return Number(response.headers.get('content-length'));
+    if (response.status === 404) return null;
     // A HEAD response has no body, so repeat the request as GET to learn the error.
-    await this.#connection.request({
-      method: 'GET',
-      path: ciphertextPath(sha256),
-      headers: { range: 'bytes=0-0' },
-      signer: this.#signer(),
-    });
-    return true;
+    const part = await this.#connection.request({ ...request, method: 'GET', headers: { range: 'bytes=0-0' } });
+    return Number(part.headers.get('content-range')?.split('/')[1]);
   }
 
   /** Downloads a ciphertext, or resumes an earlier attempt. @throws AppError `DOWNLOAD_HASH_MISMATCH`, `NOT_FOUND`, … */
@@ -313,6 +321,22 @@ export class ProxyClient {
   async limits(signal?: AbortSignal): Promise<NodeLimits | null> {
     const request = { method: 'GET', path: '/v2/limits', signer: this.#signer(), signal } as const;
     return this.#connection.requestJson(request, nodeLimitsSchema).catch(nullIfAbsent);
+  }
+
+  /** Needs no signer. Returns null for a node of an earlier release, which makes no copies. */
+  async copyStatus(signal?: AbortSignal): Promise<CopyStatus | null> {
+    return this.#connection.requestJson({ method: 'GET', path: '/v2/copies', signal }, copyStatusSchema).catch(nullIfAbsent);
+  }
+
+  /** Returns the page after the cursor, or the first page. The signer must be a proxy of the newest market. */
+  async inventory(after: InventoryCursor | undefined, signal?: AbortSignal): Promise<InventoryPage> {
+    const path = `/v2/inventory/${after?.run ?? 'first'}/${after?.position ?? 0}`;
+    return this.#connection.requestJson({ method: 'GET', path, signer: this.#signer(), signal }, inventoryPageSchema);
+  }
+
+  async entry(datasetId: Hex, signal?: AbortSignal): Promise<Entry | null> {
+    const request = { method: 'GET', path: `/v2/catalogue-entries/${datasetId}`, signer: this.#signer(), signal };
+    return (await this.#connection.requestJson(request, storedEntrySchema)).entry;
   }
 
   async putEntry(entry: Entry): Promise<void> {

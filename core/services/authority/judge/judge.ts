@@ -25,7 +25,8 @@ import { textsAsked } from '../../../proofs/conditions/texts.ts';
 import type { ChainDataRecord } from '../../../sharing/chain-reader.ts';
 import { type Delivery, deliveryIn } from '../../../sharing/listings/delivery.ts';
 import type { NetworkAuthority, NetworkProxy } from '../../../sharing/network-file.ts';
-import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
+import { holdersOf, proxiesOfAll } from '../../../sharing/network-proxies.ts';
+import { downloadTimeoutMs } from '../../../sharing/proxy-messages.ts';
 import { identityOfDataset, type RecordPlace, readHeader } from '../../../sharing/trade/header-check.ts';
 import type { TradeOffer } from '../../../sharing/trade/market.ts';
 import type { ComparisonResponse, Judgement } from '../../../sharing/trade/messages.ts';
@@ -49,12 +50,6 @@ export interface JudgeOptions
 }
 
 const POLL_MS = 10 * 60 * 1000;
-/**
- * Returns the download timeout per proxy: five minutes, plus the time that the transfer takes at 250 kB/s.
- * The transfer time is capped at a day. Even if two proxies stall, the judge can therefore still meet the sale's deadline.
- * The result is rounded, because timers need whole milliseconds.
- */
-const downloadTimeoutMs = (bytes: number) => 5 * 60 * 1000 + Math.min(Math.ceil(bytes / 250), 24 * 3600 * 1000);
 /** The maximum number of owners whose sales are judged at the same time. */
 const PERSONS_AT_ONCE = 4;
 /** The memory limit of the thread that parses untrusted data. */
@@ -207,7 +202,7 @@ export class Judge {
 
   async #judgeOnce(offer: TradeOffer, { asked, preview, delivery }: Promised): Promise<Judgement> {
     const { access, chain, trade, network, folder } = this.#options;
-    const proxies = trade.markets().find(({ address }) => address === offer.market)?.proxies ?? [];
+    const proxies = holdersOf(trade.markets(), offer.market);
     const record = await chain.dataRecord(offer.datasetId);
     assert(record !== null, 'an offered dataset must be recorded');
     const place = join(folder, offer.offerId.toString());

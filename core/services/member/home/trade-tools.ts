@@ -5,6 +5,7 @@ import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
 import type { ChainCall } from '../../../sharing/chain.ts';
+import { holdersOf } from '../../../sharing/network-proxies.ts';
 import type { TradeTools } from '../../../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../../../sharing/watch.ts';
 import type { Participant } from './participant.ts';
@@ -26,6 +27,7 @@ export function tradeTools(participant: TradingHome, watch: Watch = {}, address 
   const transfer = transferOf(participant, watch);
   const trade = participant.trade.at(market.address);
   const proxies: TradeTools['proxies'] = (keys) => participant.proxies(keys, market.proxies);
+  const holders: TradeTools['holders'] = (keys) => participant.proxies(keys, holdersOf(network.markets, market.address));
   const here = async (call: ChainCall): Promise<ChainCall> => {
     if ('to' in call || call.contract !== 'tradeMarket') return call;
     if (needCheckedKeys.includes(call.method)) await participant.checkKeys(keysWatch(watch), market);
@@ -35,7 +37,7 @@ export function tradeTools(participant: TradingHome, watch: Watch = {}, address 
     perform: async (name, account, call, ...rest) => participant.outbox.perform(name, account, await here(call), ...rest),
     performAgain: async (name, account, call, ...rest) => participant.outbox.performAgain(name, account, await here(call), ...rest),
   };
-  return { documents, place, engine, parameters, chain, trade, outbox, pkg, proxies, keysOf, random, transfer };
+  return { documents, place, engine, parameters, chain, trade, outbox, pkg, proxies, holders, keysOf, random, transfer };
 }
 
 function keysWatch({ signal, onState, onTransfer }: Watch): CeremonyWatch {

@@ -97,6 +97,7 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
       },
     },
     proxies: () => proxies,
+    holders: () => proxies,
     keysOf: () => asked.buyer,
     random: systemRandom,
     transfer: {},

@@ -66,7 +66,7 @@ test.each<[string, (dataset: RecordedDataset, other: RecordedDataset) => Request
   const market: TradeMarket = {
     ...marketOfOne(),
     proxies: [
-      { ...proxy, index: 1, url: liarUrl },
+      { ...proxy, index: 1, url: liarUrl, signingKey: `0x${'11'.repeat(32)}` },
       { ...proxy, index: 2, url },
     ],
   };

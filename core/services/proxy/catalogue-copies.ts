@@ -1,0 +1,88 @@
+/** Copies listings with their previews, catalogue entries and terms of use from other proxies. Each passes the checks of an upload. */
+import type { Hex } from '../../base/bytes.ts';
+import { previewHash } from '../../dataset/table/preview.ts';
+import { entityRoles } from '../../sharing/chain-reader.ts';
+import { isListingSigned, openListing, openWithLink, type SignedListing } from '../../sharing/listings/listing.ts';
+import { termsHash } from '../../sharing/trade/terms-of-use.ts';
+import { type CatalogueStore, isOwnersEntry, keepCopiedTerms, keepEntry, storedEntry, storedTerms } from './catalogue.ts';
+import type { CopyKind } from './copier.ts';
+import type { DeletionOrders } from './deletion-orders.ts';
+import { fitsVersions, keepListing, keepListingPreview, type ListingStore, storedListing, storedListingPreview } from './listings.ts';
+
+export type CatalogueCopyOptions = CatalogueStore & ListingStore & { readonly orders: DeletionOrders };
+
+export function termsCopies(options: CatalogueCopyOptions, signal: AbortSignal): CopyKind {
+  return {
+    need: async ({ id }) => (storedTerms(options.database, id) === undefined ? 'missing' : 'settled'),
+    async copy({ id }, { client, signingKey }) {
+      const text = await client.terms(id, signal);
+      if (termsHash(text) !== id) return 'invalid';
+      keepCopiedTerms(options, signingKey, text);
+      return 'settled';
+    },
+  };
+}
+
+export function entryCopies(options: CatalogueCopyOptions, signal: AbortSignal): CopyKind {
+  const { database, chain, orders } = options;
+  return {
+    async need({ id, revision }) {
+      if ((storedEntry(database, id)?.serial ?? 0) >= revision) return 'settled';
+      return (await chain.dataRecord(id)) === null ? 'early' : 'missing';
+    },
+    async copy({ id, revision }, { client }) {
+      const entry = await client.entry(id, signal);
+      if (entry === null) return 'absent';
+      if (entry.datasetId !== id || entry.serial < revision || !(await isOwnersEntry(options, entry))) return 'invalid';
+      // The withdrawal of a deleted dataset still overrules its entry at other proxies.
+      if (entry.words === '' || !orders.has(id)) keepEntry(options, entry);
+      return 'settled';
+    },
+  };
+}
+
+export function listingCopies(options: CatalogueCopyOptions, signal: AbortSignal): CopyKind {
+  const { database, chain, network } = options;
+  return {
+    need: async ({ id, revision }) => (storedListing(database, id, revision) === undefined ? 'missing' : 'settled'),
+    async copy({ id, revision }, { client }) {
+      const listing = await client.listing(id, revision, signal);
+      if (listing === null) return 'absent';
+      if (listing.listingId !== id || listing.version !== revision || !isListingSigned(listing, network)) return 'invalid';
+      const owner = await chain.entity(listing.owner);
+      // This proxy may not have seen the owner's enrolment yet.
+      if (owner === null || (owner.roles & entityRoles.owner) === 0) return 'absent';
+      if (fitsVersions(database, listing)) keepListing(options, listing);
+      return 'settled';
+    },
+  };
+}
+
+export function previewCopies(options: CatalogueCopyOptions, signal: AbortSignal): CopyKind {
+  const { database } = options;
+  const need = (id: Hex, revision: number) => {
+    const newest = storedListing(database, id);
+    if (newest === undefined || newest.version < revision) return 'early';
+    return newest.ended || newest.version > revision || storedListingPreview(database, id) !== undefined ? 'settled' : 'missing';
+  };
+  return {
+    need: async ({ id, revision }) => need(id, revision),
+    async copy({ id, revision }, { client }) {
+      const box = await client.listingPreview(id, signal);
+      const listing = storedListing(database, id, revision);
+      const hash = listing && (await checkedHash(listing, box));
+      if (!listing || !hash) return 'invalid';
+      // The owner may have sent a version or a preview meanwhile.
+      if (need(id, revision) === 'missing') keepListingPreview(options, listing, hash, box);
+      return 'settled';
+    },
+  };
+}
+
+/** Returns the hash of a preview if its listing names it. The hash is empty for an unlisted listing, whose readers alone can check it. */
+async function checkedHash(signed: SignedListing, box: Uint8Array): Promise<Hex | null> {
+  if (signed.sealed) return '0x';
+  const text = await openWithLink({ listingId: signed.listingId, secret: null }, 'listing-preview', box);
+  const named = (await openListing(signed, null))?.preview?.hash;
+  return text !== null && previewHash(text) === named ? named : null;
+}

@@ -1,0 +1,155 @@
+/**
+ * Reads the inventories of the other proxies, and copies what this one lacks (docs/spec/nodes.md).
+ * Invariants: in each round, the deletions of all peers come before any data. Each peer gets a limited turn, because it may lie or stall.
+ */
+import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
+import type { ProxyClient } from '../../adapters/http/clients/proxy.ts';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { retry } from '../../adapters/system/polling.ts';
+import { isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { type InventoryCursor, type InventoryItem, PAGE_ITEMS } from '../../sharing/copies.ts';
+import type { CopyQueue, QueuedItem } from './copy-queue.ts';
+
+export interface Peer {
+  readonly signingKey: Hex;
+  readonly url: string;
+  readonly isRetired: boolean;
+  readonly client: ProxyClient;
+}
+
+/** How one kind of item is copied. */
+export interface CopyKind {
+  /** Asks no peer. An item is `settled` if the proxy has it or must not have it, and `early` until it can be checked. */
+  need(item: InventoryItem): Promise<'settled' | 'early' | 'missing'>;
+  /** Fetches, checks and stores a missing item. It is `absent` if the peer does not have it. */
+  copy(item: InventoryItem, peer: Peer): Promise<'settled' | 'absent' | 'invalid'>;
+}
+
+interface CopierOptions {
+  readonly kinds: ReadonlyMap<string, CopyKind>;
+  readonly queue: CopyQueue;
+  readonly index: Pick<ChainIndex, 'reading'>;
+  readonly log: ServiceLog;
+  readonly signal: AbortSignal;
+}
+
+/** A peer's turn ends after this time, or after this many failures. */
+const TURN_MS = 20_000;
+const TURN_FAILURES = 10;
+/** An item that nobody serves is forgotten after this many attempts, which take 30 days. */
+const ATTEMPTS_MAX = 730;
+/** A retired peer that has been unread for this many rounds is asked only once in as many. */
+const RETIRED_ROUNDS = 30;
+const absentCodes = ['NOT_FOUND', 'PROXY_HEADER_UNKNOWN', 'PROXY_TERMS_UNKNOWN', 'PROXY_LISTING_UNKNOWN'];
+
+export class Copier {
+  readonly #options: CopierOptions;
+  readonly #cursors = new Map<Hex, InventoryCursor>();
+  /** For each peer whose inventory cannot be read, the number of rounds since the last success. */
+  readonly #failedRounds = new Map<Hex, number>();
+
+  constructor(options: CopierOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the peers whose inventory it has read to the end. */
+  async round(peers: readonly Peer[]): Promise<Peer[]> {
+    const isRead = await Promise.all(peers.map((peer) => this.#tryReading(peer)));
+    for (const peer of peers) await this.#takeTurn(peer, true);
+    for (const peer of peers) {
+      this.#options.queue.addRepairs(peer.signingKey);
+      await this.#takeTurn(peer, false);
+    }
+    return peers.filter((_, position) => isRead[position]);
+  }
+
+  async #tryReading(peer: Peer): Promise<boolean> {
+    const { log, signal } = this.#options;
+    const failed = this.#failedRounds.get(peer.signingKey) ?? 0;
+    this.#failedRounds.set(peer.signingKey, failed + 1);
+    if (peer.isRetired && failed > RETIRED_ROUNDS && failed % RETIRED_ROUNDS !== 0) return false;
+    try {
+      const isRead = await this.#read(peer);
+      this.#failedRounds.delete(peer.signingKey);
+      return isRead;
+    } catch (error) {
+      // One failure is normal while a network starts. An outage is logged once.
+      if (failed === 1 && !signal.aborted) log({ event: 'inventory-unread', data: { node: peer.url, reason: String(error) } });
+      return false;
+    }
+  }
+
+  async #read({ client, signingKey }: Peer): Promise<boolean> {
+    const { queue, index, signal } = this.#options;
+    const untilMs = performance.now() + TURN_MS;
+    do {
+      const { items, next } = await this.#paced(() => client.inventory(this.#cursors.get(signingKey), signal));
+      if (!queue.hasRoom(signingKey)) return false;
+      queue.add(signingKey, await index.reading(() => this.#unsettled(items)));
+      this.#cursors.set(signingKey, next);
+      if (items.length < PAGE_ITEMS) return true;
+    } while (performance.now() < untilMs);
+    return false;
+  }
+
+  async #unsettled(items: readonly InventoryItem[]) {
+    const unsettled = [];
+    for (const item of items) {
+      const need = (await this.#options.kinds.get(item.kind)?.need(item)) ?? 'settled';
+      if (need !== 'settled') unsettled.push({ ...item, isMissing: need === 'missing' });
+    }
+    return unsettled;
+  }
+
+  async #takeTurn(peer: Peer, isDeletion: boolean): Promise<void> {
+    const { queue, log, signal } = this.#options;
+    const untilMs = performance.now() + TURN_MS;
+    for (let failures = 0; failures < TURN_FAILURES && performance.now() < untilMs; ) {
+      // Many items need no input or output, and would keep the members' requests waiting.
+      await new Promise(setImmediate);
+      signal.throwIfAborted();
+      const item = queue.next(peer.signingKey, isDeletion);
+      if (item === undefined) return;
+      try {
+        if ((await this.#attempt(item, peer)) !== 'invalid') continue;
+        log({ event: 'copy-refused', data: { node: peer.url, kind: item.kind, id: item.id } });
+      } catch (error) {
+        signal.throwIfAborted();
+        queue.postpone(item, true);
+        if (failures === 0) log({ event: 'copy-failed', data: { node: peer.url, kind: item.kind, id: item.id, reason: String(error) } });
+      }
+      failures++;
+    }
+  }
+
+  async #attempt(item: QueuedItem, peer: Peer) {
+    const { queue } = this.#options;
+    const outcome = await this.#copy(item, peer);
+    const isOnlyAway = outcome === 'away' && !peer.isRetired;
+    if (outcome === 'settled') queue.settle(item);
+    else if (outcome === 'invalid' || (item.attempts >= ATTEMPTS_MAX && !isOnlyAway)) queue.drop(item);
+    else queue.postpone(item, outcome === 'away');
+    return outcome;
+  }
+
+  async #copy(item: QueuedItem, peer: Peer) {
+    const kind = this.#options.kinds.get(item.kind);
+    if (kind === undefined) return 'settled';
+    const need = await kind.need(item);
+    if (need !== 'missing') return need;
+    // A deletion carries its mark, so it needs nothing from the peer.
+    if (item.kind !== 'deletion' && this.#failedRounds.has(peer.signingKey)) return 'away';
+    try {
+      return await this.#paced(() => kind.copy(item, peer));
+    } catch (error) {
+      if (isAppError(error) && absentCodes.includes(error.code)) return 'absent';
+      throw error;
+    }
+  }
+
+  #paced<Result>(step: () => Promise<Result>): Promise<Result> {
+    const isLimited = (error: unknown) => isAppError(error, 'REQUEST_RATE_LIMITED');
+    return retry(step, isLimited, { everyMs: 500, forMs: 5000, signal: this.#options.signal });
+  }
+}

@@ -1,0 +1,140 @@
+/**
+ * Copies deletions, headers and encrypted files from other proxies, and repairs damaged files.
+ * Invariants: a copy matches its record on the chain, and counts against its owner's quota.
+ * A deleted dataset is copied only while a sale needs it, and is deleted again afterwards.
+ */
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { unlessMissing } from '../../adapters/system/atomic-file.ts';
+import { toHex } from '../../base/bytes.ts';
+import { createKeyedQueue } from '../../base/task-queue.ts';
+import type { PairingEngine } from '../../crypto/pairing-engine.ts';
+import type { ChainDataRecord, ChainReader } from '../../sharing/chain-reader.ts';
+import { downloadTimeoutMs } from '../../sharing/proxy-messages.ts';
+import { isDeletionMark } from '../../sharing/trade/deletion.ts';
+import { type RecordPlace, readHeader } from '../../sharing/trade/header-check.ts';
+import type { CopyKind, Peer } from './copier.ts';
+import type { DamagedFiles, HeldFile } from './damaged-files.ts';
+import type { DeletionOrders } from './deletion-orders.ts';
+import type { ProxyDeletions } from './deletions.ts';
+import type { ProxyHeaders } from './headers.ts';
+import type { ProxyUploads } from './uploads.ts';
+
+export interface DatasetCopyOptions {
+  readonly home: string;
+  readonly engine: PairingEngine;
+  readonly network: RecordPlace;
+  readonly chain: ChainReader;
+  readonly headers: ProxyHeaders;
+  readonly uploads: ProxyUploads;
+  readonly damaged: DamagedFiles;
+  readonly orders: DeletionOrders;
+  readonly deletions: ProxyDeletions;
+  readonly log: ServiceLog;
+}
+
+export class DatasetCopies {
+  readonly #options: DatasetCopyOptions;
+  readonly #signal: AbortSignal;
+  /** Holds a folder for each unfinished download. */
+  readonly #folder: string;
+  readonly #fileMutex = createKeyedQueue<string>();
+
+  constructor(options: DatasetCopyOptions, signal: AbortSignal) {
+    this.#options = options;
+    this.#signal = signal;
+    this.#folder = join(options.home, 'copies');
+  }
+
+  readonly deletion: CopyKind = {
+    need: async ({ id }) => {
+      if (this.#options.orders.has(id)) return 'settled';
+      return (await this.#options.chain.dataRecord(id)) === null ? 'early' : 'missing';
+    },
+    copy: async ({ id, mark }) => {
+      const { chain, network, deletions } = this.#options;
+      const record = await chain.dataRecord(id);
+      const owner = record && (await chain.entity(record.owner));
+      if (!record || !owner || !mark || !isDeletionMark(owner.requestKey, Number(network.chainId), id, mark)) return 'invalid';
+      await deletions.adopt({ ...record, mark });
+      return 'settled';
+    },
+  };
+
+  readonly dataset: CopyKind = {
+    need: async ({ id }) => {
+      const record = await this.#options.chain.dataRecord(id);
+      if (record === null) return 'early';
+      return this.has(record) || !(await this.#options.deletions.mayKeep(record)) ? 'settled' : 'missing';
+    },
+    copy: async ({ id }, peer) => {
+      const record = await this.#options.chain.dataRecord(id);
+      return record === null ? 'absent' : this.copy(record, peer);
+    },
+  };
+
+  readonly repair: CopyKind = {
+    need: async ({ id }) => (this.#options.damaged.has(id) ? 'missing' : 'settled'),
+    copy: async ({ id }, peer) => {
+      const { damaged, uploads, log } = this.#options;
+      const file = damaged.get(id);
+      if (file === undefined) return 'settled';
+      await this.#withDownload(file, peer, async (path) => {
+        if (!uploads.holds(file.owner, id)) return;
+        await uploads.keepCopy(file, path);
+        log({ event: 'file-repaired', data: { sha256: id, node: peer.url } });
+      });
+      return 'settled';
+    },
+  };
+
+  has({ owner, headerHash, ciphertextHash }: ChainDataRecord): boolean {
+    return this.#options.headers.has(headerHash) && this.#options.uploads.holds(owner, ciphertextHash);
+  }
+
+  async copy(record: ChainDataRecord, peer: Peer): ReturnType<CopyKind['copy']> {
+    const { engine, network, headers, uploads, orders, deletions, log } = this.#options;
+    const { datasetId, owner, headerHash } = record;
+    const file = { owner, sha256: record.ciphertextHash, size: Number(record.ciphertextSize) };
+    // An owner can record any hash and size. Such a file is not missing, because nobody has it.
+    if ((await peer.client.ciphertextSize(file.sha256, this.#signal)) !== file.size) return 'absent';
+    const given = await peer.client.getHeader(headerHash, this.#signal);
+    const encoded = { header: toHex(given.header), context: toHex(given.context) };
+    if (readHeader(engine, network, record, encoded).kind !== 'recorded') return 'invalid';
+    const store = async (path?: string) => {
+      if (!(await deletions.mayKeep(record))) return;
+      orders.reopen(datasetId);
+      if (path !== undefined) await uploads.keepCopy(file, path);
+      // The header goes last, because it puts the dataset into the inventory.
+      headers.keep(headerHash, owner, encoded);
+      log({ event: 'dataset-copied', data: { datasetId, node: peer.url } });
+    };
+    if (uploads.holds(owner, file.sha256)) await orders.exclusively(owner, file.sha256, () => store());
+    else await this.#withDownload(file, peer, store);
+    return 'settled';
+  }
+
+  /** Deletes what failed downloads have left. */
+  async clearDownloads(): Promise<void> {
+    for (const name of (await readdir(this.#folder).catch(unlessMissing)) ?? [])
+      await this.#fileMutex(name, () => rm(join(this.#folder, name), { recursive: true, force: true }));
+  }
+
+  /** Downloads a file, or resumes its download, and calls `store` while no deletion of the file runs. */
+  #withDownload(file: HeldFile, { client }: Peer, store: (path: string) => Promise<void>): Promise<void> {
+    const { uploads, orders } = this.#options;
+    const { owner, sha256, size } = file;
+    return this.#fileMutex(sha256, async () => {
+      uploads.requireRoomForCopy(file);
+      await uploads.requireFreeDisk(size);
+      const folder = join(this.#folder, sha256);
+      const destination = join(folder, 'file');
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      const signal = AbortSignal.any([this.#signal, AbortSignal.timeout(downloadTimeoutMs(size))]);
+      await client.downloadCiphertext({ sha256, bytes: size, destination, signal });
+      await orders.exclusively(owner, sha256, () => store(destination));
+      await rm(folder, { recursive: true, force: true });
+    });
+  }
+}

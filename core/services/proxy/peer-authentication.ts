@@ -1,0 +1,25 @@
+/** Lets the proxies of the newest market read what they copy. Each signs with its key from the network file. */
+import type { FastifyRequest } from 'fastify';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import type { RequestAuthentication } from '../hosting/request-authentication.ts';
+import type { Copying } from './copies.ts';
+
+type Authenticate = (request: FastifyRequest) => Promise<unknown>;
+
+/** `authenticatePeer` accepts only those proxies. `authenticateReader` also accepts the signers that `authenticateParty` accepts. */
+export function peerAuthentication(authentication: RequestAuthentication, copying: Copying | undefined, authenticateParty: Authenticate) {
+  const isPeer = (keyId: Hex) => copying?.followed.network.proxies.some(({ signingKey }) => signingKey === keyId) === true;
+  const keyOf = (keyId: Hex) => {
+    if (isPeer(keyId)) return keyId;
+    throw new AppError('REQUEST_KEY_UNKNOWN', {
+      what: 'Only the storage nodes of the newest market may copy from this one.',
+      consequence: 'The request was refused and changed nothing.',
+      remedy: 'Try again later. If the problem persists, tell the operator of the network.',
+    });
+  };
+  const authenticatePeer: Authenticate = (request) => authentication.signer(request, keyOf);
+  const authenticateReader: Authenticate = async (request) =>
+    isPeer(authentication.claimedSigner(request)) ? authenticatePeer(request) : authenticateParty(request);
+  return { authenticatePeer, authenticateReader };
+}
