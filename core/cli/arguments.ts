@@ -4,6 +4,7 @@ import { textFile } from '../adapters/system/text-file.ts';
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { tryParseJson } from '../base/json.ts';
+import { isVisibleName } from '../base/names.ts';
 import { verbatim } from '../base/sentence.ts';
 import { typedHex } from '../base/typed-text.ts';
 import type { ImportOptions } from '../dataset/import/options.ts';
@@ -109,4 +110,9 @@ export async function jsonFile(path: string, what: string): Promise<unknown> {
   const value = tryParseJson(text);
   if (value === undefined) throw argumentInvalid(`the file ${path} is not ${what}: it is not JSON`);
   return value;
+}
+
+export function reasonArgument(text: string): string {
+  if (text.length > 500 || !isVisibleName(text)) throw argumentInvalid('--reason must be one line of at most 500 visible characters');
+  return text;
 }

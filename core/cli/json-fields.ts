@@ -80,7 +80,7 @@ const header = pick(operator.blockDetailView, 'hash', 'parentHash', 'epoch', 'vi
 const members = list({ ...operator.authoritiesView.shape.members.element.shape, account: text });
 const survey = { ...pick(operator.authoritiesView, 'threshold', 'mayFail', 'handOverPending'), members };
 const changedAuthorities = { ...survey, isNew: flag, faulty: texts, unfunded: texts };
-const proposal = { ...omit(operator.proposalView, 'untilMs'), words: text, until: time };
+const proposal = { ...omit(operator.proposalView, 'untilMs'), words: text, remarks: texts, until: time };
 const { contributors } = ceremonyView.shape;
 const ceremony = { phase: int, rehearsal: flag, contributors };
 const decision = object(pick(operator.applicationView, 'applicationId', 'state'));
@@ -282,7 +282,10 @@ export const jsonFields = {
   'validator init': object({ ...operator.listedValidatorView.shape, file }),
   pkg: service,
   'pkg list': list(omit(operator.applicationView, 'submittedAtMs', 'address')),
-  'pkg approve': decision,
+  'pkg approve': object(
+    { ...decision.shape, coins: coins.optional(), needsRepeat: flag.optional() },
+    '`coins` and `needsRepeat` appear with `--coins`.',
+  ),
   'pkg refuse': decision,
   'pkg revoke': decision,
   'pkg compare': object({ sameFile: flag, ...omit(operator.comparisonView, 'isSameFile') }),

@@ -238,6 +238,8 @@ export const proposalView = z.object({
   signed: z.array(line(80)),
   needed: z.int(),
   untilMs: z.int(),
-  state: z.enum(['waiting', 'approved', 'refused', 'done']),
+  state: z.enum(['waiting', 'approved', 'refused', 'done', 'dropped', 'expired']),
+  /** Why the proposal was dropped, who refused it, and the companies' reasons. */
+  remarks: z.array(localizedTextShape(line(20_000), sentenceDepth)),
 });
 export type ProposalView = z.infer<typeof proposalView>;

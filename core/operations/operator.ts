@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { authoritiesMax } from '../base/limits.ts';
+import { isVisibleName } from '../base/names.ts';
 import { currencyCode, moneyText, rateChange, ratesSchema } from '../sharing/rates.ts';
 import { noteLengthMax } from '../sharing/settlement.ts';
 import { ceremonyView } from './network.ts';
@@ -36,6 +37,8 @@ const decision = applicationRef.extend({
   /** The coins that an approved member receives after enrolling. */
   startingCoins: wei.exactOptional(),
 });
+/** The other companies see this text beside the proposal. */
+const reason = line(500).refine(isVisibleName, 'must be one line of visible characters').exactOptional();
 const money = z.strictObject({ amount: moneyText, currency: currencyCode });
 const payment = z.strictObject({ paid: owedWei, note: line(noteLengthMax), money: money.exactOptional() });
 /** The chain accepts only one change to the validator set at a time. */
@@ -62,8 +65,13 @@ const storageNodes = z.array(z.int().min(1).max(99)).min(1).max(99);
 export const operatorOperations = {
   'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView)),
   'ownNetwork.decide': operator.task(decision, views.applicationView, { cancellable: false }),
+  /** Returns the amount that applies. `needsRepeat` means that a sole operator must call again once the member has enrolled. */
+  'ownNetwork.grantStartingCoins': noWindow.task(
+    applicationRef.extend({ amount: wei }),
+    z.strictObject({ amount: wei, needsRepeat: z.boolean() }),
+  ),
   /** `isResumed` means that the same payment was interrupted earlier. It is finished now, and no second one was sent. */
-  'ownNetwork.fund': operator.task(z.strictObject({ address, amount: wei }), z.strictObject({ isResumed: z.boolean() }), {
+  'ownNetwork.fund': operator.task(z.strictObject({ address, amount: wei, reason }), z.strictObject({ isResumed: z.boolean() }), {
     cancellable: false,
   }),
   /** Checks an offer's data. With `decide`, the judge also sends its verdict to the chain. */
@@ -111,9 +119,13 @@ export const operatorOperations = {
     { cancellable: false, windowRequest: (request) => request.omit({ split: true }) },
   ),
   'ownNetwork.proposals': operator.query(nothing, z.array(views.proposalView)),
-  'ownNetwork.decideProposal': operator.task(z.strictObject({ id: id32, outcome: z.enum(['approved', 'refused']) }), views.proposalView, {
-    cancellable: false,
-  }),
+  'ownNetwork.decideProposal': operator.task(
+    z.strictObject({ id: id32, outcome: z.enum(['approved', 'refused']), reason }),
+    views.proposalView,
+    {
+      cancellable: false,
+    },
+  ),
 
   'ownNetwork.ceremony': operator.query(nothing, ceremonyView.nullable()),
   /** The file holds the result of an earlier phase 1 (powers of tau). Without it, the members contribute to both phases. */

@@ -5,8 +5,9 @@
 
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
-import { utf8 } from '../base/bytes.ts';
+import { type Hex, utf8 } from '../base/bytes.ts';
 import { isVisibleName } from '../base/names.ts';
+import { say } from '../base/sentence.ts';
 import { identityLengthMax } from '../crypto/identity.ts';
 import { type BoxLabel, boxOverheadBytes } from '../crypto/message-box.ts';
 import {
@@ -25,6 +26,9 @@ const identityKeyBytesMax = 256;
 
 /** Returns a schema for one line of user input. The schema refuses invisible characters that no script needs. */
 const personText = (lengthMax: number) => z.string().min(1).max(lengthMax).refine(isVisibleName, 'must be one line of visible characters');
+
+/** An operator's explanation of a decision. May be empty. */
+export const reasonSchema = personText(500).or(z.literal(''));
 
 export const pkgInfoSchema = z.strictObject({
   version,
@@ -69,7 +73,7 @@ export const decisionRequestSchema = z.strictObject({
   version,
   outcome: z.enum(['approve', 'refuse', 'revoke']),
   roles: z.int().min(0).max(31),
-  reason: personText(500).or(z.literal('')),
+  reason: reasonSchema,
 });
 export type DecisionRequest = z.infer<typeof decisionRequestSchema>;
 
@@ -133,6 +137,15 @@ export const identityKeyResponseSchema = z.strictObject({
 /** Returns the label for the encrypted message (box) that contains the key of `identity`. The label binds the box to this use. */
 export function identityKeyLabel(identity: string): BoxLabel {
   return { purpose: 'identity-key', context: utf8(identity) };
+}
+
+/** Returns the error for an operator who names an application that does not exist. */
+export function applicationUnknown(applicationId: Hex): AppError {
+  return new AppError('PKG_APPLICATION_UNKNOWN', {
+    what: say`There is no application with the id ${applicationId}.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'Look at the list of applications and choose one of them.',
+  });
 }
 
 /** Returns the error for an outdated client. Such a client asks only one PKG, although the network has several authorities. */

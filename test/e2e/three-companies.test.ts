@@ -130,7 +130,7 @@ test('the buyer sees which companies may check the data, and buys while one comp
 });
 
 test('a payment needs the approval of a second company, which can first refuse the payment and later approve it', async () => {
-  const { open, choose, type, press } = handsAt(alder.window);
+  const { open, choose, type, press, agree } = handsAt(alder.window);
   await open('Members');
   await choose(/Carl Analytics/);
   await alder.window.getByText('Send more coins').first().click();
@@ -138,8 +138,16 @@ test('a payment needs the approval of a second company, which can first refuse t
   await press('Send coins');
   await says(alder, 'Other companies must approve');
   await says(birch, /^Approved by: Alder\. 2 approvals are needed/);
+  await open('Authorities');
+  await press('Add a reason');
+  await type({ 'Reason (optional)': 'Invoice 17' });
+  await agree('Add a reason');
+  await says(birch, 'Reason given by Alder: "Invoice 17"');
   await expectGoodLayout(birch, 'authorities-proposal');
   await handsAt(birch.window).press('Refuse');
+  await expectGoodLayout(birch, 'authorities-refusal');
+  await handsAt(birch.window).agree('Refuse');
+  await says(alder, /^Birch refused\./);
   await birch.window.getByText(/^Earlier proposals/).click();
   await says(birch, 'Refused by you');
   await hasCoins(buyer, 95n);

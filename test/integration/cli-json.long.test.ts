@@ -62,8 +62,11 @@ test('enrols members, and keeps their recovery phrases out of standard error', a
     expect(phrase.split(' ')).toHaveLength(24);
     expect(messages).not.toContain(phrase);
     expect(await operator(`pkg approve ${applicationId}`)).toEqual({ applicationId, state: 'approved' });
+    const admit = () => operator(`pkg approve ${applicationId} --coins 5`);
+    expect(await admit()).toMatchObject({ coins: '5', needsRepeat: true });
     const [{ address }] = (await person('identity enrol --count 1')).pseudonyms;
-    expect(await network(`fund ${address} 20`)).toEqual({ to: address, coins: '20' });
+    for (let round = 0; round < 2; round++) expect(await admit()).toMatchObject({ coins: '5', needsRepeat: false });
+    expect(await network(`fund ${address} 15`)).toEqual({ to: address, coins: '15' });
   }
   expect(await ada('identity show')).toMatchObject({
     roles: ['owner', 'consumer'],

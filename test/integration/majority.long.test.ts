@@ -174,7 +174,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
   test('make a payment once two companies have approved, although the third company refuses', async () => {
     const account = repeated('a1', 20);
     await expect(fund(birch, account)).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING', data: { missing: 'Alder, Cedar' } });
-    const words = `Pay 1 coin from the treasury to the unknown account ${account}.`;
+    const words = `Pay 1 coin from the treasury to the account ${account}. Your authority has no record of its owner.`;
     expect(await decide(alder, account, 'refused')).toMatchObject({ words, proposer: 'Birch', signed: ['Birch'], needed: 2 });
     expect(await codeOf(fund(birch, account))).toBe('AUTHORITIES_WAITING');
     expect(await provider.getBalance(account)).toBe(0n);
@@ -229,8 +229,6 @@ describe('three authorities', { timeout: 300_000 }, () => {
     } finally {
       await participant.close();
     }
-    const send = (home: string) => as(home, ({ startingCoins }) => startingCoins.send(new AbortController().signal));
-    for (let round = 0; round < 2; round++) await Promise.all([alder, birch, cedar].map(send));
     await expect.poll(() => provider.getBalance(pseudonyms[0] as Hex), patient).toBe(COIN);
 
     const revoked = () => Promise.all(pseudonyms.map((pseudonym) => isRevokedIn(provider, network.contracts.entityRegistry, pseudonym)));

@@ -1,21 +1,33 @@
 /** Implements `vouchsafe authorities approve`. */
 import { english } from '../../base/sentence.ts';
 import type { ProposalView } from '../../operations/operator-views.ts';
-import { argumentInvalid, hexArgument } from '../arguments.ts';
+import { argumentInvalid, hexArgument, reasonArgument } from '../arguments.ts';
 import { isoTime } from '../json-views.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, formatSeconds, print } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';
 
-const stateWords = { waiting: 'waits for you', approved: 'approved by you', refused: 'refused by you', done: 'carried out' };
+const stateWords = {
+  waiting: 'waits for you',
+  approved: 'approved by you',
+  refused: 'refused by you',
+  done: 'carried out',
+  dropped: 'dropped',
+  expired: 'expired',
+};
 
 /** Approves or refuses the proposal whose id is `text`. If `text` is undefined, lists the proposals instead. */
-export async function approve(text: string | undefined, options: HomeOptions & { readonly refuse?: boolean }): Promise<void> {
+export async function approve(
+  text: string | undefined,
+  options: HomeOptions & { readonly refuse?: boolean; readonly reason?: string },
+): Promise<void> {
   if (text === undefined && options.refuse) throw argumentInvalid('--refuse needs the id of a proposal');
+  if (text === undefined && options.reason !== undefined) throw argumentInvalid('--reason needs the id of a proposal');
   const id = text === undefined ? undefined : hexArgument(text, 32, 'the id of a proposal');
   if (id !== undefined) {
     const outcome = options.refuse ? 'refused' : 'approved';
-    const decided = await withOperator(options, (call) => call('ownNetwork.decideProposal', { id, outcome }));
+    const reason = options.reason === undefined ? {} : { reason: reasonArgument(options.reason) };
+    const decided = await withOperator(options, (call) => call('ownNetwork.decideProposal', { id, outcome, ...reason }));
     addResult<'authorities approve'>(viewOf(decided));
     return show(decided);
   }
@@ -25,15 +37,17 @@ export async function approve(text: string | undefined, options: HomeOptions & {
   if (!approvals.some(({ state }) => state === 'waiting')) print('No proposal needs your decision.');
 }
 
-function show({ id, state, words, proposer, signed, needed, untilMs }: ProposalView): void {
+function show({ id, state, words, proposer, signed, needed, untilMs, remarks }: ProposalView): void {
   print(`${id}  ${stateWords[state]}`);
-  print(`  ${english(words)}`);
-  const open = ` It needs ${needed} approvals by ${formatSeconds(secondsOf(untilMs))}. Approved by: ${signed.join(', ') || 'nobody'}.`;
-  print(`  Proposed by ${proposer}.${state === 'done' ? '' : open}`);
+  for (const line of english(words).split('\n')) print(`  ${line}`);
+  const terms = `${needed} ${needed === 1 ? 'approval' : 'approvals'} by ${formatSeconds(secondsOf(untilMs))}`;
+  const progress = ` It ${state === 'expired' ? 'needed' : 'needs'} ${terms}. Approved by: ${signed.join(', ') || 'nobody'}.`;
+  print(`  Proposed by ${proposer}.${state === 'done' || state === 'dropped' ? '' : progress}`);
+  for (const remark of remarks) print(`  ${english(remark)}`);
 }
 
-function viewOf({ id, state, words, proposer, signed, needed, untilMs }: ProposalView) {
-  return { id, state, words: english(words), proposer, signed, needed, until: isoTime(secondsOf(untilMs)) };
+function viewOf({ id, state, words, proposer, signed, needed, untilMs, remarks }: ProposalView) {
+  return { id, state, words: english(words), proposer, signed, needed, until: isoTime(secondsOf(untilMs)), remarks: remarks.map(english) };
 }
 
 function secondsOf(ms: number): bigint {

@@ -44,6 +44,7 @@ export function authoritiesCommand(): Command {
   operator('approve', 'list the proposals of the companies, or approve one')
     .argument('[proposal]', 'id of the proposal; without it the command lists the proposals')
     .option('--refuse', 'refuse the proposal')
+    .option('--reason <text>', 'tell the other companies why; also works for your own proposal')
     .action(async (id, options) => (await import('./approval-actions.ts')).approve(id, options));
 
   return authorities;

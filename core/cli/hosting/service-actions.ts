@@ -2,11 +2,12 @@
 
 import { join } from 'node:path';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { formatCoins } from '../../base/coins.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { readServiceDescription } from '../../services/hosting/service-description.ts';
 import { type Running, startService } from '../../services/hosting/service-home.ts';
 import { chainAt, createValidator } from '../../services/validator/creation.ts';
-import { argumentInvalid, hexArgument, id32, offerIdArgument, wholeNumber } from '../arguments.ts';
+import { argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, print, printEvent, printFields, printLog, printMessage } from '../output.ts';
 import { stopSignals } from '../stop-signals.ts';
@@ -149,13 +150,20 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
 export async function decide(
   outcome: 'approve' | 'refuse' | 'revoke',
   text: string,
-  options: OperatorOptions & { readonly reason: string },
+  options: OperatorOptions & { readonly reason: string; readonly coins?: string },
 ): Promise<void> {
   const id = hexArgument(text, 16, 'the id of an application');
+  const wei = options.coins === undefined ? undefined : parseCoins(options.coins, '--coins');
   await withOperator({ ...options, home: options.networkHome }, async (call) => {
     const { state } = await call('ownNetwork.decide', { applicationId: id, outcome, reason: options.reason });
-    addResult<'pkg approve'>({ applicationId: id, state });
     print(`${id} is ${state}`);
+    if (wei === undefined) return addResult<'pkg approve'>({ applicationId: id, state });
+    const { amount, needsRepeat } = await call('ownNetwork.grantStartingCoins', { applicationId: id, amount: String(wei) });
+    const coins = formatCoins(BigInt(amount));
+    addResult<'pkg approve'>({ applicationId: id, state, coins, needsRepeat });
+    if (BigInt(amount) !== wei) printMessage('Your earlier amount still applies. To send more, use `vouchsafe network fund`.');
+    if (needsRepeat) print(`Starting coins: ${coins}, not sent yet. Repeat this command once the member has enrolled.`);
+    else print(`Starting coins: ${coins}. The enrolled member gets them once, if a majority of the companies gives this amount.`);
   });
 }
 

@@ -42,11 +42,18 @@ export function serviceCommands(): Command[] {
       .requiredOption('--network-home <folder>', 'folder of the network, with the operator’s keys')
       .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
   operator('list', 'list the applicants, with real names').action(async (options) => (await actions()).listApplications(options));
-  for (const outcome of ['approve', 'refuse', 'revoke'] as const)
+  const decision = (outcome: 'approve' | 'refuse' | 'revoke') =>
     operator(outcome, `${outcome} an application`)
       .argument('<application>', 'id of the application')
-      .option('--reason <text>', 'the reason that the applicant sees', '')
+      .option(
+        '--reason <text>',
+        `the reason that ${outcome === 'revoke' ? 'the member and the other companies see' : 'the applicant sees'}`,
+        '',
+      )
       .action(async (text, options) => (await actions()).decide(outcome, text, options));
+  decision('approve').option('--coins <amount>', 'starting coins, paid once; all approving companies give the same amount');
+  decision('refuse');
+  decision('revoke');
   operator('compare', 'compare the readings of two recorded datasets, to check whether exclusive data was sold again')
     .argument('<dataset>', 'id of a dataset')
     .argument('<other>', 'id of the other dataset')

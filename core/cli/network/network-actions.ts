@@ -17,7 +17,7 @@ import type { Founding } from '../../services/operator/founding/founding.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { retiredProxies } from '../../sharing/network-proxies.ts';
 import { signerCode } from '../../sharing/signer-code.ts';
-import { addressArgument, argumentInvalid, formatCoins, parseCoins, wholeNumber } from '../arguments.ts';
+import { addressArgument, argumentInvalid, formatCoins, parseCoins, reasonArgument, wholeNumber } from '../arguments.ts';
 import type { MetricsOptions } from '../hosting/metrics-option.ts';
 import { type ChangeOptions, change } from '../hosting/proxy-actions.ts';
 import { serveUntilStopped } from '../hosting/service-actions.ts';
@@ -147,11 +147,12 @@ async function upgradeHere(home: string, lock: DocumentLock): Promise<void> {
 }
 
 /** Sends coins from the treasury. */
-export async function fund(account: string, coins: string, options: HomeOptions): Promise<void> {
+export async function fund(account: string, coins: string, options: HomeOptions & { readonly reason?: string }): Promise<void> {
   const address = addressArgument(account);
   const wei = parseCoins(coins);
+  const reason = reasonArgument(options.reason ?? '');
   printMessage(`Sending ${formatCoins(wei)} coins to ${address}.`);
-  const { isResumed } = await withOperator(options, (call) => call('ownNetwork.fund', { address, amount: String(wei) }));
+  const { isResumed } = await withOperator(options, (call) => call('ownNetwork.fund', { address, amount: String(wei), reason }));
   if (isResumed) printMessage('The same payment was interrupted earlier, and is finished now. To pay a second time, repeat the command.');
   addResult<'network fund'>({ to: address, coins: formatCoins(wei) });
   print(`sent ${formatCoins(wei)} coins to ${address}`);

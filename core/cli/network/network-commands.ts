@@ -52,6 +52,7 @@ export function networkCommand(): Command {
   command('fund', 'send coins from the treasury to an account')
     .argument('<account>', 'address')
     .argument('<coins>', 'amount, such as 100')
+    .option('--reason <text>', 'the reason that the approving companies see')
     .action(async (account, coins, options) => (await actions()).fund(account, coins, options));
   network.addCommand(membersCommand());
   command('nodes', 'list or change the chain nodes that members and services use')

@@ -9,13 +9,14 @@ import { z } from 'zod';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, utf8 } from '../../base/bytes.ts';
-import { say } from '../../base/sentence.ts';
+import { listed, type Sentence, say, sentenceOf } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import {
   APPROVAL_SECONDS,
   type Approval,
   approvalDecisionSchema,
   approvalSchema,
+  type Comment,
   supportSchema,
 } from '../../sharing/authorities/approvals.ts';
 import type { AuthorityBase } from './context.ts';
@@ -24,8 +25,9 @@ import type { AuthorityBase } from './context.ts';
 const PROPOSER_OPEN_MAX = 64;
 const PROPOSER_BYTES_MAX = 1_000_000;
 const OPEN_MAX = 1024;
-/** The number of refused and finished proposals to keep. */
+/** The number of closed proposals to keep, and for how long after their deadline. */
 const CLOSED_MAX = 256;
+const HISTORY_MS = 30 * 86_400_000;
 
 const document = 'authority-approvals';
 const storedSchema = approvalSchema.extend({ support: supportSchema });
@@ -42,15 +44,27 @@ export class Approvals {
   readonly #base: ApprovalsBase;
   readonly #mutex = createQueue();
   readonly #listeners: ((approval: StoredApproval) => void)[] = [];
+  readonly #decisionListeners: (() => void)[] = [];
 
   constructor(base: ApprovalsBase) {
     this.#base = base;
   }
 
-  /** Returns the proposals that have not expired, oldest first. */
+  /** Returns the proposals that have neither expired nor been dropped, oldest first. */
   async list(): Promise<StoredApproval[]> {
+    return (await this.history()).filter((approval) => this.#isCurrent(approval));
+  }
+
+  /** Returns all stored proposals, oldest first. */
+  async history(): Promise<StoredApproval[]> {
     const stored = await this.#base.documents.load(document, documentSchema);
-    return (stored?.approvals ?? []).filter(({ untilMs }) => untilMs > this.#base.clock.nowMs());
+    const nowMs = this.#base.clock.nowMs();
+    return (stored?.approvals ?? [])
+      .filter(({ untilMs }) => untilMs + HISTORY_MS > nowMs)
+      .map((approval) => {
+        if (approval.untilMs > nowMs || approval.state === 'done' || approval.state === 'dropped') return approval;
+        return { ...approval, support: undefined, state: 'expired' };
+      });
   }
 
   async find(id: Hex): Promise<StoredApproval | undefined> {
@@ -59,14 +73,17 @@ export class Approvals {
 
   /**
    * Stores a new proposal. If the proposal is already stored, adds the new signers to it. Returns the proposal's state.
+   * A proposal that expired or was dropped starts again, and needs a new decision.
    * @throws AppError `APPROVALS_FULL`
    */
   async ask(proposal: Omit<StoredApproval, 'state'>): Promise<Approval['state']> {
     const { state } = await this.#update(proposal.id, (known, all) => {
-      if (known !== undefined) return { ...known, needed: proposal.needed, signed: [...new Set([...known.signed, ...proposal.signed])] };
+      if (known !== undefined && this.#isCurrent(known))
+        return { ...known, needed: proposal.needed, signed: [...new Set([...known.signed, ...proposal.signed])] };
       const untilMs = Math.min(proposal.untilMs, this.#base.clock.nowMs() + APPROVAL_SECONDS * 1000);
       const added = { ...proposal, untilMs, state: 'waiting' as const };
-      requireRoom([...all, added], added.proposer);
+      const others = all.filter((other) => other !== known && other.untilMs > this.#base.clock.nowMs());
+      requireRoom([...others, added], added.proposer);
       this.#base.log({ event: 'approval-needed', data: { id: added.id } });
       return added;
     });
@@ -74,16 +91,19 @@ export class Approvals {
   }
 
   /**
-   * Stores the operator's decision. A refusal can be reversed, but an approval cannot.
+   * Stores the operator's decision. A refusal can be reversed, but an approval cannot. A repeated decision can change the reason.
    * @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL`
    */
-  async decide(id: Hex, outcome: 'approved' | 'refused'): Promise<StoredApproval> {
+  async decide(id: Hex, outcome: 'approved' | 'refused', reason?: string): Promise<StoredApproval> {
     let isChanged = false;
     const decided = await this.#update(id, (known) => {
       if (known === undefined) throw approvalUnknown(id);
+      if (known.state === 'dropped' || known.state === 'expired') throw approvalEnded(known);
       isChanged = known.state === 'waiting' || known.state === 'refused';
-      if (isChanged) return { ...known, state: outcome };
-      if (outcome === 'approved') return known;
+      // The empty reason makes a comment, which tells the other companies of a refusal or its reversal.
+      const noReason = outcome === 'refused' || known.state === 'refused' ? '' : undefined;
+      if (isChanged) return { ...known, state: outcome, reason: reason ?? noReason };
+      if (outcome === 'approved') return reason === undefined ? known : { ...known, reason };
       throw new AppError('APPROVAL_FINAL', {
         what: 'The proposal is already approved.',
         consequence: 'The approval stays valid, because your authority may already have sent its signature to other companies.',
@@ -91,17 +111,35 @@ export class Approvals {
       });
     });
     if (isChanged && outcome === 'approved') for (const listener of this.#listeners) listener(decided);
+    for (const listener of this.#decisionListeners) listener();
     return decided;
   }
 
   /** Marks a proposal as carried out. Ignores an unknown id. */
   finish(id: Hex): Promise<void> {
-    return this.#change((all) => all.map((known) => (known.id === id ? { ...known, support: undefined, state: 'done' } : known)));
+    return this.#change((known) => (known.id === id ? { ...known, support: undefined, outcome: undefined, state: 'done' } : known));
   }
 
-  /** Deletes a proposal that can never be carried out. */
-  drop(id: Hex): Promise<void> {
-    return this.#change((all) => all.filter((known) => known.id !== id));
+  /** Closes a proposal that cannot be carried out. `outcome` tells the operator why, in a whole sentence. */
+  drop(id: Hex, outcome: Sentence = say`Another change took effect first.`): Promise<void> {
+    return this.#change((known) =>
+      known.id === id && known.state !== 'done' ? { ...known, support: undefined, outcome, state: 'dropped' } : known,
+    );
+  }
+
+  /** Stores another company's comments in place of its earlier ones. Ignores unknown ids. */
+  addComments(company: string, comments: readonly Comment[]): Promise<void> {
+    const byProposal = new Map(comments.map(({ id, ...comment }) => [id, { ...comment, company }]));
+    return this.#change((known) => {
+      const added = byProposal.get(known.id);
+      if (added === undefined) return known;
+      const byCompany = new Map([...(known.comments ?? []), added].map((comment) => [comment.company, comment]));
+      return { ...known, comments: [...byCompany.values()] };
+    });
+  }
+
+  onDecided(listener: () => void): void {
+    this.#decisionListeners.push(listener);
   }
 
   onApproved(listener: (approval: StoredApproval) => void): void {
@@ -111,18 +149,24 @@ export class Approvals {
   addRoutes(app: FastifyInstance): void {
     app.get('/v3/approvals', async (request) => {
       await this.#base.requireOperator(request);
-      return { version: 3, approvals: (await this.list()).map(({ support: _, ...approval }) => approval) };
+      const all = (await this.history()).map(({ support: _, ...approval }) => approval);
+      const { approvals = [], past = [] } = Object.groupBy(all, (approval) => (this.#isCurrent(approval) ? 'approvals' : 'past'));
+      return { version: 3, approvals, past };
     });
     app.post('/v3/approvals', async (request) => {
       await this.#base.requireOperator(request);
-      const { id, outcome } = readJsonBody(bodyBytes(request), approvalDecisionSchema);
-      return { version: 3, ...(await this.decide(id, outcome)), support: undefined };
+      const { id, outcome, reason } = readJsonBody(bodyBytes(request), approvalDecisionSchema);
+      return { version: 3, ...(await this.decide(id, outcome, reason)), support: undefined };
     });
+  }
+
+  #isCurrent({ state, untilMs }: Approval): boolean {
+    return state !== 'dropped' && state !== 'expired' && untilMs > this.#base.clock.nowMs();
   }
 
   #update(id: Hex, next: (known: StoredApproval | undefined, all: StoredApproval[]) => StoredApproval): Promise<StoredApproval> {
     return this.#mutex(async () => {
-      const all = await this.list();
+      const all = await this.history();
       const position = all.findIndex((approval) => approval.id === id);
       const updated = next(all[position], all);
       if (!isDeepStrictEqual(updated, all[position])) await this.#save(position < 0 ? [...all, updated] : all.with(position, updated));
@@ -130,8 +174,12 @@ export class Approvals {
     });
   }
 
-  #change(next: (all: StoredApproval[]) => StoredApproval[]): Promise<void> {
-    return this.#mutex(async () => this.#save(next(await this.list())));
+  #change(next: (known: StoredApproval) => StoredApproval): Promise<void> {
+    return this.#mutex(async () => {
+      const all = await this.history();
+      const changed = all.map(next);
+      if (!isDeepStrictEqual(changed, all)) await this.#save(changed);
+    });
   }
 
   #save(all: StoredApproval[]): Promise<void> {
@@ -141,7 +189,8 @@ export class Approvals {
 }
 
 function requireRoom(all: readonly StoredApproval[], proposer: string): void {
-  const own = all.filter((approval) => approval.proposer === proposer);
+  // Other companies write the comments, so these must not use up the proposer's room.
+  const own = all.filter((approval) => approval.proposer === proposer).map(({ comments: _, ...approval }) => approval);
   const isFew = all.filter(isOpen).length <= OPEN_MAX && own.filter(isOpen).length <= PROPOSER_OPEN_MAX;
   if (isFew && utf8(JSON.stringify(own)).length <= PROPOSER_BYTES_MAX) return;
   throw new AppError('APPROVALS_FULL', {
@@ -151,10 +200,22 @@ function requireRoom(all: readonly StoredApproval[], proposer: string): void {
   });
 }
 
+function approvalEnded({ outcome, proposer, untilMs }: Approval): AppError {
+  return new AppError('APPROVAL_UNKNOWN', {
+    what:
+      outcome === undefined
+        ? say`The proposal expired at ${new Date(untilMs)}.`
+        : listed([say`The proposal was dropped.`, sentenceOf(outcome)], ' '),
+    consequence: 'Nothing was changed.',
+    remedy: say`If it is still needed, ${proposer} must propose it again.`,
+  });
+}
+
 function approvalUnknown(id: string): AppError {
   return new AppError('APPROVAL_UNKNOWN', {
-    what: say`There is no proposal with the id ${id}. It may have expired.`,
+    what: say`Your authority has no proposal with the id ${id}.`,
     consequence: 'Nothing was changed.',
-    remedy: 'List the proposals again and choose one of them.',
+    remedy:
+      'Compare the id with the list of proposals. A new proposal arrives within a minute, if the authority of its proposer is running.',
   });
 }

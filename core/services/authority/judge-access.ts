@@ -7,10 +7,12 @@ import { Wallet } from 'ethers';
 import { KeyCollector } from '../../adapters/http/clients/key-collector.ts';
 import { PanelClient } from '../../adapters/http/clients/panel.ts';
 import { pseudonymSigner, type RequestSigner } from '../../adapters/http/request-signature.ts';
+import { isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
 import { decodeIdentityKey } from '../../crypto/scheme-encodings.ts';
+import { approvalsMissing } from '../../sharing/authorities/approvals.ts';
 import { isInTurn, notInTurn, turnOf } from '../../sharing/authorities/judges.ts';
 import type { KeyPurpose } from '../../sharing/authorities/key-part-messages.ts';
 import { panelOf } from '../../sharing/authorities/panel.ts';
@@ -20,6 +22,7 @@ import { contractDomain, enrolmentTypes } from '../../sharing/enrolment.ts';
 import type { TradeOffer } from '../../sharing/trade/market.ts';
 import type { AuthorityContext } from './context.ts';
 import type { KeyIssuer } from './key-issuer.ts';
+import { comparisonId } from './key-rights.ts';
 import { publicKeysOf } from './keys.ts';
 
 /**
@@ -79,7 +82,10 @@ export class JudgeAccess {
    */
   async comparisonKey(identity: string, comparison: readonly [Hex, Hex]): Promise<IdentityKey> {
     await this.#context.freshness?.recentBlock();
-    return this.#key(identity, { offerId: null, comparison }, await this.#issuer.state());
+    return this.#key(identity, { offerId: null, comparison }, await this.#issuer.state()).catch((error: unknown) => {
+      if (!isAppError(error, 'AUTHORITIES_WAITING')) throw error;
+      throw approvalsMissing([String(error.data.missing)], comparisonId(this.#context.keys.account.address, comparison));
+    });
   }
 
   /**

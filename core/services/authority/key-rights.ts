@@ -95,7 +95,7 @@ export class KeyRights {
       proposer === undefined
         ? 'refused'
         : await this.#approvals.ask({
-            id: id(`comparison ${requester} ${first} ${second}`) as Hex,
+            id: comparisonId(requester, [first, second]),
             words: say`${proposer} wants to compare the datasets ${first} and ${second}. That company gets the keys of both.`,
             proposer,
             signed: [proposer],
@@ -155,4 +155,9 @@ export class KeyRights {
     const offer = await trade.at(contract).offer(offerId);
     return offer?.state === 'sold' || offer?.state === 'paid' ? offer.buyer : undefined;
   }
+}
+
+/** Returns the id of the proposal to compare two datasets. */
+export function comparisonId(requester: Hex, [first, second]: readonly [Hex, Hex]): Hex {
+  return id(`comparison ${requester} ${first} ${second}`) as Hex;
 }

@@ -32,7 +32,10 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
   const isNaming = (call: AuthoritiesCall) => argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'name') !== null;
   return {
     async rule(call, text, { networkFile }) {
-      if (!isNaming(call)) return null;
+      const [previous] = argumentsOf(call, 'authorities', followed.network.authorities?.contract, 'name') ?? [];
+      if (previous === undefined) return null;
+      if (networkFile !== null && previous !== networkFile)
+        return refuse(say`another change took effect first, so the proposal is not based on the current network file`);
       if (text === undefined || !isSameEffect(call, nameEffect(call.target, networkFile, networkFileHash(text))))
         return refuse(say`the proposed network file is missing or is not based on the current network file`);
       const isCurrent = () => networkFileHash(followed.text) === (networkFile ?? networkFileHash(text));

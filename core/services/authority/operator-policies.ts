@@ -1,39 +1,17 @@
-/** Checks three kinds of proposal and describes them for the operator: payments, revocations, and changes to the list of validators. */
+/** Checks two kinds of proposal and describes them for the operator: revocations, and changes to the list of validators. */
 
 import { argumentsOf, revocationEffect } from '../../adapters/chain/call-effects.ts';
-import { asking } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { isRevokedIn } from '../../adapters/chain/revocation-check.ts';
 import { requireCaughtUp } from '../../adapters/validator/learner-check.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { formatCoins } from '../../base/coins.ts';
 import { say } from '../../base/sentence.ts';
 import { orderFault } from '../../ledger/system-transactions.ts';
 import { validatorChangeWords } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
-import { addressOf } from '../../sharing/chain.ts';
 import type { AuthorityContext } from './context.ts';
 import type { CallPolicy, Signatures } from './signatures.ts';
 import { deliverOrder, orderIn } from './validator-orders.ts';
-
-export function paymentPolicy({ followed, provider, applications }: AuthorityContext): CallPolicy {
-  const treasuryWei = asking(() => provider.getBalance(addressOf(followed.network.contracts, 'authorities')));
-  const recipient = (account: Hex) => {
-    const company = followed.network.authorities?.members.find((member) => member.account === account);
-    if (company !== undefined) return say`the authority of ${company.name} (${account})`;
-    const member = applications.byPseudonym(account);
-    return member === undefined ? say`the unknown account ${account}` : say`the member ${member.name} (${account})`;
-  };
-  return {
-    async rule({ target, value, data }) {
-      if (data !== '0x') return null;
-      if (BigInt(value) > (await treasuryWei())) return { kind: 'refuse', reason: say`the treasury does not hold enough coins` };
-      const coins = formatCoins(BigInt(value));
-      if (coins === '1') return { kind: 'ask', words: say`Pay 1 coin from the treasury to ${recipient(target)}.` };
-      return { kind: 'ask', words: say`Pay ${coins} coins from the treasury to ${recipient(target)}.` };
-    },
-  };
-}
 
 /**
  * The operator approves the revocation of only one of a member's pseudonyms.
@@ -58,9 +36,14 @@ export function revocationPolicy({ followed, provider, applications }: Authority
       if (pseudonym === undefined) return null;
       if (await isRevoked(pseudonym)) return { kind: 'refuse', reason: say`the pseudonym is already revoked` };
       const member = memberIn(call);
-      if (member === undefined) return { kind: 'ask', words: say`Revoke the pseudonym ${pseudonym} of an unknown member.` };
-      if (member.state === 'revoked') return { kind: 'sign' };
-      return { kind: 'ask', words: say`Revoke the membership of ${member.name} (${pseudonym}), with all its pseudonyms.` };
+      if (member === undefined)
+        return { kind: 'ask', words: say`Revoke the pseudonym ${pseudonym}. Your authority has no record of its owner.` };
+      return {
+        kind: 'ask',
+        words: say`Revoke the membership of ${member.name} (${pseudonym}), with all its pseudonyms.`,
+        member: member.name,
+        isApproved: member.state === 'revoked',
+      };
     },
     beforeSigning: revokeMember,
     async afterMade(call) {

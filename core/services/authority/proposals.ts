@@ -16,6 +16,7 @@ import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import type { AuthorityCard } from '../../sharing/network-file.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
 import { type Approvals, isOpen, type StoredApproval } from './approvals.ts';
+import { addCommentRoute, sendComments } from './comments.ts';
 import type { AuthorityContext } from './context.ts';
 import { CALL_BODY_BYTES_MAX, callRefused, type Signatures } from './signatures.ts';
 
@@ -23,27 +24,27 @@ const RETRY_MS = 15_000;
 /** The authority answers the operator's request within this time. If the answer has no result yet, the operator's program asks again. */
 const RESPONSE_TIMEOUT_MS = 3000;
 
-type ProposalsContext = Pick<AuthorityContext, 'keys' | 'requireOperator' | 'log' | 'stopped'> & {
-  readonly followed: Pick<AuthorityContext['followed'], 'network'>;
-};
-
 export class Proposals {
-  readonly #context: ProposalsContext;
+  readonly #context: AuthorityContext;
   readonly #approvals: Approvals;
   readonly #signatures: Signatures;
   readonly #attempts = new Map<Hex, Promise<CallProgress | null>>();
   /** Attempts to get a call signed and executed. An attempt stays in this map until its result is reported to the operator. */
   readonly #unreported = new Map<Hex, Promise<CallProgress | null>>();
+  /** The expired proposals that the chain has not executed. */
+  readonly #lapsed = new Set<Hex>();
   #rounds: Promise<void> | undefined;
 
-  constructor(context: ProposalsContext, approvals: Approvals, signatures: Signatures) {
+  constructor(context: AuthorityContext, approvals: Approvals, signatures: Signatures) {
     this.#context = context;
     this.#approvals = approvals;
     this.#signatures = signatures;
     approvals.onApproved((approval) => void this.#retry(approval));
+    approvals.onDecided(() => this.#sendComments());
   }
 
   addRoutes(app: FastifyInstance): void {
+    addCommentRoute(app, this.#approvals, this.#signatures);
     const onRequest = (request: FastifyRequest) => this.#context.requireOperator(request, true);
     app.post('/v3/proposals', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
       requireSignedBody(request);
@@ -58,9 +59,16 @@ export class Proposals {
     });
   }
 
+  /** Proposes a call that the operator has approved in advance. @throws AppError `CALL_REFUSED`, `APPROVALS_FULL`, `CHAIN_*` */
+  async propose(call: AuthoritiesCall): Promise<void> {
+    await this.#propose(this.#signatures.idOf(call), call, undefined, this.#ownCard());
+  }
+
   start(): void {
     const retryAll = async () => {
       for (const approval of (await this.#approvals.list()).filter(isOpen)) await this.#retry(approval);
+      this.#sendComments();
+      await this.#followClosed();
     };
     const { log, stopped } = this.#context;
     const onFailure = (error: unknown) => log({ event: 'approvals-unreadable', data: { reason: String(error) } });
@@ -69,6 +77,25 @@ export class Proposals {
 
   async stop(): Promise<void> {
     await Promise.allSettled([this.#rounds, ...this.#attempts.values(), ...this.#unreported.values()]);
+  }
+
+  /** Nobody waits for the comments, because a company may be silent. The next round sends them again. */
+  #sendComments(): void {
+    const { stopped, log } = this.#context;
+    sendComments(this.#context, this.#approvals).catch((error: unknown) => {
+      if (!stopped.aborted) log({ event: 'comments-not-sent', data: { reason: String(error) } });
+    });
+  }
+
+  /** The other companies may carry out a call that was refused or dropped here, or that expired while this authority was offline. */
+  async #followClosed(): Promise<void> {
+    const { clock, stopped } = this.#context;
+    for (const approval of await this.#approvals.history()) {
+      const { id, call, state, untilMs } = approval;
+      if (call === undefined || isOpen(approval) || state === 'done' || this.#lapsed.has(id) || stopped.aborted) continue;
+      if (await this.#signatures.isMade(call)) await this.#approvals.finish(id);
+      else if (untilMs < clock.nowMs()) this.#lapsed.add(id);
+    }
   }
 
   #ownCard(): AuthorityCard {
@@ -83,7 +110,10 @@ export class Proposals {
     const state = await this.#stateOf(call, support, proposer);
     if (state === 'checking') return null;
     if (state === 'waiting' || state === 'refused') await this.#approvals.decide(id, 'approved');
-    return this.#attempt(id, call, support);
+    const progress = await this.#attempt(id, call, support);
+    // The others accept a comment only once they have the proposal.
+    this.#sendComments();
+    return progress;
   }
 
   async #retry({ id, call, support }: StoredApproval): Promise<void> {
@@ -109,7 +139,7 @@ export class Proposals {
   async #advance(id: Hex, call: AuthoritiesCall, support: string | undefined): Promise<CallProgress | null> {
     const own = this.#ownCard();
     const state = await this.#stateOf(call, support, own).catch(async (error: unknown) => {
-      if (isAppError(error, 'CALL_REFUSED')) await this.#approvals.drop(id);
+      if (isAppError(error, 'CALL_REFUSED')) await this.#approvals.drop(id, error.sentences.what);
       throw error;
     });
     if (state !== 'approved' && state !== 'done') return null;

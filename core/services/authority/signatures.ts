@@ -41,7 +41,14 @@ export type Ruling =
   /** A check is still running. The proposer asks again later. */
   | { readonly kind: 'wait' }
   /** The operator decides. `words` must state every effect of the call, in whole sentences. */
-  | { readonly kind: 'ask'; readonly words: Sentence }
+  | {
+      readonly kind: 'ask';
+      readonly words: Sentence;
+      /** The member whom the call concerns. */
+      readonly member?: string | undefined;
+      /** Whether an earlier decision covers the call. It is then listed only if this company proposes it. */
+      readonly isApproved?: boolean;
+    }
   /** `reason` is a clause without a full stop. */
   | { readonly kind: 'refuse'; readonly reason: Sentence };
 
@@ -78,7 +85,7 @@ export class Signatures {
 
   addRoutes(app: FastifyInstance): void {
     const senders = new WeakMap<FastifyRequest, AuthorityCard>();
-    const onRequest = async (request: FastifyRequest) => void senders.set(request, await this.#senderOf(request));
+    const onRequest = async (request: FastifyRequest) => void senders.set(request, await this.senderOf(request));
     app.post('/v3/signatures', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
       requireSignedBody(request);
       const { call, support, signatures } = readJsonBody(bodyBytes(request), signatureRequestSchema);
@@ -99,18 +106,28 @@ export class Signatures {
   async consider(
     call: AuthoritiesCall,
     support: string | undefined,
-    proposer: Pick<AuthorityCard, 'name'>,
+    proposer: Pick<AuthorityCard, 'name' | 'account'>,
     signatures: readonly Hex[],
   ): Promise<Approval['state'] | 'checking'> {
     const state = await this.#reader.state();
     const ruling = await this.#rule(call, support, state);
     if (ruling.kind === 'refuse') throw callRefused(ruling.reason);
     if (ruling.kind !== 'ask') return ruling.kind === 'sign' ? 'approved' : 'checking';
+    if (ruling.isApproved && proposer.account !== this.#context.keys.account.address) return 'approved';
     const id = this.idOf(call);
     const signers = signatures.map((signature) => signerOf(id, signature));
     const signed = this.#namesOf(signers, state);
     const terms = { needed: state.threshold, untilMs: call.until * 1000 };
-    return this.#approvals.ask({ id, words: ruling.words, proposer: proposer.name, signed, ...terms, call, support });
+    return this.#approvals.ask({
+      id,
+      words: ruling.words,
+      member: ruling.member,
+      proposer: proposer.name,
+      signed,
+      ...terms,
+      call,
+      support,
+    });
   }
 
   /**
@@ -205,7 +222,8 @@ export class Signatures {
     return this.#members(state).flatMap(({ account, name }) => (signers.includes(account) ? name : []));
   }
 
-  async #senderOf(request: FastifyRequest): Promise<AuthorityCard> {
+  /** Returns the current authority that signed the request. The route must check a body with `requireSignedBody`. */
+  async senderOf(request: FastifyRequest): Promise<AuthorityCard> {
     const { authentication, followed } = this.#context;
     const among = (members: readonly AuthorityCard[], keyId: Hex): AuthorityCard => {
       const member = members.find(({ requestKey }) => requestKey === keyId);

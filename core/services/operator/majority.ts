@@ -9,7 +9,7 @@ import { isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { approvalsMissing, deadlineAfter } from '../../sharing/authorities/approvals.ts';
-import { type AuthoritiesCall, callSchema } from '../../sharing/authorities/calls.ts';
+import { type AuthoritiesCall, callDigest, callSchema } from '../../sharing/authorities/calls.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import type { Network } from '../../sharing/network-file.ts';
@@ -28,12 +28,14 @@ export async function majorityOf(provider: ChainProvider, network: Network, own:
 export class Majority {
   readonly contract: Hex;
   readonly reader: AuthoritiesReader;
+  readonly #chainId: bigint;
   readonly #own: AuthorityOperatorClient;
 
   constructor(provider: ChainProvider, { authorities, chain }: Network, own: AuthorityOperatorClient) {
     assert(authorities !== undefined, 'a majority needs authorities');
     this.contract = authorities.contract;
     this.reader = createAuthoritiesReader(provider, authorities.contract, chain.confirmations);
+    this.#chainId = BigInt(chain.chainId);
     this.#own = own;
   }
 
@@ -65,7 +67,7 @@ export class Majority {
   }
 
   async #openCallFor(effect: CallEffect): Promise<AuthoritiesCall> {
-    const call = await this.callFor(effect);
+    const call = await this.#callFor(effect);
     // The contract never executes an identical call twice. To repeat an effect, such as a payment, the call needs a different deadline.
     if (await this.reader.isMade(call)) call.until = deadlineAfter(await this.#nowSeconds());
     while (await this.reader.isMade(call)) call.until--;
@@ -74,14 +76,14 @@ export class Majority {
 
   async #propose(call: AuthoritiesCall, support?: string, signal?: AbortSignal): Promise<void> {
     const { isMade, missing } = await this.#own.propose(call, support, signal);
-    if (!isMade) throw approvalsMissing(missing);
+    if (!isMade) throw approvalsMissing(missing, callDigest({ chainId: this.#chainId, contract: this.contract }, call));
   }
 
   /**
    * Returns the latest proposed call that has this effect and has not expired. That call may already have been executed.
    * If there is no such call, returns a new call.
    */
-  async callFor(effect: CallEffect): Promise<AuthoritiesCall> {
+  async #callFor(effect: CallEffect): Promise<AuthoritiesCall> {
     const now = await this.#nowSeconds();
     const calls = (await this.#own.approvals()).flatMap(({ call }) => call ?? []);
     return calls.findLast((call) => isSameEffect(call, effect) && call.until > now) ?? { ...effect, until: deadlineAfter(now) };

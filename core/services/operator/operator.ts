@@ -35,7 +35,7 @@ import { type ValidatorList, validatorChangeFault } from '../../ledger/validator
 import type { CheckpointView } from '../../operations/operator-views.ts';
 import type { IndexedPayment } from '../../sharing/chain-index.ts';
 import type { Network } from '../../sharing/network-file.ts';
-import type { ApplicationList } from '../../sharing/pkg-messages.ts';
+import { type ApplicationList, applicationUnknown } from '../../sharing/pkg-messages.ts';
 import type { ComparisonResponse, JudgementResponse } from '../../sharing/trade/messages.ts';
 import { ownDestination } from '../authority/cards.ts';
 import { CeremonyOperator } from '../ceremony/operator.ts';
@@ -150,15 +150,11 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
   const applicationOf = async (applicationId: Hex): Promise<OperatedApplication> => {
     const application = (await pkg.applications(signer)).find((entry) => entry.applicationId === applicationId);
     if (application !== undefined) return application;
-    throw new AppError('PKG_APPLICATION_UNKNOWN', {
-      what: say`There is no application with the id ${applicationId}.`,
-      consequence: 'Nothing was changed.',
-      remedy: 'Look at the list of applications and choose one of them.',
-    });
+    throw applicationUnknown(applicationId);
   };
 
   return {
-    ...booksOf(network, { index, powers, members }),
+    ...booksOf(network, { index, powers, authority, members }),
     authority,
     ceremony: new CeremonyOperator(store, keys.treasuryKey, authority),
     members,
@@ -195,13 +191,17 @@ async function membersAt(pkg: PkgClient, signer: RequestSigner): Promise<Member[
 }
 
 /** Creates the operator's bookkeeping: the starting coins of new members, and the monthly statements. */
-function booksOf(network: Network, parts: { index: ChainIndex; powers: OperatorPowers; members(): Promise<Member[]> }) {
-  const { index, powers, members } = parts;
+function booksOf(
+  network: Network,
+  parts: { index: ChainIndex; powers: OperatorPowers; authority: AuthorityOperatorClient; members(): Promise<Member[]> },
+) {
+  const { index, powers, authority, members } = parts;
+  const isShared = (network.authorities?.members.length ?? 1) > 1;
   const { transfers, mutex, majority } = powers;
   const { genesisHash } = network.chain;
   const { documents } = transfers;
   return {
-    startingCoins: new StartingCoins({ ...transfers, mutex, majority, members }),
+    startingCoins: new StartingCoins({ ...transfers, mutex, majority, members, authority, isShared }),
     settlement: new Settlement<IndexedPayment>({
       documents,
       members,

@@ -22,6 +22,7 @@ import { findCeremony } from '../ceremony/hosts.ts';
 import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
 import { networkIn } from '../network/renewal.ts';
 import { type NetworkOperator, type OperatedApplication, openNetworkOperator, openOwnAuthority } from './operator.ts';
+import { viewOfProposal, withReason } from './proposals.ts';
 
 const BLOCKS_PER_PAGE = 50;
 /** The number of points in the charts of throughput and latency. */
@@ -92,11 +93,19 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
       operator.use(async (open) => {
         const id = applicationId as Hex;
         if (outcome === 'approve' && startingCoins !== undefined) await open.startingCoins.promise(id, BigInt(startingCoins));
-        const decided = await open.decide(id, outcome, reason);
+        const decided = await withReason(open.authority, reason, open.decide(id, outcome, reason));
         const members = isCommand ? [] : await open.members();
         return viewOfApplication(members.find((member) => member.applicationId === id) ?? decided);
       }),
-    'ownNetwork.fund': ({ address, amount }) => operator.use((open) => open.fund(address as Hex, BigInt(amount))),
+    'ownNetwork.grantStartingCoins': ({ applicationId, amount }) =>
+      operator.use(async ({ startingCoins }) => {
+        const id = applicationId as Hex;
+        const granted = await startingCoins.promise(id, BigInt(amount));
+        await startingCoins.send(signal);
+        return { amount: String(granted), needsRepeat: await startingCoins.isUnsent(id) };
+      }),
+    'ownNetwork.fund': ({ address, amount, reason = '' }) =>
+      operator.use((open) => withReason(open.authority, reason, open.fund(address as Hex, BigInt(amount)))),
     'ownNetwork.judge': async ({ offerId, decide }) => {
       const judgement = await operator.use((open) => open.judge(BigInt(offerId), decide));
       return judgement.ok ? { step: null, reason: null } : { step: judgement.step, reason: judgement.reason };
@@ -186,8 +195,9 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
       const { network: _, ...changed } = change.renew && !first.isNew && !isCommand ? await propose() : first;
       return changed;
     },
-    'ownNetwork.proposals': async (_, context) => (await ownAuthority(context)).approvals(),
-    'ownNetwork.decideProposal': async ({ id, outcome }, context) => (await ownAuthority(context)).decide(id as Hex, outcome),
+    'ownNetwork.proposals': async (_, context) => (await (await ownAuthority(context)).history()).map(viewOfProposal),
+    'ownNetwork.decideProposal': async ({ id, outcome, reason }, context) =>
+      viewOfProposal(await (await ownAuthority(context)).decide(id as Hex, outcome, reason)),
 
     'ownNetwork.ceremony': async () => (await findCeremony((await networkIn(home)).network))?.open ?? null,
     'ownNetwork.beginCeremony': ({ path, isRehearsal = false }, context) =>

@@ -1,11 +1,12 @@
 /**
  * Pays the starting coins that the operator grants when approving a member.
  * This module sends the coins once the member has enrolled, which may be days after the approval.
+ * If the authorities hold the treasury, the module leaves the payment to the operator's authority.
  * Invariant: the module stores a signed transfer before it sends the transfer, so a crash never causes a double payment.
  */
 
 import { z } from 'zod';
-import { paymentEffect } from '../../adapters/chain/call-effects.ts';
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { TaskQueue } from '../../base/task-queue.ts';
 import { callSchema } from '../../sharing/authorities/calls.ts';
@@ -19,19 +20,22 @@ const promiseSchema = z.strictObject({
   version: z.literal(1),
   wei: z.string().regex(/^\d+$/),
   transfer: transferSchema.nullable(),
-  /** The payment as a contract call that the authorities must approve. After the hand-over, this field replaces `transfer`. */
+  /** A payment that an older release has proposed to the authorities. */
   call: callSchema.optional(),
   isSent: z.boolean(),
 });
 
 interface StartingCoinsPorts extends TransferPorts {
+  readonly authority: Pick<AuthorityOperatorClient, 'grantStartingCoins'>;
+  /** Whether the network has several authorities. */
+  readonly isShared: boolean;
   /** The queue of all transactions of the treasury. */
   readonly mutex: TaskQueue;
   /**
    * Returns the object that sends proposals to the authorities.
    * Returns null before the hand-over, when the treasury's coins are still in the operator's own account.
    */
-  majority(): Promise<Pick<Majority, 'callFor' | 'approve'> | null>;
+  majority(): Promise<Pick<Majority, 'approve'> | null>;
   members(): Promise<readonly { readonly applicationId: Hex; readonly state: ApplicationState; readonly addresses: readonly Hex[] }[]>;
 }
 
@@ -44,14 +48,24 @@ export class StartingCoins {
 
   /**
    * Stores the amount to pay to a member. Call this method before approving the member.
-   * Does nothing if a signed transfer or a proposed call for this member already exists.
+   * Does nothing if a signed transfer or a proposed call for this member already exists. Returns the amount that applies.
    */
-  async promise(applicationId: Hex, wei: bigint): Promise<void> {
-    const { documents } = this.#ports;
+  async promise(applicationId: Hex, wei: bigint): Promise<bigint> {
+    const { documents, authority, isShared } = this.#ports;
     const name = documentOf(applicationId);
     const known = await documents.load(name, promiseSchema);
-    if (known?.transfer || known?.call) return;
+    if (known?.transfer || known?.call) return BigInt(known.wei);
+    if (isShared) {
+      if (known !== undefined) await documents.remove(name);
+      return authority.grantStartingCoins(applicationId, wei);
+    }
     await documents.save(name, promiseSchema, { version: 1, wei: String(wei), transfer: null, isSent: wei === 0n });
+    return wei;
+  }
+
+  /** Whether the member's coins wait for a later call of {@link send}. */
+  async isUnsent(applicationId: Hex): Promise<boolean> {
+    return (await this.#ports.documents.load(documentOf(applicationId), promiseSchema))?.isSent === false;
   }
 
   /** Pays each approved member who has enrolled. Returns how many were paid. @throws AppError `CHAIN_*`, `SERVICE_*` */
@@ -63,22 +77,20 @@ export class StartingCoins {
       state,
       addresses: [address],
     } of await members())
-      if (state === 'approved' && address !== undefined && (await mutex(() => this.#pay(documentOf(applicationId), address, signal))))
-        paid++;
+      if (state === 'approved' && address !== undefined && (await mutex(() => this.#pay(applicationId, address, signal)))) paid++;
     return paid;
   }
 
-  async #pay(name: string, address: Hex, signal: AbortSignal): Promise<boolean> {
-    const { documents, sign, deliver } = this.#ports;
+  async #pay(applicationId: Hex, address: Hex, signal: AbortSignal): Promise<boolean> {
+    const { documents, sign, deliver, authority } = this.#ports;
+    const name = documentOf(applicationId);
     const promised = await documents.load(name, promiseSchema);
     if (promised === undefined || promised.isSent) return false;
     const majority = promised.transfer === null ? await this.#ports.majority() : null;
     if (majority !== null) {
-      // If several operators promise the same amount to a member, they all approve the same call. So the member is paid only once.
-      const call = promised.call ?? (await majority.callFor(paymentEffect(address, BigInt(promised.wei))));
-      await documents.save(name, promiseSchema, { ...promised, call });
-      const isSent = await majority.approve(call, signal);
-      await documents.save(name, promiseSchema, { ...promised, call, isSent });
+      if (promised.call === undefined) await authority.grantStartingCoins(applicationId, BigInt(promised.wei));
+      const isSent = promised.call === undefined || (await majority.approve(promised.call, signal));
+      await documents.save(name, promiseSchema, { ...promised, isSent });
       return isSent;
     }
     const transfer = promised.transfer ?? (await sign(address, BigInt(promised.wei)));
@@ -88,7 +100,7 @@ export class StartingCoins {
     await documents.save(name, promiseSchema, { ...promised, transfer: isSent ? transfer : null, isSent });
     // If the transfer comes from an earlier run and has now failed, sign a new transfer and try again.
     // After a crash, another transaction may have used the nonce of the stored transfer.
-    return isSent || (promised.transfer !== null && this.#pay(name, address, signal));
+    return isSent || (promised.transfer !== null && this.#pay(applicationId, address, signal));
   }
 }
 

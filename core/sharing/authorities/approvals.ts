@@ -1,11 +1,13 @@
 /** HTTP bodies for approvals, proposals and signatures (docs/spec/formats-authorities.md). */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
 import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
 import { say } from '../../base/sentence.ts';
 import { hexOfLength } from '../enrolment.ts';
 import { NETWORK_FILE_BYTES_MAX } from '../network-file.ts';
+import { applicantSchema, reasonSchema } from '../pkg-messages.ts';
 import { callSchema } from './calls.ts';
 
 const DAY_SECONDS = 24 * 3600;
@@ -20,6 +22,12 @@ export function deadlineAfter(nowSeconds: number): number {
   return Math.floor(nowSeconds / DAY_SECONDS) * DAY_SECONDS + APPROVAL_SECONDS;
 }
 
+/**
+ * The deadline of every payment of starting coins: the end of the year 9999.
+ * Companies that approve a member on different days thus sign the same call, which the contract executes only once.
+ */
+export const STARTING_COINS_UNTIL = 253_402_300_799;
+
 const version = z.literal(3);
 const company = z.string().max(networkNameMax);
 const companies = z.array(company).max(2 * authoritiesMax);
@@ -28,27 +36,57 @@ const companies = z.array(company).max(2 * authoritiesMax);
  */
 export const supportSchema = z.string().max(NETWORK_FILE_BYTES_MAX).optional();
 
+const wordsSchema = localizedTextShape(z.string().max(20_000), 8);
+
+/** What one company says about a proposal. Nothing but the display depends on it. */
+const commentSchema = z.object({
+  isRefusal: z.boolean(),
+  reason: reasonSchema,
+  /** The member to whom the proposal's account belongs, according to that company. */
+  member: applicantSchema.shape.name.optional(),
+});
+export const COMMENTS_MAX = 128;
+/** `POST /v3/comments`, signed by an authority. */
+export const commentListSchema = z.object({ version, comments: z.array(commentSchema.extend({ id: hexOfLength(32) })).max(COMMENTS_MAX) });
+export type Comment = z.infer<typeof commentListSchema>['comments'][number];
+
 export const approvalSchema = z.object({
   /** A hash of everything that the operator approves. */
   id: hexOfLength(32),
   /** The description of the proposal. The operator's own authority, not the proposer, generates this text. */
-  words: localizedTextShape(z.string().max(20_000), 8),
+  words: wordsSchema,
   proposer: company,
   /** The companies that are known to have approved. */
   signed: companies,
   needed: z.int().positive(),
   untilMs: z.int(),
-  state: z.enum(['waiting', 'approved', 'refused', 'done']),
+  state: z.enum(['waiting', 'approved', 'refused', 'done', 'dropped', 'expired']),
+  /** Why the proposal was dropped. */
+  outcome: wordsSchema.optional(),
+  /** The member whom the proposal concerns, if this authority knows that. */
+  member: z.string().optional(),
+  /** The reason for this operator's decision. It is empty after a refusal without a reason. */
+  reason: reasonSchema.optional(),
+  /** The latest comment of each other company. */
+  comments: z.array(commentSchema.extend({ company })).optional(),
   /** Set if the proposal is a call of the contract `Authorities`. */
   call: callSchema.optional(),
 });
 /** A proposal, and the decision of one operator about it. */
 export type Approval = z.infer<typeof approvalSchema>;
 
-/** `GET /v3/approvals`, for the operator. */
-export const approvalListSchema = z.object({ version, approvals: z.array(approvalSchema) });
+/** `GET /v3/approvals`, for the operator. `past` holds the dropped proposals and those whose time is over. */
+export const approvalListSchema = z.object({ version, approvals: z.array(approvalSchema), past: z.array(approvalSchema).default([]) });
 /** `POST /v3/approvals`, signed by the operator. */
-export const approvalDecisionSchema = z.strictObject({ version, id: hexOfLength(32), outcome: z.enum(['approved', 'refused']) });
+export const approvalDecisionSchema = z.strictObject({
+  version,
+  id: hexOfLength(32),
+  outcome: z.enum(['approved', 'refused']),
+  reason: reasonSchema.optional(),
+});
+
+/** `POST /v3/starting-coins`, signed by the operator. The response has the same fields, with the amount that applies. */
+export const startingCoinsSchema = z.strictObject({ version, applicationId: hexOfLength(16), wei: callSchema.shape.value });
 
 /** `POST /v3/proposals`, signed by the operator. */
 export const proposalSchema = z.strictObject({ version, call: callSchema, support: supportSchema });
@@ -64,15 +102,18 @@ export const signatureRequestSchema = proposalSchema.extend({ signatures: z.arra
 export const signatureResponseSchema = z.object({ version, signature: hexOfLength(65).nullable() });
 
 /** Returns the error for an action that other companies have not approved yet. */
-export function approvalsMissing(names: readonly string[]): AppError {
+export function approvalsMissing(names: readonly string[], id?: Hex): AppError {
   const missing = names.join(', ');
   return new AppError(
     'AUTHORITIES_WAITING',
     {
       what: say`The proposal needs more approvals. These companies have not approved it: ${missing}.`,
       consequence: 'The proposal is saved, but has no effect yet.',
-      remedy: 'Ask their operators to approve it, in the app or with `vouchsafe authorities approve`.',
+      remedy:
+        id === undefined
+          ? 'Ask their operators to approve it, in the app or with `vouchsafe authorities approve`.'
+          : say`Ask their operators to approve it, in the app or with \`vouchsafe authorities approve ${id}\`.`,
     },
-    { data: { missing } },
+    { data: id === undefined ? { missing } : { missing, proposal: id } },
   );
 }

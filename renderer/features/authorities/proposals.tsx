@@ -4,11 +4,18 @@ import { useState } from 'react';
 import type { ProposalView } from '../../../core/operations/operator-views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Badge, Button, Card, ConfirmDialog, ErrorPanel, formatTime, Row, Stack, Text } from '../../ui/index.ts';
+import { Badge, Button, Card, ConfirmDialog, Copyable, ErrorPanel, formatTime, Row, Stack, Text, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './authorities.module.css';
 
-const tones = { waiting: 'warning', approved: 'accent', refused: 'danger', done: 'success' } as const;
+const tones = {
+  waiting: 'warning',
+  approved: 'accent',
+  refused: 'danger',
+  done: 'success',
+  dropped: 'neutral',
+  expired: 'neutral',
+} as const;
 
 export function Proposals({ networkId }: { readonly networkId: string }) {
   const t = useTexts('authorities');
@@ -18,7 +25,7 @@ export function Proposals({ networkId }: { readonly networkId: string }) {
     data
       .filter(({ state }) => states.includes(state))
       .map((proposal) => <Proposal key={proposal.id} networkId={networkId} proposal={proposal} />);
-  const closed = cards('refused', 'done').reverse();
+  const closed = cards('refused', 'done', 'dropped', 'expired').reverse();
   return (
     <Stack gap={3}>
       <ErrorPanel error={error} compact />
@@ -36,11 +43,25 @@ function Proposal({ networkId, proposal }: { readonly networkId: string; readonl
   const t = useTexts('authorities');
   const language = useLanguage();
   const inWords = useLocalizedText();
-  const approving = useTask('ownNetwork.decideProposal');
-  const refusing = useTask('ownNetwork.decideProposal');
-  const [isAsking, setAsking] = useState(false);
-  const { id, state, proposer, signed, needed, untilMs } = proposal;
+  const deciding = useTask('ownNetwork.decideProposal');
+  const [asked, setAsked] = useState<'approve' | 'refuse' | 'explain' | null>(null);
+  const [reason, setReason] = useState('');
+  const { id, state, proposer, signed, needed, untilMs, remarks } = proposal;
+  const isOpen = state === 'waiting' || state === 'approved' || state === 'refused';
   const words = <p className={styles.words}>{inWords(proposal.words)}</p>;
+  const askButton = (step: NonNullable<typeof asked>) => (
+    <Button kind={step === 'approve' ? 'secondary' : 'quiet'} onPress={() => setAsked(step)}>
+      {t(step)}
+    </Button>
+  );
+  const close = () => {
+    setAsked(null);
+    setReason('');
+  };
+  const decide = () => {
+    const decision = { networkId, id, outcome: asked === 'refuse' ? 'refused' : 'approved' } as const;
+    return deciding.run(reason.trim() === '' ? decision : { ...decision, reason: reason.trim() });
+  };
   return (
     <Card>
       <Stack gap={3}>
@@ -51,34 +72,29 @@ function Proposal({ networkId, proposal }: { readonly networkId: string; readonl
           <Badge tone={tones[state]}>{t(`proposal.${state}`)}</Badge>
         </Row>
         {words}
-        {state !== 'done' && (
+        {remarks.length > 0 && <p className={styles.words}>{remarks.map((remark) => inWords(remark)).join('\n')}</p>}
+        {isOpen && (
           <Text tone="quiet">
             {signed.length > 0 && t('proposal.signed', { names: signed.join(', ') })}{' '}
             {t('proposal.needs', { count: needed, time: formatTime(untilMs, language) })}
           </Text>
         )}
-        {(state === 'waiting' || state === 'refused') && (
+        <Row justify="between" wrap>
           <Row wrap>
-            <Button onPress={() => setAsking(true)}>{t('approve')}</Button>
-            {state === 'waiting' && (
-              <Button kind="quiet" busy={refusing.running} onPress={() => refusing.start({ networkId, id, outcome: 'refused' })}>
-                {t('refuse')}
-              </Button>
-            )}
+            {(state === 'waiting' || state === 'refused') && askButton('approve')}
+            {state === 'waiting' && askButton('refuse')}
+            {state === 'approved' && askButton('explain')}
           </Row>
-        )}
-        <ErrorPanel error={refusing.error} compact />
+          <Copyable text={id} label={t('proposal.id')} />
+        </Row>
       </Stack>
-      <ConfirmDialog
-        isOpen={isAsking}
-        onClose={() => setAsking(false)}
-        title={t('approve.title')}
-        confirmLabel={t('approve')}
-        onConfirm={() => approving.run({ networkId, id, outcome: 'approved' })}
-      >
-        {words}
-        <p>{t('approve.text')}</p>
-      </ConfirmDialog>
+      {asked !== null && (
+        <ConfirmDialog isOpen onClose={close} title={t(`${asked}.title`)} confirmLabel={t(asked)} onConfirm={decide}>
+          {words}
+          {asked === 'approve' && <p>{t('approve.text')}</p>}
+          <TextField label={t('reason')} value={reason} onChange={setReason} maxLength={500} help={t('reason.help')} />
+        </ConfirmDialog>
+      )}
     </Card>
   );
 }

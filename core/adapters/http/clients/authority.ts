@@ -11,6 +11,7 @@ import {
   approvalSchema,
   type CallProgress,
   proposalResponseSchema,
+  startingCoinsSchema,
 } from '../../../sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
 import type { AuthorityCard, Network } from '../../../sharing/network-file.ts';
@@ -45,9 +46,31 @@ export class AuthorityOperatorClient {
     this.signer = signer;
   }
 
+  /** Returns the proposals that have neither expired nor been dropped. */
   async approvals(): Promise<Approval[]> {
+    return (await this.#list()).approvals;
+  }
+
+  /** Returns all proposals that the authority remembers. */
+  async history(): Promise<Approval[]> {
+    const { past, approvals } = await this.#list();
+    return [...past, ...approvals];
+  }
+
+  #list() {
     const request = { method: 'GET', path: '/v3/approvals', signer: this.signer, responseBytesMax: 32 << 20 };
-    return (await this.connection.requestJson(request, approvalListSchema)).approvals;
+    return this.connection.requestJson(request, approvalListSchema);
+  }
+
+  /** Lets the authority propose a member's starting coins. Returns the amount that applies, which is fixed once the member has enrolled. */
+  async grantStartingCoins(applicationId: Hex, wei: bigint): Promise<bigint> {
+    const request = {
+      method: 'POST',
+      path: '/v3/starting-coins',
+      signer: this.signer,
+      value: { version: 3, applicationId, wei: String(wei) },
+    };
+    return BigInt((await this.connection.requestJson(request, startingCoinsSchema)).wei);
   }
 
   /**
@@ -55,8 +78,8 @@ export class AuthorityOperatorClient {
    * If the proposal is a contract call that now has enough approvals, this method waits until the call is final on the chain.
    * @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL`, `CALL_REFUSED`, `CHAIN_*`
    */
-  async decide(id: Hex, outcome: 'approved' | 'refused'): Promise<Approval> {
-    const request = { method: 'POST', path: '/v3/approvals', signer: this.signer, value: { version: 3, id, outcome } };
+  async decide(id: Hex, outcome: 'approved' | 'refused', reason?: string): Promise<Approval> {
+    const request = { method: 'POST', path: '/v3/approvals', signer: this.signer, value: { version: 3, id, outcome, reason } };
     const decided = await this.connection.requestJson(request, approvalSchema);
     if (decided.state !== 'approved' || decided.call === undefined) return decided;
     await this.propose(decided.call);

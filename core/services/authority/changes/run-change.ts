@@ -11,7 +11,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { listed, say } from '../../../base/sentence.ts';
 import { approvalsMissing } from '../../../sharing/authorities/approvals.ts';
-import { type Proposal, proposalCode, termsOf } from '../../../sharing/authorities/changes/document.ts';
+import { type Proposal, proposalCode, termsId, termsOf } from '../../../sharing/authorities/changes/document.ts';
 import { type ChangeProgress, changeProgressSchema } from '../../../sharing/authorities/changes/progress.ts';
 import { ownAuthority } from '../../operator/own-authority.ts';
 
@@ -36,7 +36,7 @@ export async function runChange({ home, keys, proposal, signal }: ChangeOrder): 
     const { progress } = await connection.requestJson(request, changeProgressSchema);
     if (progress.kind === 'final') return { parameters: progress.parameters, faulty: progress.faulty };
     if (progress.kind === 'failed') throw new AppError(progress.code, progress);
-    if (progress.kind === 'waiting') throw waitingFor(progress.missing, proposalCode(proposal));
+    if (progress.kind === 'waiting') throw waitingFor(progress.missing, proposal);
     if (progress.kind === 'signed') {
       await send(proposal, progress, keys.treasuryKey);
       run = toHex(systemRandom.bytes(16));
@@ -55,8 +55,9 @@ async function send(proposal: Proposal, { call, signatures }: Extract<ChangeProg
   }
 }
 
-function waitingFor(missing: readonly string[], comparisonCode: string): AppError {
-  const { code, sentences, data } = approvalsMissing(missing);
+function waitingFor(missing: readonly string[], proposal: Proposal): AppError {
+  const comparisonCode = proposalCode(proposal);
+  const { code, sentences, data } = approvalsMissing(missing, termsId(termsOf(proposal)));
   const remedy = listed([sentences.remedy, say`Tell them the code ${comparisonCode}, for example by phone.`], ' ');
   return new AppError(code, { ...sentences, remedy }, { data: { ...data, comparisonCode } });
 }

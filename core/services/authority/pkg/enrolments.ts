@@ -3,13 +3,12 @@
  * The operator approves or refuses each application. The PKG then enrols the pseudonyms of approved applicants.
  */
 
-import { sha256 } from '@noble/hashes/sha2.js';
 import { verifyTypedData, Wallet } from 'ethers';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody, takeFromRate } from '../../../adapters/http/server/http-service.ts';
 import { networkOf, type RateLimit, RateLimiter } from '../../../adapters/http/server/rate-limiter.ts';
 import { AppError } from '../../../base/app-error.ts';
-import { fromHex, type Hex, isHex, toHex } from '../../../base/bytes.ts';
+import { type Hex, isHex, toHex } from '../../../base/bytes.ts';
 import { withoutJoiners } from '../../../base/names.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import {
@@ -35,7 +34,7 @@ import {
   updateNeeded,
 } from '../../../sharing/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
-import type { Application } from './state.ts';
+import { type Application, newApplication } from './state.ts';
 
 export interface EnrolmentLimits {
   /** The maximum number of pending applications. */
@@ -158,19 +157,7 @@ export class PkgEnrolments {
           consequence: 'Your application was not kept.',
           remedy: 'Ask its operator to decide the pending applications, and apply again later.',
         });
-      const application: Application = {
-        version: 1,
-        // The id depends only on the applicant's key. So all authorities use the same id, and their operators can discuss the application.
-        applicationId: toHex(sha256(fromHex(applicantKey)).subarray(0, 16)),
-        applicantKey,
-        name,
-        contact,
-        submittedAtMs: clock.nowMs(),
-        state: 'pending',
-        roles,
-        reason: '',
-        enrolments: [],
-      };
+      const application = newApplication(applicantKey, { name, contact, roles }, clock.nowMs());
       await applications.save(application);
       log({ event: 'application-received', data: { applicationId: application.applicationId } });
       return statusOf(application);
@@ -216,7 +203,7 @@ export class PkgEnrolments {
         remedy: 'Approve it for at least one role, or refuse it.',
       });
     return applications.exclusively(async () => {
-      const application = this.#applicationNamed(id);
+      const { isKept: _, ...application } = this.#applicationNamed(id);
       const state = ({ approve: 'approved', refuse: 'refused', revoke: 'revoked' } as const)[outcome];
       // After a refusal or revocation, keep the requested roles, because the operator may still approve the applicant later.
       const decided: Application = { ...application, state, reason, roles: outcome === 'approve' ? roles : application.roles };

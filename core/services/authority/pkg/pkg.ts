@@ -20,11 +20,14 @@ import { addInfo } from '../info.ts';
 import { addJudge } from '../judge/routes.ts';
 import { KeyIssuer } from '../key-issuer.ts';
 import { networkFilePolicy } from '../network-file-policy.ts';
-import { paymentPolicy, revocationPolicy, validatorPolicy } from '../operator-policies.ts';
+import { revocationPolicy, validatorPolicy } from '../operator-policies.ts';
+import { paymentPolicy } from '../payment-policy.ts';
 import { Proposals } from '../proposals.ts';
 import { type BackgroundTask, type ServerConfig, startAuthorityServer } from '../server.ts';
 import { Signatures } from '../signatures.ts';
 import { type EnrolmentLimits, PkgEnrolments } from './enrolments.ts';
+import { KeptMembers } from './kept-members.ts';
+import { StartingPayments } from './starting-payments.ts';
 import { Applications } from './state.ts';
 
 export interface PkgConfig
@@ -56,13 +59,16 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   const approvals = new Approvals(context);
   const signatures = new Signatures(context, approvals);
   const proposals = new Proposals(context, approvals, signatures);
-  for (const module of [approvals, signatures, proposals]) module.addRoutes(app);
-  for (const policy of [paymentPolicy, revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
+  const startingPayments = new StartingPayments(context, approvals, proposals);
+  const keptMembers = new KeptMembers(context, approvals, signatures);
+  for (const module of [approvals, signatures, proposals, startingPayments, keptMembers]) module.addRoutes(app);
+  signatures.addPolicy(paymentPolicy(context, startingPayments));
+  for (const policy of [revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
   const ceremony = new CeremonyHost(context);
   await ceremony.load();
   addCeremonyRoutes(app, context, ceremony);
   signatures.addPolicy(networkFilePolicy(context, proposedKeysCheck(ceremony)));
-  tasks.push(proposals, ceremony);
+  tasks.push(startingPayments, keptMembers, proposals, ceremony);
   tasks.push(addMemberChanges(app, context, approvals, signatures));
 
   new PkgEnrolments(context, config.limits).addRoutes(app);

@@ -4,11 +4,13 @@
  */
 
 import type { DatabaseSync } from 'node:sqlite';
+import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
-import type { Hex } from '../../../base/bytes.ts';
+import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { applicationStates, hexOfLength, signedEnrolmentSchema } from '../../../sharing/enrolment.ts';
+import type { Applicant } from '../../../sharing/pkg-messages.ts';
 
 const applicationPrefix = 'pkg-application-';
 
@@ -27,9 +29,19 @@ const applicationSchema = z.strictObject({
   roles: z.int(),
   reason: z.string(),
   enrolments: z.array(signedEnrolmentSchema),
+  /** Set if the approval rests on the word of other companies (kept-members.ts). */
+  isKept: z.literal(true).optional(),
+  /** The coins that the operator has granted (starting-payments.ts). The amount is fixed once it has left the stage `granted`. */
+  startingCoins: z.strictObject({ wei: z.string(), stage: z.enum(['granted', 'due', 'proposed']) }).optional(),
 });
 /** A person's membership application, with that person's enrolled pseudonyms. */
 export type Application = z.infer<typeof applicationSchema>;
+
+export function newApplication(applicantKey: Hex, { name, contact, roles }: Applicant, submittedAtMs: number): Application {
+  // The id depends only on the applicant's key. So all authorities use the same id, and their operators can discuss the application.
+  const applicationId = toHex(sha256(fromHex(applicantKey)).subarray(0, 16));
+  return { version: 1, applicationId, applicantKey, name, contact, submittedAtMs, state: 'pending', roles, reason: '', enrolments: [] };
+}
 
 /**
  * Stores each application as a sealed document, and indexes all applications in memory.

@@ -42,6 +42,35 @@ test('a proposal expires after a week, even if the proposer sets a later expiry'
   await ask(1);
   nowMs.mockReturnValue(APPROVAL_SECONDS * 1000);
   expect(await codeOf(approvals.decide(id(1), 'approved'))).toBe('APPROVAL_UNKNOWN');
+  expect(await approvals.history()).toMatchObject([{ state: 'expired' }]);
+  nowMs.mockReturnValue(APPROVAL_SECONDS * 1000 + 30 * 86_400_000);
+  expect(await approvals.history()).toEqual([]);
+});
+
+test('a dropped proposal says why', async () => {
+  const { approvals, ask, restarted } = scene();
+  await ask(1);
+  await approvals.drop(id(1));
+  expect(await restarted.list()).toEqual([]);
+  await expect(restarted.decide(id(1), 'approved')).rejects.toThrow('The proposal was dropped. Another change took effect first.');
+});
+
+test.each(['dropped', 'expired'])('an approval does not carry over to a proposal that returns after it was %s', async (end) => {
+  const { approvals, ask, nowMs } = scene();
+  await ask(1);
+  await approvals.decide(id(1), 'approved');
+  if (end === 'dropped') await approvals.drop(id(1));
+  else nowMs.mockReturnValue(APPROVAL_SECONDS * 1000);
+  expect(await ask(1)).toBe('waiting');
+});
+
+test('keeps the latest comment of each company, and none about unknown proposals', async () => {
+  const { approvals, ask } = scene();
+  await ask(1);
+  await approvals.addComments('B', [{ id: id(1), isRefusal: true, reason: 'Too much' }]);
+  await approvals.addComments('B', [{ id: id(1), isRefusal: false, reason: '' }]);
+  await approvals.addComments('C', [{ id: id(2), isRefusal: true, reason: '' }]);
+  expect(await approvals.history()).toMatchObject([{ state: 'waiting', comments: [{ company: 'B', isRefusal: false, reason: '' }] }]);
 });
 
 test('a company that reaches its limit of proposals does not block other companies', async () => {

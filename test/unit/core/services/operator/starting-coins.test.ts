@@ -17,16 +17,28 @@ async function memberOwed(wei: bigint | null) {
     kind: 'final',
     transaction: { hash, blockNumber: 1, gasUsed: 0n },
   }));
+  const majority = vi.fn<ConstructorParameters<typeof StartingCoins>[0]['majority']>(async () => null);
+  const grantStartingCoins = vi.fn(async (_: Hex, granted: bigint) => granted);
   const coins = new StartingCoins({
+    authority: { grantStartingCoins },
+    isShared: false,
     documents: new MemoryDocuments(),
     mutex: createQueue(),
-    majority: async () => null,
+    majority,
     sign,
     deliver,
     members: async () => [member],
   });
   if (wei !== null) await coins.promise(member.applicationId, wei);
-  return { coins, member, sign, deliver, nonces: () => deliver.mock.calls.map(([transfer]) => transfer.nonce) };
+  return {
+    coins,
+    member,
+    majority,
+    grantStartingCoins,
+    sign,
+    deliver,
+    nonces: () => deliver.mock.calls.map(([transfer]) => transfer.nonce),
+  };
 }
 
 it('waits for the enrolment, then pays once', async () => {
@@ -46,6 +58,16 @@ it('resends an interrupted transfer, and signs a new transfer only if another tr
   await expect(coins.send(signal)).rejects.toThrow('gone');
   expect(await coins.send(signal)).toBe(1);
   expect(nonces()).toEqual([0, 0, 1]);
+});
+
+it('leaves a promise from before the hand-over to the authority', async () => {
+  const { coins, member, majority, grantStartingCoins, nonces } = await memberOwed(40n);
+  expect(await coins.isUnsent(member.applicationId)).toBe(true);
+  majority.mockResolvedValue({ approve: async () => false });
+  await coins.send(signal);
+  expect(await coins.isUnsent(member.applicationId)).toBe(false);
+  expect(grantStartingCoins.mock.calls).toEqual([[member.applicationId, 40n]]);
+  expect(nonces()).toEqual([]);
 });
 
 it.each([

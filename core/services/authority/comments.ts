@@ -1,0 +1,40 @@
+/**
+ * Exchanges the companies' comments on proposals: refusals, reasons, and whose account a proposal names.
+ * A comment is only displayed, under the name of the company that signed the request.
+ */
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { z } from 'zod';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
+import { COMMENTS_MAX, commentListSchema } from '../../sharing/authorities/approvals.ts';
+import { requireSignedBody } from '../hosting/request-authentication.ts';
+import type { Approvals } from './approvals.ts';
+import type { AuthorityContext } from './context.ts';
+import { askPeers } from './peers.ts';
+import type { Signatures } from './signatures.ts';
+
+const COMMENT_BYTES_MAX = 4096;
+
+export function addCommentRoute(app: FastifyInstance, approvals: Approvals, signatures: Signatures): void {
+  const senders = new WeakMap<FastifyRequest, string>();
+  const onRequest = async (request: FastifyRequest) => void senders.set(request, (await signatures.senderOf(request)).name);
+  app.post('/v3/comments', { onRequest, bodyLimit: COMMENTS_MAX * COMMENT_BYTES_MAX }, async (request) => {
+    requireSignedBody(request);
+    await approvals.addComments(senders.get(request) as string, readJsonBody(bodyBytes(request), commentListSchema).comments);
+    return { version: 3 };
+  });
+}
+
+/** Sends this company's comments on all unfinished proposals. */
+export async function sendComments(context: AuthorityContext, approvals: Approvals): Promise<void> {
+  const comments = (await approvals.list())
+    .filter(({ state, reason, member }) => state === 'refused' || (state === 'approved' && (reason ?? member) !== undefined))
+    // Only an approval reveals the name. Otherwise a company could learn who has any account, just by proposing a payment to it.
+    .map(({ id, state, reason = '', member }) => ({
+      id,
+      isRefusal: state === 'refused',
+      reason,
+      member: state === 'approved' ? member : undefined,
+    }))
+    .slice(-COMMENTS_MAX);
+  if (comments.length > 0) await askPeers(context, { method: 'POST', path: '/v3/comments', value: { version: 3, comments } }, z.object({}));
+}

@@ -1,0 +1,38 @@
+/** Sends one request to all other authorities of the network file. */
+import type { z } from 'zod';
+import { authorityConnection } from '../../adapters/http/clients/authority.ts';
+import { keySigner } from '../../adapters/http/request-signature.ts';
+import { isAppError } from '../../base/app-error.ts';
+import type { AuthorityContext } from './context.ts';
+
+interface PeerRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly value?: object;
+  readonly responseBytesMax?: number;
+}
+
+/** Logs each failure. An authority whose release lacks the route gives no response, but does not count as failed. */
+export async function askPeers<Response>(
+  { followed, keys, log, stopped }: AuthorityContext,
+  request: PeerRequest,
+  schema: z.ZodType<Response>,
+) {
+  const { network } = followed;
+  const peers = network.authorities?.members.filter(({ account }) => account !== keys.account.address) ?? [];
+  const signed = { ...request, signer: keySigner(keys.requestKey), signal: stopped };
+  let hasFailures = false;
+  const asked = peers.map(async (peer) => {
+    try {
+      return [{ company: peer.name, response: await authorityConnection(peer, network).requestJson(signed, schema) }];
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      if (error.code === 'NOT_FOUND') return [];
+      hasFailures = true;
+      log({ event: 'authority-not-reached', data: { authority: peer.account, path: request.path, reason: error.code } });
+      return [];
+    }
+  });
+  const responses = (await Promise.all(asked)).flat();
+  return { responses, hasFailures };
+}

@@ -1,0 +1,193 @@
+/**
+ * Keeps members able to renew when the companies that approved them leave (docs/spec/authorities.md).
+ * The authority approves a member whom a majority of the current companies approves. About all others, it asks its operator in one proposal.
+ * Invariant: this module never overrides the operator's own decision about a member.
+ */
+import { id as hashOf } from 'ethers';
+import type { FastifyInstance } from 'fastify';
+import { z } from 'zod';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
+import {
+  type Endorsement,
+  endorsementsIn,
+  keepingWords,
+  type Member,
+  type MemberEntry,
+  memberListSchema,
+  memberSchema,
+} from '../../../sharing/authorities/member-lists.ts';
+import { panelOf } from '../../../sharing/authorities/panel.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import type { Approvals } from '../approvals.ts';
+import { repeat } from '../changes/routes.ts';
+import type { AuthorityContext } from '../context.ts';
+import { askPeers } from '../peers.ts';
+import type { Signatures } from '../signatures.ts';
+import { type Application, newApplication } from './state.ts';
+
+const POLL_MS = 1000;
+/** The pause between two comparisons. After a failure, the pause starts short and doubles up to this length. */
+const COMPARE_MS = 10 * 60_000;
+/** Further members follow in the next proposal. */
+const PROPOSED_MAX = 500;
+
+const document = 'members-to-keep';
+/** The latest proposal, and the members that its approval covers. */
+const questionSchema = z.strictObject({
+  version: z.literal(1),
+  id: hexOfLength(32),
+  members: z.array(memberSchema),
+  isRefused: z.boolean(),
+});
+
+export class KeptMembers {
+  readonly #context: AuthorityContext;
+  readonly #approvals: Approvals;
+  readonly #signatures: Signatures;
+  /** The applications that were found on the chain since the list of authorities changed. */
+  readonly #enrolled = new Set<Hex>();
+  #accounts = '';
+  #dueAtMs = 0;
+  #retryMs = POLL_MS;
+  #loop: Promise<void> | undefined;
+
+  constructor(context: AuthorityContext, approvals: Approvals, signatures: Signatures) {
+    this.#context = context;
+    this.#approvals = approvals;
+    this.#signatures = signatures;
+    // The decision may be about this module's proposal, or about a revocation.
+    approvals.onDecided(() => {
+      this.#dueAtMs = 0;
+    });
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    app.get('/v3/members', async (request) => {
+      await this.#signatures.senderOf(request);
+      const members: MemberEntry[] = [];
+      for (const application of this.#context.applications.all()) {
+        const { applicantKey, name, contact, roles, state } = application;
+        if (state !== 'approved' && state !== 'revoked') continue;
+        const isAdmitted = state === 'approved' && (await this.#isAdmitted(application));
+        members.push({ applicantKey, name, contact, roles, state: isAdmitted ? 'admitted' : state });
+      }
+      return { version: 3, members };
+    });
+  }
+
+  start(): void {
+    this.#loop = repeat(this.#context, 'members-not-compared', () => this.#compareIfDue(), POLL_MS);
+  }
+
+  async stop(): Promise<void> {
+    await this.#loop;
+  }
+
+  /** Only a majority can put a pseudonym on the chain. */
+  async #isAdmitted({ applicationId, enrolments, isKept }: Application): Promise<boolean> {
+    if (this.#enrolled.has(applicationId) || (isKept && enrolments.length === 0)) return true;
+    for (const { enrolment } of enrolments) {
+      if ((await this.#context.chain.entity(enrolment.pseudonym))?.revoked !== false) continue;
+      this.#enrolled.add(applicationId);
+      return true;
+    }
+    return false;
+  }
+
+  async #compareIfDue(): Promise<void> {
+    const { followed, keys } = this.#context;
+    const accounts = followed.network.authorities?.members.map(({ account }) => account) ?? [];
+    if (!accounts.includes(keys.account.address)) return;
+    if (accounts.join() !== this.#accounts) {
+      this.#accounts = accounts.join();
+      this.#enrolled.clear();
+      this.#retryMs = POLL_MS;
+    } else if (performance.now() < this.#dueAtMs) return;
+    this.#retryMs = Math.min(2 * this.#retryMs, COMPARE_MS);
+    this.#dueAtMs = performance.now() + this.#retryMs;
+    await this.#applyDecision();
+    if (!(await this.#compare())) return;
+    this.#retryMs = POLL_MS;
+    // A decision may have arrived meanwhile.
+    if (this.#dueAtMs > 0) this.#dueAtMs = performance.now() + COMPARE_MS;
+  }
+
+  /** Returns whether all authorities answered. */
+  async #compare(): Promise<boolean> {
+    const { followed, applications } = this.#context;
+    const { threshold } = panelOf(followed.network, null);
+    const request = { method: 'GET', path: '/v3/members', responseBytesMax: 32 << 20 };
+    const { responses, hasFailures } = await askPeers(this.#context, request, memberListSchema);
+    const lists = responses.map(({ company, response }) => ({ company, members: response.members }));
+    for (const { applicantKey, state } of lists.flatMap(({ members }) => members))
+      if (state === 'revoked') await this.#release(applicantKey);
+    const lacking: Endorsement[] = [];
+    for (const endorsement of endorsementsIn(lists)) {
+      if (isDecided(applications.byApplicant(endorsement.member.applicantKey))) continue;
+      if (endorsement.companies.length >= threshold) await this.#keep(endorsement.member);
+      else lacking.push(endorsement);
+    }
+    // A silent company may hold the missing approvals, so only a long silence leads to a proposal.
+    if (!hasFailures || (this.#retryMs === COMPARE_MS && lacking.length > 0)) await this.#askOperator(lacking.slice(0, PROPOSED_MAX));
+    return !hasFailures;
+  }
+
+  async #askOperator(lacking: readonly Endorsement[]): Promise<void> {
+    const { documents, clock } = this.#context;
+    const members = lacking.map(({ member }) => member);
+    const id = hashOf(`keep ${JSON.stringify(members)}`) as Hex;
+    const asked = await documents.load(document, questionSchema);
+    if (asked?.id === id && asked.isRefused) return;
+    if (asked !== undefined && asked.id !== id) {
+      // The next comparison applies an approval that has just arrived.
+      if ((await this.#approvals.find(asked.id))?.state === 'approved') return;
+      const outcome =
+        members.length === 0 ? say`These members need no further decision.` : say`A proposal with the current list of members replaces it.`;
+      await this.#approvals.drop(asked.id, outcome);
+      await documents.remove(document);
+    }
+    if (members.length === 0) return;
+    await documents.save(document, questionSchema, { version: 1, id, members, isRefused: false });
+    const untilMs = clock.nowMs() + APPROVAL_SECONDS * 1000;
+    await this.#approvals.ask({ id, words: keepingWords(lacking), proposer: 'Vouchsafe', signed: [], needed: 1, untilMs });
+  }
+
+  async #applyDecision(): Promise<void> {
+    const { documents } = this.#context;
+    const asked = await documents.load(document, questionSchema);
+    if (asked === undefined) return;
+    const state = (await this.#approvals.find(asked.id))?.state;
+    if (state === 'refused' && !asked.isRefused) await documents.save(document, questionSchema, { ...asked, isRefused: true });
+    if (state !== 'approved') return;
+    for (const member of asked.members) await this.#keep(member);
+    await this.#approvals.finish(asked.id);
+    await documents.remove(document);
+  }
+
+  #keep(member: Member): Promise<void> {
+    const { applications, clock, log } = this.#context;
+    return applications.exclusively(async () => {
+      const application = applications.byApplicant(member.applicantKey) ?? newApplication(member.applicantKey, member, clock.nowMs());
+      if (isDecided(application)) return;
+      await applications.save({ ...application, ...member, state: 'approved', isKept: true });
+      log({ event: 'member-kept', data: { applicationId: application.applicationId } });
+    });
+  }
+
+  /** Leaves a kept member to the operator again. This authority may know none of the pseudonyms that a revocation names. */
+  #release(applicantKey: Hex): Promise<void> {
+    const { applications, log } = this.#context;
+    return applications.exclusively(async () => {
+      const application = applications.byApplicant(applicantKey);
+      if (!application?.isKept || application.state !== 'approved') return;
+      await applications.save({ ...application, state: 'pending', isKept: undefined });
+      log({ event: 'member-revoked-elsewhere', data: { applicationId: application.applicationId } });
+    });
+  }
+}
+
+function isDecided(application: Application | undefined): boolean {
+  return application !== undefined && application.state !== 'pending';
+}

@@ -1,0 +1,87 @@
+/**
+ * Proposes the starting coins that the operator has granted, as soon as the member has a pseudonym. The operator can be away.
+ * Invariant: the authority approves at most one call for each member. Any two majorities overlap, so the member is paid at most once.
+ */
+import type { FastifyInstance } from 'fastify';
+import { paymentEffect } from '../../../adapters/chain/call-effects.ts';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { STARTING_COINS_UNTIL, startingCoinsSchema } from '../../../sharing/authorities/approvals.ts';
+import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
+import type { Approvals } from '../approvals.ts';
+import { repeat } from '../changes/routes.ts';
+import type { AuthorityContext } from '../context.ts';
+import type { Proposals } from '../proposals.ts';
+import type { Application } from './state.ts';
+
+const POLL_MS = 1000;
+const RETRY_MS = 15_000;
+
+type Grant = NonNullable<Application['startingCoins']>;
+
+export class StartingPayments {
+  readonly #context: AuthorityContext;
+  readonly #approvals: Approvals;
+  readonly #proposals: Proposals;
+  readonly #retryAtMs = new Map<Hex, number>();
+  #loop: Promise<void> | undefined;
+
+  constructor(context: AuthorityContext, approvals: Approvals, proposals: Proposals) {
+    this.#context = context;
+    this.#approvals = approvals;
+    this.#proposals = proposals;
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    app.post('/v3/starting-coins', async (request) => {
+      await this.#context.requireOperator(request);
+      const { applicationId, wei } = readJsonBody(bodyBytes(request), startingCoinsSchema);
+      const grant = await this.#update(applicationId, (known) => (known.stage === 'granted' ? { ...known, wei } : known));
+      return { version: 3, applicationId, wei: grant.wei };
+    });
+  }
+
+  start(): void {
+    this.#loop = repeat(this.#context, 'starting-coins-not-proposed', () => this.#proposeDue(), POLL_MS);
+  }
+
+  async stop(): Promise<void> {
+    await this.#loop;
+  }
+
+  /** Whether a stored proposal has paid starting coins to this account, or to another pseudonym of its member. */
+  async isPaid(account: Hex): Promise<boolean> {
+    const { applications, authorities } = this.#context;
+    const accounts = applications.byPseudonym(account)?.enrolments.map(({ enrolment }) => enrolment.pseudonym) ?? [account];
+    for (const { call } of await this.#approvals.history())
+      if (call?.until === STARTING_COINS_UNTIL && accounts.includes(call.target) && (await authorities?.isMade(call))) return true;
+    return false;
+  }
+
+  async #proposeDue(): Promise<void> {
+    const { applications, stopped } = this.#context;
+    for (const { applicationId, state, enrolments, startingCoins } of applications.all()) {
+      const account = enrolments[0]?.enrolment.pseudonym;
+      const isOwed = state === 'approved' && startingCoins !== undefined && startingCoins.wei !== '0' && startingCoins.stage !== 'proposed';
+      if (!isOwed || account === undefined || stopped.aborted) continue;
+      // A payment that fails waits, so that it does not hold up the others.
+      if (performance.now() < (this.#retryAtMs.get(applicationId) ?? 0)) continue;
+      this.#retryAtMs.set(applicationId, performance.now() + RETRY_MS);
+      const { wei } = await this.#update(applicationId, (known) => ({ ...known, stage: 'due' }));
+      if (!(await this.isPaid(account)))
+        await this.#proposals.propose({ ...paymentEffect(account, BigInt(wei)), until: STARTING_COINS_UNTIL });
+      await this.#update(applicationId, (known) => ({ ...known, stage: 'proposed' }));
+    }
+  }
+
+  #update(applicationId: Hex, next: (known: Grant) => Grant): Promise<Grant> {
+    const { applications } = this.#context;
+    return applications.exclusively(async () => {
+      const application = applications.byId(applicationId);
+      if (application === undefined) throw applicationUnknown(applicationId);
+      const startingCoins = next(application.startingCoins ?? { wei: '0', stage: 'granted' });
+      await applications.save({ ...application, startingCoins });
+      return startingCoins;
+    });
+  }
+}

@@ -1,0 +1,33 @@
+/** Shows proposals to the operator, and adds the operator's reason to a new one. */
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { isHex } from '../../base/bytes.ts';
+import { type LocalizedText, say } from '../../base/sentence.ts';
+import type { ProposalView } from '../../operations/operator-views.ts';
+import type { Approval } from '../../sharing/authorities/approvals.ts';
+
+export function viewOfProposal(approval: Approval): ProposalView {
+  const { id, words, proposer, signed, needed, untilMs, state, outcome, comments = [] } = approval;
+  const remarks: LocalizedText[] = outcome === undefined ? [] : [outcome];
+  // JSON's quotes keep another company's text from passing for a statement of this program.
+  const quoted = JSON.stringify;
+  for (const { company, isRefusal, reason, member } of comments) {
+    if (member !== undefined && member !== approval.member)
+      remarks.push(say`According to ${company}, the account belongs to ${quoted(member)}.`);
+    if (isRefusal) remarks.push(say`${company} refused.`);
+    if (reason !== '') remarks.push(say`Reason given by ${company}: ${quoted(reason)}`);
+  }
+  if (approval.reason) remarks.push(say`Your reason: ${quoted(approval.reason)}`);
+  return { id, words, proposer, signed, needed, untilMs, state, remarks };
+}
+
+/** Waits for an action. If the action leaves a proposal open, the other companies see `reason` beside it. */
+export async function withReason<Result>(authority: AuthorityOperatorClient, reason: string, action: Promise<Result>): Promise<Result> {
+  try {
+    return await action;
+  } catch (error) {
+    if (reason !== '' && isAppError(error, 'AUTHORITIES_WAITING') && isHex(error.data.proposal))
+      await authority.decide(error.data.proposal, 'approved', reason);
+    throw error;
+  }
+}

@@ -1,0 +1,60 @@
+/** Compares the other authorities' lists of members, to find those that this authority should keep (docs/spec/authorities.md). */
+import { z } from 'zod';
+import { withoutJoiners } from '../../base/names.ts';
+import { listed, type Sentence, say } from '../../base/sentence.ts';
+import { entityRoles } from '../chain-reader.ts';
+import { hexOfLength } from '../enrolment.ts';
+import { applicantSchema } from '../pkg-messages.ts';
+import { largestGroup } from './panel.ts';
+
+export const memberSchema = applicantSchema.extend({ applicantKey: hexOfLength(32) });
+export type Member = z.infer<typeof memberSchema>;
+
+/** `approved` is only the company's own decision. `admitted` adds that a majority has admitted the member. */
+const entrySchema = memberSchema.extend({ state: z.enum(['approved', 'admitted', 'revoked']) });
+export type MemberEntry = z.infer<typeof entrySchema>;
+/** The response to `GET /v3/members`, for another authority. */
+export const memberListSchema = z.object({ version: z.literal(3), members: z.array(entrySchema).max(100_000) });
+
+/** An admitted member, and the companies that approve of exactly this name, contact and roles. */
+export interface Endorsement {
+  readonly member: Member;
+  readonly companies: readonly string[];
+}
+
+/** Returns the admitted members that no company has revoked, sorted by key. */
+export function endorsementsIn(lists: readonly { readonly company: string; readonly members: readonly MemberEntry[] }[]): Endorsement[] {
+  const entries = lists.flatMap(({ company, members }) => {
+    // A company counts once, however often it lists a member.
+    const distinct = new Map(members.map((entry) => [entry.applicantKey, entry]));
+    return [...distinct.values()].map(({ state, ...member }) => ({ company, state, member }));
+  });
+  return [...Map.groupBy(entries, ({ member }) => member.applicantKey).values()]
+    .flatMap((all) => {
+      const agreeing = largestGroup(all, ({ member }) => withoutJoiners(JSON.stringify([member.name, member.contact, member.roles])));
+      const member = agreeing.find(({ state }) => state === 'admitted')?.member;
+      if (member === undefined || all.some(({ state }) => state === 'revoked')) return [];
+      return [{ member, companies: agreeing.map(({ company }) => company) }];
+    })
+    .sort((left, right) => (left.member.applicantKey < right.member.applicantKey ? -1 : 1));
+}
+
+export function keepingWords(endorsements: readonly Endorsement[]): Sentence {
+  const lines = endorsements.map(({ member: { name, contact, roles }, companies }) => {
+    // The quotes keep a name from passing for a part of the sentence.
+    const person = JSON.stringify(`${name} <${contact}>`);
+    return say`${person} (${roleWords(roles)}) is a member according to ${companies.join(', ')}.`;
+  });
+  return listed(
+    [say`Keep the following members. Too few of the current companies have approved them, so they could not renew.`, ...lines],
+    '\n',
+  );
+}
+
+function roleWords(roles: number): Sentence {
+  const words = [];
+  if (roles & entityRoles.owner) words.push(say`owner`);
+  if (roles & entityRoles.consumer) words.push(say`buyer`);
+  if (roles & ~(entityRoles.owner | entityRoles.consumer)) words.push(say`service of the network`);
+  return listed(words, ', ');
+}

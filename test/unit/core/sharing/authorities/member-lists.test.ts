@@ -1,0 +1,18 @@
+/** Tests which companies count as vouching for a member. */
+import { expect, test } from 'vitest';
+import { endorsementsIn, type MemberEntry } from '../../../../../core/sharing/authorities/member-lists.ts';
+import { repeated } from '../../../../kit/network-file.ts';
+
+const mia: MemberEntry = { applicantKey: repeated('11', 32), name: 'Mia', contact: 'mia', roles: 1, state: 'admitted' };
+
+test.each<[string, Partial<MemberEntry>[][], string[]]>([
+  ['counts a company that approved after the admission', [[{}], [{ state: 'approved' }]], ['A', 'B']],
+  ['counts a company once', [[{}, {}, {}]], ['A']],
+  ['does not count a company that lists another name', [[{ name: 'Max' }], [{}], [{}]], ['B', 'C']],
+  ['does not count a company that lists other roles', [[{ roles: 31 }], [{}], [{}]], ['B', 'C']],
+  ['leaves out an applicant who was never admitted', [[{ state: 'approved' }], [{ state: 'approved' }]], []],
+  ['leaves out a member whom any company has revoked', [[{}], [{}], [{ state: 'revoked' }]], []],
+])('%s', (_, changes, expected) => {
+  const lists = changes.map((list, index) => ({ company: 'ABC'.charAt(index), members: list.map((change) => ({ ...mia, ...change })) }));
+  expect(endorsementsIn(lists).flatMap(({ companies }) => companies)).toEqual(expected);
+});
