@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -150,7 +150,12 @@ test('`vouchsafe run` imports the files of the watched folder, and the standard 
   const first = file('first.csv', 'time,speed\n2024-01-01,1\n');
   const script = '"$0" "$1" dataset import /dev/stdin --save-preset Speed --home "$2" --passphrase-fd 3 3<<< "$3" < "$4"';
   const child = spawn('bash', ['-c', script, process.execPath, main, home, passphrase, first], { env });
-  expect(await text(child.stdout)).toContain('column 2 "speed": number');
+  // Under systemd, `run` cannot see the command's temporary folder.
+  const written: string[] = [];
+  const watcher = watch(home, (_, name) => written.push(String(name)));
+  expect(await text(child.stdout).finally(() => watcher.close())).toContain('column 2 "speed": number');
+  expect(written.join()).toContain('.piped.');
+  expect(readdirSync(home).join()).not.toContain('.piped.');
   await does('dataset', 'watch', 'start', watched, '--wait', '1');
   writeFileSync(join(watched, 'known.csv'), 'time,speed\n2024-01-02,2\n');
   writeFileSync(join(watched, 'other.csv'), 'time,colour\n2024-01-02,red\n');

@@ -43,9 +43,13 @@ export async function listenInHome(home: string, onSocket: (socket: Socket) => v
   }
 }
 
+export function hasSocket(home: string): boolean {
+  return existsSync(join(home, socketName));
+}
+
 /** Returns null if nothing listens in this home. @throws AppError `RUN_SOCKET_FAILED` */
 export async function connectToHome(home: string): Promise<Socket | null> {
-  if (!existsSync(isWindows ? home : join(home, socketName))) return null;
+  if (!(isWindows ? existsSync(home) : hasSocket(home))) return null;
   try {
     return await atAddress(home, async (address) => {
       const socket = quiet(createConnection(address));

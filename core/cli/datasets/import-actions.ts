@@ -77,7 +77,7 @@ interface ImportCommandOptions extends HomeOptions, ImportFlags {
 /** Imports one or more files into a single dataset. */
 export async function importFiles(paths: readonly string[], options: ImportCommandOptions): Promise<void> {
   const dataset = await withMember(options, (call) =>
-    withFiles(paths, async (files, signal) => call('dataset.import', await requestOf(call, files, options), { signal })),
+    withFiles(paths, async (files, signal) => call('dataset.import', await requestOf(call, files, options), { signal }), options.home),
   );
   const { datasetId, report } = dataset;
   printNew(dataset);

@@ -1,12 +1,15 @@
 /** Prepares a command's input files, including pipes and standard input. */
 
+import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
+import { hasSocket } from '../../adapters/home/home-socket.ts';
 import type { InputFile } from '../../adapters/import/input-file.ts';
+import { partialSuffix } from '../../adapters/system/atomic-file.ts';
 import { KeyedFile, randomKey } from '../../adapters/system/keyed-file.ts';
 import { cancelled } from '../../dataset/import/refusals.ts';
 import { stopSignals } from '../stop-signals.ts';
@@ -20,10 +23,12 @@ const SIGNAL_MS = 1000;
 /**
  * Runs `work` on the files in `paths`, where `-` means standard input. `work` reads each file more than once, so piped data is first
  * copied to an encrypted temporary file. Ctrl-C stops the work, removes the temporary files, and exits.
+ * If `vouchsafe run` serves `home`, the copies go there, because systemd gives that process a temporary folder of its own.
  */
 export async function withFiles<Result>(
   paths: readonly string[],
   work: (files: readonly (string | InputFile)[], signal: AbortSignal) => Promise<Result>,
+  home?: string,
 ): Promise<Result> {
   const stopped = new AbortController();
   let received: NodeJS.Signals | undefined;
@@ -33,12 +38,14 @@ export async function withFiles<Result>(
   };
   for (const signal of stopSignals) process.once(signal, stop);
   const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-'));
+  // A home removes leftover files with such names when it is opened.
+  const copies = paths.map(() => resolve(home !== undefined && hasSocket(home) ? home : folder, `.piped.${randomUUID()}${partialSuffix}`));
   try {
     const files: (string | InputFile)[] = [];
-    for (const [place, path] of paths.entries()) files.push(await throughPipe(path, join(folder, String(place)), stopped.signal));
+    for (const [place, path] of paths.entries()) files.push(await throughPipe(path, copies[place] as string, stopped.signal));
     return await work(files, stopped.signal);
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    for (const path of [...copies, folder]) await rm(path, { recursive: true, force: true });
     for (const signal of stopSignals) process.off(signal, stop);
     if (received !== undefined) {
       process.kill(process.pid, received);
