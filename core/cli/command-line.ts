@@ -23,6 +23,7 @@ import { addViewCommand } from './member/view-command.ts';
 import { demoCommand } from './network/demo-command.ts';
 import { networkCommand } from './network/network-commands.ts';
 import { verifyCommand } from './network/verify-command.ts';
+import { nodeCommand } from './node/node-commands.ts';
 import { addResult, chooseJson, fail, finishOutput, printError, setExitCode, warn, watchOutput } from './output.ts';
 import { catalogueCommands } from './requests/catalogue-commands.ts';
 import { consumerCommands } from './requests/consumer-commands.ts';
@@ -43,6 +44,7 @@ export function commandLine(): Command {
     .showHelpAfterError();
 
   program.addCommand(demoCommand());
+  program.addCommand(nodeCommand());
   program.addCommand(networkCommand());
   program.addCommand(authoritiesCommand());
   program.addCommand(ceremonyCommand());

@@ -31,7 +31,7 @@ export const commandGroups = [
   },
   {
     heading: 'For operators, who run a network:',
-    names: ['network', 'pkg', 'validator', 'proxy', 'authorities', 'ceremony', 'judge', 'verify'],
+    names: ['node', 'network', 'pkg', 'validator', 'proxy', 'authorities', 'ceremony', 'judge', 'verify'],
     example: 'network create --home net',
   },
 ];

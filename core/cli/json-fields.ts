@@ -219,6 +219,11 @@ export const jsonFields = {
     '`needRestart` lists the services that still present an old certificate, and `behind` those that lack the new network file.',
   ),
   'network create': object({ name, home: text, file }),
+  'node up': object(
+    { name, address: text },
+    'Without `--no-start`, it prints [its log](operate/monitor.md#logs), and these fields are the data of the event `node-ready`.',
+  ),
+  'node role': service,
   'network start': service,
   'network upgrade': object(
     { upgraded: flag, market: textOrNull, threshold: int, proxies: z.array(z.unknown()), behind: texts, retired: texts },

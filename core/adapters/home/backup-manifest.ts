@@ -27,7 +27,7 @@ const ciphertextPath = 'ciphertexts/[0-9a-f]{64}';
 export const delegateBackup = 'delegate.vouchsafe-backup';
 const artifactPath = 'artifacts/[0-9a-f]{64}';
 /** Matches the home folders inside a network's folder. */
-const homeName = '(?:operator|pkg|proxy-[1-9][0-9]?|validator-[1-9][0-9]?-[1-9][0-9]?)';
+const homeName = '(?:operator|pkg|front|validators/validator-[1-9]|proxy-[1-9][0-9]?|validator-[1-9][0-9]?-[1-9][0-9]?)';
 /** Matches the LevelDB files of a ledger. */
 const ledgerPath = 'ledger/(?:CURRENT|MANIFEST-[0-9]{6,20}|[0-9]{6,20}\\.(?:ldb|log))';
 
@@ -59,6 +59,7 @@ const homeKinds = {
   network: {
     paths: pathsOf(
       ...['network\\.json', 'genesis\\.json', artifactPath, ledgerPath],
+      ...['node\\.json', 'validators/chain-state\\.json'],
       `${homeName}/(?:${documentPath}|genesis\\.json|service\\.json|(?:pkg|proxy)\\.sqlite|${ciphertextPath})`,
     ),
     needed: ['network.json', 'operator/documents/operator', 'pkg/documents/pkg-authority', 'pkg/service.json'],
@@ -122,13 +123,13 @@ export function kindOfBackup(manifest: { readonly version: number; readonly kind
  * The returned `home` is an empty string unless the backup holds a whole network.
  */
 export function documentAt(path: string): { readonly home: string; readonly name: string } | null {
-  const [, home = '', name] = /^(?:([^/]+)\/)?documents\/([^/]+)$/.exec(path) ?? [];
+  const [, home = '', name] = /^(?:(.+)\/)?documents\/([^/]+)$/.exec(path) ?? [];
   return name === undefined ? null : { home, name };
 }
 
 /** Returns the key that decrypts the documents of the home that contains `path`. */
 export function keyOfDocuments(manifest: BackupManifest, path: string): Hex | undefined {
-  return manifest.version === 3 ? manifest.homes[path.split('/')[0] as string] : manifest.homeKey;
+  return manifest.version === 3 ? manifest.homes[documentAt(path)?.home ?? ''] : manifest.homeKey;
 }
 
 /** Whether `folder`, inside a network's folder, is the home of the operator or of a service. */
@@ -137,7 +138,7 @@ export function isNetworkHome(folder: string): boolean {
 }
 
 export function isValidatorHome(folder: string): boolean {
-  return folder.startsWith('validator-');
+  return /^(?:validators\/)?validator-/.test(folder);
 }
 
 /**

@@ -120,6 +120,15 @@ export class HomeStore {
     });
   }
 
+  /** Opens and locks a home whose key another process has unlocked. @throws AppError `HOME_MISSING`, `HOME_IN_USE` */
+  static async openWithKey({ folder, key }: HomeAccess): Promise<HomeStore> {
+    await requireHome(folder);
+    return HomeStore.#locked(folder, async (homeLock) => {
+      await ifWritable(() => clearPartialFiles(folder));
+      return new HomeStore(folder, systemSealing, homeLock, key.slice());
+    });
+  }
+
   /**
    * Opens a home read-only for a backup. This method takes no lock, so it works while another process uses the home.
    * The returned `snapshot` function may throw `HOME_BUSY`.
@@ -291,6 +300,19 @@ export function homeExists(folder: string): AppError<'HOME_EXISTS'> {
     },
     { data: { folder } },
   );
+}
+
+/** Returns a home's key as it is stored. @throws AppError `HOME_MISSING` */
+export async function sealedHomeKey(folder: string): Promise<Uint8Array> {
+  await requireHome(folder);
+  return readOrNull(folder, homeKeyName) as Uint8Array;
+}
+
+/** Makes `folder` a home with the key and passphrase of the home `source`, unless it is a home already. */
+export async function shareHomeKey(source: string, folder: string): Promise<void> {
+  if (await HomeStore.exists(folder)) return;
+  await writing(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }));
+  await writeFileAtomically(pathOf(folder, homeKeyName), await sealedHomeKey(source));
 }
 
 /** Returns the file name of a document. */

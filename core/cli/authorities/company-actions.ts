@@ -2,7 +2,7 @@
 import { createAuthorityHome } from '../../services/authority/home.ts';
 import { ownNodeOf, setOwnNode } from '../../services/authority/own-node.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
-import { type ReachOptions, reachOf } from '../network/network-source.ts';
+import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
 import { addResult, print, printFields } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, newLockOf } from '../unlock.ts';

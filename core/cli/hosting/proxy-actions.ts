@@ -8,10 +8,10 @@ import { createProxy, type ProxyFile, proxyFileSchema } from '../../services/pro
 import { retiredProxies } from '../../sharing/network-proxies.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { waitForServices } from '../network/network-file-actions.ts';
-import { type ReachOptions, reachOf } from '../network/network-source.ts';
 import { addResult, print, printFields } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
+import { type ReachOptions, reachOf } from './reach-options.ts';
 
 /** Makes the home of a proxy. */
 export async function init(options: HomeOptions & ReachOptions & { readonly network: string; readonly port: string }): Promise<void> {

@@ -8,10 +8,12 @@ import { english } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { backupHoursMax, backupsKeptMax, defaultRhythm } from '../../operations/unattended.ts';
 import { openForBackup } from '../../services/backup/backup.ts';
+import { copyLongestLedger } from '../../services/backup/longest-ledger.ts';
 import { endSchedule, readSchedule, scheduleView } from '../../services/backup/schedule.ts';
 import { keepBackingUp, setSchedule } from '../../services/backup/scheduled-backups.ts';
 import { readServiceDescription } from '../../services/hosting/service-description.ts';
 import type { Running } from '../../services/hosting/service-home.ts';
+import { isNode } from '../../services/node/folder.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { command } from '../turns.ts';
@@ -66,6 +68,7 @@ export async function stop({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
 
 /** Returns the command that makes the scheduled backups of this folder. */
 async function runnerOf(home: string): Promise<string> {
+  if (isNode(home)) return 'node up';
   if (existsSync(join(home, 'operator'))) return 'network start';
   const service = existsSync(join(home, 'service.json')) ? (await readServiceDescription(home)).service : null;
   if (service === 'pkg' || service === 'proxy') return service;
@@ -78,12 +81,7 @@ export async function followSchedules(
   running: readonly Running[],
   { lock, signal, logOf }: { readonly lock: DocumentLock; readonly signal: AbortSignal; logOf(home: string): ServiceLog },
 ): Promise<void> {
-  const copyRunning = async (folder: string) => {
-    const heightOf = ({ status }: Running) => status?.().height ?? 0;
-    const [highest] = running.filter(({ copyLedger }) => copyLedger).sort((one, other) => heightOf(other) - heightOf(one));
-    await highest?.copyLedger?.(folder);
-    return highest !== undefined;
-  };
+  const copyRunning = (folder: string) => copyLongestLedger(running, folder);
   const follow = (home: string) => keepBackingUp({ home, open: () => openForBackup(home, lock, copyRunning), log: logOf(home), signal });
   await Promise.all([...new Set(homes.map((home) => resolve(home)))].map(follow));
 }

@@ -2,6 +2,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { readNewPassphrase, readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../services/backup/backup.ts';
+import { isNode } from '../../services/node/folder.ts';
 import { addResult, print, printFields, printMessage } from '../output.ts';
 import { command as commandLine, shellWord } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from '../unlock.ts';
@@ -34,7 +35,10 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
   },
   network: {
     holds: 'everything of the network in this folder: operator, PKG, and any proxies, validators and chain',
-    next: (home) => `Never run the original network at the same time. Run this one with: ${commandLine('network start', home)}`,
+    next: (home) =>
+      isNode(home)
+        ? `Never run the original node again. This command starts the node, and names any further step: ${commandLine('node up', home)}`
+        : `Never run the original network at the same time. Run this one with: ${commandLine('network start', home)}`,
   },
 };
 
@@ -57,9 +61,10 @@ export async function check(file: string, options: BackupOptions): Promise<void>
 }
 
 /** Restores a home from a backup. */
-export async function restore(file: string, options: HomeOptions & BackupOptions): Promise<void> {
+export async function restore(file: string, options: HomeOptions & BackupOptions & { readonly sameValidators?: boolean }): Promise<void> {
   const passphrase = await readPassphrase(backupSecret(options, 'Passphrase of the backup: '));
-  const summary = await restoreBackup(file, passphrase, options.home, await newLockOf(options, 'New passphrase for the home: '));
+  const lock = await newLockOf(options, 'New passphrase for the home: ');
+  const summary = await restoreBackup(file, passphrase, options.home, lock, { sameValidators: options.sameValidators });
   addResult<'backup restore'>({ file, home: options.home, ...summaryView(summary) });
   printFields({ home: options.home, bytes: summary.bytes, ...contentsOf(summary) });
   printMessage(kinds[summary.kind].next(options.home));

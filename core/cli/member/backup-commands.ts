@@ -5,7 +5,9 @@ const actions = () => import('./backup-actions.ts');
 const scheduleActions = () => import('../hosting/schedule-actions.ts');
 
 export function backupCommand(): Command {
-  const backup = new Command('backup').description('save or restore the home of a member, the operator, the PKG or a storage node');
+  const backup = new Command('backup').description(
+    'save or restore a node, or the home of a member, the operator, the PKG or a storage node',
+  );
   const secret = (command: Command) =>
     command.option('--backup-passphrase-fd <number>', "read the backup's passphrase from this file descriptor");
   const home = (command: Command, words: string) =>
@@ -26,6 +28,7 @@ export function backupCommand(): Command {
     .action(async (file, options) => (await actions()).check(file, options));
   secret(home(backup.command('restore').description('restore a home from a backup'), 'an empty folder, or one that does not exist yet'))
     .argument('<file>', 'the backup')
+    .option('--same-validators', "keep a node's validator keys; use it only if so many nodes are lost that the chain has stopped")
     .action(async (file, options) => (await actions()).restore(file, options));
   const schedule = backup.command('schedule').description('back up a network, a PKG or a storage node regularly while it runs');
   const scheduled = "the network's folder, or the home of a PKG or a storage node";

@@ -11,6 +11,7 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { addressOf, hasJoined } from '../../services/authority/home.ts';
 import { networkFolders } from '../../services/network/folders.ts';
 import { companyNetwork } from '../../services/network/renewal.ts';
+import { isNode } from '../../services/node/folder.ts';
 import { isUpgraded, upgradeNetwork } from '../../services/operator/changes/upgrade.ts';
 import { createNetwork, networkShape } from '../../services/operator/founding/creation.ts';
 import type { Founding } from '../../services/operator/founding/founding.ts';
@@ -20,12 +21,13 @@ import { signerCode } from '../../sharing/signer-code.ts';
 import { addressArgument, argumentInvalid, formatCoins, parseCoins, reasonArgument, wholeNumber } from '../arguments.ts';
 import type { MetricsOptions } from '../hosting/metrics-option.ts';
 import { type ChangeOptions, change } from '../hosting/proxy-actions.ts';
+import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
 import { serveUntilStopped } from '../hosting/service-actions.ts';
 import { isoTime } from '../json-views.ts';
 import { addEntries, addResult, formatSeconds, print, printError, printFields, printMessage, warnIgnored } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
-import { chainIdOf, type ReachOptions, reachOf } from './network-source.ts';
+import { chainIdOf } from './network-source.ts';
 import { withOperator } from './with-operator.ts';
 
 interface CreateOptions extends HomeOptions, ReachOptions {
@@ -88,6 +90,7 @@ function foundingOf({ founders, company }: CreateOptions): Founding | undefined 
 /** Runs the services in a network's folder. A version 1 network is upgraded to version 2 as soon as its chain is running. */
 export async function start(options: HomeOptions & MetricsOptions): Promise<void> {
   const { home } = options;
+  if (isNode(home)) return (await import('../node/up-action.ts')).up(options);
   const lock = await lockOf(options);
   const address = await addressOf(home);
   if (address !== null && !hasJoined(home)) {

@@ -1,6 +1,5 @@
-/** Reads network settings from a home, from an external chain or from a command's options. */
+/** Reads network settings from an external chain. */
 
-import { resolve } from 'node:path';
 import { chainFailure } from '../../adapters/chain/chain-failure.ts';
 import { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { argumentInvalid } from '../arguments.ts';
@@ -19,22 +18,4 @@ export async function chainIdOf(url: string): Promise<number> {
   } finally {
     provider.destroy();
   }
-}
-
-export interface ReachOptions {
-  readonly host?: string;
-  readonly certificate?: string;
-  readonly privateKey?: string;
-}
-
-/**
- * Returns the public host and the certificate from the options.
- * Without `--host`, the service serves only this machine, and the function returns undefined.
- */
-export function reachOf(options: ReachOptions) {
-  const { host, certificate, privateKey } = options;
-  const tls = certificate && privateKey ? { certificate: resolve(certificate), privateKey: resolve(privateKey) } : undefined;
-  if ((certificate ?? privateKey) !== undefined && (host === undefined || tls === undefined))
-    throw argumentInvalid('--certificate and --private-key must be used together, and need --host');
-  return host === undefined ? undefined : { host, ...(tls && { tls }) };
 }

@@ -18,13 +18,12 @@ import {
   documentAt,
   type HomeKind,
   isBackupPath,
-  isNetworkHome,
   isValidatorHome,
   keyOfDocuments,
   kindOfBackup,
 } from '../../adapters/home/backup-manifest.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
-import { documentFile, HomeStore } from '../../adapters/home/home-store.ts';
+import { documentFile, HomeStore, shareHomeKey } from '../../adapters/home/home-store.ts';
 import { restoringSuffix } from '../../adapters/home/interrupted-restores.ts';
 import { behindLinks, flushFolder, renameDurably, writeFileAtomically, writing } from '../../adapters/system/atomic-file.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
@@ -38,8 +37,10 @@ import { type DocumentLock, openDocument, type PassphraseCost, requireAcceptable
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { type KnownBackup, noteBackup } from '../authority/pkg/backups.ts';
 import { networkFolders } from '../network/folders.ts';
+import { isNode } from '../node/folder.ts';
+import { canReplaceValidators, renewValidators } from '../node/restore.ts';
 import { beginVotesAnew } from '../validator/state.ts';
-import { type CopyRunning, contentOf, namesIn, networkFile, networkFiles, notWhole, type OpenHome, type OpenNetwork } from './content.ts';
+import { type CopyRunning, contentOf, homesIn, networkFile, networkFiles, notWhole, type OpenHome, type OpenNetwork } from './content.ts';
 import { FileWriter, flushesAtOnce, inputsOf } from './many-files.ts';
 
 /** Progress, measured in bytes. To save a backup, this module reads each file twice: once to hash it, and once to write it. */
@@ -81,8 +82,7 @@ export async function openForBackup(
   const { operator } = networkFolders(folder, { proxies: 0, groups: [] });
   if ((await HomeStore.exists(folder)) || !(await HomeStore.exists(operator))) return HomeStore.openForBackup(folder, lock);
   const homes = new Map<string, OpenHome>();
-  for (const name of await namesIn(folder))
-    if (isNetworkHome(name)) homes.set(name, await HomeStore.openForBackup(join(folder, name), lock));
+  for (const name of await homesIn(folder)) homes.set(name, await HomeStore.openForBackup(join(folder, name), lock));
   return { folder, homes, copyRunning };
 }
 
@@ -113,6 +113,7 @@ export async function saveBackup(
     const { owner, documents, sources: found } = await contentOf(opened, staging);
     const { kind } = owner;
     if (kind === 'validator') throw ofValidator();
+    if (kind === 'front') throw ofFront();
     if (!options.replaces) await requireReplaceable(path, passphrase, owner.homeKey);
     // Skip files that `isBackupPath` rejects. Such files are incomplete or do not belong to Vouchsafe.
     const sources = found.filter(
@@ -191,7 +192,10 @@ export async function restoreBackup(
   passphrase: string,
   targetHome: string,
   lock: DocumentLock,
-  options: BackupWatch = {},
+  options: BackupWatch & {
+    /** Keeps a node's validator keys even if the other companies could replace them. */
+    readonly sameValidators?: boolean | undefined;
+  } = {},
 ): Promise<BackupSummary> {
   if ('passphrase' in lock) requireAcceptablePassphrase(lock.passphrase);
   const target = await behindLinks(resolve(targetHome));
@@ -217,15 +221,13 @@ export async function restoreBackup(
   try {
     const manifest = await readBackup(file, passphrase, sink, watchOf(options));
     await writer.flushed();
-    const homes = manifest.version === 3 ? Object.entries(manifest.homes) : [['', manifest.homeKey] as const];
-    for (const [name, key] of homes) {
-      const home = join(partial, name);
-      if (isValidatorHome(name)) await beginVotes(home, fromHex(key));
-      await HomeStore.adopt(home, lock, fromHex(key));
-    }
+    await adoptHomes(partial, manifest, lock);
     const kind = kindOfBackup(manifest);
     await notePkgBackup(kind, partial, { path: file, savedAtMs: manifest.createdAtMs });
     await mapConcurrently(foldersOf(manifest), flushesAtOnce, (folder) => flushFolder(join(partial, folder)));
+    if (isNode(partial)) await writing(partial, () => mkdir(join(partial, 'artifacts'), { recursive: true, mode: 0o700 }));
+    if (!options.sameValidators && (await canReplaceValidators(partial))) await renewValidators(partial, lock);
+    else await beginVotes(partial, manifest);
     await requireEmpty(target);
     await writing(target, async () => {
       if (existsSync(target)) await rmdir(target);
@@ -244,13 +246,26 @@ async function notePkgBackup(kind: BackupSummary['kind'], folder: string, backup
   if (kind === 'pkg' || kind === 'network') await noteBackup(kind === 'pkg' ? folder : join(folder, 'pkg'), backup);
 }
 
-async function beginVotes(home: string, key: Uint8Array): Promise<void> {
-  await HomeStore.adopt(home, { key }, key);
-  const store = await HomeStore.open(home, { key });
-  try {
-    await beginVotesAnew(homeDocuments(store), home, systemRandom);
-  } finally {
-    await store.close();
+function homesOf(manifest: BackupManifest): [name: string, key: Hex][] {
+  return manifest.version === 3 ? Object.entries(manifest.homes) : [['', manifest.homeKey]];
+}
+
+/** Seals the key of each home with `lock`. Homes that share a key also share its sealed form, which then opens once for all. */
+async function adoptHomes(folder: string, manifest: BackupManifest, lock: DocumentLock): Promise<void> {
+  const adopted = new Map<Hex, string>();
+  for (const [name, key] of homesOf(manifest)) {
+    const home = join(folder, name);
+    const sibling = adopted.get(key);
+    await (sibling === undefined ? HomeStore.adopt(home, lock, fromHex(key)) : shareHomeKey(sibling, home));
+    adopted.set(key, home);
+  }
+}
+
+async function beginVotes(folder: string, manifest: BackupManifest): Promise<void> {
+  for (const [name, key] of homesOf(manifest)) {
+    if (!isValidatorHome(name)) continue;
+    const store = await HomeStore.openWithKey({ folder: join(folder, name), key: fromHex(key) });
+    await beginVotesAnew(homeDocuments(store), store.folder, systemRandom).finally(() => store.close());
   }
 }
 
@@ -325,13 +340,13 @@ function isImmutable({ path }: BackupEntry): boolean {
   return path.startsWith('datasets/') || path.startsWith('received/');
 }
 
-/** Returns the paths to which a file is restored. In a network, every validator gets a copy of the ledger. */
+/** Returns the paths to which a file is restored. In a network, every validator that ran gets a copy of the ledger. */
 function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
   const document = documentAt(path);
   if (document !== null) return [join(document.home, documentFile(document.name))];
   if (manifest.version !== 3 || !path.startsWith('ledger/')) return [path];
   return Object.keys(manifest.homes)
-    .filter(isValidatorHome)
+    .filter((home) => isValidatorHome(home) && manifest.files.findLast((file) => file.path === `${home}/genesis.json`))
     .map((home) => join(home, path));
 }
 
@@ -376,6 +391,14 @@ async function requireRoom(folder: string, bytes: number): Promise<void> {
     },
     { data: { path: folder, bytes } },
   );
+}
+
+function ofFront(): AppError {
+  return new AppError('BACKUP_OF_FRONT', {
+    what: "This folder holds only a node's certificates.",
+    consequence: 'No backup was made.',
+    remedy: 'Save the whole folder of the node.',
+  });
 }
 
 function ofValidator(): AppError {

@@ -10,7 +10,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import { systemSealing } from '../../adapters/home/argon2id.ts';
 import type { BackupInput, BackupOwner } from '../../adapters/home/backup-file.ts';
-import { delegateBackup, type HomeKind, isValidatorHome } from '../../adapters/home/backup-manifest.ts';
+import { delegateBackup, type HomeKind, isNetworkHome, isValidatorHome } from '../../adapters/home/backup-manifest.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import { copyServiceDatabase } from '../../adapters/home/service-database.ts';
 import { copyLedger, openLedgerFolder } from '../../adapters/ledger/ledger-folder.ts';
@@ -23,6 +23,8 @@ import { openDocument } from '../../crypto/sealed-document.ts';
 import { decodeHeadRecord } from '../../ledger/head-record.ts';
 import { headKey, type LedgerStore } from '../../ledger/ledger-store.ts';
 import { artifactsOf, networkFolders } from '../network/folders.ts';
+import { chainStateFile } from '../node/duties.ts';
+import { copyNodeLedger } from '../node/ledger-copies.ts';
 
 export type OpenHome = Pick<HomeStore, 'folder' | 'snapshot'>;
 
@@ -48,7 +50,7 @@ export interface Source {
 }
 
 interface Content {
-  readonly owner: Omit<BackupOwner, 'kind'> & { readonly kind: HomeKind | 'validator' };
+  readonly owner: Omit<BackupOwner, 'kind'> & { readonly kind: HomeKind | 'validator' | 'front' };
   readonly documents: readonly BackupInput[];
   readonly sources: readonly Source[];
 }
@@ -117,11 +119,13 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
       sources.set(shared, { path: shared, place });
     }
   }
-  const validators = [...homes.keys()].filter(isValidatorHome);
+  for (const source of existing(folder, ['node.json', chainStateFile])) sources.set(source.path, source);
+  const validators = [...homes.keys()].filter((name) => isValidatorHome(name) && sources.has(`${name}/genesis.json`));
   if (validators.length > 0) {
     // Copy the ledger last, so that it contains every block that the saved services have seen.
     const ledger = join(staging, 'ledger');
-    if (!(await copyRunning(ledger))) await copyStopped(folder, validators, ledger);
+    const isCopied = (await copyNodeLedger(folder, ledger)) || (await copyRunning(ledger));
+    if (!isCopied) await copyStopped(folder, validators, ledger);
     for (const source of await filesIn(staging, 'ledger')) sources.set(source.path, source);
   }
   return { owner: { kind: 'network', homeKey: keys.operator as Hex, homes: keys }, documents, sources: [...sources.values()] };
@@ -154,9 +158,13 @@ async function copyStopped(network: string, validators: readonly string[], targe
 }
 
 /** @throws AppError `BACKUP_NOT_A_PERSONS_HOME` */
-async function kindOfHome(home: string, documents: ReadonlyMap<string, unknown>): Promise<Exclude<HomeKind, 'network'> | 'validator'> {
+async function kindOfHome(
+  home: string,
+  documents: ReadonlyMap<string, unknown>,
+): Promise<Exclude<HomeKind, 'network'> | 'validator' | 'front'> {
   if (documents.has('identity') && existsSync(join(home, networkFile))) return 'person';
   if (documents.has('operator')) return 'operator';
+  if (documents.has('node-certificates')) return 'front';
   const service = existsSync(join(home, serviceFile)) ? (await descriptionIn(home)).service : undefined;
   if (service === undefined) throw notWhole();
   return service;
@@ -210,16 +218,17 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
  * Lists the files of an operator's or service's home, excluding the sealed documents.
  * Files that can change are first copied to the new folder `staging`.
  */
-async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 'validator', staging: string): Promise<Source[]> {
+async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 'validator' | 'front', staging: string): Promise<Source[]> {
+  if (kind === 'front') return [];
   // The operator's home has only sealed documents. The network's files are normally in the home's parent folder.
   if (kind === 'operator')
     return networkFiles.flatMap((path) => {
       const place = [dirname(resolve(home)), home].map((folder) => join(folder, path)).find((candidate) => existsSync(candidate));
       return place === undefined ? [] : [{ path, place }];
     });
-  if (kind === 'validator') return [serviceFile, 'genesis.json'].map((path) => ({ path, place: join(home, path) }));
+  if (kind === 'validator') return existing(home, [serviceFile, 'genesis.json']);
   await writing(staging, () => mkdir(staging, { recursive: true, mode: 0o700 }));
-  const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }];
+  const found = existing(home, [networkFile]);
   const database = `${kind}.sqlite`;
   if (existsSync(join(home, database))) {
     await copyServiceDatabase(join(home, database), join(staging, database));
@@ -240,12 +249,23 @@ async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 
   return [...found, { path: serviceFile, place: join(staging, serviceFile) }, ...(await filesIn(home, 'ciphertexts'))];
 }
 
+/** A node's spare validators and storage nodes have no genesis document or network file. */
+function existing(folder: string, paths: readonly string[]): Source[] {
+  return paths.map((path) => ({ path, place: join(folder, path) })).filter(({ place }) => existsSync(place));
+}
+
+/** Lists the homes in the folder of a network or a node. */
+export async function homesIn(folder: string): Promise<string[]> {
+  const validators = (await namesIn(join(folder, 'validators'))).map((name) => `validators/${name}`);
+  return [...(await namesIn(folder)), ...validators].filter(isNetworkHome);
+}
+
 async function filesIn(home: string, folder: string): Promise<Source[]> {
   return (await namesIn(join(home, folder))).map((name) => ({ path: `${folder}/${name}`, place: join(home, folder, name) }));
 }
 
 /** Returns an empty list if the folder does not exist. */
-export async function namesIn(folder: string): Promise<string[]> {
+async function namesIn(folder: string): Promise<string[]> {
   try {
     return (await readdir(folder)).sort();
   } catch (error) {

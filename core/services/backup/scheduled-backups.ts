@@ -9,7 +9,6 @@ import { lstat, open, realpath, rm } from 'node:fs/promises';
 import { basename, join, resolve, sep } from 'node:path';
 import { z } from 'zod';
 import { systemSealing } from '../../adapters/home/argon2id.ts';
-import { isNetworkHome } from '../../adapters/home/backup-manifest.ts';
 import { lockHome } from '../../adapters/home/home-lock.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { renameDurably, writeFileAtomically, writing } from '../../adapters/system/atomic-file.ts';
@@ -23,7 +22,7 @@ import { openDocument, type PassphraseCost, requireAcceptablePassphrase, sealDoc
 import type { BackupRhythm } from '../../operations/unattended.ts';
 import { viewOfError } from '../hosting/link.ts';
 import { rehearseBackup, saveBackup } from './backup.ts';
-import { namesIn, type OpenHome, type OpenNetwork } from './content.ts';
+import { homesIn, type OpenHome, type OpenNetwork } from './content.ts';
 import { dueAtMs, type MadeBackup, readRecord, readSchedule, type Schedule, writeRecord, writeSchedule } from './schedule.ts';
 
 type Opened = OpenHome | OpenNetwork;
@@ -189,7 +188,7 @@ async function headOf(file: string): Promise<string> {
 }
 
 async function isWhole(opened: Opened): Promise<boolean> {
-  return !('homes' in opened) || (await namesIn(opened.folder)).filter(isNetworkHome).join() === [...opened.homes.keys()].join();
+  return !('homes' in opened) || (await homesIn(opened.folder)).join() === [...opened.homes.keys()].join();
 }
 
 /** Lends the key of the home. For a network, that is the operator's home. */

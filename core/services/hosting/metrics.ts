@@ -96,6 +96,7 @@ export class Metrics {
         labelNames: ['home'],
         registers: [this.#registry],
         async collect() {
+          this.reset();
           for (const [home, service] of services) {
             const value = await read(service, home);
             if (value !== undefined) this.set(labelOf(home), value);
@@ -116,6 +117,10 @@ export class Metrics {
     this.#services.set(home, { ...service, port: listen.port || Number(new URL(service.url).port) });
     // Create the counter for status 500 with the value zero. Otherwise Prometheus would not see the first error as an increase.
     this.#requests.inc({ ...labelOf(home), status: 500 }, 0);
+  }
+
+  remove(home: string): void {
+    this.#services.delete(home);
   }
 
   /** Wraps a log and counts its lines. */

@@ -231,7 +231,9 @@ async function startWithoutNetwork(
   if (description.service !== 'pkg' || description.card === undefined || existsSync(join(home, 'network.json'))) return null;
   const { startNewcomer } = await import('../authority/newcomer.ts');
   const ports = { documents: homeDocuments(store), engine: await createMclEngine(), clock: systemClock, random: systemRandom, log };
-  const config = { ...description, ...ports, home, listen: await listenAddress(description.listen, store, log) };
+  // A node's own validator has no chain before the founding or invitation is approved.
+  const rpcUrl = description.listen.front === undefined ? description.rpcUrl : undefined;
+  const config = { ...description, ...ports, home, rpcUrl, listen: await listenAddress(description.listen, store, log) };
   return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
 }
 

@@ -38,7 +38,7 @@ import { makeValidatorKeys } from './state.ts';
 const timeoutMs = 10_000;
 
 /** What a new validator must know of its chain. */
-interface Chain {
+export interface Chain {
   readonly genesis: GenesisDocument;
   /** Absent if no chain node could be asked. The validator then dials only the validators of the genesis document. */
   readonly seeds?: Seeds | undefined;

@@ -49,6 +49,12 @@ export async function makeValidatorKeys(documents: Documents, home: string, rand
   return { key: publicKeyName(privateKey(stored.consensusKey)), transportKey: publicKeyName(privateKey(stored.transportKey)) };
 }
 
+/** Discards a restored validator's keys, and creates new ones. */
+export async function replaceValidatorKeys(documents: Documents, home: string, random: Random): Promise<ValidatorNames> {
+  await documents.remove(keysDocument);
+  return makeValidatorKeys(documents, home, random);
+}
+
 /**
  * Creates an empty vote log for a validator that was restored from a backup.
  * The validator then fetches its own earlier votes from its peers before it signs again.

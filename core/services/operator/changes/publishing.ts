@@ -27,6 +27,7 @@ import { signSplit } from '../../../sharing/network-succession.ts';
 import { networkFolders } from '../../network/folders.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import type { HeldNetwork } from '../../network/renewal.ts';
+import { isNode } from '../../node/folder.ts';
 import { openOperatorKeys } from '../keys.ts';
 import { majorityOf } from '../majority.ts';
 import { ownAuthority } from '../own-authority.ts';
@@ -81,7 +82,9 @@ export async function publishNetworkFile(publication: Publication): Promise<Netw
 export async function distributeNetworkFile(home: string, text: string): Promise<Network> {
   const { network } = readNetworkFile(text);
   const { pkg, proxies } = networkFolders(home, { proxies: firstProxies(network).proxies.length, groups: [] });
-  for (const folder of [home, ...proxies, pkg].filter(existsSync)) await writeFileAtomically(join(folder, 'network.json'), utf8(text));
+  // In a node, a network file would start a storage node that no market lists.
+  for (const folder of [home, ...(isNode(home) ? [] : proxies), pkg].filter(existsSync))
+    await writeFileAtomically(join(folder, 'network.json'), utf8(text));
   return network;
 }
 

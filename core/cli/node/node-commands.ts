@@ -1,0 +1,30 @@
+/** Defines `vouchsafe node ...`. */
+import { Command, Option } from 'commander';
+import { homeCommand } from '../home-command.ts';
+import { metricsOption } from '../hosting/metrics-option.ts';
+
+export function nodeCommand(): Command {
+  const node = new Command('node').description("run your company's part of a network: authority, validators and storage");
+  homeCommand(node, 'up', 'create or start the node, and print its address', { home: "the node's folder" })
+    .option('--name <text>', "your company's name")
+    .option('--host <name>', 'host name or IPv4 address at which other machines reach the node (default: only this machine)')
+    .option('--port <number>', 'the port that members dial (at first 17800, or 443 with --reverse-proxy)')
+    .option('--validator-port <number>', "the port for other companies' validators (at first 17801)")
+    .option('--listen <address>', "ADDRESS:PORT at which the members' connections arrive, if they are forwarded")
+    .option(
+      '--reverse-proxy <address>',
+      'IP address of a reverse proxy with a public certificate; it forwards to 127.0.0.1:17800 or --listen',
+    )
+    .option('--certificate <file>', 'a public TLS certificate, in PEM format (default: the address pins its own)')
+    .option('--private-key <file>', 'the private key of that certificate')
+    .option('--no-start', 'only create the node and print its address')
+    .addOption(metricsOption())
+    .addOption(new Option('--keys-folder <folder>', "for the systemd units: start no role, and put each role's keys here").hideHelp())
+    .action(async (options) => (await import('./up-action.ts')).up(options));
+  node
+    .command('role', { hidden: true })
+    .description('run one role of a node; `node up` and the systemd units use this command')
+    .argument('<role>', 'front, validators, authority or storage')
+    .action(async (role) => (await import('./role-action.ts')).runRole(role));
+  return node;
+}

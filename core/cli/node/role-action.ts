@@ -1,0 +1,44 @@
+/** Implements `vouchsafe node role`. The role's keys come from the manager over IPC, or from systemd on standard input. */
+import { text } from 'node:stream/consumers';
+import { keepHeapSmall } from '../../adapters/system/small-heap.ts';
+import { tryParseJson } from '../../base/json.ts';
+import { Link } from '../../services/hosting/link.ts';
+import { launchSchema, type RoleLaunch } from '../../services/node/roles/context.ts';
+import type { Stoppable } from '../../services/node/roles/kept-service.ts';
+import { startRole } from '../../services/node/roles/role.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { printEvent, printLog, warn } from '../output.ts';
+import { runUntilStopped } from './until-stopped.ts';
+
+export async function runRole(role: string): Promise<void> {
+  printLog();
+  keepHeapSmall();
+  if (process.send !== undefined) return runForManager(role);
+  const launch = launchOf(role, process.stdin.isTTY ? undefined : tryParseJson(await text(process.stdin)));
+  await runUntilStopped(() => startRole(launch, ({ event, data }) => printEvent(event, data ?? {})));
+}
+
+async function runForManager(role: string): Promise<void> {
+  let starting: Promise<Stoppable> | undefined;
+  const start = async (value: unknown) => {
+    starting ??= startRole(launchOf(role, value), (event) => link.notify('log', event));
+    await starting;
+    return null;
+  };
+  // A send fails only if the manager is gone, and the role then stops.
+  const postMessage = (message: unknown) => process.send?.(message, () => undefined);
+  const link: Link = new Link({ postMessage, on: (event, listener) => process.on(event, listener) }, { start }, warn);
+  const stop = async () => {
+    // The manager has received the error of a failed start.
+    const [outcome] = await Promise.allSettled([starting]);
+    if (outcome.status === 'fulfilled') await outcome.value?.stop();
+  };
+  link.notify('listening', null);
+  await runUntilStopped(async () => ({ stop })).finally(() => process.connected && process.disconnect?.());
+}
+
+function launchOf(role: string, value: unknown): RoleLaunch {
+  const launch = launchSchema.safeParse(value).data;
+  if (launch?.role !== role) throw argumentInvalid('this command lacks the keys of its role; start a node with `vouchsafe node up`');
+  return launch;
+}

@@ -1,0 +1,18 @@
+/** Keeps a node or one of its roles running in this process. */
+import { stopSignals } from '../stop-signals.ts';
+
+/** Stops what `start` returns when a signal arrives, or when the IPC channel to the parent process closes. */
+export async function runUntilStopped(start: () => Promise<{ stop(): Promise<void> }>): Promise<void> {
+  const stopped = Promise.withResolvers<void>();
+  const stop = () => stopped.resolve();
+  const events = [...stopSignals, 'disconnect'];
+  for (const event of events) process.on(event, stop);
+  if (process.connected === false) stop();
+  try {
+    const running = await start();
+    await stopped.promise;
+    await running.stop();
+  } finally {
+    for (const event of events) process.off(event, stop);
+  }
+}

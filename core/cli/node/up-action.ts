@@ -1,0 +1,90 @@
+/** Implements `vouchsafe node up`. */
+import { join } from 'node:path';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { keepHeapSmall } from '../../adapters/system/small-heap.ts';
+import { createNode } from '../../services/node/creation.ts';
+import { textIn } from '../../services/node/files.ts';
+import { startNode } from '../../services/node/manager.ts';
+import { readNetworkFile } from '../../sharing/network-file.ts';
+import { type NodeCard, nodeAddress } from '../../sharing/nodes/card.ts';
+import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import type { MetricsOptions } from '../hosting/metrics-option.ts';
+import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
+import { addResult, print, printEvent, printFields, printLog } from '../output.ts';
+import { command, shellWord } from '../turns.ts';
+import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
+import { runUntilStopped } from './until-stopped.ts';
+
+interface PlaceFlags extends ReachOptions {
+  readonly port?: string;
+  readonly validatorPort?: string;
+  readonly listen?: string;
+  readonly reverseProxy?: string;
+}
+
+interface UpOptions extends HomeOptions, PlaceFlags, MetricsOptions {
+  readonly name?: string;
+  readonly start?: boolean;
+  readonly keysFolder?: string;
+}
+
+export async function up(options: UpOptions): Promise<void> {
+  const { home, name, metrics, keysFolder } = options;
+  const place = placeFrom(options);
+  const exists = await HomeStore.exists(join(home, 'operator'));
+  if (!exists && name === undefined) throw argumentInvalid(`there is no node in ${home}; to create one, specify --name and --host`);
+  const lock = await (exists ? lockOf(options) : newLockOf(options, 'New passphrase for the node: '));
+  const { card, address } = await createNode({ home, lock, name, ...place });
+  const result = { name: card.authority.name, address };
+  if (options.start === false) {
+    addResult<'node up'>(result);
+    return describe(home, card);
+  }
+  printLog();
+  keepHeapSmall();
+  const log: ServiceLog = ({ event, data }) => printEvent(event, data ?? {});
+  await runUntilStopped(async () => {
+    const node = await startNode({ home, lock, log, metrics, roles: keysFolder === undefined ? 'processes' : { keysFolder } });
+    printEvent('node-ready', result, 'The node is running.');
+    await describe(home, card);
+    return node;
+  });
+}
+
+function placeFrom(flags: PlaceFlags) {
+  const portOf = (text: string | undefined, flag: string) => (text === undefined ? undefined : wholeNumber(text, flag, 0, 65_535));
+  return {
+    ...reachOf(flags),
+    port: portOf(flags.port, '--port'),
+    validatorPort: portOf(flags.validatorPort, '--validator-port'),
+    listen: flags.listen === undefined ? undefined : listenAddress(flags.listen),
+    reverseProxy: flags.reverseProxy,
+  };
+}
+
+function listenAddress(text: string): { host: string; port: number } {
+  const [, host, port] = /^\[?(.+?)\]?:(\d{1,5})$/.exec(text) ?? [];
+  if (host === undefined) throw argumentInvalid('--listen takes an address and a port, such as 127.0.0.1:17800');
+  return { host, port: Number(port) };
+}
+
+async function describe(home: string, card: NodeCard): Promise<void> {
+  const address = nodeAddress(card);
+  const ports = `${new URL(card.url).port || 443} for members, ${card.validators[0]?.port} for validators`;
+  printFields({ company: card.authority.name, address, ports });
+  if (card.url.startsWith('http:')) print('Only this machine can reach the node, because it has no --host.');
+  const file = await textIn(join(home, 'network.json'));
+  if (file === undefined) {
+    print('Send the whole address to the company that founds the network or invites you.');
+    return print(`Then approve with: ${command('authorities approve', home)}`);
+  }
+  const { nodes, authorities } = readNetworkFile(file).network;
+  const isOwn = ({ account }: { account: string }) => account === card.authority.account;
+  const listed = nodes?.find(isOwn);
+  if (!authorities?.members.some(isOwn)) print('The network does not list your company any more.');
+  else if (listed === undefined)
+    print(`When every company runs its node, one of them passes the others' addresses to: ${command('node add ADDRESS...', home)}`);
+  else if (listed.url !== card.url || listed.validators[0] !== card.validators[0]?.key)
+    print(`The network does not know this address yet. Propose it with: ${command(`node add ${shellWord(address)}`, home)}`);
+}

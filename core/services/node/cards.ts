@@ -1,0 +1,41 @@
+/** Finds node cards: another company's from its address, and an authority's own in its home. */
+import { join } from 'node:path';
+import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { AppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { isAllowedUrl } from '../../sharing/network-file.ts';
+import { type NodeCard, nodeAddress, nodeCardSchema } from '../../sharing/nodes/card.ts';
+import { nodePaths } from '../../sharing/nodes/urls.ts';
+import { jsonIn } from './files.ts';
+
+/** Fetches a card. The fingerprint authenticates it, so any certificate will do. @throws AppError `NODE_ADDRESS_INVALID`, `SERVICE_*` */
+export async function nodeCardAt(address: string, signal?: AbortSignal): Promise<NodeCard> {
+  const parsed = isAllowedUrl(address) ? new URL(address) : null;
+  if (parsed === null || !/^\/#[0-9a-f]{32}$/.test(parsed.href.slice(parsed.origin.length)))
+    throw addressInvalid(say`"${address}" is not the address of a node.`);
+  const connection = new ServiceConnection({
+    url: parsed.origin,
+    acceptsAnyCertificate: true,
+    serviceName: say`node`,
+    clock: systemClock,
+    random: systemRandom,
+  });
+  const card = await connection.requestJson({ method: 'GET', path: nodePaths.card, signal }, nodeCardSchema);
+  if (nodeAddress(card) === `${parsed.origin}${parsed.hash}`) return card;
+  throw addressInvalid(say`The node at ${parsed.origin} does not match this address.`);
+}
+
+/** Returns undefined if the authority in `pkgHome` is no part of a node. */
+export function authorityNodeCard(pkgHome: string): Promise<NodeCard | undefined> {
+  return jsonIn(join(pkgHome, 'node-card.json'), nodeCardSchema);
+}
+
+function addressInvalid(what: Sentence): AppError {
+  return new AppError('NODE_ADDRESS_INVALID', {
+    what,
+    consequence: 'Nothing was changed.',
+    remedy: 'Ask the company for its address again, and copy the whole address.',
+  });
+}

@@ -1,0 +1,161 @@
+/**
+ * Creates a node, and changes where it is reached.
+ * Invariant: one atomic write of `node.json` completes either step. The files of the roles are derived from it.
+ */
+import { join } from 'node:path';
+import canonicalize from 'canonicalize';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { freePorts } from '../../adapters/system/free-ports.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { networkNameMax } from '../../base/limits.ts';
+import { withoutJoiners } from '../../base/names.ts';
+import { say } from '../../base/sentence.ts';
+import type { RequestKey } from '../../crypto/request-key.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import type { ListedValidator } from '../../ledger/validators.ts';
+import { type AuthorityCard, authorityCard, readNetworkFile } from '../../sharing/network-file.ts';
+import { type NodeCard, nodeAddress, signNodeCard } from '../../sharing/nodes/card.ts';
+import { nodeUrls } from '../../sharing/nodes/urls.ts';
+import { openAuthorityKeys, publicKeysOf } from '../authority/keys.ts';
+import { certifyHost } from './certificates.ts';
+import { putJson, textIn } from './files.ts';
+import { FORMER_PLACES_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode } from './folder.ts';
+import { closing, createHomes, LOCAL_PORTS } from './homes.ts';
+import { checkPlace, defaultPorts, frontListenOf, hostnameOf, isPinned, type NodePlace, originOf, settingsInvalid } from './place.ts';
+import { writeRoleFiles } from './role-files.ts';
+import { portsInUse, presentAuthority } from './take-over.ts';
+
+/** An omitted setting keeps its value. The port 0 of a new node means any free port. */
+type PlaceOptions = { readonly [Name in keyof NodePlace]?: NodePlace[Name] | undefined };
+
+interface NodeOptions extends PlaceOptions {
+  readonly home: string;
+  readonly lock: DocumentLock;
+  /** The company's name. */
+  readonly name?: string | undefined;
+}
+
+/** The part of a card that no move changes. */
+interface NodeKeys extends Pick<NodeCard, 'operatorAccount'> {
+  readonly authority: Omit<AuthorityCard, 'url'>;
+  readonly storage: readonly Omit<NodeCard['storage'][number], 'url'>[];
+  readonly validators: readonly Pick<ListedValidator, 'key' | 'transportKey'>[];
+}
+
+/**
+ * Creates a node in a new folder, or in a company's or founder's folder whose services are stopped.
+ * A repeated call may correct the node's address until the network lists it.
+ * @throws AppError `NODE_SETTINGS_INVALID`, `HOME_*`, `SERVICE_CERTIFICATE_UNUSABLE`
+ */
+export async function createNode(options: NodeOptions): Promise<{ card: NodeCard; address: string }> {
+  const card = isNode(options.home) ? await correctNode(options) : await createFolder(options);
+  return { card, address: nodeAddress(card) };
+}
+
+/** Gives a node a new address with the same keys, also while it runs. It keeps answering at the former one. Safe to repeat. */
+export async function relocateNode(options: NodeOptions): Promise<NodeCard> {
+  const known = await readNode(options.home);
+  const place = await changedPlace(known.place, options);
+  const formerPlaces = [known.place, ...known.formerPlaces].filter((former) => originOf(former) !== originOf(place));
+  return moveTo(options, { ...known, place, formerPlaces: formerPlaces.slice(0, FORMER_PLACES_MAX) });
+}
+
+async function createFolder(options: NodeOptions): Promise<NodeCard> {
+  const { home, lock } = options;
+  const present = await presentAuthority(home, lock);
+  const name = checkedName(options, present?.isSole && options.name !== undefined ? undefined : present?.name);
+  const host = options.host ?? (present?.url.startsWith('https:') ? new URL(present.url).hostname : undefined);
+  const taken = [...(await portsInUse(home)), options.port, options.validatorPort, options.listen?.port];
+  const free = (await freePorts(2 + LOCAL_PORTS + taken.length)).filter((port) => !taken.includes(port));
+  const portFor = (given: number | undefined, usual: number) => (host === undefined || given === 0 ? (free.shift() as number) : usual);
+  const port = portFor(options.port, options.reverseProxy === undefined ? defaultPorts.port : 443);
+  const validatorPort = portFor(options.validatorPort, defaultPorts.validatorPort);
+  const place = await changedPlace({ host, port, validatorPort }, options);
+
+  const homes = await createHomes(home, lock, free);
+  const keys = { ...homes, authority: { name, ...publicKeysOf(homes.authority) } };
+  const front = await HomeStore.openOrCreate(join(home, 'front'), lock);
+  const card = await closing(front, () => cardFor(place, keys, front, homes.authority.requestKey));
+  return saveNode(home, { version: 1, place, formerPlaces: [], storage: homes.storageHomes, card });
+}
+
+async function correctNode(options: NodeOptions): Promise<NodeCard> {
+  const known = await readNode(options.home);
+  checkedName(options, known.card.authority.name);
+  const place = await changedPlace(known.place, options);
+  if (canonicalize(place) === canonicalize(known.place)) return known.card;
+  const publicPart = (of: NodePlace) => [originOf(of), of.validatorPort, isPinned(of)].join();
+  if (publicPart(place) !== publicPart(known.place) && (await isListed(options.home, known.card)))
+    throw settingsInvalid(
+      say`The network knows this node at ${known.card.url}, with other settings.`,
+      say`Start it with --home alone. To change its address, then run \`vouchsafe node move\`.`,
+    );
+  return moveTo(options, { ...known, place });
+}
+
+async function isListed(home: string, card: NodeCard): Promise<boolean> {
+  const file = await textIn(join(home, 'pkg', 'network.json'));
+  const nodes = file === undefined ? [] : (readNetworkFile(file).network.nodes ?? []);
+  return nodes.some(({ account }) => account === card.authority.account);
+}
+
+function checkedName(options: NodeOptions, present: string | undefined): string {
+  const name = options.name === undefined ? present : withoutJoiners(options.name);
+  if (name === undefined) throw settingsInvalid(say`A new node needs the name of its company.`, say`Specify it with --name.`);
+  if (present !== undefined && name !== present)
+    throw settingsInvalid(say`The company in ${options.home} has the name ${present}.`, say`Keep that name, or choose another folder.`);
+  if (!authorityCard.shape.name.safeParse(name).success || name !== name.trim())
+    throw settingsInvalid(say`The name of a company must be one line of 1 to ${networkNameMax} characters.`);
+  return name;
+}
+
+async function changedPlace(known: NodePlace, options: NodeOptions): Promise<NodePlace> {
+  const host = options.host?.toLowerCase() ?? known.host;
+  const place = {
+    host,
+    port: options.port || known.port,
+    validatorPort: options.validatorPort || known.validatorPort,
+    listen: options.listen ?? known.listen,
+    reverseProxy: options.reverseProxy ?? known.reverseProxy,
+    // A certificate is valid only for its host.
+    tls: options.tls ?? (host === known.host ? known.tls : undefined),
+  };
+  checkPlace(place);
+  const taken = (await portsInUse(options.home)).find((port) => port === frontListenOf(place).port || port === place.validatorPort);
+  if (taken !== undefined) throw settingsInvalid(say`A service in ${options.home} already uses port ${String(taken)}.`);
+  return place;
+}
+
+/** Saves the settings with a card for their place. */
+export async function moveTo({ home, lock }: NodeOptions, settings: Omit<NodeSettings, 'card'> & { card: NodeKeys }): Promise<NodeCard> {
+  const pkg = await HomeStore.openToRead(join(home, 'pkg'), lock);
+  const { requestKey } = await closing(pkg, () => openAuthorityKeys(homeDocuments(pkg), systemRandom));
+  const front = await HomeStore.openBesideService(join(home, 'front'), lock);
+  const card = await closing(front, () => cardFor(settings.place, settings.card, front, requestKey));
+  return saveNode(home, { ...settings, card });
+}
+
+async function cardFor(place: NodePlace, keys: NodeKeys, front: HomeStore, signer: RequestKey): Promise<NodeCard> {
+  const url = originOf(place);
+  const urls = nodeUrls(url);
+  const host = hostnameOf(place);
+  const root = await certifyHost(homeDocuments(front), host);
+  const authority = isPinned(place) ? root : undefined;
+  const content = {
+    version: 1 as const,
+    url,
+    authority: { ...keys.authority, url: urls.authority, authority },
+    operatorAccount: keys.operatorAccount,
+    storage: keys.storage.map((entry, position) => ({ ...entry, url: urls.storage(position), authority })),
+    validators: keys.validators.map((entry) => ({ ...entry, host, port: place.validatorPort })),
+  };
+  return signNodeCard(content, signer);
+}
+
+async function saveNode(home: string, settings: NodeSettings): Promise<NodeCard> {
+  await putJson(join(home, 'node.json'), nodeSettingsSchema.parse(settings));
+  const saved = await readNode(home);
+  await writeRoleFiles(home, saved);
+  return saved.card;
+}

@@ -1,0 +1,43 @@
+/** Tells a node's validators and storage nodes to start before the network lists them, and records what the chain lists. */
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { jsonIn, putJson } from './files.ts';
+
+const keys = z.array(z.string().max(66)).readonly();
+const dutiesSchema = z.object({
+  networkFile: z.string().optional(),
+  /** The text of a founding's genesis document, while there is no network file. */
+  genesis: z.string().optional(),
+  /** Consensus keys. Here and in `storage`, the keys of other companies have no effect. */
+  validators: keys.optional(),
+  /** Signing keys. */
+  storage: keys.optional(),
+});
+export type Duties = z.infer<typeof dutiesSchema>;
+
+export const dutiesFile = 'node-duties.json';
+
+export async function dutiesIn(folder: string): Promise<Duties> {
+  return (await jsonIn(join(folder, dutiesFile), dutiesSchema)) ?? {};
+}
+
+/** The authority calls this once a plan is approved, and with empty lists at its end. Omitted fields keep their values. */
+export async function assignDuties(pkgHome: string, duties: Omit<Duties, 'genesis'>): Promise<void> {
+  await putJson(join(pkgHome, dutiesFile), { ...(await dutiesIn(pkgHome)), ...duties });
+  // An invitation replaces a founding that was abandoned.
+  if (duties.networkFile !== undefined) await rm(join(pkgHome, 'genesis.json'), { force: true });
+}
+
+export const chainStateFile = 'validators/chain-state.json';
+const chainStateSchema = z.object({
+  groups: z.array(keys).readonly(),
+  /** The keys of all validators in this folder. */
+  own: keys,
+});
+/** The chain's validators, as the node last saw them when it had caught up. */
+export type ChainState = z.infer<typeof chainStateSchema>;
+
+export function readChainState(home: string): Promise<ChainState | undefined> {
+  return jsonIn(join(home, chainStateFile), chainStateSchema);
+}

@@ -1,0 +1,45 @@
+/** Reads and writes the small public files through which a node's processes inform each other. */
+import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { z } from 'zod';
+import { partialSuffix, renameDurably, writeFileAtomically, writing } from '../../adapters/system/atomic-file.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { AppError } from '../../base/app-error.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { tryParseJson } from '../../base/json.ts';
+import { say } from '../../base/sentence.ts';
+
+/** Returns undefined if the file does not exist. @throws AppError `FILE_NOT_READABLE` */
+export async function textIn(path: string): Promise<string | undefined> {
+  return existsSync(path) ? textFile(path, say`a file of the node`) : undefined;
+}
+
+/** Returns undefined if the file does not exist. @throws AppError `NODE_FILE_DAMAGED`, `FILE_NOT_READABLE` */
+export async function jsonIn<Value>(path: string, schema: z.ZodType<Value>): Promise<Value | undefined> {
+  const text = await textIn(path);
+  if (text === undefined) return undefined;
+  const parsed = schema.safeParse(tryParseJson(text));
+  if (parsed.success) return parsed.data;
+  throw new AppError(
+    'NODE_FILE_DAMAGED',
+    {
+      what: say`The file ${path} is damaged, or comes from a newer version of Vouchsafe.`,
+      consequence: 'It was not used and not changed.',
+      remedy: 'Undo any edit of the file, update Vouchsafe, or restore the node from a backup.',
+    },
+    { data: { path }, cause: parsed.error },
+  );
+}
+
+/** Writes the file if its text differs. A symbolic link is replaced, because a confined role could point it at another role's file. */
+export async function putText(path: string, text: string): Promise<void> {
+  if ((await textIn(path)) === text) return;
+  const next = join(dirname(path), `.${randomUUID()}${partialSuffix}`);
+  await writeFileAtomically(next, utf8(text));
+  await writing(path, () => renameDurably(next, path));
+}
+
+export function putJson(path: string, value: unknown): Promise<void> {
+  return putText(path, `${JSON.stringify(value, null, 2)}\n`);
+}

@@ -1,0 +1,70 @@
+/** Creates the homes of a node's roles. Homes that exist keep their keys and ports. */
+import { existsSync, readdirSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { HomeStore, shareHomeKey } from '../../adapters/home/home-store.ts';
+import { writing } from '../../adapters/system/atomic-file.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { fromHex, toHex } from '../../base/bytes.ts';
+import { addressOfPrivateKey } from '../../crypto/key-derivation.ts';
+import { requestKeyFrom } from '../../crypto/request-key.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { nodeStorageMax, nodeValidatorsMax } from '../../sharing/nodes/layout.ts';
+import { openAuthorityKeys } from '../authority/keys.ts';
+import { type ServiceDescription, writeServiceDescription } from '../hosting/service-description.ts';
+import { openOperatorKeys } from '../operator/keys.ts';
+import { openProxyKeys } from '../proxy/state.ts';
+import { makeValidatorKeys } from '../validator/state.ts';
+import { endpointHome, validatorHomes } from './folder.ts';
+import { LOOPBACK } from './place.ts';
+
+/** Each service listens on a port of 127.0.0.1, where the front reaches it. */
+export const LOCAL_PORTS = 1 + nodeStorageMax + nodeValidatorsMax;
+
+/** Returns the keys for the node's card. @throws AppError `HOME_*`, `SEALED_WRONG_PASSPHRASE` */
+export async function createHomes(home: string, lock: DocumentLock, localPorts: readonly number[]) {
+  const unused = [...localPorts];
+  const nextListen = () => ({ host: LOOPBACK, port: unused.shift() as number });
+  const open = (name: string) => HomeStore.openOrCreate(join(home, name), lock);
+  const describe = async (name: string, description: ServiceDescription) => {
+    if (!existsSync(join(home, name, 'service.json'))) await writeServiceDescription(join(home, name), description);
+  };
+
+  const { decisionKey, treasuryKey } = await closing(await open('operator'), openOperatorKeys);
+  const authority = await closing(await open('pkg'), (store) => openAuthorityKeys(homeDocuments(store), systemRandom));
+  const operatorKey = toHex(requestKeyFrom(fromHex(decisionKey)).publicKey);
+  await describe('pkg', { version: 1, service: 'pkg', listen: nextListen(), operatorKey });
+
+  await writing(home, () => mkdir(join(home, 'artifacts'), { recursive: true, mode: 0o700 }));
+  const storageHomes = storageHomesIn(home);
+  const storage = [];
+  for (const name of storageHomes) {
+    const { signing, message, account } = await closing(await open(name), (store) => openProxyKeys(homeDocuments(store), systemRandom));
+    storage.push({ signingKey: toHex(signing.publicKey), messageKey: toHex(message.publicKey), account: account.address });
+    await describe(name, { version: 1, service: 'proxy', listen: nextListen(), artifactsFolder: '../artifacts' });
+  }
+
+  const key = await closing(await open(endpointHome), async (store) => store.accessForChild().key.slice());
+  const validators = [];
+  for (const name of validatorHomes) {
+    const folder = join(home, name);
+    await shareHomeKey(join(home, endpointHome), folder);
+    const store = await HomeStore.openWithKey({ folder, key });
+    validators.push(await closing(store, () => makeValidatorKeys(homeDocuments(store), folder, systemRandom)));
+    await describe(name, { version: 1, service: 'validator', listen: nextListen(), listenForPeers: { host: LOOPBACK, port: 0 } });
+  }
+  return { authority, operatorAccount: addressOfPrivateKey(fromHex(treasuryKey)), storageHomes, storage, validators };
+}
+
+export function closing<Result>(store: HomeStore, work: (store: HomeStore) => Promise<Result>): Promise<Result> {
+  return work(store).finally(() => store.close());
+}
+
+/** A founder's storage nodes come first, because they hold the files. */
+function storageHomesIn(home: string): string[] {
+  const numbers = readdirSync(home).flatMap((name) => /^proxy-([1-9]\d?)$/.exec(name)?.slice(1).map(Number) ?? []);
+  numbers.sort((left, right) => left - right);
+  while (numbers.length < nodeStorageMax) numbers.push((numbers.at(-1) ?? 0) + 1);
+  return numbers.map((number) => `proxy-${number}`);
+}

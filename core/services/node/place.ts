@@ -1,0 +1,67 @@
+/** Where a node is reached, and where it listens. */
+import { isIP } from 'node:net';
+import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { placeOf } from '../hosting/service-place.ts';
+
+/** Both lie above the ports of `network create`, which stay open in a founder's folder. */
+export const defaultPorts = { port: 17_800, validatorPort: 17_801 };
+export const LOOPBACK = '127.0.0.1';
+
+const port = z.int().min(1).max(65_535);
+
+export const nodePlaceSchema = z.strictObject({
+  /** Without a host, the node serves only this machine, and needs no certificate. */
+  host: z.string().max(253).optional(),
+  /** The port that members dial. */
+  port,
+  validatorPort: port,
+  /** Where the members' connections arrive, if a router or a reverse proxy forwards them. */
+  listen: z.strictObject({ host: z.string().max(255), port }).optional(),
+  /** The IP address of a reverse proxy, which presents its own certificate to members. */
+  reverseProxy: z.string().max(45).optional(),
+  /** A certificate that members trust without a pin. */
+  tls: z.strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) }).optional(),
+});
+export type NodePlace = z.infer<typeof nodePlaceSchema>;
+
+export function originOf({ host, port }: NodePlace): string {
+  return new URL(host === undefined ? `http://${LOOPBACK}:${port}` : `https://${host}:${port}`).origin;
+}
+
+/** Returns the host as it appears in URLs and certificates. */
+export function hostnameOf(place: NodePlace): string {
+  return new URL(originOf(place)).hostname;
+}
+
+export function listenHostOf(place: NodePlace): string {
+  return hostnameOf(place) === LOOPBACK ? LOOPBACK : '0.0.0.0';
+}
+
+export function frontListenOf(place: NodePlace): { host: string; port: number } {
+  if (place.listen !== undefined) return place.listen;
+  return place.reverseProxy === undefined ? { host: listenHostOf(place), port: place.port } : { host: LOOPBACK, port: defaultPorts.port };
+}
+
+/** Whether clients trust the node through its own root certificate. */
+export function isPinned({ host, tls, reverseProxy }: NodePlace): boolean {
+  return host !== undefined && tls === undefined && reverseProxy === undefined;
+}
+
+/** @throws AppError `NODE_SETTINGS_INVALID`, `SERVICE_CERTIFICATE_UNUSABLE` */
+export function checkPlace(place: NodePlace): void {
+  const { host, tls, listen, reverseProxy, validatorPort } = place;
+  const reach = host === undefined ? undefined : { host, ...(tls && { tls }) };
+  for (const port of [place.port, validatorPort, listen?.port ?? place.port]) placeOf({ port, reach }, 'NODE_SETTINGS_INVALID');
+  if (host === undefined && (tls ?? listen ?? reverseProxy) !== undefined)
+    throw settingsInvalid(say`The node needs a host name to serve other machines.`);
+  for (const address of [listen?.host, reverseProxy])
+    if (address !== undefined && isIP(address) === 0) throw settingsInvalid(say`"${address}" is not an IP address.`);
+  if ([place.port, frontListenOf(place).port].includes(validatorPort))
+    throw settingsInvalid(say`Members and validators need different ports.`);
+}
+
+export function settingsInvalid(what: Sentence, remedy: Sentence = say`Correct the settings and try again.`): AppError {
+  return new AppError('NODE_SETTINGS_INVALID', { what, consequence: 'Nothing was changed.', remedy });
+}

@@ -1,0 +1,38 @@
+/** Gives a restored node new validator keys. The old keys may have signed votes that the backup does not know. */
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { resilienceOf } from '../../consensus/resilience.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { replaceValidatorKeys } from '../validator/state.ts';
+import { moveTo } from './creation.ts';
+import { readChainState } from './duties.ts';
+import { foundersValidators, readNode, validatorHomes } from './folder.ts';
+import { homeKeys } from './home-keys.ts';
+import { closing } from './homes.ts';
+
+/** Whether the chain makes blocks without the validators in `home`. Only then can it order their replacement. */
+export async function canReplaceValidators(home: string): Promise<boolean> {
+  const state = await readChainState(home);
+  if (state === undefined) return false;
+  const strengths = state.groups.map((keys) => ({ members: keys.length, able: keys.filter((key) => !state.own.includes(key)).length }));
+  return resilienceOf(strengths).makesBlocks;
+}
+
+/** `home` is the unfinished folder of a restore. */
+export async function renewValidators(home: string, lock: DocumentLock): Promise<void> {
+  for (const name of foundersValidators(home)) await rm(join(home, name), { recursive: true });
+  const keyOf = homeKeys(home, lock);
+  const validators = [];
+  for (const name of validatorHomes) {
+    const folder = join(home, name);
+    const store = await HomeStore.openWithKey({ folder, key: await keyOf(name) });
+    validators.push(await closing(store, () => replaceValidatorKeys(homeDocuments(store), folder, systemRandom)));
+    // The validator then asks for the present validators before it starts, as a new one does.
+    await rm(join(folder, 'genesis.json'), { force: true });
+  }
+  const settings = await readNode(home);
+  await moveTo({ home, lock }, { ...settings, card: { ...settings.card, validators } });
+}

@@ -1,0 +1,56 @@
+/** Runs a node's front on the members' port, and on the ports that it had before a move. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import { type FrontOptions, startFront } from '../../../adapters/http/server/front.ts';
+import { assert } from '../../../base/assert.ts';
+import { certificatesIn } from '../certificates.ts';
+import { failureLog } from '../failures.ts';
+import { jsonIn, textIn } from '../files.ts';
+import { frontListenOf, hostnameOf, LOOPBACK, type NodePlace } from '../place.ts';
+import { frontFile, frontSchema } from '../role-files.ts';
+import type { RoleContext } from './context.ts';
+import { keepService, type Stoppable, stopAll } from './kept-service.ts';
+
+export function startFrontRole(context: RoleContext): Promise<Stoppable> {
+  const settings = () => textIn(join(context.home, frontFile));
+  return keepService({ name: 'front', log: context.log, settings, start: () => openPorts(context), mustStart: true });
+}
+
+async function openPorts({ home, log, open }: RoleContext): Promise<Stoppable> {
+  const settings = await jsonIn(join(home, frontFile), frontSchema);
+  assert(settings !== undefined, 'the front must have its settings');
+  const { places, routes, card } = settings;
+  const store = await open('front');
+  const fronts: Stoppable[] = [];
+  const stop = () => stopAll(fronts).finally(() => store.close());
+  try {
+    const sealed = await certificatesIn(homeDocuments(store));
+    const certificateOf = (place: NodePlace): FrontOptions['certificates'] => {
+      const host = hostnameOf(place);
+      // The certificate files of a former host may be gone.
+      const hasFiles = place.tls !== undefined && (place === places[0] || existsSync(place.tls.certificate));
+      const tls = hasFiles ? place.tls : sealed.find((entry) => entry.host === host)?.pair;
+      return tls === undefined ? [] : [{ host, tls }];
+    };
+    const serve = async (sharing: readonly NodePlace[]) => {
+      const place = sharing[0] as NodePlace;
+      const certificates = speaksTls(place) ? sharing.flatMap(certificateOf) : [];
+      const { reverseProxy } = place;
+      fronts.push(await startFront({ ...frontListenOf(place), certificates, reverseProxy, routes, card: async () => card, log }));
+    };
+    const [current = [], ...former] = Map.groupBy(places, (place) => frontListenOf(place).port).values();
+    await serve(current);
+    for (const sharing of former) await serve(sharing).catch(failureLog(log, 'former-port-closed'));
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  log({ event: 'ready', data: { service: 'front', url: card.url } });
+  return { stop };
+}
+
+function speaksTls(place: NodePlace): boolean {
+  const isBehindLocalProxy = place.reverseProxy !== undefined && frontListenOf(place).host === LOOPBACK;
+  return place.host !== undefined && !isBehindLocalProxy;
+}

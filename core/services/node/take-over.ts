@@ -1,0 +1,60 @@
+/** Finds what a company's or founder's folder already fixes when it becomes a node. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { say } from '../../base/sentence.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { type AuthorityCard, readNetworkFile } from '../../sharing/network-file.ts';
+import { openAuthorityKeys } from '../authority/keys.ts';
+import { readServiceDescription, type ServiceDescription } from '../hosting/service-description.ts';
+import { textIn } from './files.ts';
+import { closing } from './homes.ts';
+import { settingsInvalid } from './place.ts';
+
+interface PresentAuthority extends AuthorityCard {
+  /** A network's only authority was named after the network, so its company may choose another name. */
+  readonly isSole?: boolean;
+}
+
+/** Returns the card of the authority in `home`, if there is one. @throws AppError `NODE_SETTINGS_INVALID`, `HOME_*` */
+export async function presentAuthority(home: string, lock: DocumentLock): Promise<PresentAuthority | undefined> {
+  if (await HomeStore.exists(home)) throw homeExists(home);
+  const file = await textIn(join(home, 'pkg', 'network.json'));
+  if (file === undefined) {
+    if (['network.json', 'genesis.json'].some((name) => existsSync(join(home, name)))) throw incomplete(home);
+    return (await servicesIn(home)).find((description) => description.service === 'pkg')?.card;
+  }
+  if (!(await HomeStore.exists(join(home, 'operator')))) throw incomplete(home);
+  const { chain, authorities } = readNetworkFile(file).network;
+  if (chain.genesisHash === null)
+    throw settingsInvalid(say`A network on an external chain has no nodes.`, say`Run it with \`vouchsafe network start\`.`);
+  const pkg = await HomeStore.open(join(home, 'pkg'), lock);
+  const keys = await closing(pkg, () => openAuthorityKeys(homeDocuments(pkg), systemRandom));
+  const listed = authorities?.members.find(({ account }) => account === keys.account.address);
+  if (listed !== undefined) return { ...listed, isSole: authorities?.members.length === 1 };
+  throw settingsInvalid(
+    say`The network file does not list the authority in ${home}.`,
+    say`In a network of the first release, split the PKG first. If your company was removed, create its node in a new folder.`,
+  );
+}
+
+/** Returns the ports that the services in `home` keep. */
+export async function portsInUse(home: string): Promise<number[]> {
+  return (await servicesIn(home)).flatMap((description) =>
+    description.service === 'validator' ? [description.listen.port, description.listenForPeers.port] : description.listen.port,
+  );
+}
+
+function servicesIn(home: string): Promise<ServiceDescription[]> {
+  const folders = existsSync(join(home, 'pkg')) ? readdirSync(home).map((name) => join(home, name)) : [];
+  return Promise.all(folders.filter((folder) => existsSync(join(folder, 'service.json'))).map(readServiceDescription));
+}
+
+function incomplete(home: string) {
+  return settingsInvalid(
+    say`${home} holds only a part of a network.`,
+    say`Finish its creation or its restore first, or create the node in a new folder.`,
+  );
+}

@@ -1,0 +1,94 @@
+/**
+ * A node's card holds the public keys and addresses of all its roles. The node's address, `URL#fingerprint`, pins the card.
+ * The node's authority signs the card, so nobody can present other validators or storage nodes in that company's name.
+ */
+import { sha256 } from '@noble/hashes/sha2.js';
+import canonicalize from 'canonicalize';
+import { z } from 'zod';
+import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { proxiesMax } from '../../base/limits.ts';
+import { type RequestKey, signWithRequestKey, verifyRequestSignature } from '../../crypto/request-key.ts';
+import { listedValidatorSchema } from '../../ledger/validators.ts';
+import { hexOfLength } from '../enrolment.ts';
+import { isSameIssuer } from '../network-certificates.ts';
+import { authorityCard, marketProxy, type NetworkNode, networkNode } from '../network-file.ts';
+import { nodeStorageMax, nodeValidatorsMax } from './layout.ts';
+import { nodeUrls } from './urls.ts';
+
+const FINGERPRINT_BYTES = 16;
+
+const contentSchema = z.object({
+  version: z.literal(1),
+  url: networkNode.shape.url,
+  authority: authorityCard,
+  operatorAccount: hexOfLength(20),
+  /** The storage nodes and validators suffice for every layout. A layout uses the first ones. */
+  storage: z
+    .array(marketProxy.omit({ index: true }))
+    .min(nodeStorageMax)
+    .max(proxiesMax),
+  validators: z.array(listedValidatorSchema).length(nodeValidatorsMax),
+});
+type CardContent = z.infer<typeof contentSchema>;
+export type NodeCard = CardContent & { signature: Hex };
+
+const ifWellFormed = { when: ({ issues }: z.core.ParsePayload) => issues.length === 0 };
+
+export const nodeCardSchema = contentSchema
+  .extend({ signature: hexOfLength(64) })
+  .refine(isAtOnePlace, { ...ifWellFormed, error: 'all roles must be at the address of the node' })
+  .refine(hasDistinctKeys, { ...ifWellFormed, error: 'all keys must differ' })
+  .refine(isSigned, { ...ifWellFormed, error: 'must be signed by its authority' });
+
+export function signNodeCard(content: CardContent, key: RequestKey): NodeCard {
+  return { ...content, signature: toHex(signWithRequestKey(key, signedBytes(content))) };
+}
+
+export function nodeFingerprint(card: NodeCard): string {
+  return toHex(sha256(signedBytes(card)).subarray(0, FINGERPRINT_BYTES)).slice(2);
+}
+
+export function nodeAddress(card: NodeCard): string {
+  return `${card.url}#${nodeFingerprint(card)}`;
+}
+
+/** Returns the node's entry in the network file. */
+export function networkNodeOf({ url, authority, storage, validators }: NodeCard): NetworkNode {
+  return {
+    name: authority.name,
+    account: authority.account,
+    url,
+    ...(authority.authority && { authority: authority.authority }),
+    storage: storage.map(({ signingKey }) => signingKey),
+    validators: validators.map(({ key }) => key as Hex),
+  };
+}
+
+function signedBytes(content: CardContent): Uint8Array {
+  return utf8(`vouchsafe:node-card:1\n${canonicalize({ ...content, signature: undefined })}`);
+}
+
+function isSigned(card: NodeCard): boolean {
+  return verifyRequestSignature(fromHex(card.authority.requestKey), signedBytes(card), fromHex(card.signature));
+}
+
+/** Approvers see only the node's URL, so the card must name no other host. */
+function isAtOnePlace({ url, authority, storage, validators }: CardContent): boolean {
+  const urls = nodeUrls(url);
+  const { hostname } = new URL(url);
+  const root = authority.authority;
+  return (
+    authority.url === urls.authority &&
+    (root === undefined || root.host === hostname) &&
+    storage.every((entry, position) => entry.url === urls.storage(position) && isSameIssuer(entry.authority, root)) &&
+    validators.every(({ host, port }) => host === hostname && port === validators[0]?.port)
+  );
+}
+
+function hasDistinctKeys({ storage, validators }: CardContent): boolean {
+  const keys = [
+    ...storage.flatMap(({ signingKey, account }) => [signingKey, account]),
+    ...validators.flatMap(({ key, transportKey }) => [key, transportKey]),
+  ];
+  return new Set(keys).size === keys.length;
+}
