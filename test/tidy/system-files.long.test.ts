@@ -20,7 +20,13 @@ function printedBy(program: keyof typeof sources, ...args: string[]): string {
   return stdout + stderr;
 }
 
-describe.each(['validator@', 'pkg', 'proxy@', 'run@'])('the unit vouchsafe-%s', (name) => {
+test.each(['vouchsafe-node.target', 'vouchsafe-node-front.socket'])('%s has only settings that systemd knows', (name) => {
+  expect(printedBy('systemd-analyze', 'verify', join(projectRoot, 'scripts/package/linux/systemd', name))).toBe('');
+});
+
+const nodeUnits = ['node', 'node-front', 'node-validators', 'node-authority', 'node-storage'];
+
+describe.each(['validator@', 'pkg', 'proxy@', 'run@', ...nodeUnits])('the unit vouchsafe-%s', (name) => {
   const unit = join(projectRoot, 'scripts/package/linux/systemd', `vouchsafe-${name}.service`);
 
   test('has only settings that systemd knows', () => {

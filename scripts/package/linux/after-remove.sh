@@ -4,7 +4,7 @@
 if [ ! -e /opt/Vouchsafe/bin/vouchsafe ]; then
   if hash update-alternatives 2>/dev/null; then update-alternatives --remove vouchsafe /opt/Vouchsafe/bin/vouchsafe; fi
   if [ -d /run/systemd/system ]; then
-    systemctl stop 'vouchsafe-validator@*.service' 'vouchsafe-pkg*.service' 'vouchsafe-proxy@*.service' 'vouchsafe-run@*.service'
+    systemctl stop 'vouchsafe-node*' 'vouchsafe-validator@*.service' 'vouchsafe-pkg*.service' 'vouchsafe-proxy@*.service' 'vouchsafe-run@*.service'
     systemctl daemon-reload
   fi
 fi
