@@ -274,6 +274,11 @@ export const jsonFields = {
   'authorities split': object({ ...changedAuthorities, backups: list({ file, savedAt: time }) }),
   'authorities approve': object(proposal).or(list(proposal)).describe('Prints the list if you give no id. `words` describes the proposal.'),
 
+  'node found': object(
+    { id: textOrNull, code: textOrNull, words: textOrNull, founded: flag, file: textOrNull },
+    '`file` is null until the network is founded. `id`, `code` and `words` are null if it was founded before.',
+  ),
+
   'ceremony begin': object(ceremony),
   'ceremony contribute': object({ contributor: contributors.element, rehearsal: flag }),
   'ceremony check': object(

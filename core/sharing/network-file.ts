@@ -95,6 +95,7 @@ const proxiesOf = <Proxy extends { readonly index: number; readonly signingKey: 
     );
 const threshold = z.int().min(1).max(proxiesMax);
 const circuits = z.record(z.string().max(80), circuit);
+export const networkCircuitsSchema = circuits;
 
 const firstVersion = z.strictObject({
   ...common,

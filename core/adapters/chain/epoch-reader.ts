@@ -9,7 +9,7 @@ import { ledgerEpochSchema } from './epoch-schema.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
 /** Throws if the network uses an external chain, and so has no validators of its own. @throws AppError `CHAIN_WITHOUT_VALIDATORS` */
-export function requireValidators({ chain }: Network): void {
+export function requireValidators({ chain }: Pick<Network, 'chain'>): void {
   if (chain.genesisHash === null)
     throw new AppError('CHAIN_WITHOUT_VALIDATORS', {
       what: 'This network uses an external chain and has no validators of its own.',
@@ -19,7 +19,7 @@ export function requireValidators({ chain }: Network): void {
 }
 
 /** Returns the current epoch and its validator list. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_WITHOUT_VALIDATORS` */
-export async function askValidators(provider: ChainProvider, network: Network): Promise<LedgerEpoch> {
+export async function askValidators(provider: ChainProvider, network: Pick<Network, 'chain'>): Promise<LedgerEpoch> {
   requireValidators(network);
   try {
     const response: unknown = await provider.send('vouchsafe_validators', []);

@@ -2,6 +2,7 @@
 import { Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
+import { addFoundCommand } from './found-command.ts';
 
 export function nodeCommand(): Command {
   const node = new Command('node').description("run your company's part of a network: authority, validators and storage");
@@ -21,6 +22,7 @@ export function nodeCommand(): Command {
     .addOption(metricsOption())
     .addOption(new Option('--keys-folder <folder>', "for the systemd units: start no role, and put each role's keys here").hideHelp())
     .action(async (options) => (await import('./up-action.ts')).up(options));
+  addFoundCommand(node);
   node
     .command('role', { hidden: true })
     .description('run one role of a node; `node up` and the systemd units use this command')

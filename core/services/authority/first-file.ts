@@ -20,6 +20,7 @@ import { FOUNDING_BODY_BYTES_MAX, foundingRequestSchema, matchesFounding, withHa
 import { networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
 import { requireKnownContracts } from '../network/renewal.ts';
 import type { NewcomerChanges } from './changes/routes.ts';
+import type { Newcomer } from './changes/seats.ts';
 import type { AuthorityBase } from './context.ts';
 import { storedNetworkFile, storeNetworkFile } from './network-files.ts';
 
@@ -31,7 +32,12 @@ export function firstFileCall(contract: Hex, file: string, until: number): Autho
   return { ...nameEffect(contract, null, networkFileHash(file)), until };
 }
 
-export function addFirstFile(app: FastifyInstance, base: AuthorityBase, changes: Pick<NewcomerChanges, 'founded'>): void {
+export function addFirstFile(
+  app: FastifyInstance,
+  base: AuthorityBase,
+  changes: Pick<NewcomerChanges, 'founded'>,
+  checkFounding: Newcomer['checkFounding'],
+): void {
   app.post('/v3/founding', { bodyLimit: FOUNDING_BODY_BYTES_MAX }, async (request) => {
     const sender = await base.authentication.signer(request, (keyId) => keyId);
     const { file, until } = readJsonBody(bodyBytes(request), foundingRequestSchema);
@@ -39,8 +45,9 @@ export function addFirstFile(app: FastifyInstance, base: AuthorityBase, changes:
     // The file's author chooses the storage nodes and the proving keys, so only the first founder may send the file.
     const foundings = (await changes.founded()).filter(({ proposal }) => proposal.next[0]?.requestKey === sender);
     if (foundings.length === 0) throw fileRefused(say`The sender has not founded a network with this authority.`);
-    if (!foundings.some(({ proposal, parameters }) => matchesFounding(network, proposal, withHash(base.engine, parameters))))
-      throw fileRefused(say`The network file does not describe the network that the operator agreed to create.`);
+    const founding = foundings.find(({ proposal, parameters }) => matchesFounding(network, proposal, withHash(base.engine, parameters)));
+    if (founding === undefined) throw fileRefused(say`The network file does not describe the network that the operator agreed to create.`);
+    await checkFounding(founding.proposal);
     await asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl: base.rpcUrl });
     await storeNetworkFile(base.home, file);
     await base.documents.save(signedDocument, signedSchema, { version: 1, file });
@@ -61,6 +68,11 @@ export async function recordedFirstFile({ documents, home, rpcUrl }: AuthorityBa
   // If none of the stored files has the hash that is on the chain, the network already has a newer file. The authority fetches the newer
   // file after it has joined.
   return (await storedNetworkFile(home, networkFile)) ?? signed.file;
+}
+
+/** Makes sure that the authority never joins the network of an abandoned founding. */
+export function forgetFirstFile({ documents }: AuthorityBase): Promise<void> {
+  return documents.remove(signedDocument);
 }
 
 function fileRefused(what: Sentence): AppError {

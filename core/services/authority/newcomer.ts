@@ -12,6 +12,8 @@ import { type AuthorityCard, readNetworkFile } from '../../sharing/network-file.
 import { Approvals } from './approvals.ts';
 import { addChanges, repeat } from './changes/routes.ts';
 import { addFirstFile, recordedFirstFile } from './first-file.ts';
+import { FoundingDriver } from './founding/driver.ts';
+import { Founder } from './founding/founder.ts';
 import { type ServerConfig, startAuthorityServer } from './server.ts';
 
 /** Starts the service. When it calls `onJoined`, the caller must stop it and start the regular authority service. */
@@ -21,7 +23,7 @@ export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoine
       const { name, serial, pkg } = readNetworkFile(file).network;
       const company = join(base.home, '..');
       // The first founder must not write `network.json` to its company folder here, because that file marks the founding as complete.
-      // `createNetwork` writes the file later.
+      // `createNetwork` or the node's manager writes the file later.
       const isFirstFounder = serial === 1 && pkg.url === card.url;
       if (!isFirstFounder && existsSync(join(company, 'operator'))) await writeFileAtomically(join(company, 'network.json'), utf8(file));
       await writeFileAtomically(join(base.home, 'network.json'), utf8(file));
@@ -30,8 +32,13 @@ export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoine
     };
     const approvals = new Approvals(base);
     approvals.addRoutes(app);
-    const changes = addChanges(app, base, { card, approvals, onJoined: joinNetwork });
-    addFirstFile(app, base, changes);
+    const founder = new Founder(base, approvals);
+    founder.addRoutes(app);
+    const { checkFounding } = founder;
+    const changes = addChanges(app, base, { card, approvals, onJoined: joinNetwork, checkFounding });
+    addFirstFile(app, base, changes, checkFounding);
+    const driver = new FoundingDriver(base, { founder, approvals, changes });
+    driver.addRoutes(app);
     app.get('/v3/info', async (): Promise<AuthorityInfo> => ({ version: 3, card, network: null }));
 
     let watching: Promise<void> | undefined;
@@ -41,6 +48,6 @@ export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoine
         if (file !== undefined) await joinNetwork(file);
       });
     };
-    return [changes, { start: watchFounding, stop: () => watching }];
+    return [driver, changes, { start: watchFounding, stop: () => watching }];
   });
 }

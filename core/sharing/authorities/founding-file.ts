@@ -3,14 +3,16 @@
  */
 
 import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import type { Sentence } from '../../base/sentence.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import { publicParametersHash } from '../../crypto/scheme-hashes.ts';
 import { noContract } from '../chain.ts';
 import { hexOfLength } from '../enrolment.ts';
 import type { Network } from '../network-file.ts';
-import { type Proposal, termsId, termsOf } from './changes/document.ts';
+import { marketIdOf, type Proposal, termsId, termsOf } from './changes/document.ts';
 
 export type FoundingProposal = Extract<Proposal, { kind: 'founding' }>;
 
@@ -34,11 +36,11 @@ export function matchesFounding(network: Network, proposal: Proposal, founded: F
   // The founders have approved no rate, no agreement, and no block after the genesis block.
   if (authorities === undefined || network.rates !== undefined) return false;
   if (network.agreement !== undefined || (network.checkpoint?.height ?? 0) > 0) return false;
-  const { name, chain, authority, firstBlock } = network;
+  const { name, chain, authority, firstBlock, nodes, checkpoint } = network;
   const approved = termsOf(proposal);
   const stated = {
     ...approved,
-    network: { name, chain, authority, firstBlock },
+    network: { name, chain, authority, firstBlock, ...(nodes && { nodes, checkpoint, marketId: markets.map(marketIdOf)[0] }) },
     contract: authorities.contract,
     next: authorities.members,
   };
@@ -48,4 +50,8 @@ export function matchesFounding(network: Network, proposal: Proposal, founded: F
   // Require development proving keys, because no ceremony can have run yet.
   const hasDevelopmentKeys = network.development && markets[0]?.ceremony === undefined;
   return termsId(stated) === termsId(approved) && hasFoundedKeys && hasFoundersAsPkg && isNew && hasDevelopmentKeys;
+}
+
+export function planInvalid(what: Sentence): AppError {
+  return new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was created.', remedy: 'Correct the settings and try again.' });
 }

@@ -10,7 +10,6 @@ import { repeatUntilAborted } from '../../../adapters/system/polling.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { changeRequestSchema, type Proposal, rounds } from '../../../sharing/authorities/changes/document.ts';
 import { type ChangeProgress, changeProposalSchema } from '../../../sharing/authorities/changes/progress.ts';
-import type { AuthorityCard } from '../../../sharing/network-file.ts';
 import { requireSignedBody } from '../../hosting/request-authentication.ts';
 import { FOLLOW_MS } from '../../network/following.ts';
 import type { Approvals } from '../approvals.ts';
@@ -19,7 +18,7 @@ import type { BackgroundTask } from '../server.ts';
 import { CALL_BODY_BYTES_MAX, type Signatures } from '../signatures.ts';
 import { ChangeHandler } from './handler.ts';
 import { ChangeProposer } from './proposer.ts';
-import { finalInvitations, memberSeat, newcomerSeat, notProposer, type Seat } from './seats.ts';
+import { finalInvitations, memberSeat, type Newcomer, newcomerSeat, notProposer, type Seat } from './seats.ts';
 
 /** The interval for polling the chain while a change is open. */
 const POLL_MS = 2000;
@@ -35,7 +34,9 @@ const EAGER_POLL_MS = 250;
  */
 const RESPONSE_TIMEOUT_MS = 3000;
 
-export interface NewcomerChanges extends Required<BackgroundTask> {
+type Changes = Required<BackgroundTask> & Pick<ChangeProposer, 'propose'>;
+
+export interface NewcomerChanges extends Changes {
   /**
    * Returns the foundings of networks in which this authority received a share. Only foundings that are final on the chain are included.
    * Each entry includes the public parameters that this authority computed.
@@ -43,17 +44,10 @@ export interface NewcomerChanges extends Required<BackgroundTask> {
   founded(): Promise<{ proposal: Extract<Proposal, { kind: 'founding' }>; parameters: Hex }[]>;
 }
 
-/**
- * Adds the routes for an authority that has no network yet.
- * `onJoined` receives the network file once a change has added this authority to a network.
- */
-export function addChanges(
-  app: FastifyInstance,
-  base: AuthorityBase,
-  options: { card: AuthorityCard; approvals: Approvals; onJoined(file: string): unknown },
-): NewcomerChanges {
+/** Adds the routes for an authority that has no network yet. */
+export function addChanges(app: FastifyInstance, base: AuthorityBase, options: Newcomer & { approvals: Approvals }): NewcomerChanges {
   return {
-    ...addRoutes(app, base, newcomerSeat(base, options.card, options.onJoined), options.approvals),
+    ...addRoutes(app, base, newcomerSeat(base, options), options.approvals),
     founded: async () =>
       (await finalInvitations(base)).flatMap(({ proposal, parameters }) => (proposal.kind === 'founding' ? { proposal, parameters } : [])),
   };
@@ -74,7 +68,7 @@ export function addMemberChanges(
   return addRoutes(app, context, memberSeat(context, signatures), approvals);
 }
 
-function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approvals: Approvals): Required<BackgroundTask> {
+function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approvals: Approvals): Changes {
   const handler = new ChangeHandler(base, seat, approvals);
   const proposer = new ChangeProposer(base, { seat, approvals, handler });
   const bodyLimit = CALL_BODY_BYTES_MAX;
@@ -115,6 +109,7 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
   };
   let loops: Promise<void>[] = [];
   return {
+    propose: (proposal) => proposer.propose(proposal),
     start() {
       loops = [repeat(base, 'change-not-followed', settle, EAGER_POLL_MS), repeat(base, 'change-not-made', () => proposer.retry())];
     },

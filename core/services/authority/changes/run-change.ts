@@ -5,6 +5,7 @@
 import { Wallet } from 'ethers';
 import { providerOf } from '../../../adapters/chain/connect.ts';
 import { encodeCall } from '../../../adapters/chain/contract-calls.ts';
+import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { AppError } from '../../../base/app-error.ts';
@@ -14,6 +15,8 @@ import { approvalsMissing } from '../../../sharing/authorities/approvals.ts';
 import { type Proposal, proposalCode, termsId, termsOf } from '../../../sharing/authorities/changes/document.ts';
 import { type ChangeProgress, changeProgressSchema } from '../../../sharing/authorities/changes/progress.ts';
 import { ownAuthority } from '../../operator/own-authority.ts';
+
+type FinalChange = Omit<Extract<ChangeProgress, { kind: 'final' }>, 'kind'>;
 
 interface ChangeOrder {
   /** The folder of the operator's company or network. */
@@ -28,30 +31,36 @@ interface ChangeOrder {
  * In the result, `faulty` lists the companies that sent an invalid answer.
  * @throws AppError `AUTHORITIES_WAITING`, `CHANGE_*`, `CHAIN_*`, `SERVICE_*`
  */
-export async function runChange({ home, keys, proposal, signal }: ChangeOrder): Promise<{ parameters: Hex; faulty: string[] }> {
+export async function runChange({ home, keys, proposal, signal }: ChangeOrder): Promise<FinalChange> {
   const { connection, signer } = await ownAuthority(home, keys.decisionKey);
   let run = toHex(systemRandom.bytes(16));
-  for (;;) {
+  const propose = async () => {
     const request = { method: 'POST', path: '/v3/change-proposals', value: { version: 3, run, proposal }, signer, signal, isSlow: true };
     const { progress } = await connection.requestJson(request, changeProgressSchema);
+    if (progress.kind === 'signed') run = toHex(systemRandom.bytes(16));
+    return progress;
+  };
+  const provider = providerOf(termsOf(proposal).network);
+  return completeChange(proposal, propose, provider, keys.treasuryKey).finally(() => provider.destroy());
+}
+
+/** Calls `propose` until the change is final. In a founding, the account of `senderKey` sends the signed call to the chain. */
+export async function completeChange(
+  proposal: Proposal,
+  propose: (proposal: Proposal) => Promise<ChangeProgress>,
+  provider: ChainProvider,
+  senderKey: Hex,
+): Promise<FinalChange> {
+  const { network, contract } = termsOf(proposal);
+  for (;;) {
+    const progress = await propose(proposal);
     if (progress.kind === 'final') return { parameters: progress.parameters, faulty: progress.faulty };
     if (progress.kind === 'failed') throw new AppError(progress.code, progress);
     if (progress.kind === 'waiting') throw waitingFor(progress.missing, proposal);
     if (progress.kind === 'signed') {
-      await send(proposal, progress, keys.treasuryKey);
-      run = toHex(systemRandom.bytes(16));
+      const data = encodeCall('authorities', 'make', [progress.call, progress.signatures]);
+      await sendAndWait(provider, new Wallet(senderKey, provider), { to: contract, data }, network.chain.confirmations);
     }
-  }
-}
-
-async function send(proposal: Proposal, { call, signatures }: Extract<ChangeProgress, { kind: 'signed' }>, key: Hex): Promise<void> {
-  const { network, contract } = termsOf(proposal);
-  const provider = providerOf(network);
-  try {
-    const data = encodeCall('authorities', 'make', [call, signatures]);
-    await sendAndWait(provider, new Wallet(key, provider), { to: contract, data }, network.chain.confirmations);
-  } finally {
-    provider.destroy();
   }
 }
 

@@ -24,6 +24,7 @@ import {
   termsOf,
 } from '../../../sharing/authorities/changes/document.ts';
 import { hasCard, requireOnlyListChanged, wrongCard } from '../../../sharing/authorities/changes/list.ts';
+import type { FoundingProposal } from '../../../sharing/authorities/founding-file.ts';
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
 import { hexUpTo } from '../../../sharing/enrolment.ts';
 import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
@@ -92,12 +93,21 @@ export function memberSeat({ followed, freshness, authorities, keeper }: Authori
   };
 }
 
-export function newcomerSeat(base: AuthorityBase, card: AuthorityCard, onJoined: (file: string) => unknown): Seat {
+export interface Newcomer {
+  readonly card: AuthorityCard;
+  /** Receives the network file once a change has added this authority to a network. */
+  onJoined(file: string): unknown;
+  /** Throws if the authority must not take part in this founding. */
+  checkFounding(proposal: FoundingProposal): Promise<void>;
+}
+
+export function newcomerSeat(base: AuthorityBase, { card, onJoined, checkFounding }: Newcomer): Seat {
   let checked: Proposal | undefined;
   return {
     present: () => null,
-    async check(_, { next }) {
+    async check({ proposal }, { next }) {
       if (!hasCard(next, card)) throw wrongCard(card.name);
+      if (proposal.kind === 'founding') await checkFounding(proposal);
       return null;
     },
     async state(proposal) {

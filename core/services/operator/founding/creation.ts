@@ -41,10 +41,9 @@ import { openProxyKeys } from '../../proxy/state.ts';
 import { openOperatorKeys } from '../keys.ts';
 import { deployAlone, type NetworkSite } from './deployment.ts';
 import { type Founding, foundTogether, gatherFounders } from './founding.ts';
+import { randomChainId, TREASURY_WEI } from './new-chain.ts';
 import { makeValidatorHomes } from './validator-homes.ts';
 
-/** The treasury's starting balance if the network has a chain of its own: a billion coins. */
-const TREASURY_WEI = 10n ** 27n;
 /** The amount that the treasury receives on a development chain such as anvil. The coins come from that chain's unlocked account. */
 const EXTERNAL_FUNDING_WEI = 10n ** 21n;
 
@@ -99,11 +98,7 @@ const stageBegins: Readonly<Record<CreationStage, number>> = { keys: 0, circuits
 
 /** Returns the id of the chain in `home`. A new chain gets a random id, to avoid collisions with other networks. */
 export async function ownChainId(home: string): Promise<number> {
-  const genesis = await storedGenesis(home);
-  if (genesis !== null) return genesis.chainId;
-  const drawn = new DataView(systemRandom.bytes(4).buffer).getUint32(0);
-  // Pick from the upper half of the id range, to avoid the small ids of public chains.
-  return (chainIdMax + 1) / 2 + (drawn >>> 1);
+  return (await storedGenesis(home))?.chainId ?? randomChainId(systemRandom);
 }
 
 /** Returns the number of proxies and the validator group sizes of the network that was created in `home`. */

@@ -12,7 +12,14 @@ import { fromHex } from '../../../base/bytes.ts';
 import { withoutJoiners } from '../../../base/names.ts';
 import type { Sentence } from '../../../base/sentence.ts';
 import type { VerifyingKey } from '../../../proofs/verifying-key.ts';
-import { type AuthorityCard, type Network, type NetworkContent, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
+import {
+  type AuthorityCard,
+  type Network,
+  type NetworkContent,
+  type NetworkNode,
+  signNetworkFile,
+  type TradeMarket,
+} from '../../../sharing/network-file.ts';
 import { startKeeper } from '../../authority/keeper/keeper-client.ts';
 import { openAuthorityKeys, publicKeysOf } from '../../authority/keys.ts';
 import { type FoundedSecret, foundAlone } from '../../authority/sole-founding.ts';
@@ -21,20 +28,25 @@ import type { OperatorKeys } from '../keys.ts';
 /** The amount that the treasury sends to each authority's account. That account pays the fees of verdicts and other calls. */
 export const JUDGE_WEI = 10n ** 18n;
 
-/** The parts of a new network that already exist before its contracts are deployed. */
-export interface NetworkSite {
-  readonly network: Pick<Network, 'name' | 'chain' | 'authority'>;
+/** What the deployment of a new network's contracts needs. */
+export interface DeploymentSite {
+  readonly network: Pick<Network, 'name' | 'chain' | 'authority'> & { readonly nodes?: NetworkNode[] };
   readonly market: Pick<TradeMarket, 'circuits' | 'threshold' | 'proxies'>;
-  readonly keys: OperatorKeys;
-  readonly operator: HomeStore;
-  readonly pkg: HomeStore;
-  readonly validators: readonly HomeStore[];
+  readonly keys: Pick<OperatorKeys, 'treasuryKey' | 'networkKey'>;
   readonly provider: ChainProvider;
   /** Reports progress: called once for each contract and each verifying key that is deployed. */
   readonly onDeployed: (step: Sentence) => void;
 }
 
-export function deployerAt({ provider, keys, onDeployed }: NetworkSite) {
+/** The parts of a new network that already exist before its contracts are deployed. */
+export interface NetworkSite extends DeploymentSite {
+  readonly keys: OperatorKeys;
+  readonly operator: HomeStore;
+  readonly pkg: HomeStore;
+  readonly validators: readonly HomeStore[];
+}
+
+export function deployerAt({ provider, keys, onDeployed }: DeploymentSite) {
   return { provider, deployerKey: fromHex(keys.treasuryKey), onStep: onDeployed };
 }
 
@@ -56,7 +68,7 @@ export async function deployAlone(site: NetworkSite, url: string): Promise<strin
 
 /** Funds the authorities and deploys the contracts that depend on the network's new secret. Returns the network file. */
 export async function deployNetwork(
-  site: NetworkSite,
+  site: DeploymentSite,
   secret: FoundedSecret,
   members: AuthorityCard[],
   firstBlock: number,

@@ -17,16 +17,17 @@ import { keySigner } from '../../../adapters/http/request-signature.ts';
 import { poll } from '../../../adapters/system/polling.ts';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { authoritiesMax } from '../../../base/limits.ts';
 import { withoutJoiners } from '../../../base/names.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { createMclEngine } from '../../../crypto/mcl-engine.ts';
+import type { RequestKey } from '../../../crypto/request-key.ts';
 import { callDigest, orderedSignatures, signerOf } from '../../../sharing/authorities/calls.ts';
 import { proposalCode, proposalSchema, termsId, termsOf } from '../../../sharing/authorities/changes/document.ts';
 import { requireDistinct } from '../../../sharing/authorities/changes/list.ts';
-import { type FoundingProposal, foundingResponseSchema, withHash } from '../../../sharing/authorities/founding-file.ts';
+import { type FoundingProposal, foundingResponseSchema, planInvalid, withHash } from '../../../sharing/authorities/founding-file.ts';
 import { type AuthorityCard, authorityCard } from '../../../sharing/network-file.ts';
 import { cardAt, infoAt } from '../../authority/cards.ts';
 import { runChange } from '../../authority/changes/run-change.ts';
@@ -34,7 +35,7 @@ import { firstFileCall } from '../../authority/first-file.ts';
 import { createAuthorityHome, storedAuthority } from '../../authority/home.ts';
 import { openAuthorityKeys } from '../../authority/keys.ts';
 import { networkIn } from '../../network/renewal.ts';
-import { deployerAt, deployNetwork, finalHeight, type NetworkSite } from './deployment.ts';
+import { type DeploymentSite, deployerAt, deployNetwork, finalHeight, type NetworkSite } from './deployment.ts';
 import { passPowers } from './hand-over.ts';
 
 const APPROVAL_POLL_MS = 1000;
@@ -102,7 +103,8 @@ export async function foundTogether(site: NetworkSite, founders: AuthorityCard[]
     const parameters = withHash(await createMclEngine(), await foundSecret(site, proposal, plan));
     plan.onStep?.(say`shared secret of ${founders.length} founders`);
     const file = await deployNetwork(site, { contract: proposal.contract, ...parameters }, founders, proposal.network.firstBlock);
-    await recordFile(site, proposal, file, plan.signal);
+    const { requestKey } = await openAuthorityKeys(homeDocuments(site.pkg), systemRandom);
+    await recordFile(site, proposal, file, requestKey, plan.signal);
   }
   await Promise.all(founders.map((card) => waitUntilJoined(card, plan.signal)));
   const { network, text } = await networkIn(site.pkg.folder);
@@ -138,7 +140,7 @@ async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string
   return proposal;
 }
 
-function stateOf({ provider }: NetworkSite, { contract, network }: FoundingProposal) {
+export function stateOf({ provider }: DeploymentSite, { contract, network }: FoundingProposal) {
   return createAuthoritiesReader(provider, contract, network.chain.confirmations).state();
 }
 
@@ -161,14 +163,20 @@ async function foundSecret({ keys }: NetworkSite, proposal: FoundingProposal, { 
 }
 
 /** Asks every founder to check and sign the network file, then records the file's hash on the chain. */
-async function recordFile(site: NetworkSite, proposal: FoundingProposal, file: string, signal: AbortSignal | undefined): Promise<void> {
+export async function recordFile(
+  site: DeploymentSite,
+  proposal: FoundingProposal,
+  file: string,
+  requestKey: RequestKey,
+  signal: AbortSignal | undefined,
+): Promise<void> {
   const { provider, keys } = site;
   const { contract, next, network } = proposal;
   const { accounts, blockSeconds } = await stateOf(site, proposal);
   const until = Math.max(blockSeconds, Math.floor(systemClock.nowMs() / 1000)) + SIGNATURE_SECONDS;
   const call = firstFileCall(contract, file, until);
   const digest = callDigest({ chainId: BigInt(network.chain.chainId), contract }, call);
-  const signer = keySigner((await openAuthorityKeys(homeDocuments(site.pkg), systemRandom)).requestKey);
+  const signer = keySigner(requestKey);
   const signatures: Hex[] = [];
   for (const card of next) {
     const connection = authorityConnection(card);
@@ -185,7 +193,7 @@ async function recordFile(site: NetworkSite, proposal: FoundingProposal, file: s
  * Waits up to `JOIN_MS` until a founder's authority has read the chain and joined the network.
  * The validators stop when the founding ends. If an authority has not joined by then, it joins when the network is started again.
  */
-async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal | undefined): Promise<void> {
+export async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal | undefined): Promise<void> {
   const joined = async () => {
     try {
       return (await infoAt(card, signal)).network ?? undefined;
@@ -196,8 +204,4 @@ async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal | undefi
     }
   };
   await poll(joined, { everyMs: JOIN_POLL_MS, forMs: JOIN_MS });
-}
-
-function planInvalid(what: Sentence): AppError {
-  return new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was created.', remedy: 'Correct the settings and try again.' });
 }

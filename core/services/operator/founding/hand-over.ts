@@ -3,7 +3,7 @@
 import { getCreateAddress, Wallet } from 'ethers';
 import { nameEffect } from '../../../adapters/chain/call-effects.ts';
 import { creationOf } from '../../../adapters/chain/code-check.ts';
-import { providerOf } from '../../../adapters/chain/connect.ts';
+import { type ConnectedNetwork, providerOf } from '../../../adapters/chain/connect.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../../adapters/chain/epoch-reader.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
@@ -52,17 +52,20 @@ export const passPowers = asking(async (provider: ChainProvider, treasuryKey: He
   assert(contract !== undefined, 'a hand-over needs authorities');
   const wallet = new Wallet(treasuryKey, provider);
   if (!(await hasDeployed(wallet, contract))) return;
-  const { genesisHash, confirmations } = network.chain;
-  if (genesisHash !== null) {
-    const { number: epoch, validators, authorities } = await askValidators(provider, network);
-    if (authorities === undefined) {
-      await requireUpdatedValidators(network);
-      await sendOrder(provider, treasuryKey, encodeMembershipOrder({ genesisHash, epoch, validators, authorities: contract }));
-    }
-  }
+  await passValidators(provider, treasuryKey, network, contract);
   const value = (await provider.getBalance(wallet.address)) - KEPT_WEI;
-  if (value > KEPT_WEI) await sendAndWait(provider, wallet, { to: contract, value }, confirmations);
+  if (value > KEPT_WEI) await sendAndWait(provider, wallet, { to: contract, value }, network.chain.confirmations);
 });
+
+/** Passes control of the validators from the genesis document's operator to `contract`. Safe to repeat. */
+export async function passValidators(provider: ChainProvider, operatorKey: Hex, network: ConnectedNetwork, contract: Hex): Promise<void> {
+  const { genesisHash } = network.chain;
+  if (genesisHash === null) return;
+  const { number: epoch, validators, authorities } = await askValidators(provider, network);
+  if (authorities !== undefined) return;
+  await requireUpdatedValidators(network);
+  await sendOrder(provider, operatorKey, encodeMembershipOrder({ genesisHash, epoch, validators, authorities: contract }));
+}
 
 /** Whether the list of authorities has changed, but the first operator still controls the validators or the treasury. */
 export const isHandOverPending = asking(async (provider: ChainProvider, network: Network): Promise<boolean> => {
@@ -87,7 +90,7 @@ export async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolea
  * A validator with an older release would refuse the block that contains the hand-over, and all later blocks.
  * @throws AppError `VALIDATORS_OUTDATED`
  */
-export async function requireUpdatedValidators(network: Network): Promise<void> {
+export async function requireUpdatedValidators(network: ConnectedNetwork): Promise<void> {
   const { chain } = network;
   if (chain.genesisHash === null) return;
   const asked = chain.rpcUrls.map(async (url) => {

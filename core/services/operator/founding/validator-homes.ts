@@ -1,17 +1,16 @@
 /** Sets up the homes of a network's first validators, and writes the genesis document that lists them. */
 import { join } from 'node:path';
-import { loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { type Hex, utf8 } from '../../../base/bytes.ts';
-import { createGenesisDocument, type GenesisDocument } from '../../../ledger/genesis.ts';
-import { misbehaviourAddress } from '../../../ledger/misbehaviour.ts';
+import type { GenesisDocument } from '../../../ledger/genesis.ts';
 import type { ListedValidator } from '../../../ledger/validators.ts';
 import { type ServicePlace, writeServiceDescription } from '../../hosting/service-description.ts';
 import { makeValidatorKeys } from '../../validator/state.ts';
+import { newGenesis } from './new-chain.ts';
 
 /** The address on which a validator listens for clients, and the port on which it listens for peers. */
 interface ValidatorPlace {
@@ -59,8 +58,7 @@ export async function makeValidatorHomes(plan: ValidatorHomesPlan): Promise<Gene
     validators.push(members);
   }
   const timestampSeconds = Math.floor(systemClock.nowMs() / 1000);
-  const contracts = { [misbehaviourAddress]: loadContractArtifact('misbehaviourRecords').deployedBytecode as Hex };
-  const genesis = createGenesisDocument({ chainId, timestampSeconds, development: true, alloc, contracts, operator, validators });
+  const genesis = newGenesis({ chainId, timestampSeconds, alloc, operator, validators });
   const text = utf8(`${JSON.stringify(genesis, null, 2)}\n`);
   for (const { folder } of homes.flat()) await writeFileAtomically(join(folder, 'genesis.json'), text);
   await writeFileAtomically(file, text);

@@ -14,7 +14,16 @@ import { authoritiesMax } from '../../../base/limits.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import { hexOfLength, hexUpTo } from '../../enrolment.ts';
-import { type AuthorityCard, authorityCard, NETWORK_FILE_BYTES_MAX, networkChain, readNetworkFile } from '../../network-file.ts';
+import {
+  type AuthorityCard,
+  authorityCard,
+  checkpointSchema,
+  NETWORK_FILE_BYTES_MAX,
+  networkChain,
+  networkNode,
+  readNetworkFile,
+  type TradeMarket,
+} from '../../network-file.ts';
 import { inGroups } from '../../signer-code.ts';
 import { signerOf } from '../calls.ts';
 
@@ -23,6 +32,10 @@ const placeSchema = z.object({
   chain: networkChain,
   authority: authorityCard.shape.authority,
   firstBlock: z.int().min(0),
+  // Only a founding by nodes has these three.
+  nodes: z.array(networkNode).max(authoritiesMax).readonly().optional(),
+  checkpoint: checkpointSchema.optional(),
+  marketId: hexOfLength(32).optional(),
 });
 
 export const proposalSchema = z.discriminatedUnion('kind', [
@@ -100,6 +113,11 @@ export function termsOf(proposal: Proposal): ChangeTerms {
 
 export function termsId(terms: ChangeTerms): Hex {
   return digestOf('terms', terms);
+}
+
+/** Returns a hash of a market's storage nodes and proving keys. */
+export function marketIdOf({ circuits, threshold, proxies }: Pick<TradeMarket, 'circuits' | 'threshold' | 'proxies'>): Hex {
+  return digestOf('market', { circuits, threshold, proxies });
 }
 
 /**

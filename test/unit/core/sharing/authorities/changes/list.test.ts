@@ -83,7 +83,8 @@ test('asks the operator to check that the proposer and every new or changed auth
 test("a newcomer refuses an invitation that lists the newcomer's keys under another name or address", async () => {
   const check = (card: AuthorityCard) => {
     const proposal = proposalOf([a, card]);
-    return newcomerSeat({} as AuthorityBase, c, () => undefined).check({ proposal, proposer: a }, termsOf(proposal));
+    const newcomer = { card: c, onJoined: () => undefined, checkFounding: async () => undefined };
+    return newcomerSeat({} as AuthorityBase, newcomer).check({ proposal, proposer: a }, termsOf(proposal));
   };
   expect(await check(c)).toBeNull();
   for (const edit of [{ name: b.name }, { url: `${c.url}/other` }]) await expect(check({ ...c, ...edit })).rejects.toThrow('wrong details');

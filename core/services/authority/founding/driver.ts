@@ -1,0 +1,141 @@
+/** Stores the founding that this authority's operator has proposed, and repeats its steps until they succeed, also after a restart. */
+import { isDeepStrictEqual } from 'node:util';
+import type { FastifyInstance } from 'fastify';
+import { z } from 'zod';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import { poll } from '../../../adapters/system/polling.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import { say } from '../../../base/sentence.ts';
+import { createQueue } from '../../../base/task-queue.ts';
+import { proposalCode } from '../../../sharing/authorities/changes/document.ts';
+import { FOUNDING_BODY_BYTES_MAX, planInvalid } from '../../../sharing/authorities/founding-file.ts';
+import { nodeAddress } from '../../../sharing/nodes/card.ts';
+import { type FoundingPlan, foundingOrderSchema, foundingPlanSchema } from '../../../sharing/nodes/founding.ts';
+import type { FoundingProgress } from '../../../sharing/nodes/founding-progress.ts';
+import { randomChainId } from '../../operator/founding/new-chain.ts';
+import type { Approvals } from '../approvals.ts';
+import type { AuthorityBase } from '../context.ts';
+import type { BackgroundTask } from '../server.ts';
+import { type PlannedNetwork, plannedNetwork } from './planned-network.ts';
+import { buildNetwork, type FoundingRun, inviteFounders } from './steps.ts';
+
+const INVITE_MS = 1000;
+/** A failed attempt can leave a pending share at each founder, and their number is limited. */
+const attempts = { everyMs: 1000, mostMs: 90_000 };
+
+const planDocument = 'authority-founding-plan';
+const planSchema = z.strictObject({ version: z.literal(1), plan: foundingPlanSchema });
+
+type DriverParts = Pick<FoundingRun, 'founder' | 'changes'> & { readonly approvals: Approvals };
+
+export class FoundingDriver implements BackgroundTask {
+  readonly #base: AuthorityBase;
+  readonly #parts: DriverParts;
+  readonly #mutex = createQueue();
+  #current: { readonly run: FoundingRun; readonly abandon: AbortController; readonly ended: Promise<void> } | undefined;
+
+  constructor(base: AuthorityBase, parts: DriverParts) {
+    this.#base = base;
+    this.#parts = parts;
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    app.get('/v3/founding-plan', async (request) => {
+      await this.#base.requireOperator(request);
+      return { version: 3, progress: (await this.#mutex(() => this.#openRun()))?.progress ?? null };
+    });
+    app.post('/v3/founding-plan', { bodyLimit: FOUNDING_BODY_BYTES_MAX }, async (request) => {
+      await this.#base.requireOperator(request);
+      const { settings } = readJsonBody(bodyBytes(request), foundingOrderSchema);
+      const run = await this.#mutex(() => this.#propose(settings));
+      // The other operators can approve as soon as this one knows the id.
+      if (run.progress.stage === 'approvals') await inviteFounders(run);
+      return { version: 3, progress: run.progress };
+    });
+  }
+
+  start(): Promise<void> {
+    return this.#mutex(async () => {
+      const stored = await this.#base.documents.load(planDocument, planSchema);
+      if (stored !== undefined) this.#begin(plannedNetwork(stored.plan));
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#current?.abandon.abort();
+    await this.#current?.ended;
+  }
+
+  /** Returns the run, unless its proposal has expired or was dropped. */
+  async #openRun(): Promise<FoundingRun | undefined> {
+    const run = this.#current?.run;
+    return run !== undefined && (await this.#isApproved(run)) ? run : undefined;
+  }
+
+  async #isApproved({ planned }: FoundingRun): Promise<boolean> {
+    return (await this.#parts.approvals.find(planned.id))?.state === 'approved';
+  }
+
+  /** The same settings keep their plan, and so their approvals. Other settings replace it. */
+  async #propose(settings: FoundingPlan['settings']): Promise<FoundingRun> {
+    const { documents, keys, clock, random } = this.#base;
+    const { founder, approvals } = this.#parts;
+    const known = await this.#openRun();
+    if (known !== undefined && isDeepStrictEqual(known.planned.plan.settings, settings)) return known;
+    const planned = plannedNetwork({ settings, chainId: randomChainId(random), timestampSeconds: Math.floor(clock.nowMs() / 1000) });
+    if (planned.proposer.account !== keys.account.address) throw planInvalid(say`Only the first founder may send the plan.`);
+    await founder.consent(planned, []);
+    await approvals.decide(planned.id, 'approved');
+    await documents.save(planDocument, planSchema, { version: 1, plan: planned.plan });
+    await this.stop();
+    if (known !== undefined) await approvals.drop(known.planned.id, say`The first founder has proposed another plan.`);
+    return this.#begin(planned);
+  }
+
+  #begin(planned: PlannedNetwork): FoundingRun {
+    const { id, words, proposal } = planned;
+    const missing = proposal.next.slice(1).map(({ name }) => name);
+    const { name, cards } = planned.plan.settings;
+    const addresses = cards.map(nodeAddress);
+    const progress: FoundingProgress = {
+      id,
+      code: proposalCode(proposal),
+      name,
+      addresses,
+      words,
+      stage: 'approvals',
+      missing,
+      error: null,
+    };
+    const abandon = new AbortController();
+    const signal = AbortSignal.any([abandon.signal, this.#base.stopped]);
+    const run = { ...this.#parts, base: this.#base, planned, progress, signal, consents: new Map() };
+    this.#current = { run, abandon, ended: this.#drive(run) };
+    return run;
+  }
+
+  async #drive(run: FoundingRun): Promise<void> {
+    const { signal } = run;
+    await poll(() => this.#attempt(run), { ...attempts, signal }).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+    });
+  }
+
+  /** Returns undefined if another attempt must follow. */
+  async #attempt(run: FoundingRun): Promise<'ended' | undefined> {
+    const { signal, progress } = run;
+    const gather = async () => {
+      if (!(await this.#isApproved(run))) return 'closed';
+      return (await inviteFounders(run)) ? 'started' : undefined;
+    };
+    try {
+      if ((await poll(gather, { everyMs: INVITE_MS, signal })) === 'started') await buildNetwork(run);
+      return 'ended';
+    } catch (error) {
+      signal.throwIfAborted();
+      progress.error = isAppError(error) ? error.sentences.what : String(error);
+      this.#base.log({ event: 'founding-not-made', data: { stage: progress.stage, reason: String(error) } });
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * The part that every node's authority plays in a founding (docs/spec/nodes.md).
+ * Invariants: the node's validators start only after all founders have approved the same plan.
+ * The authority helps to make the secret only after the founders control those validators together.
+ */
+import { join } from 'node:path';
+import type { FastifyInstance } from 'fastify';
+import { z } from 'zod';
+import { providerOf } from '../../../adapters/chain/connect.ts';
+import { askValidators } from '../../../adapters/chain/epoch-reader.ts';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
+import { utf8 } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { createQueue } from '../../../base/task-queue.ts';
+import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
+import {
+  type ChangeResponse,
+  isSignedPiece,
+  type Piece,
+  signPiece,
+  termsId,
+  termsOf,
+} from '../../../sharing/authorities/changes/document.ts';
+import { FOUNDING_BODY_BYTES_MAX, type FoundingProposal, planInvalid } from '../../../sharing/authorities/founding-file.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { nodeFingerprint } from '../../../sharing/nodes/card.ts';
+import { founderRequestSchema } from '../../../sharing/nodes/founding.ts';
+import { authorityNodeCard } from '../../node/cards.ts';
+import type { Approvals } from '../approvals.ts';
+import { expectedOutcome } from '../changes/handler.ts';
+import type { AuthorityBase } from '../context.ts';
+import { forgetFirstFile } from '../first-file.ts';
+import { type PlannedNetwork, plannedNetwork } from './planned-network.ts';
+
+/** A chain's time never goes back, so a genesis block from the future would shift every deadline. */
+const CLOCK_SKEW_SECONDS = 60;
+
+/** The foundings whose chains this node has started. All but the last are abandoned. */
+const startedDocument = 'authority-foundings';
+const startedSchema = z.strictObject({
+  version: z.literal(1),
+  foundings: z.array(z.strictObject({ id: hexOfLength(32), chainId: z.int() })),
+});
+
+export class Founder {
+  readonly #base: AuthorityBase;
+  readonly #approvals: Approvals;
+  readonly #mutex = createQueue();
+
+  constructor(base: AuthorityBase, approvals: Approvals) {
+    this.#base = base;
+    this.#approvals = approvals;
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    app.post('/v3/founders', { bodyLimit: FOUNDING_BODY_BYTES_MAX }, async (request) => {
+      // A newcomer knows no other keys. The operators authenticate the plan by comparing its code.
+      const sender = await this.#base.authentication.signer(request, (keyId) => keyId);
+      const { plan, consents } = readJsonBody(bodyBytes(request), founderRequestSchema);
+      const planned = plannedNetwork(plan);
+      if (sender !== planned.proposer.requestKey) throw planInvalid(say`Only the first founder may send the plan.`);
+      return { version: 3, piece: await this.consent(planned, consents) };
+    });
+  }
+
+  /** Asks the operator, and signs an approval. Starts the chain if `consents` holds those of all founders. */
+  consent(planned: PlannedNetwork, consents: readonly Piece[]): Promise<ChangeResponse> {
+    const { id, words, proposer, proposal } = planned;
+    const { keys, clock } = this.#base;
+    return this.#mutex(async () => {
+      await this.#checkPlan(planned);
+      const authors = consents.filter((piece) => isSignedPiece(piece, id)).map(({ author }) => author);
+      const signed = proposal.next.filter(({ account }) => authors.includes(account)).map(({ name }) => name);
+      const needed = proposal.next.length;
+      const untilMs = clock.nowMs() + APPROVAL_SECONDS * 1000;
+      const support = expectedOutcome(termsOf(proposal));
+      const state = await this.#approvals.ask({ id, words, proposer: proposer.name, signed, needed, untilMs, support });
+      if (state !== 'approved') return state === 'waiting' ? 'waiting' : 'refused';
+      if (signed.length === needed) await this.#startChain(planned);
+      return signPiece(keys.account, id, '0x');
+    });
+  }
+
+  /** Refuses a founding by nodes, unless this node runs its chain and the first founder has given up control of that chain. */
+  readonly checkFounding = async (proposal: FoundingProposal): Promise<void> => {
+    const { network, contract } = proposal;
+    if (network.nodes === undefined) return;
+    if ((await this.#started()).at(-1)?.id !== termsId(termsOf(proposal)))
+      throw planInvalid(say`Not all founders have approved this plan.`);
+    const provider = providerOf(network);
+    const epoch = await askValidators(provider, network).finally(() => provider.destroy());
+    // A hand-over cannot change the list, so epoch 1 then has the validators of the genesis document.
+    if (epoch.number !== 1 || epoch.authorities !== contract)
+      throw planInvalid(say`The first founder has not handed over the validators that the plan lists.`);
+  };
+
+  async #started() {
+    return (await this.#base.documents.load(startedDocument, startedSchema))?.foundings ?? [];
+  }
+
+  async #checkPlan({ id, plan }: PlannedNetwork): Promise<void> {
+    const own = await authorityNodeCard(this.#base.home);
+    if (own === undefined || !plan.settings.cards.map(nodeFingerprint).includes(nodeFingerprint(own)))
+      throw planInvalid(say`The plan lacks the current address of this node.`);
+    if (plan.timestampSeconds > this.#base.clock.nowMs() / 1000 + CLOCK_SKEW_SECONDS)
+      throw planInvalid(say`The clock of the first founder is ahead of this node's clock.`);
+    // Signatures for an abandoned chain would be valid again, and the validators have forgotten their votes on it.
+    const started = await this.#started();
+    if (started.at(-1)?.id !== id && started.some(({ chainId }) => chainId === plan.chainId))
+      throw planInvalid(say`This node has used the plan's chain id before. Found the network under another name.`);
+  }
+
+  async #startChain({ id, genesis }: PlannedNetwork): Promise<void> {
+    const { documents, home, log } = this.#base;
+    const started = await this.#started();
+    const previous = started.at(-1)?.id;
+    if (previous !== id) {
+      await forgetFirstFile(this.#base);
+      if (previous !== undefined) await this.#approvals.drop(previous);
+      await documents.save(startedDocument, startedSchema, { version: 1, foundings: [...started, { id, chainId: genesis.chainId }] });
+      log({ event: 'founding-approved', data: { id } });
+    }
+    // The node's manager starts the validators from this file.
+    await writeFileAtomically(join(home, 'genesis.json'), utf8(`${JSON.stringify(genesis, null, 2)}\n`));
+  }
+}

@@ -1,0 +1,66 @@
+/** Derives a network from a founding plan. Each founder does this itself, so the first founder chooses nothing but the plan. */
+import { getCreateAddress } from 'ethers';
+import type { Hex } from '../../../base/bytes.ts';
+import { listed, type Sentence, say } from '../../../base/sentence.ts';
+import { type GenesisDocument, genesisHash } from '../../../ledger/genesis.ts';
+import { marketIdOf, termsId, termsOf } from '../../../sharing/authorities/changes/document.ts';
+import { changeWords } from '../../../sharing/authorities/changes/list.ts';
+import type { FoundingProposal } from '../../../sharing/authorities/founding-file.ts';
+import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import { networkNodeOf } from '../../../sharing/nodes/card.ts';
+import { type FoundingPlan, requireFittingFounders } from '../../../sharing/nodes/founding.ts';
+import { layoutLimits, storageLayout, validatorLayout, validatorsEach } from '../../../sharing/nodes/layout.ts';
+import { nodeUrls } from '../../../sharing/nodes/urls.ts';
+import { type DeploymentSite, JUDGE_WEI } from '../../operator/founding/deployment.ts';
+import { newGenesis, TREASURY_WEI } from '../../operator/founding/new-chain.ts';
+
+export interface PlannedNetwork extends Pick<DeploymentSite, 'network' | 'market'> {
+  readonly plan: FoundingPlan;
+  /** What the operators approve. It covers the genesis document, the market and the proposal. */
+  readonly id: Hex;
+  readonly words: Sentence;
+  readonly proposer: AuthorityCard;
+  readonly proposal: FoundingProposal;
+  readonly genesis: GenesisDocument;
+}
+
+/** @throws AppError `NETWORK_PLAN_INVALID`, `GENESIS_INVALID` */
+export function plannedNetwork(plan: FoundingPlan): PlannedNetwork {
+  const { name, cards, circuits } = plan.settings;
+  requireFittingFounders(cards);
+  const next = cards.map(({ authority }) => authority);
+  const proposer = next[0] as AuthorityCard;
+  // The first founder's first transaction deploys `Authorities`, so the genesis block can give the treasury to that contract.
+  const contract = getCreateAddress({ from: proposer.account, nonce: 0 }).toLowerCase() as Hex;
+  const genesis = genesisOf(plan, proposer.account, contract);
+  const hash = genesisHash(genesis);
+
+  const { nodes: storage, threshold } = storageLayout(cards.map((card) => card.storage));
+  const market = { circuits, threshold, proxies: storage.map((node, position) => ({ ...node, index: position + 1 })) };
+  const network = {
+    name,
+    chain: { chainId: plan.chainId, genesisHash: hash, rpcUrls: cards.map(({ url }) => nodeUrls(url).chain), confirmations: 0 },
+    ...(proposer.authority && { authority: proposer.authority }),
+    nodes: cards.map(networkNodeOf),
+  };
+  const proposal: FoundingProposal = {
+    kind: 'founding',
+    network: { ...network, firstBlock: 0, checkpoint: { height: 0, hash }, marketId: marketIdOf(market) },
+    contract,
+    next,
+  };
+  const sentences = [
+    changeWords({ proposal, proposer }, null),
+    say`Each company will run ${validatorsEach(cards.length)} validators, and store encrypted data.`,
+    say`The network uses the proving keys of ${proposer.name} until it holds a ceremony.`,
+    ...layoutLimits(cards.length),
+  ];
+  return { plan, id: termsId(termsOf(proposal)), words: listed(sentences, ' '), proposer, proposal, genesis, network, market };
+}
+
+function genesisOf({ settings: { cards }, chainId, timestampSeconds }: FoundingPlan, operator: Hex, treasury: Hex): GenesisDocument {
+  const accounts = cards.flatMap(({ authority, operatorAccount }) => [authority.account, operatorAccount]);
+  const alloc = Object.fromEntries(accounts.map((account) => [account, JUDGE_WEI]));
+  alloc[treasury] = TREASURY_WEI - BigInt(accounts.length) * JUDGE_WEI;
+  return newGenesis({ chainId, timestampSeconds, alloc, operator, validators: validatorLayout(cards.map((card) => card.validators)) });
+}

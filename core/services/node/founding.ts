@@ -1,0 +1,159 @@
+/** The operator's side of `node found`. The node's authority carries the founding out, so the operator may leave at any time. */
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { makeMissingCircuits } from '../../adapters/proving/circuit-artifacts.ts';
+import { poll } from '../../adapters/system/polling.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
+import { withoutJoiners } from '../../base/names.ts';
+import { say } from '../../base/sentence.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { marketCircuits } from '../../proofs/conditions/statements.ts';
+import { planInvalid } from '../../sharing/authorities/founding-file.ts';
+import { authorityCard, type Network } from '../../sharing/network-file.ts';
+import { type NodeCard, nodeAddress } from '../../sharing/nodes/card.ts';
+import { requireFittingFounders } from '../../sharing/nodes/founding.ts';
+import { type FoundingProgress, foundingProposedSchema, foundingStatusSchema } from '../../sharing/nodes/founding-progress.ts';
+import { infoAt } from '../authority/cards.ts';
+import { hasJoined } from '../authority/home.ts';
+import { proxyClients } from '../network/proxy-clients.ts';
+import { networkIn } from '../network/renewal.ts';
+import { networkCircuits } from '../operator/founding/creation.ts';
+import { waitUntilJoined } from '../operator/founding/founding.ts';
+import { openOperatorKeys } from '../operator/keys.ts';
+import { ownAuthority } from '../operator/own-authority.ts';
+import { nodeCardAt } from './cards.ts';
+import { ownNodeCard } from './folder.ts';
+
+const POLL_MS = 500;
+const STORAGE_START_MS = 30_000;
+const path = '/v3/founding-plan';
+
+interface OwnNode {
+  readonly home: string;
+  readonly lock: DocumentLock;
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface FoundingOrder extends OwnNode {
+  /** The other founders' nodes. This node's own address is ignored. */
+  readonly addresses: readonly string[];
+  /** The network's name. The default lists the founders. */
+  readonly name?: string | undefined;
+  readonly onProvingKeys?: (text: string, fraction: number) => void;
+}
+
+/**
+ * Proposes and approves a founding. A repeated call keeps the id and the approvals.
+ * @throws AppError `NETWORK_EXISTS`, `NETWORK_PLAN_INVALID`, `NODE_*`, `HOME_*`, `SERVICE_*`
+ */
+export async function proposeFounding(order: FoundingOrder): Promise<FoundingProgress> {
+  const { home, signal, onProvingKeys = () => undefined } = order;
+  if (hasJoined(join(home, 'pkg')))
+    throw new AppError('NETWORK_EXISTS', {
+      what: say`There is a network in ${home} already.`,
+      consequence: 'It was not changed.',
+      remedy: 'To invite another company, use `vouchsafe node add`.',
+    });
+  const own = await ownNodeCard(home);
+  const authority = await authorityOf(order);
+  // A repeated call asks no other founder, because those may be offline or may have joined already.
+  const known = await progressAt(authority, signal);
+  if (known !== null && isRepeated(known, own, order)) return known;
+  const cards = await foundersOf(own, order);
+  const name = withoutJoiners(order.name ?? defaultName(cards));
+  if (!authorityCard.shape.name.safeParse(name).success)
+    throw planInvalid(say`The name of a network must be one line of 1 to ${networkNameMax} characters.`);
+  const { connection, signer } = authority;
+  await makeMissingCircuits(marketCircuits, onProvingKeys, signal);
+  const circuits = await networkCircuits(join(home, 'artifacts'), () => undefined);
+  const request = { method: 'POST', path, value: { version: 3, settings: { name, cards, circuits } }, signer, signal, isSlow: true };
+  return (await connection.requestJson(request, foundingProposedSchema)).progress;
+}
+
+function isRepeated(known: FoundingProgress, own: NodeCard, { addresses, name = known.name }: FoundingOrder): boolean {
+  return withoutJoiners(name) === known.name && isDeepStrictEqual(new Set(known.addresses), new Set([nodeAddress(own), ...addresses]));
+}
+
+async function foundersOf(own: NodeCard, { addresses, signal }: FoundingOrder): Promise<NodeCard[]> {
+  const others = addresses.filter((address) => address !== nodeAddress(own));
+  if (others.length < 1 || others.length >= authoritiesMax) throw planInvalid(say`Specify 1 to ${authoritiesMax - 1} other founders.`);
+  const cards = [own, ...(await Promise.all(others.map((address) => nodeCardAt(address, signal))))];
+  requireFittingFounders(cards);
+  for (const { authority } of cards.slice(1))
+    if ((await infoAt(authority, signal)).network !== null) throw planInvalid(say`${authority.name} already belongs to a network.`);
+  return cards;
+}
+
+function defaultName(cards: readonly NodeCard[]): string {
+  const names = cards.map(({ authority }) => authority.name);
+  while (names.join(', ').length > networkNameMax) names.pop();
+  return names.join(', ');
+}
+
+/** Whether this node already shares a network with the nodes at all these addresses. */
+export async function isFoundedWith(home: string, addresses: readonly string[]): Promise<boolean> {
+  const pkg = join(home, 'pkg');
+  if (!hasJoined(pkg)) return false;
+  const { nodes = [] } = (await networkIn(pkg)).network;
+  return addresses.every((address) => nodes.some(({ url }) => address.startsWith(`${url}#`)));
+}
+
+/** Returns null if this node has proposed no founding, or has joined a network. @throws AppError `HOME_*`, `SERVICE_*` */
+export async function foundingProgress(home: string, lock: DocumentLock): Promise<FoundingProgress | null> {
+  return hasJoined(join(home, 'pkg')) ? null : progressAt(await authorityOf({ home, lock }));
+}
+
+/** Waits without a time limit, also while the node restarts. @throws AppError `FOUNDING_ENDED`, `HOME_*` */
+export async function waitUntilFounded(node: OwnNode & { readonly onProgress?: (progress: FoundingProgress) => void }): Promise<Network> {
+  const { home, signal, onProgress } = node;
+  const authority = await authorityOf(node);
+  let last: FoundingProgress | undefined;
+  const attempt = async () => {
+    if (hasJoined(join(home, 'pkg'))) return hasJoined(home) || undefined;
+    const progress = await progressAt(authority, signal).catch((error: unknown) => {
+      if (!isAppError(error)) throw error;
+      // The authority restarts when it joins.
+      return last === undefined || hasJoined(join(home, 'pkg')) ? last : { ...last, error: error.sentences.what };
+    });
+    if (progress === null) throw foundingEnded();
+    if (progress !== undefined) onProgress?.(progress);
+    last = progress;
+    return undefined;
+  };
+  await poll(attempt, { everyMs: POLL_MS, signal });
+  const { network } = await networkIn(home);
+  await waitForServices(network, signal);
+  return network;
+}
+
+/** Gives the founders' services a moment to start. A node that is offline now joins by itself later. */
+async function waitForServices(network: Network, signal: AbortSignal | undefined): Promise<void> {
+  const authorities = (network.authorities?.members ?? []).map((card) => waitUntilJoined(card, signal));
+  const storage = proxyClients(network, network.proxies).map((client) => {
+    const ask = () => client.info(signal).catch((error: unknown) => (isAppError(error) ? undefined : Promise.reject(error)));
+    return poll(ask, { everyMs: POLL_MS, forMs: STORAGE_START_MS, signal });
+  });
+  await Promise.all([...authorities, ...storage]);
+}
+
+async function progressAt({ connection, signer }: AuthorityOperatorClient, signal?: AbortSignal): Promise<FoundingProgress | null> {
+  return (await connection.requestJson({ method: 'GET', path, signer, signal }, foundingStatusSchema)).progress;
+}
+
+/** Leaves the operator's home unlocked, because other commands need it while this one waits. */
+async function authorityOf({ home, lock }: OwnNode): Promise<AuthorityOperatorClient> {
+  const store = await HomeStore.openToRead(join(home, 'operator'), lock);
+  const { decisionKey } = await openOperatorKeys(store).finally(() => store.close());
+  return ownAuthority(home, decisionKey);
+}
+
+function foundingEnded(): AppError {
+  return new AppError('FOUNDING_ENDED', {
+    what: 'The proposal has expired, or another founding has replaced it.',
+    consequence: 'The network is not founded yet.',
+    remedy: 'Propose the founding again.',
+  });
+}

@@ -1,0 +1,27 @@
+/** What the first founder's authority reports to its operator. */
+import { z } from 'zod';
+import { authoritiesMax } from '../../base/limits.ts';
+import { localizedTextShape } from '../../base/localized-text-shape.ts';
+import { hexOfLength } from '../enrolment.ts';
+
+const localizedText = localizedTextShape(z.string().max(20_000), 8);
+
+const foundingProgressSchema = z.object({
+  id: hexOfLength(32),
+  code: z.string(),
+  /** The network's name, and the addresses of all founders. */
+  name: z.string(),
+  addresses: z.array(z.string()).max(authoritiesMax),
+  words: localizedText,
+  stage: z.enum(['approvals', 'chain', 'secret', 'contracts', 'file']),
+  /** The companies that have not approved. */
+  missing: z.array(z.string()).max(authoritiesMax),
+  /** Why the last attempt failed. The authority tries again. */
+  error: localizedText.nullable(),
+});
+export type FoundingProgress = z.infer<typeof foundingProgressSchema>;
+
+/** `POST /v3/founding-plan`. */
+export const foundingProposedSchema = z.object({ version: z.literal(3), progress: foundingProgressSchema });
+/** `GET /v3/founding-plan`. */
+export const foundingStatusSchema = z.object({ version: z.literal(3), progress: foundingProgressSchema.nullable() });
