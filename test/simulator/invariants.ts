@@ -165,7 +165,7 @@ export class Invariants {
       for (const transaction of applied) {
         if (this.#applied.has(transaction)) throw new Violation(`S3: transaction ${transaction} was applied twice`);
         const [account = '', nonce = ''] = transaction.split(' ');
-        if (!account.startsWith('0x') && nonce !== '0' && !this.#applied.has(`${account} ${Number(nonce) - 1}`))
+        if (/^\d+$/.test(account) && nonce !== '0' && !this.#applied.has(`${account} ${Number(nonce) - 1}`))
           throw new Violation(`S3: transaction ${transaction} was applied out of order`);
         this.#applied.add(transaction);
       }

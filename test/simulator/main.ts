@@ -12,6 +12,8 @@ const { values } = parseArgs({
     from: { type: 'string', default: '1' },
     seed: { type: 'string' },
     trace: { type: 'boolean', default: false },
+    /** Adds and removes groups in every run. */
+    regroup: { type: 'boolean', default: false },
     /** Stops after this many failures. */
     failures: { type: 'string', default: '10' },
     /** Runs only the seeds with this network size. For example, `5x3` means five groups of three. */
@@ -20,9 +22,11 @@ const { values } = parseArgs({
 });
 const print = (line: string) => process.stdout.write(`${line}\n`);
 const failuresMax = Number(values.failures);
+// The canaries run this file in a copy of the sources that lacks the layouts.
+const changesOf = values.regroup ? (await import('./regrouping.ts')).regroupingOf : () => ({});
 
 if (values.seed !== undefined) {
-  const { violation, traceHash, coverage } = runSeed(Number(values.seed), values.trace ? print : undefined);
+  const { violation, traceHash, coverage } = runSeed(Number(values.seed), values.trace ? print : undefined, changesOf(Number(values.seed)));
   print(`seed ${values.seed}: ${violation ?? 'all invariants hold'}; trace ${traceHash}`);
   for (const name of coverageNames) print(`  ${name}: ${coverage[name]}`);
   process.exitCode = violation === null ? 0 : 1;
@@ -34,12 +38,12 @@ if (values.seed !== undefined) {
   for (let seed = Number(values.from); run < Number(values.seeds) && failures < failuresMax; seed++) {
     const { groups, members } = setUpOf(seed);
     if (values.network !== undefined && values.network !== `${groups}x${members}`) continue;
-    const { violation, coverage } = runSeed(seed);
+    const { violation, coverage } = runSeed(seed, undefined, changesOf(seed));
     run++;
     addCoverage(total, coverage);
     if (violation === null) continue;
     failures++;
-    print(`seed ${seed}: ${violation}\n  replay: npm run simulate -- --seed ${seed} --trace`);
+    print(`seed ${seed}: ${violation}\n  replay: npm run simulate -- --seed ${seed} --trace${values.regroup ? ' --regroup' : ''}`);
   }
   const { user, system } = process.cpuUsage();
   const aMinute = (milliseconds: number) => Math.round(run / (milliseconds / 60_000));

@@ -90,6 +90,12 @@ export class SimulatedNode {
     return this.runtime.committee.memberWith(this.name);
   }
 
+  /** The node's group in the epoch that it has reached. */
+  get group(): number | undefined {
+    const { member } = this;
+    return member === undefined ? undefined : this.runtime.committee.groupOf(member);
+  }
+
   start(): void {
     const isRestart = this.#life > 0;
     this.#life++;

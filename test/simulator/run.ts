@@ -1,5 +1,5 @@
 /** Runs one simulation. Its seed determines the network's size, its Byzantine members and every event. */
-import type { Hex } from '../../core/base/bytes.ts';
+import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { type Coverage, noCoverage } from './coverage.ts';
 import { Violation } from './invariants.ts';
 import { ed25519Keys, quickKeys } from './keys.ts';
@@ -15,13 +15,15 @@ interface Outcome {
 }
 
 /** The configuration derived from a seed. */
-interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
+export interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
   /** The number of ticks during which faults are injected. After that, all faults end (the network heals). */
   readonly faultTicks: number;
   /** Groups that fail permanently. */
   readonly deadGroups: readonly number[];
   /** Whether the run submits a transaction that replaces a member. */
   readonly changesMembers: boolean;
+  /** The members of each later epoch, as the numbers of their nodes. */
+  readonly orders?: readonly (readonly (readonly number[])[])[];
   /** Whether an honest member loses durable records. */
   readonly forgets: boolean;
 }
@@ -113,7 +115,7 @@ class Run {
 
   /** Injects faults and then heals the network. Throws a {@link Violation} if an invariant fails. */
   go(): void {
-    const { faultTicks, byzantine, members, deadGroups, selfishLeaders, keys } = this.#options;
+    const { faultTicks, byzantine, members, deadGroups, selfishLeaders, keys, orders } = this.#options;
     const world = new World({ ...this.#options, ...(this.#onTrace === undefined ? {} : { onTrace: this.#onTrace }) });
     this.#world = world;
     const { coverage, random } = world;
@@ -130,6 +132,10 @@ class Run {
         };
     const changeAt = this.#options.changesMembers && world.mayChangeMembers ? random.below(faultTicks) : -1;
     const forgetsAt = this.#options.forgets ? faultTicks / 4 + random.below(faultTicks / 2) : Number.POSITIVE_INFINITY;
+    for (const [epoch, list] of orders?.entries() ?? []) {
+      const next = list.map((group) => group.map((key) => toHex(keys.publicKey(key))));
+      world.in(random.below(faultTicks / 2), () => world.give({ epoch, next }));
+    }
     let hasForgotten = false;
     while (world.now < faultTicks) {
       if (world.now % 40 === 0) changeNetworkConditions(world);
@@ -144,7 +150,8 @@ class Run {
     // A group with only one member counts as failed while that member recovers its votes.
     // The member needs replies from all other groups, so the simulator lets no other group fail in this case.
     const dead = members === 1 && world.honest.some(({ needsRecovery }) => needsRecovery) ? [] : deadGroups;
-    const gone = world.nodes.filter(({ member }) => member !== undefined && dead.includes(world.committee.groupOf(member)));
+    // Orders can renumber the groups, so they are then known by their first numbers.
+    const gone = world.nodes.filter(({ key, group }) => dead.includes(orders === undefined ? (group ?? -1) : Math.floor(key / members)));
     world.heal(gone);
     // A selfish member is a Byzantine member that leads its group normally, but sends nothing to other groups.
     // Restart the honest nodes to force a new election. The selfish members can win that election, because they campaign first.
@@ -193,7 +200,7 @@ class Run {
     const idleGroups = new Set<number>();
     const { committee } = world;
     for (const node of world.nodes) {
-      const group = node.member === undefined ? undefined : committee.groupOf(node.member);
+      const { group } = node;
       if (node.isHonest || !node.isUp || group === undefined || idleGroups.has(group)) continue;
       idle.add(node.name);
       idleGroups.add(group);
@@ -205,10 +212,7 @@ class Run {
       return leader !== null && idle.has(node.runtime.committee.nameOf(leader));
     };
     const groups = Array.from({ length: committee.groups }, (_, group) =>
-      world.honest.filter(
-        ({ isUp, member, runtime }) =>
-          isUp && member !== undefined && committee.groupOf(member) === group && runtime.machine !== null && !runtime.isMute,
-      ),
+      world.honest.filter((node) => node.isUp && node.group === group && node.runtime.machine !== null && !node.runtime.isMute),
     ).filter((members, group) => idleGroups.has(group) && members.length >= committee.majority(group));
     // A member refuses to vote again for a recent candidate (the cooldown). A restart ends all cooldowns.
     // After the restart, the idle leaders campaign first and can win.

@@ -3,6 +3,7 @@
  * transcript. If several nodes report the same event, the transcript has only one line for the event. That line shows the times of the
  * first and the last report, in virtual milliseconds.
  */
+import { toHex } from '../../core/base/bytes.ts';
 import { tickMs } from '../../core/consensus/limits.ts';
 import { Violation } from './invariants.ts';
 import { quickKeys } from './keys.ts';
@@ -39,6 +40,8 @@ class Player {
     const world = this.#world;
     if (world === null) throw new Error('a scenario must begin with the command `network`');
     const nodes = numbers.flatMap((id) => world.nodes[id] ?? []);
+    const { epoch, keys } = world.committee;
+    const present = keys.map((group) => group.map(toHex));
     switch (verb) {
       case 'submit':
         for (let count = 0; count < (numbers[0] ?? 1); count++)
@@ -49,6 +52,12 @@ class Player {
         break;
       case 'replace':
         world.give({ replaced: nodes[0]?.name ?? '0x', by: nodes[1]?.name ?? '0x' });
+        break;
+      case 'add-group':
+        world.give({ epoch, next: [...present, nodes.map(({ name }) => name)] });
+        break;
+      case 'remove-group':
+        world.give({ epoch, next: present.toSpliced(numbers[0] ?? 0, 1) });
         break;
       case 'run':
         this.#turn(world, Math.ceil((numbers[0] ?? 0) / tickMs));
@@ -105,7 +114,7 @@ class Player {
       twins: args.includes('twins') ? byzantine : [],
       idleLeaders: args.includes('idle') ? byzantine : [],
       selfishLeaders: args.includes('selfish') ? byzantine : [],
-      spares: 1,
+      spares: args.includes('spare') ? members : 1,
       keys: quickKeys,
       onNote: (node, what) => this.#notes.push({ at: (this.#world?.now ?? 0) * tickMs, node, what }),
     });

@@ -1,19 +1,33 @@
 /** Runs the simulator with a sample of seeds. All invariants must hold, every kind of event must occur, and runs must be repeatable. */
 import { describe, expect, test } from 'vitest';
 import { addCoverage, coverageNames, noCoverage } from './coverage.ts';
-import { ed25519Keys } from './keys.ts';
+import { ed25519Keys, quickKeys } from './keys.ts';
 import { runSeed } from './run.ts';
 import { violationsOf } from './seed-range.ts';
+import { World } from './world.ts';
 
 describe('seeds', () => {
-  // Seed 251 is added because it produces a rare case: primaries leave a transaction out of many blocks.
-  const seeds = [...Array.from({ length: 200 }, (_, index) => 1 + index), 251];
+  const seeds = Array.from({ length: 200 }, (_, index) => 1 + index);
 
   test('keep all invariants and cover every fault and protocol step', { timeout: 600_000 }, () => {
     const total = noCoverage();
     expect(violationsOf(seeds, (coverage) => addCoverage(total, coverage))).toEqual([]);
-    expect(coverageNames.filter((name) => total[name] === 0)).toEqual([]);
+    // Few seeds leave a transaction out of many blocks, so the next test does that.
+    expect(coverageNames.filter((name) => total[name] === 0 && name !== 'leftOut')).toEqual([]);
   });
+});
+
+test('a transaction becomes final although the primary makes block after block without it', () => {
+  const nobody = { byzantine: [], twins: [], idleLeaders: [], selfishLeaders: [] };
+  const world = new World({ seed: 1, groups: 4, members: 3, ...nobody, spares: 0, keys: quickKeys });
+  for (const node of world.nodes.slice(0, 3)) node.censors = (transaction) => 'account' in transaction && transaction.account === 0;
+  world.submit(0);
+  while (world.now < 600) {
+    if (world.now % 5 === 0) world.submit(1);
+    world.turn();
+  }
+  expect(world.coverage.leftOut).toBeGreaterThan(0);
+  expect(world.nodes.every(({ ledger }) => ledger.isSettled({ account: 0, nonce: 0 }))).toBe(true);
 });
 
 describe('replay', () => {

@@ -2,14 +2,17 @@
 import { fromHex, type Hex, toHex, utf8 } from '../../core/base/bytes.ts';
 import { firstFitting } from '../../core/consensus/fitting.ts';
 import { blocksLeftOutMax, catchUpBlocksMax, catchUpBytesMax } from '../../core/consensus/limits.ts';
-import { changeMembers, type Members } from '../../core/consensus/membership.ts';
+import { changeMembers, type Members, transitionFault } from '../../core/consensus/membership.ts';
 import type { ProposedBlock } from '../../core/consensus/proposal.ts';
 import type { CertifiedBlock } from '../../core/consensus/rbft/message.ts';
 import type { Certificate } from '../../core/consensus/vote.ts';
 import { Fingerprint } from './seeded.ts';
 
-/** Either an ordinary transaction, which is only an account and a nonce, or a transaction that replaces a member. */
-export type ToyTransaction = { readonly account: number; readonly nonce: number } | { readonly replaced: Hex; readonly by: Hex };
+/** Replaces one member in any epoch, or gives the whole list that follows one epoch. */
+type ToyOrder = { readonly replaced: Hex; readonly by: Hex } | { readonly epoch: number; readonly next: readonly (readonly Hex[])[] };
+
+/** Either an ordinary transaction, which is only an account and a nonce, or a change of the members. */
+export type ToyTransaction = { readonly account: number; readonly nonce: number } | ToyOrder;
 
 interface ToyContent {
   readonly height: number;
@@ -26,7 +29,7 @@ interface ToyContent {
 
 export const genesisHash = hashOf('genesis');
 const blockTransactionsMax = 20;
-/** How far a newly built block's timestamp may be ahead of the local clock, in ticks. */
+/** How far a newly built block's timestamp may differ from the local clock, in ticks. */
 const clockToleranceTicks = 120;
 
 const contents = new WeakMap<ProposedBlock, ToyContent | null>();
@@ -83,10 +86,12 @@ export function encodeTransaction(transaction: ToyTransaction): Uint8Array {
 }
 
 function textOf(transaction: ToyTransaction): string {
+  if ('next' in transaction) return JSON.stringify(transaction);
   return 'account' in transaction ? `${transaction.account} ${transaction.nonce}` : `${transaction.replaced} ${transaction.by}`;
 }
 
 function parse(text: string): ToyTransaction {
+  if (text.startsWith('{')) return JSON.parse(text) as ToyOrder;
   const [first = '', second = ''] = text.split(' ');
   return first.startsWith('0x') ? { replaced: first as Hex, by: second as Hex } : { account: Number(first), nonce: Number(second) };
 }
@@ -148,7 +153,7 @@ export class ToyLedger {
   /** Whether a transaction has been applied, or cannot be applied any more. */
   isSettled(transaction: ToyTransaction): boolean {
     if ('account' in transaction) return (this.#next[transaction.account] ?? 0) > transaction.nonce;
-    return this.#changed(transaction) === null;
+    return 'next' in transaction ? transaction.epoch < this.#epoch : this.#changed(transaction) === null;
   }
 
   accept(bytes: Uint8Array): boolean {
@@ -224,7 +229,8 @@ export class ToyLedger {
     const content = contentOf(block);
     if (content === null || content.height !== this.height + 1 || content.parentHash !== this.headHash) return false;
     if (content.epoch !== this.#epoch || content.timestamp < this.#timestamp) return false;
-    if (clock !== null && content.timestamp > clock + clockToleranceTicks) return false;
+    // The real ledger allows a much older block. This bound makes runs meet stale proposals.
+    if (clock !== null && Math.abs(content.timestamp - clock) > clockToleranceTicks) return false;
     const next = [...this.#next];
     let members: Members | null = null;
     for (const transaction of content.transactions.map(parse)) {
@@ -285,7 +291,13 @@ export class ToyLedger {
     return this.#changed(transaction) !== null;
   }
 
-  #changed({ replaced, by }: Extract<ToyTransaction, { replaced: Hex }>): Members | null {
+  #changed(order: ToyOrder): Members | null {
+    if ('next' in order) {
+      if (order.epoch !== this.#epoch) return null;
+      const next = order.next.map((group) => group.map(fromHex));
+      return transitionFault(this.#members, next) === null ? next : null;
+    }
+    const { replaced, by } = order;
     const outcome = changeMembers(this.#members, { kind: 'replace', key: fromHex(replaced), by: fromHex(by) });
     return 'members' in outcome ? outcome.members : null;
   }

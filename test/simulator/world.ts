@@ -207,17 +207,13 @@ export class World {
    * and only a minority of a group may crash.
    */
   isAnswered(node: SimulatedNode): boolean {
-    const { member } = node;
-    if (member === undefined) return true;
+    const { group } = node;
+    if (group === undefined) return true;
     // F is the number of faulty groups that the network tolerates. If more than F groups have Byzantine members, a quorum needs every
     // honest member, so no honest member may lose votes.
     const { byzantine, members } = this.#options;
     if (new Set(byzantine.map((key) => Math.floor(key / members))).size > this.committee.unsafeGroupsMax) return false;
-    const group = this.committee.members(this.committee.groupOf(member));
-    return this.honest.every(
-      (other) =>
-        other === node || other.member === undefined || !group.includes(other.member) || !(other.needsRecovery || other.isForgetful),
-    );
+    return this.honest.every((other) => other === node || other.group !== group || !(other.needsRecovery || other.isForgetful));
   }
 
   /** Crashes a node and truncates its durable log. */
@@ -347,8 +343,7 @@ export class World {
   #shown(from: SimulatedNode, to: SimulatedNode, envelope: Envelope): Envelope {
     const { hides } = this;
     if (hides === null || !this.random.chance(hides.chance)) return envelope;
-    const isNeighbour =
-      from.member !== undefined && to.member !== undefined && this.committee.groupOf(from.member) === this.committee.groupOf(to.member);
+    const isNeighbour = from.group !== undefined && from.group === to.group;
     // Votes within a group are never hidden, so they still reach the group's leader.
     const messages = envelope.messages.filter((message) => (message.kind === 'vote' && isNeighbour) || isSilentOn(message, hides.phase));
     this.coverage.hidden += envelope.messages.length - messages.length;
