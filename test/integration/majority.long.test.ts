@@ -22,6 +22,7 @@ import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import { addressOfPrivateKey } from '../../core/crypto/key-derivation.ts';
 import { encodeMembershipOrder } from '../../core/ledger/system-transactions.ts';
+import type { ValidatorChange } from '../../core/ledger/validator-changes.ts';
 import type { ListedValidator } from '../../core/ledger/validators.ts';
 import { createAuthorityHome, hasJoined } from '../../core/services/authority/home.ts';
 import { openAuthorityKeys } from '../../core/services/authority/keys.ts';
@@ -315,6 +316,24 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await start(home);
     await expect.poll(async () => (await epoch()).validators[3]?.[2], patient).toEqual(by);
     expect(await replace()).toMatchObject({ number: 2, authorities: contract });
+  });
+
+  test('add a group and remove it, each after the second approval', async () => {
+    const homes = [1, 2, 3].map((number) => join(folder, `fifth-${number}`));
+    const validators: ListedValidator[] = [];
+    for (const home of homes) {
+      validators.push(await createValidator({ home, lock, ...(await chainAt(cedar)), host: '127.0.0.1', port: 0, rpcPort: 0 }));
+      await start(home);
+    }
+    const propose = (change: ValidatorChange) => codeOf(as(cedar, (operator) => operator.changeValidators(change)));
+    const groups = async () => (await as(cedar, (operator) => operator.validators())).validators;
+    await expect.poll(() => propose({ kind: 'add-group', validators }), patient).toBe('AUTHORITIES_WAITING');
+    await decide(birch, 'Change the number of groups from 4 to 5.');
+    await expect.poll(groups, patient).toHaveLength(5);
+    for (const home of homes) await stop(home);
+    expect(await propose({ kind: 'remove-group', group: 4 })).toBe('AUTHORITIES_WAITING');
+    await decide(birch, 'Change the number of groups from 5 to 4.');
+    await expect.poll(groups, patient).toHaveLength(4);
   });
 
   test('sign the next checkpoint without their operators', async () => {

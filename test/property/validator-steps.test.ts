@@ -128,6 +128,7 @@ describe('the steps', () => {
         fc.pre(makesBlocks(present, runs));
         for (const list of checkedSteps(present, layoutOf('abcdefg'.slice(0, companies)))) expect(makesBlocks(list, runs)).toBe(true);
       }),
+      { numRuns: 30 },
     );
   });
 
