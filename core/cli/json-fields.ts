@@ -35,6 +35,7 @@ import { settledMonthView, statementOperations } from '../operations/statements.
 import { deliveryView, foundSubscriptionView, newVersionView, subscriptionView } from '../operations/subscriptions.ts';
 import { scheduleView } from '../operations/unattended.ts';
 import { viewerOutline, viewerPeriod, viewerPeriods, viewerStatistics } from '../operations/viewer.ts';
+import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
 
 type Shape = z.ZodRawShape;
 type Keys<Fields> = (keyof Fields & string)[];
@@ -80,6 +81,10 @@ const header = pick(operator.blockDetailView, 'hash', 'parentHash', 'epoch', 'vi
 const members = list({ ...operator.authoritiesView.shape.members.element.shape, account: text });
 const survey = { ...pick(operator.authoritiesView, 'threshold', 'mayFail', 'handOverPending'), members };
 const changedAuthorities = { ...survey, isNew: flag, faulty: texts, unfunded: texts };
+const plan = object(
+  { id: textOrNull, code: textOrNull, words: textOrNull, ...pick(planProgressSchema, 'state', 'missing') },
+  '`missing` lists companies that have not approved. `id`, `code` and `words` are null if there is nothing to change.',
+);
 const proposal = { ...omit(operator.proposalView, 'untilMs'), words: text, remarks: texts, until: time };
 const { contributors } = ceremonyView.shape;
 const ceremony = { phase: int, rehearsal: flag, contributors };
@@ -278,6 +283,9 @@ export const jsonFields = {
     { id: textOrNull, code: textOrNull, words: textOrNull, founded: flag, file: textOrNull },
     '`file` is null until the network is founded. `id`, `code` and `words` are null if it was founded before.',
   ),
+  'node add': plan,
+  'node remove': plan,
+  'node move': plan,
 
   'ceremony begin': object(ceremony),
   'ceremony contribute': object({ contributor: contributors.element, rehearsal: flag }),

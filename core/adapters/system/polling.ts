@@ -28,6 +28,15 @@ function sleep(ms: number, { signal, timers = systemTimers }: Pace): Promise<voi
   });
 }
 
+/** Waits for work that cannot be cancelled. If the signal aborts first, throws its reason and leaves the work running. */
+export function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal): Promise<Result> {
+  const aborted = Promise.withResolvers<never>();
+  const abort = () => aborted.reject(signal.reason);
+  signal.addEventListener('abort', abort);
+  if (signal.aborted) abort();
+  return Promise.race([work, aborted.promise]).finally(() => signal.removeEventListener('abort', abort));
+}
+
 /** Calls `attempt` until it returns something other than undefined. Returns undefined if `forMs` passes first. */
 export function poll<Found>(attempt: () => Promise<Found | undefined>, pace: Pace & { readonly forMs?: never }): Promise<Found>;
 export function poll<Found>(attempt: () => Promise<Found | undefined>, pace: Pace): Promise<Found | undefined>;

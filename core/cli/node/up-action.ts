@@ -16,7 +16,7 @@ import { command, shellWord } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
 import { runUntilStopped } from './until-stopped.ts';
 
-interface PlaceFlags extends ReachOptions {
+export interface PlaceFlags extends ReachOptions {
   readonly port?: string;
   readonly validatorPort?: string;
   readonly listen?: string;
@@ -52,7 +52,7 @@ export async function up(options: UpOptions): Promise<void> {
   });
 }
 
-function placeFrom(flags: PlaceFlags) {
+export function placeFrom(flags: PlaceFlags) {
   const portOf = (text: string | undefined, flag: string) => (text === undefined ? undefined : wholeNumber(text, flag, 0, 65_535));
   return {
     ...reachOf(flags),

@@ -193,7 +193,11 @@ function requireRoom(all: readonly StoredApproval[], proposer: string): void {
   const own = all.filter((approval) => approval.proposer === proposer).map(({ comments: _, ...approval }) => approval);
   const isFew = all.filter(isOpen).length <= OPEN_MAX && own.filter(isOpen).length <= PROPOSER_OPEN_MAX;
   if (isFew && utf8(JSON.stringify(own)).length <= PROPOSER_BYTES_MAX) return;
-  throw new AppError('APPROVALS_FULL', {
+  throw approvalsFull();
+}
+
+export function approvalsFull(): AppError {
+  return new AppError('APPROVALS_FULL', {
     what: 'Too many proposals are waiting for approval.',
     consequence: 'The new proposal was not saved.',
     remedy: 'Ask the operators to decide the waiting proposals, then try again.',

@@ -13,6 +13,7 @@ import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { chainNodeWords, marketWords, rateWords } from '../../sharing/authorities/call-words.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
+import { readStepSupport } from '../../sharing/nodes/plan.ts';
 import { changedRates } from '../../sharing/rates.ts';
 import { nextNodes, requireServingNodes } from '../operator/changes/chain-nodes.ts';
 import { ruleOnCertificates } from './certificate-rule.ts';
@@ -50,8 +51,8 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       const keepsAgreement = proposed.agreement === followed.network.agreement;
       return keepsNodes && keepsAgreement ? ruleOnMarket(context, text, checkKeys) : ruleOnNodes(followed, text);
     },
-    async beforeSigning(call, text) {
-      if (isNaming(call) && text !== undefined) await storeNetworkFile(home, text);
+    async beforeSigning(call, support) {
+      if (isNaming(call) && support !== undefined) await storeNetworkFile(home, readStepSupport(support)?.file ?? support);
     },
     async afterMade(call) {
       if (isNaming(call)) await followed.refresh();
@@ -100,18 +101,23 @@ async function ruleOnMarket({ followed, provider }: AuthorityContext, text: stri
   const { network: next } = readNetworkFile(text);
   if (!addsOnlyMarket(followed.text, text)) return refuse(say`the proposed network file may only add one market to the current file`);
   const [present, market] = next.markets.slice(-2) as [TradeMarket, TradeMarket];
-  const { address, verifier } = market;
-  const isGenuine =
-    known.markets.every((other) => other.address !== address) &&
-    (await isKnownCode(provider, 'tradeMarket', address)) &&
-    (verifier === present.verifier || (await isKnownCode(provider, 'groth16Verifier', verifier)));
-  if (!isGenuine) return refuse(say`the proposed market was not deployed from code that this program knows`);
-  await checkNetworkOnChain(provider, next);
+  if (!(await hasGenuineMarket(provider, next))) return refuse(say`the proposed market was not deployed from code that this program knows`);
   const words = marketWords(present, market);
   if (isDeepStrictEqual(provingKeysOf(present), provingKeysOf(market))) return { kind: 'ask', words };
   const keys = await checkKeys(known, next);
   if (keys.kind === 'refuse' || keys.kind === 'wait') return keys;
   return { kind: 'ask', words: keys.kind === 'ask' ? listed([keys.words, words], ' ') : words };
+}
+
+/** Whether the last market is new and has known code. @throws AppError `NETWORK_CHAIN_MISMATCH` if its settings differ from the file's */
+export async function hasGenuineMarket(provider: AuthorityContext['provider'], next: Network): Promise<boolean> {
+  const [present, { address, verifier }] = next.markets.slice(-2) as [TradeMarket, TradeMarket];
+  const isGenuine =
+    next.markets.slice(0, -1).every((other) => other.address !== address) &&
+    (await isKnownCode(provider, 'tradeMarket', address)) &&
+    (verifier === present.verifier || (await isKnownCode(provider, 'groth16Verifier', verifier)));
+  if (isGenuine) await checkNetworkOnChain(provider, next);
+  return isGenuine;
 }
 
 function addsOnlyMarket(presentText: string, nextText: string): boolean {

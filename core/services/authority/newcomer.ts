@@ -14,6 +14,9 @@ import { addChanges, repeat } from './changes/routes.ts';
 import { addFirstFile, recordedFirstFile } from './first-file.ts';
 import { FoundingDriver } from './founding/driver.ts';
 import { Founder } from './founding/founder.ts';
+import { planDecision } from './plans/policy.ts';
+import { addNewcomerPlans } from './plans/routes.ts';
+import { PlanStore } from './plans/store.ts';
 import { type ServerConfig, startAuthorityServer } from './server.ts';
 
 /** Starts the service. When it calls `onJoined`, the caller must stop it and start the regular authority service. */
@@ -35,7 +38,8 @@ export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoine
     const founder = new Founder(base, approvals);
     founder.addRoutes(app);
     const { checkFounding } = founder;
-    const changes = addChanges(app, base, { card, approvals, onJoined: joinNetwork, checkFounding });
+    const plans = await PlanStore.open(base, approvals);
+    const changes = addChanges(app, base, { card, approvals, onJoined: joinNetwork, checkFounding, planDecision: planDecision(plans) });
     addFirstFile(app, base, changes, checkFounding);
     const driver = new FoundingDriver(base, { founder, approvals, changes });
     driver.addRoutes(app);
@@ -48,6 +52,6 @@ export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoine
         if (file !== undefined) await joinNetwork(file);
       });
     };
-    return [driver, changes, { start: watchFounding, stop: () => watching }];
+    return [driver, changes, addNewcomerPlans(app, base, plans), { start: watchFounding, stop: () => watching }];
   });
 }

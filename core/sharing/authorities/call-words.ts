@@ -64,12 +64,12 @@ export function rateWords(present: Rates | undefined, next: Rates | undefined): 
 }
 
 /** Normalizes a URL for display. A normalized URL has no spaces, so a proposer cannot insert a misleading sentence into the URL. */
-function shownUrl(url: string): string {
+export function shownUrl(url: string): string {
   return visibleLine(new URL(url).href);
 }
 
 /** Returns the elements of `items` that are not in `list`. */
-function missingFrom<Item>(list: readonly Item[], items: readonly Item[]): Item[] {
+export function missingFrom<Item>(list: readonly Item[], items: readonly Item[]): Item[] {
   const contained = new Set(list.map((item) => canonicalize(item)));
   return items.filter((item) => !contained.has(canonicalize(item)));
 }

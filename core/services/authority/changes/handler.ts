@@ -1,7 +1,7 @@
 /**
  * Answers the requests that a proposer sends during a change, and asks this authority's operator to approve the change.
  * A change replaces the list of authorities. The proposer is the authority that proposes the new list.
- * Invariant: an authority consents, distributes shares and signs only after its operator has approved the proposed list.
+ * Invariant: an authority consents, distributes shares and signs only after its operator has approved the proposed list, or a plan with it.
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
@@ -11,6 +11,7 @@ import {
   type ChangeTerms,
   documentId,
   isSignedPiece,
+  type Proposal,
   rounds,
   termsId,
   termsOf,
@@ -24,15 +25,20 @@ import { storeNetworkFile } from '../network-files.ts';
 import { makePiece } from './pieces.ts';
 import type { Seat } from './seats.ts';
 
+/** Returns the operator's decision on the plan that ends with this change. Returns undefined if there is no such plan. */
+export type PlanDecision = (proposal: Proposal) => Promise<'approved' | 'waiting' | undefined>;
+
 export class ChangeHandler {
   readonly #base: AuthorityBase;
   readonly #seat: Seat;
   readonly #approvals: Approvals;
+  readonly #planDecision: PlanDecision;
 
-  constructor(base: AuthorityBase, seat: Seat, approvals: Approvals) {
+  constructor(base: AuthorityBase, seat: Seat, approvals: Approvals, planDecision: PlanDecision) {
     this.#base = base;
     this.#seat = seat;
     this.#approvals = approvals;
+    this.#planDecision = planDecision;
   }
 
   /**
@@ -48,7 +54,8 @@ export class ChangeHandler {
     if (rounds[request.pieces.length] === 'deal') await this.#seat.freshness?.recentBlock();
     const state = await this.#seat.check(request.attempt, terms);
     const checked = state === null ? null : new ChangeRounds(engine, state, request);
-    const decision = await this.#askOperator(request, terms, checked?.consentsNeeded ?? request.needed);
+    const decision =
+      (await this.#planDecision(proposal)) ?? (await this.#askOperator(request, terms, checked?.consentsNeeded ?? request.needed));
     // A current authority accepts its new share even if its operator has not approved the change. The share is delivered in the rounds
     // `sealing-key` and `part`. A request in those rounds already proves that a majority has consented.
     const onlyReceives = checked?.round === 'sealing-key' || checked?.round === 'part';

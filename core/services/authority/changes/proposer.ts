@@ -70,6 +70,11 @@ export class ChangeProposer {
     });
   }
 
+  /** Makes one attempt at the last step of a plan. Returns undefined during the pause after a failed attempt. */
+  attempt(proposal: Proposal): Promise<ChangeProgress | undefined> {
+    return this.#mutex(async () => (this.#parts.clock.nowMs() < this.#pausedUntilMs ? undefined : this.#advance(proposal, false)));
+  }
+
   /** Makes another attempt for the stored proposal, if there is one. */
   retry(): Promise<void> {
     const { documents, approvals, clock } = this.#parts;
@@ -98,6 +103,7 @@ export class ChangeProposer {
       }
       state = await seat.state(proposal);
     }
+    this.#pausedUntilMs = 0;
     await handler.settle();
     const parameters = outcomeOf(state) === expectedOutcome(terms) ? await seat.parameters(terms) : undefined;
     if (parameters === undefined) throw changeOvertaken();

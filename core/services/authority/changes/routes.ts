@@ -16,7 +16,7 @@ import type { Approvals } from '../approvals.ts';
 import type { AuthorityBase, AuthorityContext } from '../context.ts';
 import type { BackgroundTask } from '../server.ts';
 import { CALL_BODY_BYTES_MAX, type Signatures } from '../signatures.ts';
-import { ChangeHandler } from './handler.ts';
+import { ChangeHandler, type PlanDecision } from './handler.ts';
 import { ChangeProposer } from './proposer.ts';
 import { finalInvitations, memberSeat, type Newcomer, newcomerSeat, notProposer, type Seat } from './seats.ts';
 
@@ -34,7 +34,7 @@ const EAGER_POLL_MS = 250;
  */
 const RESPONSE_TIMEOUT_MS = 3000;
 
-type Changes = Required<BackgroundTask> & Pick<ChangeProposer, 'propose'>;
+type Changes = Required<BackgroundTask> & Pick<ChangeProposer, 'propose' | 'attempt'>;
 
 export interface NewcomerChanges extends Changes {
   /**
@@ -45,9 +45,13 @@ export interface NewcomerChanges extends Changes {
 }
 
 /** Adds the routes for an authority that has no network yet. */
-export function addChanges(app: FastifyInstance, base: AuthorityBase, options: Newcomer & { approvals: Approvals }): NewcomerChanges {
+export function addChanges(
+  app: FastifyInstance,
+  base: AuthorityBase,
+  options: Newcomer & { approvals: Approvals; planDecision: PlanDecision },
+): NewcomerChanges {
   return {
-    ...addRoutes(app, base, newcomerSeat(base, options), options.approvals),
+    ...addRoutes(app, base, newcomerSeat(base, options), options.approvals, options.planDecision),
     founded: async () =>
       (await finalInvitations(base)).flatMap(({ proposal, parameters }) => (proposal.kind === 'founding' ? { proposal, parameters } : [])),
   };
@@ -59,17 +63,18 @@ export function addMemberChanges(
   context: AuthorityContext,
   approvals: Approvals,
   signatures: Signatures,
-): BackgroundTask {
+  planDecision: PlanDecision,
+): Changes {
   const { keys, keeper, authorities } = context;
   app.get('/v3/share', async () => {
     const twins = await keeper.currentTwins(authorities === null ? null : await authorities.state());
     return { version: 3, account: keys.account.address, hasShare: twins !== null };
   });
-  return addRoutes(app, context, memberSeat(context, signatures), approvals);
+  return addRoutes(app, context, memberSeat(context, signatures), approvals, planDecision);
 }
 
-function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approvals: Approvals): Changes {
-  const handler = new ChangeHandler(base, seat, approvals);
+function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approvals: Approvals, planDecision: PlanDecision): Changes {
+  const handler = new ChangeHandler(base, seat, approvals, planDecision);
   const proposer = new ChangeProposer(base, { seat, approvals, handler });
   const bodyLimit = CALL_BODY_BYTES_MAX;
   let settleAtMs = 0;
@@ -105,11 +110,13 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
   const settle = async () => {
     if (performance.now() < settleAtMs) return;
     settleAtMs = performance.now() + FOLLOW_MS;
-    if (await handler.settle()) settleAtMs = performance.now() < eagerUntilMs ? 0 : performance.now() + POLL_MS;
+    if (await handler.settle()) settleAtMs = performance.now() + POLL_MS;
+    if (performance.now() < eagerUntilMs) settleAtMs = 0;
   };
   let loops: Promise<void>[] = [];
   return {
     propose: (proposal) => proposer.propose(proposal),
+    attempt: (proposal) => proposer.attempt(proposal),
     start() {
       loops = [repeat(base, 'change-not-followed', settle, EAGER_POLL_MS), repeat(base, 'change-not-made', () => proposer.retry())];
     },

@@ -22,6 +22,9 @@ import { KeyIssuer } from '../key-issuer.ts';
 import { networkFilePolicy } from '../network-file-policy.ts';
 import { revocationPolicy, validatorPolicy } from '../operator-policies.ts';
 import { paymentPolicy } from '../payment-policy.ts';
+import { planDecision, planPolicy } from '../plans/policy.ts';
+import { addMemberPlans } from '../plans/routes.ts';
+import { PlanStore } from '../plans/store.ts';
 import { Proposals } from '../proposals.ts';
 import { type BackgroundTask, type ServerConfig, startAuthorityServer } from '../server.ts';
 import { Signatures } from '../signatures.ts';
@@ -62,6 +65,8 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   const startingPayments = new StartingPayments(context, approvals, proposals);
   const keptMembers = new KeptMembers(context, approvals, signatures);
   for (const module of [approvals, signatures, proposals, startingPayments, keptMembers]) module.addRoutes(app);
+  const plans = await PlanStore.open(context, approvals);
+  signatures.addPolicy(planPolicy(context, plans));
   signatures.addPolicy(paymentPolicy(context, startingPayments));
   for (const policy of [revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
   const ceremony = new CeremonyHost(context);
@@ -69,7 +74,8 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   addCeremonyRoutes(app, context, ceremony);
   signatures.addPolicy(networkFilePolicy(context, proposedKeysCheck(ceremony)));
   tasks.push(startingPayments, keptMembers, proposals, ceremony);
-  tasks.push(addMemberChanges(app, context, approvals, signatures));
+  const changes = addMemberChanges(app, context, approvals, signatures, planDecision(plans, context));
+  tasks.push(changes, ...addMemberPlans(app, context, { store: plans, signatures, changes }));
 
   new PkgEnrolments(context, config.limits).addRoutes(app);
   const issuer = await KeyIssuer.open(context, approvals);

@@ -46,7 +46,8 @@ export async function changeProxies(home: string, lock: DocumentLock, change: Pr
     requireUpgraded(known);
     const group = nextProxies(known, change);
     if (group === null) return { network: await distributeNetworkFile(home, known.text), isNew: false };
-    await requireReachable(known.network, group, change);
+    const joining = group.proxies.filter(({ signingKey }) => change.join.some(({ proxy }) => proxy.signingKey === signingKey));
+    await requireReachable(known.network, joining);
     const network = await publishNetworkFile({
       home,
       operator,
@@ -93,8 +94,8 @@ export function nextProxies({ network }: SignedNetwork, change: ProxyChange): Pr
   return { threshold, proxies: staying.map((proxy, position) => ({ ...proxy, index: position + 1 })) };
 }
 
-async function requireReachable(network: Network, { proxies }: ProxyGroup, change: ProxyChange): Promise<void> {
-  const joining = proxies.filter(({ signingKey }) => change.join.some(({ proxy }) => proxy.signingKey === signingKey));
+/** Checks that each proxy answers with its listed keys. @throws AppError `NETWORK_PLAN_INVALID`, `SERVICE_*` */
+export async function requireReachable(network: Network, joining: ProxyGroup['proxies']): Promise<void> {
   for (const [position, client] of proxyClients(network, joining).entries()) {
     const { url, signingKey, messageKey, account } = joining[position] as ProxyGroup['proxies'][number];
     const info = await client.info();

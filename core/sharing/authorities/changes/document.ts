@@ -62,7 +62,7 @@ export type Attempt = z.infer<typeof attemptSchema>;
 export const rounds = ['consent', 'sealing-key', 'deal', 'part', 'signature'] as const;
 export type Round = (typeof rounds)[number];
 
-const pieceSchema = z.strictObject({ author: hexOfLength(20), content: hexUpTo(4096), signature: hexOfLength(65) });
+export const pieceSchema = z.strictObject({ author: hexOfLength(20), content: hexUpTo(4096), signature: hexOfLength(65) });
 /** One authority's message in one round. */
 export type Piece = z.infer<typeof pieceSchema>;
 

@@ -41,7 +41,10 @@ export function requireDistinct(cards: Cards): void {
 
 /** Returns the content of the next network file: a copy of the file `text`, with `next` as its list of authorities. */
 export function contentWithList(text: string, next: Cards): NetworkContent {
-  const content = contentOf(text);
+  return withList(contentOf(text), next);
+}
+
+export function withList<Content extends NetworkContent>(content: Content, next: Cards): Content {
   const [first] = next;
   assert(content.version === 2 && content.authorities !== undefined && first !== undefined, 'both files must list authorities');
   const { serial, pkg, authorities } = content;

@@ -172,7 +172,7 @@ describe('an authority', () => {
     await scene.found([await scene.newCompany()]);
     const { attempt } = scene.begin([await scene.newCompany()]);
     const context = { freshness: world.chain.freshness } as AuthorityContext;
-    const handler = new ChangeHandler(context, memberSeat(context, {} as Signatures), {} as Approvals);
+    const handler = new ChangeHandler(context, memberSeat(context, {} as Signatures), {} as Approvals, async () => undefined);
     const pieces = rounds.slice(0, rounds.indexOf('deal')).map(() => []);
     world.chain.onBlock = halted;
     expect(await codeOf(handler.handle({ version: 3, attempt, pieces, consents: [], needed: 1 }))).toBe('SERVICE_BUSY');

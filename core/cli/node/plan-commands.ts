@@ -1,0 +1,29 @@
+/** Defines `vouchsafe node add`, `remove` and `move`. */
+import type { Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
+
+export function addPlanCommands(node: Command): void {
+  const planCommand = (name: string, description: string) =>
+    homeCommand(node, name, description, { home: "your node's folder" })
+      .option('--lock-out-older-members', 'confirm that members with an older Vouchsafe lose their last chain node')
+      .option('--no-wait', 'exit after proposing; the nodes go on by themselves');
+
+  planCommand('add', 'propose to add companies, or to accept a restored node')
+    .argument('<addresses...>', 'the addresses that the nodes print')
+    .action(async (addresses, options) => (await import('./plan-actions.ts')).add(addresses, options));
+
+  planCommand('remove', 'propose to remove a company; it need not agree or be online')
+    .argument('<company>', "the company's name")
+    .option('--successor <addresses...>', 'the node that takes its place; needed unless four companies remain')
+    .action(async (company, options) => (await import('./plan-actions.ts')).remove(company, options));
+
+  planCommand('move', 'give your running node a new address and certificate, and propose them')
+    .requiredOption('--host <name>', 'the new host name or IPv4 address')
+    .option('--port <number>', 'a new port for members')
+    .option('--validator-port <number>', "a new port for other companies' validators")
+    .option('--listen <address>', "ADDRESS:PORT at which the members' connections arrive, if they are forwarded")
+    .option('--reverse-proxy <address>', 'IP address of a reverse proxy with a public certificate')
+    .option('--certificate <file>', 'a public TLS certificate, in PEM format')
+    .option('--private-key <file>', 'the private key of that certificate')
+    .action(async (options) => (await import('./plan-actions.ts')).move(options));
+}

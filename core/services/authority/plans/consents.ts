@@ -1,0 +1,136 @@
+/**
+ * Passes plans and consents between the authorities. Each member that has approved a plan calls all others, until they have all consents.
+ * Invariant: a member stores a plan only if it starts from the state that this member has verified.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
+import { keySigner } from '../../../adapters/http/request-signature.ts';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import { say, sentenceOf } from '../../../base/sentence.ts';
+import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
+import { isSignedPiece } from '../../../sharing/authorities/changes/document.ts';
+import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import { nodeFingerprint } from '../../../sharing/nodes/card.ts';
+import {
+  type Consents,
+  consentRequestSchema,
+  consentResponseSchema,
+  type NetworkState,
+  type Plan,
+  planId,
+  planInvalid,
+} from '../../../sharing/nodes/plan.ts';
+import { effectsOf, type PlanEffects } from '../../../sharing/nodes/plan-effects.ts';
+import { approversOf, missingApprovals } from '../../../sharing/nodes/plan-steps.ts';
+import { requireSignedBody } from '../../hosting/request-authentication.ts';
+import { authorityNodeCard } from '../../node/cards.ts';
+import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
+import type { AuthorityBase } from '../context.ts';
+import { CALL_BODY_BYTES_MAX } from '../signatures.ts';
+import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
+
+interface Receiver {
+  authenticate(request: FastifyRequest): Promise<unknown>;
+  /** Absent for a newcomer, which contacts no chain before its operator has approved. */
+  verifiedState?(): Promise<NetworkState>;
+}
+
+export function addConsentRoute(app: FastifyInstance, base: AuthorityBase, store: PlanStore, receiver: Receiver): void {
+  const onRequest = async (request: FastifyRequest) => void (await receiver.authenticate(request));
+  app.post('/v3/plan-consents', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
+    requireSignedBody(request);
+    const { id, consents, plan } = readJsonBody(bodyBytes(request), consentRequestSchema);
+    let stored = store.find(id);
+    if (stored === undefined && plan !== undefined)
+      stored = await store.add(await checkPlan(base, await receiver.verifiedState?.(), plan, consents));
+    if (stored === undefined) return { version: 3, consents: null, isRefused: false };
+    await store.addConsents(stored, consents);
+    return { version: 3, consents: stored.record.consents, isRefused: await store.isRefused(stored) };
+  });
+}
+
+/** Checks another company's plan before the operator sees it. @throws AppError `PLAN_INVALID` */
+export async function checkPlan(
+  base: AuthorityBase,
+  state: NetworkState | undefined,
+  plan: Plan,
+  consents: Consents,
+): Promise<PlanEffects> {
+  const { keys, clock, home } = base;
+  const proposal = consents.find(({ author }) => author === plan.proposer);
+  if (proposal === undefined || !isSignedPiece(proposal, planId(plan))) throw planInvalid(say`The change lacks its proposer's signature.`);
+  const secondsLeft = plan.until - clock.nowMs() / 1000;
+  if (secondsLeft <= 0 || secondsLeft > APPROVAL_SECONDS + ATTEMPT_SECONDS)
+    throw planInvalid(say`The change has expired, or the clock of an authority is wrong.`);
+  if (state !== undefined && !isDeepStrictEqual(state, plan.start))
+    throw planInvalid(say`The change was planned for another state of the network.`);
+  const given = plan.cards.find(({ authority }) => authority.account === keys.account.address);
+  if (given !== undefined || state === undefined) {
+    const own = await authorityNodeCard(home);
+    if (given === undefined || own === undefined || nodeFingerprint(given) !== nodeFingerprint(own))
+      throw planInvalid(say`The change does not have this node's current address.`);
+  }
+  return effectsOf(plan);
+}
+
+export class ConsentExchange {
+  readonly #base: AuthorityBase;
+  readonly #store: PlanStore;
+  /** By plan and company. An exchange that needs no repeat keeps its entry. */
+  readonly #exchanges = new Map<string, Promise<void>>();
+
+  constructor(base: AuthorityBase, store: PlanStore) {
+    this.#base = base;
+    this.#store = store;
+  }
+
+  /** Starts the exchanges that are due. It does not wait for them, so a silent company delays no other. */
+  start(): void {
+    for (const stored of this.#store.unfinished().filter((plan) => this.#store.isApproved(plan))) {
+      for (const peer of approversOf(stored.effects)) {
+        const key = `${stored.id} ${peer.account}`;
+        if (peer.account === this.#base.keys.account.address || this.#exchanges.has(key)) continue;
+        const exchange = this.#attempt(stored, peer).then((isComplete) => {
+          if (!isComplete) this.#exchanges.delete(key);
+        });
+        this.#exchanges.set(key, exchange);
+      }
+    }
+  }
+
+  async idle(): Promise<void> {
+    await Promise.all(this.#exchanges.values());
+  }
+
+  async #attempt(stored: StoredPlan, peer: AuthorityCard): Promise<boolean> {
+    try {
+      return await this.#exchange(stored, peer);
+    } catch (error) {
+      if (isAppError(error)) stored.peerFailures.set(peer.account, say`${peer.name}: ${sentenceOf(error.sentences.what)}`);
+      else if (!this.#base.stopped.aborted) this.#base.log({ event: 'plan-not-sent', data: { id: stored.id, reason: String(error) } });
+      return false;
+    }
+  }
+
+  /** Returns true if the peer needs nothing more. */
+  async #exchange(stored: StoredPlan, peer: AuthorityCard): Promise<boolean> {
+    const { id, effects } = stored;
+    const { keys, stopped: signal } = this.#base;
+    const send = (plan?: Plan) => {
+      const value = { version: 3, id, consents: stored.record.consents, plan };
+      const request = { method: 'POST', path: '/v3/plan-consents', value, signer: keySigner(keys.requestKey), signal };
+      return authorityConnection(peer, effects.listed).requestJson(request, consentResponseSchema);
+    };
+    let response = await send();
+    // A running plan has left the state at its start, so a company that missed the plan cannot check it.
+    if (response.consents === null && isAgreed(stored)) return true;
+    if (response.consents === null) response = await send(effects.plan);
+    const consents = response.consents ?? [];
+    await this.#store.addConsents(stored, consents);
+    if (response.isRefused) stored.peerFailures.set(peer.account, say`${peer.name} refused the change.`);
+    else stored.peerFailures.delete(peer.account);
+    return isAgreed(stored) && missingApprovals(effects, consents).count === 0;
+  }
+}

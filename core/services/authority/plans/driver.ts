@@ -1,0 +1,164 @@
+/**
+ * Carries out the plans that have all approvals, one step at a time, and notices when a plan has ended.
+ * The proposer drives. If a step stalls, the other approvers take over in turn. The chain accepts each step only once.
+ */
+import { type CallEffect, nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
+import { unlessAborted } from '../../../adapters/system/polling.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { english, say, sentenceOf } from '../../../base/sentence.ts';
+import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
+import { contentWithList } from '../../../sharing/authorities/changes/list.ts';
+import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
+import { networkFileHash, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
+import { stepSupport } from '../../../sharing/nodes/plan.ts';
+import { type FileStep, type PlanStep, withMarketAt } from '../../../sharing/nodes/plan-steps.ts';
+import { stepWords } from '../../../sharing/nodes/plan-words.ts';
+import { infoAt } from '../cards.ts';
+import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
+import type { ChangeProposer } from '../changes/proposer.ts';
+import type { AuthorityContext } from '../context.ts';
+import type { Signatures } from '../signatures.ts';
+import { requireFileReady } from './policy.ts';
+import { orderEffectOf, paymentCall, planDelayed, readStep } from './state.ts';
+import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
+
+/** Each further approver waits this much longer for a stalled step. */
+const TAKE_OVER_MS = 30_000;
+/** The pause after a failure is a fifth of the time that the step has stalled, and at most this long. */
+const RETRY_MS_MAX = 30_000;
+
+export interface DriverParts {
+  readonly store: PlanStore;
+  readonly signatures: Signatures;
+  readonly changes: Pick<ChangeProposer, 'attempt'>;
+}
+
+/** This authority's work on a plan's current step. */
+interface Turn {
+  readonly step: string;
+  readonly sinceMs: number;
+  dueMs: number;
+  hasSucceeded: boolean;
+}
+
+export class PlanDriver {
+  readonly #context: AuthorityContext;
+  readonly #parts: DriverParts;
+  readonly #turns = new WeakMap<StoredPlan, Turn>();
+
+  constructor(context: AuthorityContext, parts: DriverParts) {
+    this.#context = context;
+    this.#parts = parts;
+  }
+
+  /** Attempts the next step of each plan, if it is this authority's turn. */
+  async advance(): Promise<void> {
+    for (const stored of this.#parts.store.unfinished()) {
+      try {
+        await this.#advance(stored);
+      } catch (error) {
+        if (!isAppError(error) || this.#context.stopped.aborted) throw error;
+        const isNew = stored.stepFailure === undefined || english(stored.stepFailure) !== error.text.what;
+        if (isNew) this.#context.log({ event: 'plan-delayed', data: { id: stored.id, reason: error.text.what } });
+        stored.stepFailure = sentenceOf(error.sentences.what);
+      }
+    }
+  }
+
+  async #advance(stored: StoredPlan): Promise<void> {
+    const { store } = this.#parts;
+    const { step, file } = await readStep(this.#context, stored.effects);
+    if (step.kind === 'done' || step.kind === 'overtaken') return store.end(stored, step.kind);
+    if (!isAgreed(stored)) return;
+    const turn = this.#turnAt(stored, step);
+    if (!store.isApproved(stored) || performance.now() < turn.dueMs) return;
+    try {
+      await this.#perform(stored, step, file);
+    } catch (error) {
+      turn.dueMs = performance.now() + Math.min(RETRY_MS_MAX, (performance.now() - turn.sinceMs) / 5);
+      throw error;
+    }
+    turn.hasSucceeded = true;
+  }
+
+  #turnAt(stored: StoredPlan, step: PlanStep): Turn {
+    const { id, effects, record } = stored;
+    stored.step = stepWords(effects, step);
+    const last = this.#turns.get(stored);
+    if (last?.step === english(stored.step)) return last;
+    const members = effects.start.authorities.members.map(({ account }) => account);
+    const own = this.#context.keys.account.address;
+    const approvers = members.filter((account) => record.consents.some(({ author }) => author === account));
+    const rank = last?.hasSucceeded ? 0 : [...new Set([effects.plan.proposer, ...approvers, own])].indexOf(own);
+    const sinceMs = performance.now();
+    const turn = { step: english(stored.step), sinceMs, dueMs: sinceMs + rank * TAKE_OVER_MS, hasSucceeded: false };
+    this.#turns.set(stored, turn);
+    stored.stepFailure = undefined;
+    this.#context.log({ event: 'plan-step', data: { id, step: step.kind } });
+    return turn;
+  }
+
+  async #perform(stored: StoredPlan, step: PlanStep, file: string): Promise<void> {
+    switch (step.kind) {
+      case 'list':
+      case 'settle':
+        return this.#publish(stored, step, file);
+      case 'pay':
+        return this.#make(paymentCall(stored.effects, step.account), stepSupport(stored.id));
+      case 'order':
+        return this.#make(await this.#shortCall(orderEffectOf(stored.effects, step)), stepSupport(stored.id));
+      case 'authorities':
+        return this.#changeAuthorities(stored, file);
+    }
+  }
+
+  async #publish(stored: StoredPlan, step: FileStep, file: string): Promise<void> {
+    const content = step.addsMarket ? withMarketAt(step.content, stored.record.market ?? (await this.#deploy(stored))) : step.content;
+    // The chain records the file's hash, so any key may sign the file.
+    const text = signNetworkFile(content, this.#context.keys.requestKey.privateKey);
+    await requireFileReady(this.#context, stored.effects, step, text);
+    const effect = nameEffect(content.authorities.contract, networkFileHash(file), networkFileHash(text));
+    await this.#make(await this.#shortCall(effect), stepSupport(stored.id, text));
+  }
+
+  async #deploy(stored: StoredPlan): Promise<Hex> {
+    const { provider, keys, stopped } = this.#context;
+    const { proxies, threshold, verifier } = stored.effects.market as TradeMarket;
+    const deployment = { provider, deployerKey: keys.account.privateKey, proxies: proxies.map(({ account }) => account), threshold };
+    const address = await unlessAborted(
+      deployMarket(deployment, { ...stored.effects.start.contracts, groth16Verifier: verifier }),
+      stopped,
+    );
+    await this.#parts.store.saveMarket(stored, address);
+    return address;
+  }
+
+  async #changeAuthorities({ effects: { plan, authorities } }: StoredPlan, file: string): Promise<void> {
+    const { followed, trade, chain, keys, stopped } = this.#context;
+    await requireJudgeStays(followed.network, authorities, trade, chain);
+    // A failed attempt forces a long pause, so start one only when all receivers of a share answer.
+    await Promise.all(authorities.map((card) => infoAt(card, stopped)));
+    const next = signNetworkFile(contentWithList(file, authorities), keys.requestKey.privateKey);
+    const progress = await this.#parts.changes.attempt({ kind: 'change', number: plan.start.changes + 1, file: next });
+    if (progress?.kind === 'waiting') throw notSigned(progress.missing);
+  }
+
+  async #shortCall(effect: CallEffect): Promise<AuthoritiesCall> {
+    const { authorities, clock } = this.#context;
+    const blockSeconds = (await authorities?.state())?.blockSeconds ?? 0;
+    return { ...effect, until: Math.max(Math.floor(clock.nowMs() / 1000), blockSeconds) + ATTEMPT_SECONDS };
+  }
+
+  async #make(call: AuthoritiesCall, support: string): Promise<void> {
+    const { signatures } = this.#parts;
+    const { isMade, missing } = await signatures.collect(call, support);
+    if (!isMade) throw notSigned(missing);
+    await unlessAborted(signatures.complete(call), this.#context.stopped);
+  }
+}
+
+function notSigned(companies: readonly string[]): Error {
+  return planDelayed(say`These companies have not signed the step yet: ${companies.join(', ')}.`);
+}

@@ -1,0 +1,101 @@
+/**
+ * Decides what an approved plan lets this authority sign without asking again.
+ * Invariant: it signs only the plan's next step, only with its own operator's approval, and only once the plan has all approvals.
+ */
+import canonicalize from 'canonicalize';
+import { isSameEffect, nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { say } from '../../../base/sentence.ts';
+import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
+import { isPadded, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+import { nodeAddress } from '../../../sharing/nodes/card.ts';
+import { readStepSupport } from '../../../sharing/nodes/plan.ts';
+import type { PlanEffects } from '../../../sharing/nodes/plan-effects.ts';
+import { type FileStep, isFinalFile, withMarketAt } from '../../../sharing/nodes/plan-steps.ts';
+import { nodeUrls } from '../../../sharing/nodes/urls.ts';
+import { nodeCardAt } from '../../node/cards.ts';
+import { requireServingNodes } from '../../operator/changes/chain-nodes.ts';
+import { requireReachable } from '../../operator/changes/proxies.ts';
+import type { PlanDecision } from '../changes/handler.ts';
+import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
+import type { AuthorityContext } from '../context.ts';
+import { rawContent } from '../file-change.ts';
+import { hasGenuineMarket } from '../network-file-policy.ts';
+import type { CallPolicy } from '../signatures.ts';
+import { orderIn, requireStepReady } from '../validator-orders.ts';
+import { orderEffectOf, paymentCall, readStep } from './state.ts';
+import type { PlanStore } from './store.ts';
+
+/** Add this policy first, because the others would show a plan's step to the operator as a proposal. */
+export function planPolicy(context: AuthorityContext, store: PlanStore): CallPolicy {
+  return {
+    async rule(call, support, { blockSeconds }) {
+      const named = readStepSupport(support);
+      if (named === null) return null;
+      const stored = store.running().find(({ id }) => id === named.id);
+      if (stored === undefined || !store.isApproved(stored)) return { kind: 'wait' };
+      // A signature expires soon, so that nobody can keep it until the validators are less healthy.
+      const latest = Math.max(blockSeconds, context.clock.nowMs() / 1000) + 2 * ATTEMPT_SECONDS;
+      if (await isNextStep(context, stored.effects, { call, text: named.file, latest })) return { kind: 'sign' };
+      return { kind: 'refuse', reason: say`it is not the next step of the approved change` };
+    },
+    async beforeSigning(call, support) {
+      const order = readStepSupport(support) && orderIn(context, call);
+      if (order !== null) await requireStepReady(context, order);
+    },
+  };
+}
+
+/** Lets a plan's approval count for its last step. `context` is absent for a newcomer, which has no share to give. */
+export function planDecision(store: PlanStore, context?: AuthorityContext): PlanDecision {
+  return async (proposal) => {
+    if (proposal.kind !== 'change') return undefined;
+    let decision: 'waiting' | undefined;
+    for (const stored of store.running()) {
+      const { effects } = stored;
+      if (proposal.number !== effects.plan.start.changes + 1 || !isFinalFile(effects, proposal.file)) continue;
+      if (context !== undefined && (await readStep(context, effects)).step.kind !== 'authorities') continue;
+      if (store.isApproved(stored)) return 'approved';
+      decision = 'waiting';
+    }
+    return decision;
+  };
+}
+
+/** Checks that the services which a file brings into use answer with the right keys. @throws AppError */
+export async function requireFileReady({ stopped }: AuthorityContext, { plan }: PlanEffects, step: FileStep, text: string): Promise<void> {
+  const { network } = readNetworkFile(text);
+  const checks = plan.cards.map(async (card) => {
+    if (step.addsMarket) {
+      const own = network.markets.at(-1)?.proxies.filter(({ url }) => new URL(url).origin === card.url);
+      await requireReachable(network, own ?? []);
+    }
+    if (step.kind !== 'list') return;
+    await nodeCardAt(nodeAddress(card), stopped);
+    await requireServingNodes(network, [nodeUrls(card.url).chain]);
+  });
+  await Promise.all(checks);
+}
+
+interface Claim {
+  readonly call: AuthoritiesCall;
+  /** The network file that came with the call. */
+  readonly text: string;
+  /** The latest acceptable deadline. */
+  readonly latest: number;
+}
+
+async function isNextStep(context: AuthorityContext, effects: PlanEffects, { call, text, latest }: Claim): Promise<boolean> {
+  const { step, file } = await readStep(context, effects);
+  if (step.kind === 'pay') return canonicalize(call) === canonicalize(paymentCall(effects, step.account));
+  if (call.until > latest) return false;
+  if (step.kind === 'order') return isSameEffect(call, orderEffectOf(effects, step));
+  if (step.kind !== 'list' && step.kind !== 'settle') return false;
+  if (!isSameEffect(call, nameEffect(effects.start.authorities.contract, networkFileHash(file), networkFileHash(text)))) return false;
+  const { network } = readNetworkFile(text);
+  const market = network.markets.at(-1)?.address;
+  const expected = step.addsMarket && market !== undefined ? withMarketAt(step.content, market) : step.content;
+  if (isPadded(text) || canonicalize(rawContent(text)) !== canonicalize(expected)) return false;
+  if (step.addsMarket && !(await hasGenuineMarket(context.provider, network))) return false;
+  await requireFileReady(context, effects, step, text);
+  return true;
+}

@@ -1,0 +1,75 @@
+/** Turns the request of this authority's operator into a plan, and approves it. */
+import { asking } from '../../../adapters/chain/contract-events.ts';
+import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { deadlineAfter } from '../../../sharing/authorities/approvals.ts';
+import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
+import { nodeFingerprint } from '../../../sharing/nodes/card.ts';
+import { type Plan, type PlanRequest, planInvalid } from '../../../sharing/nodes/plan.ts';
+import { companiesIn, effectsOf, locksOutOlderMembers, type PlanEffects, sharedContentOf } from '../../../sharing/nodes/plan-effects.ts';
+import { confirmationNeeded } from '../../../sharing/nodes/plan-words.ts';
+import { authorityNodeCard } from '../../node/cards.ts';
+import { JUDGE_WEI } from '../../operator/founding/deployment.ts';
+import type { AuthorityContext } from '../context.ts';
+import { readStep, verifiedState } from './state.ts';
+import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
+
+/**
+ * Returns null if there is nothing to change. A repeated request returns the same plan.
+ * @throws AppError `PLAN_*`, `CHANGE_*`, `CHAIN_*`
+ */
+export async function propose(context: AuthorityContext, store: PlanStore, request: PlanRequest): Promise<StoredPlan | null> {
+  const { keys, keeper, authorities, clock } = context;
+  const start = await verifiedState(context);
+  const own = await authorityNodeCard(context.home);
+  const requested = (file: string) => changeFor(request, own, file);
+  const same = store.all().filter(({ effects: { plan } }) => keyOf(plan) === keyOf(requested(plan.start.file)));
+  // An authority that missed a waiting plan cannot accept it after the network file has changed.
+  const open = same.findLast(
+    (stored) => store.unfinished().includes(stored) && (isAgreed(stored) || stored.effects.plan.start.file === start.file),
+  );
+  if (open !== undefined && store.isApproved(open)) return open;
+  const { cards, leaving, unknown } = requested(start.file);
+  if (unknown !== undefined && same.some(({ record }) => record.ending === 'done')) return null;
+  if (unknown !== undefined) throw planInvalid(say`No company of this network has the name "${unknown}".`);
+  const renewsShares = (await keeper.currentTwins((await authorities?.state()) ?? null)) === null;
+  const until = deadlineAfter(clock.nowMs() / 1000);
+  const effects = open?.effects ?? effectsOf({ version: 1, start, proposer: keys.account.address, cards, leaving, renewsShares, until });
+  if ((await readStep(context, effects)).step.kind === 'done') return null;
+  await requirePossible(context, effects);
+  if (locksOutOlderMembers(effects) && !request.locksOutOlderMembers) throw confirmationNeeded();
+  const stored = await store.add(effects);
+  await store.approve(stored);
+  return stored;
+}
+
+type Change = Pick<Plan, 'cards' | 'leaving'> & { readonly unknown?: string | undefined };
+
+/** Returns what a request means for a network file. `unknown` is a name that the file lacks. */
+function changeFor({ cards: given, remove }: PlanRequest, own: Plan['cards'][number] | undefined, file: string): Change {
+  const content = sharedContentOf(file);
+  const companies = companiesIn(content);
+  const isGiven = (account: Hex) => given.some(({ authority }) => authority.account === account);
+  // A successor may have the name of the leaving company.
+  const leaving = companies.filter(({ name, account }) => remove.includes(name) && !isGiven(account)).map(({ account }) => account);
+  const unknown = remove.find((name) => companies.every((company) => company.name !== name));
+  // A network's first plan needs every company's card.
+  const addsOwn = own && content.nodes === undefined && !isGiven(own.authority.account) && !leaving.includes(own.authority.account);
+  return { cards: addsOwn ? [own, ...given] : given, leaving, unknown };
+}
+
+function keyOf({ cards, leaving, unknown = '' }: Change): string {
+  return [...cards.map(nodeFingerprint), ...leaving, unknown].sort().join();
+}
+
+/** Refuses a plan that would stop halfway. */
+async function requirePossible({ followed, trade, chain, provider }: AuthorityContext, effects: PlanEffects): Promise<void> {
+  const { start, authorities, payees } = effects;
+  const local = authorities.filter(({ url }) => loopbackHosts.includes(new URL(url).hostname));
+  if (local[0] && local.length < authorities.length) throw planInvalid(say`Other machines cannot reach the authority at ${local[0].url}.`);
+  await requireJudgeStays(followed.network, authorities, trade, chain);
+  const treasuryWei = await asking(() => provider.getBalance(start.authorities.contract))();
+  if (treasuryWei < BigInt(payees.length) * JUDGE_WEI)
+    throw planInvalid(say`This change is not possible: ${say`the treasury does not hold enough coins`}.`);
+}

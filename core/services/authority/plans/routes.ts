@@ -1,0 +1,83 @@
+/** Serves the routes of plans, and runs their background work (docs/spec/nodes.md). */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import { planRequestSchema } from '../../../sharing/nodes/plan.ts';
+import { requireSignedBody } from '../../hosting/request-authentication.ts';
+import { assignDuties } from '../../node/duties.ts';
+import { repeat } from '../changes/routes.ts';
+import type { AuthorityBase, AuthorityContext } from '../context.ts';
+import type { BackgroundTask } from '../server.ts';
+import { CALL_BODY_BYTES_MAX } from '../signatures.ts';
+import { addConsentRoute, ConsentExchange } from './consents.ts';
+import { type DriverParts, PlanDriver } from './driver.ts';
+import { propose } from './proposing.ts';
+import { verifiedState } from './state.ts';
+import { isAgreed, type PlanStore, progressOf } from './store.ts';
+
+const POLL_MS = 1000;
+/** The operator waits at most this long until the other companies have a new plan. */
+const SEND_MS = 3000;
+
+/** Adds the routes for an authority that has no network yet. It only receives plans. */
+export function addNewcomerPlans(app: FastifyInstance, base: AuthorityBase, store: PlanStore): BackgroundTask {
+  addListRoute(app, base, store);
+  // A newcomer knows no other authority's key. The operators authenticate the plan by its code.
+  addConsentRoute(app, base, store, { authenticate: (request) => base.authentication.signer(request, (keyId) => keyId, true) });
+  return inBackground(base, [upkeepOf(base, store)]);
+}
+
+export function addMemberPlans(app: FastifyInstance, context: AuthorityContext, parts: DriverParts): BackgroundTask[] {
+  const { store, signatures } = parts;
+  const exchange = new ConsentExchange(context, store);
+  const driver = new PlanDriver(context, parts);
+  addListRoute(app, context, store);
+  addConsentRoute(app, context, store, {
+    authenticate: (request) => signatures.senderOf(request),
+    verifiedState: () => verifiedState(context),
+  });
+  const onRequest = (request: FastifyRequest) => context.requireOperator(request, true);
+  app.post('/v3/plans', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
+    requireSignedBody(request);
+    const stored = await propose(context, store, readJsonBody(bodyBytes(request), planRequestSchema));
+    exchange.start();
+    await Promise.race([exchange.idle(), delay(SEND_MS, undefined, { ref: false })]);
+    return { version: 3, progress: stored && progressOf(stored) };
+  });
+  const loops = inBackground(context, [upkeepOf(context, store), async () => exchange.start(), () => driver.advance()]);
+  return [loops, { stop: () => exchange.idle() }];
+}
+
+function addListRoute(app: FastifyInstance, base: AuthorityBase, store: PlanStore): void {
+  app.get('/v3/plans', async (request) => {
+    await base.requireOperator(request);
+    return { version: 3, plans: store.all().map(progressOf) };
+  });
+}
+
+/** Returns a step that applies approvals and deadlines, and tells the node which of its services the running plans need. */
+function upkeepOf({ home }: AuthorityBase, store: PlanStore): () => Promise<void> {
+  let assigned: string | undefined;
+  return async () => {
+    await store.endExpired();
+    for (const stored of store.unfinished()) await store.addConsents(stored, []);
+    const running = store.running();
+    const ids = running.map(({ id }) => id).join();
+    if (ids === assigned || !store.all().some(isAgreed)) return;
+    const validators = running.flatMap(({ effects }) => effects.validatorLists.at(-1)?.flat() ?? []).map(({ key }) => key);
+    const storage = running.flatMap(({ effects }) => effects.market?.proxies ?? []).map(({ signingKey }) => signingKey);
+    const networkFile = running.at(-1)?.effects.plan.start.file;
+    await assignDuties(home, { validators, storage, ...(networkFile && { networkFile }) });
+    assigned = ids;
+  };
+}
+
+function inBackground(base: AuthorityBase, steps: readonly (() => Promise<void>)[]): BackgroundTask {
+  let loops: Promise<void>[] = [];
+  return {
+    start() {
+      loops = steps.map((step) => repeat(base, 'plan-not-followed', step, POLL_MS));
+    },
+    stop: async () => void (await Promise.all(loops)),
+  };
+}

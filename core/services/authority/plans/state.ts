@@ -1,0 +1,62 @@
+/** Reads a plan's progress from the chain that this authority has verified, and turns its steps into calls. */
+import { type CallEffect, orderEffect, paymentEffect } from '../../../adapters/chain/call-effects.ts';
+import { askValidators } from '../../../adapters/chain/epoch-reader.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
+import { type LocalizedText, say } from '../../../base/sentence.ts';
+import { encodeMembershipOrder } from '../../../ledger/system-transactions.ts';
+import { orderFor } from '../../../ledger/validator-changes.ts';
+import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
+import { networkFileHash } from '../../../sharing/network-file.ts';
+import { lastSecondOf, type NetworkState, planInvalid } from '../../../sharing/nodes/plan.ts';
+import type { PlanEffects } from '../../../sharing/nodes/plan-effects.ts';
+import { nextStep, type PlanStep } from '../../../sharing/nodes/plan-steps.ts';
+import { JUDGE_WEI } from '../../operator/founding/deployment.ts';
+import type { AuthorityContext } from '../context.ts';
+
+/** @throws AppError `PLAN_INVALID`, `PLAN_DELAYED`, `CHAIN_*` */
+export async function verifiedState({ authorities, followed, provider }: AuthorityContext): Promise<NetworkState> {
+  if (authorities === null) throw planInvalid(say`This network's PKG has not been split into authorities.`);
+  const { changes, networkFile } = await authorities.state();
+  const epoch = await askValidators(provider, followed.network);
+  if (networkFile === null || epoch.authorities !== followed.network.authorities?.contract)
+    throw planInvalid(say`This change is not possible: ${say`the first operator has not handed over the validators`}.`);
+  if (networkFileHash(followed.text) !== networkFile) await followed.refresh();
+  if (networkFileHash(followed.text) !== networkFile) throw planDelayed(say`This authority cannot fetch the current network file.`);
+  return { file: followed.text, changes, epoch: epoch.number, validators: epoch.validators };
+}
+
+/** Returns the plan's next step, and the network file to which that step applies. */
+export async function readStep(context: AuthorityContext, effects: PlanEffects) {
+  const state = await verifiedState(context);
+  const { authorities, provider } = context;
+  assert(authorities !== null && provider.follower !== null, 'a plan needs authorities and a verified chain');
+  // After a restart, a lagging chain node can show an old state. That must not end the plan.
+  const { start } = effects.plan;
+  if (state.epoch < start.epoch || state.changes < start.changes) throw planDelayed(say`The service is still reading the chain.`);
+  const paid: Hex[] = [];
+  for (const account of effects.payees) if (await authorities.isMade(paymentCall(effects, account))) paid.push(account);
+  const checkpoint = await provider.follower.checkpoint();
+  return { step: nextStep(effects, { ...state, paid, checkpoint }), file: state.file };
+}
+
+/** The deadline is fixed, so the contract executes this payment only once. */
+export function paymentCall({ plan }: PlanEffects, account: Hex): AuthoritiesCall {
+  return { ...paymentEffect(account, JUDGE_WEI), until: lastSecondOf(plan) };
+}
+
+export function orderEffectOf({ plan, start, validatorLists }: PlanEffects, step: Extract<PlanStep, { kind: 'order' }>): CallEffect {
+  const { contract } = start.authorities;
+  const present = validatorLists[step.epoch - plan.start.epoch - 1] ?? plan.start.validators;
+  const epoch = { number: step.epoch, validators: present, authorities: contract };
+  return orderEffect(contract, toHex(encodeMembershipOrder(orderFor(start.chain.genesisHash as Hex, epoch, step.validators))));
+}
+
+export function planDelayed(what: LocalizedText): AppError {
+  return new AppError('PLAN_DELAYED', {
+    what,
+    consequence: 'The change waits. The steps that are complete stay in effect.',
+    remedy: 'Check that the nodes of all companies are running and can reach each other.',
+  });
+}

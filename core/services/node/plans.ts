@@ -1,0 +1,111 @@
+/** Lets an operator propose a change of the nodes, and watch it. The authorities carry it out (core/services/authority/plans). */
+import { join } from 'node:path';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { poll, retry } from '../../adapters/system/polling.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { withoutJoiners } from '../../base/names.ts';
+import { say } from '../../base/sentence.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { unpinnedEndpoints } from '../../sharing/network-certificates.ts';
+import { nodeAddress } from '../../sharing/nodes/card.ts';
+import { planInvalid, planListSchema, planResponseSchema } from '../../sharing/nodes/plan.ts';
+import { sharedContentOf } from '../../sharing/nodes/plan-effects.ts';
+import type { PlanProgress } from '../../sharing/nodes/plan-progress.ts';
+import { confirmationNeeded } from '../../sharing/nodes/plan-words.ts';
+import { hasJoined } from '../authority/home.ts';
+import { companyNetwork } from '../network/renewal.ts';
+import { handOver } from '../operator/founding/hand-over.ts';
+import { openOperatorKeys } from '../operator/keys.ts';
+import { ownAuthority } from '../operator/own-authority.ts';
+import { nodeCardAt } from './cards.ts';
+import { relocateNode } from './creation.ts';
+import { ownNodeCard } from './folder.ts';
+
+const POLL_MS = 500;
+/** The time that a node's roles get to restart. */
+const RESTART_MS = 60_000;
+
+interface Proposing {
+  readonly home: string;
+  readonly lock: DocumentLock;
+  /** Confirms that members of a release without nodes may lose their last chain endpoint. */
+  readonly locksOutOlderMembers?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface NodeChange extends Proposing {
+  /** The addresses of joining nodes, and of nodes with new keys or a new address. */
+  readonly add?: readonly string[] | undefined;
+  /** The names of leaving companies. */
+  readonly remove?: readonly string[] | undefined;
+}
+
+/**
+ * Proposes and approves a plan. Returns null if there is nothing to change. Safe to repeat.
+ * @throws AppError `PLAN_*`, `CHANGE_*`, `NODE_*`, `CHAIN_*`, `SERVICE_*`
+ */
+export async function proposePlan(change: NodeChange): Promise<PlanProgress | null> {
+  const { home, lock, add = [], remove = [], locksOutOlderMembers = false, signal } = change;
+  const { own, content } = await joinedNode(home);
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const keys = await openOperatorKeys(operator).finally(() => operator.close());
+  const cards = await Promise.all([...new Set(add)].map((address) => nodeCardAt(address, signal)));
+  const hasOthers = cards.some(({ authority }) => authority.account !== own.authority.account);
+  if (content.authorities.members.length === 1 && !hasOthers)
+    throw planInvalid(say`This change is not possible: ${say`a network of nodes needs at least two companies`}.`);
+  // The authorities carry out the plan, so they need the first operator's powers.
+  if (content.nodes === undefined) await handOver(home, keys, signal);
+  const { connection, signer } = await ownAuthority(home, keys.decisionKey);
+  const value = { version: 3, cards, remove: remove.map(withoutJoiners), locksOutOlderMembers };
+  const request = { method: 'POST', path: '/v3/plans', value, signer, signal, isSlow: true };
+  return (await connection.requestJson(request, planResponseSchema)).progress;
+}
+
+/** Gives the running node a new address, and proposes it to the network. Safe to repeat. @throws AppError as {@link proposePlan} */
+export async function proposeMove(move: Proposing & Parameters<typeof relocateNode>[0]): Promise<PlanProgress | null> {
+  const { own, content } = await joinedNode(move.home);
+  const endpoints = unpinnedEndpoints(content);
+  const hasLastEndpoint = endpoints.length > 0 && endpoints.every((url) => new URL(url).origin === own.url);
+  // The authority checks this too, but only after the node has its new address.
+  if (hasLastEndpoint && !move.locksOutOlderMembers) throw confirmationNeeded();
+  const add = [nodeAddress(await relocateNode(move))];
+  return retry(() => proposePlan({ ...move, add }), isRestarting, { everyMs: 2 * POLL_MS, forMs: RESTART_MS, signal: move.signal });
+}
+
+/** Returns the plans that the operator's authority knows, oldest first. @throws AppError `SERVICE_*` */
+export async function plansAt({ connection, signer }: AuthorityOperatorClient, signal?: AbortSignal): Promise<PlanProgress[]> {
+  return (await connection.requestJson({ method: 'GET', path: '/v3/plans', signer, signal }, planListSchema)).plans;
+}
+
+/** Waits until a plan is done. @throws AppError `PLAN_ENDED`, `SERVICE_*` */
+export function waitForPlan(
+  own: AuthorityOperatorClient,
+  id: Hex,
+  { onProgress, signal }: { onProgress?(progress: PlanProgress): void; signal?: AbortSignal | undefined } = {},
+): Promise<PlanProgress> {
+  const pace = { everyMs: POLL_MS, signal };
+  return poll(async () => {
+    const plans = await retry(() => plansAt(own, signal), isRestarting, { ...pace, forMs: RESTART_MS });
+    const progress = plans.find((plan) => plan.id === id);
+    if (progress === undefined || progress.state === 'dropped')
+      throw new AppError('PLAN_ENDED', {
+        what: progress?.error ?? say`Your authority has no proposal with the id ${id}.`,
+        consequence: 'The change has stopped. The steps that are complete stay in effect.',
+        remedy: 'Propose the change again. It needs new approvals, and continues from the present state.',
+      });
+    onProgress?.(progress);
+    return progress.state === 'done' ? progress : undefined;
+  }, pace);
+}
+
+async function joinedNode(home: string) {
+  const own = await ownNodeCard(home);
+  if (!hasJoined(home)) throw planInvalid(say`This node belongs to no network yet. A company of the network must add it.`);
+  return { own, content: sharedContentOf((await companyNetwork(home)).text) };
+}
+
+function isRestarting(error: unknown): boolean {
+  return isAppError(error) && /^(SERVICE_|REQUEST_|CHAIN_UNREACHABLE|NODE_ADDRESS_INVALID)/.test(error.code);
+}

@@ -1,0 +1,204 @@
+/**
+ * Checks a plan, and derives all that it changes. The description, the driver and the signing policy all use this one result.
+ * The keys of a company without a card in the plan come from the state at the start, so a proposer cannot exchange them.
+ */
+import type { Hex } from '../../base/bytes.ts';
+import { authoritiesMax } from '../../base/limits.ts';
+import { say } from '../../base/sentence.ts';
+import { type ValidatorList, validatorListFault } from '../../ledger/validators.ts';
+import { requireDistinct } from '../authorities/changes/list.ts';
+import { noContract } from '../chain.ts';
+import { isSameIssuer, unpinnedEndpoints } from '../network-certificates.ts';
+import {
+  type AuthorityCard,
+  CHAIN_NODES_MAX,
+  MARKETS_MAX,
+  type NetworkContent,
+  type NetworkNode,
+  readNetworkFile,
+  type TradeMarket,
+} from '../network-file.ts';
+import { proxiesOfAll } from '../network-proxies.ts';
+import { type NodeCard, networkNodeOf } from './card.ts';
+import { layoutChangeFault, nodeStorageMax, storageLayout, validatorLayout, validatorsEach } from './layout.ts';
+import { movedContent } from './move.ts';
+import { type Plan, planInvalid } from './plan.ts';
+import { nodeUrls } from './urls.ts';
+import { validatorSteps } from './validator-steps.ts';
+
+type Content = Extract<NetworkContent, { version: 2 }>;
+/** The content of a network file with authorities. */
+export type SharedContent = Content & { authorities: NonNullable<Content['authorities']> };
+
+export interface PlanEffects {
+  readonly plan: Plan;
+  /** The network file at the start. */
+  readonly start: SharedContent;
+  /** The file that lists the plan's cards. */
+  readonly listed: SharedContent;
+  /** The accounts that get one coin. */
+  readonly payees: readonly Hex[];
+  /** The validators after each order. */
+  readonly validatorLists: readonly ValidatorList[];
+  /** The market to deploy. It has no address yet. */
+  readonly market: TradeMarket | null;
+  /** The file with that market, and without the leaving nodes. */
+  readonly settled: SharedContent;
+  /** The authorities at the end. */
+  readonly authorities: readonly AuthorityCard[];
+  readonly changesShares: boolean;
+}
+
+/** A company that is in the network at the plan's end. */
+interface Company {
+  readonly node: NetworkNode;
+  readonly card: NodeCard | undefined;
+}
+
+/** Returns a file's content with all fields, also those of later versions. @throws AppError `PLAN_INVALID`, `NETWORK_FILE_*` */
+export function sharedContentOf(file: string): SharedContent {
+  const { authorities, chain } = readNetworkFile(file).network;
+  if (authorities === undefined) throw planInvalid(say`This network's PKG has not been split into authorities.`);
+  if (chain.genesisHash === null) throw planInvalid(say`This network uses an external chain and has no validators of its own.`);
+  return (JSON.parse(file) as { network: SharedContent }).network;
+}
+
+/** @throws AppError `PLAN_INVALID`, `CHANGE_INVALID`, `NETWORK_FILE_*` */
+export function effectsOf(plan: Plan): PlanEffects {
+  const start = sharedContentOf(plan.start.file);
+  requireKnownCompanies(plan, start);
+  const listed = plan.cards.reduce(withCard, start);
+  const present = listed.authorities.members;
+  const joining = plan.cards.filter(({ authority }) => withAccount(present, authority.account) === undefined);
+  const staying = present.filter(({ account }) => !plan.leaving.includes(account));
+  const authorities = [...staying, ...joining.map(({ authority }) => authority)];
+  if (authorities.length > authoritiesMax) throw planInvalid(say`A network must have 1 to ${authoritiesMax} authorities.`);
+  const fault = layoutChangeFault(present.length, authorities.length);
+  if (fault !== null) throw planInvalid(say`This change is not possible: ${fault}.`);
+  requireDistinct(authorities);
+  requireListable(listed);
+  const companies = authorities.map(({ account, name }) => {
+    const node = withAccount(listed.nodes, account);
+    if (node === undefined) throw addressNeeded(name);
+    return { node, card: plan.cards.find(({ authority }) => authority.account === account) };
+  });
+  const market = nextMarket(listed.contracts.markets, companies);
+  const nodes = companies.map(({ node }) => node);
+  const settled = {
+    ...listed,
+    chain: { ...listed.chain, rpcUrls: remainingEndpoints(start, listed, nodes) },
+    contracts: { ...listed.contracts, markets: listed.contracts.markets.concat(market ?? []) },
+    nodes: listed.nodes?.filter((node) => nodes.includes(node)),
+  };
+  const payees = joining.flatMap(({ authority, operatorAccount }) => [authority.account, operatorAccount]);
+  const validatorLists = validatorListsOf(plan.start.validators, companies);
+  const changesShares = plan.renewsShares || joining.length > 0 || staying.length < present.length;
+  return { plan, start, listed, payees, validatorLists, market, settled, authorities, changesShares };
+}
+
+/** Whether members of a release without nodes lose the last chain endpoint that they can verify. */
+export function locksOutOlderMembers({ start, settled }: PlanEffects): boolean {
+  const before = unpinnedEndpoints(start);
+  const keepsIssuer = (url: string) => isSameIssuer(start.authority, settled.authority) || hostOf(url) !== start.authority?.host;
+  return before.length > 0 && !unpinnedEndpoints(settled).some((url) => before.includes(url) && keepsIssuer(url));
+}
+
+export function withAccount<Entry extends { readonly account: Hex }>(entries: readonly Entry[] = [], wanted: Hex): Entry | undefined {
+  return entries.find(({ account }) => account === wanted);
+}
+
+/** Returns the authorities, and the nodes without one. An unfinished plan can leave such a node behind. */
+export function companiesIn({ authorities: { members }, nodes = [] }: SharedContent): (AuthorityCard | NetworkNode)[] {
+  return [...members, ...nodes.filter(({ account }) => withAccount(members, account) === undefined)];
+}
+
+function requireKnownCompanies({ proposer, cards, leaving }: Plan, start: SharedContent): void {
+  if (withAccount(start.authorities.members, proposer) === undefined)
+    throw planInvalid(say`Only an authority of this network can propose a change.`);
+  const isKnown = leaving.every((account) => withAccount(companiesIn(start), account) !== undefined);
+  if (!isKnown || !isDistinct([...leaving, ...cards.map(({ authority }) => authority.account)]))
+    throw planInvalid(say`The change names a company twice, or removes an unknown one.`);
+}
+
+function withCard(content: SharedContent, card: NodeCard): SharedContent {
+  const { account, requestKey, messageKey } = card.authority;
+  const known = withAccount(content.authorities.members, account);
+  if (known !== undefined && (known.requestKey !== requestKey || known.messageKey !== messageKey))
+    throw planInvalid(say`The node at ${card.url} does not have the keys of ${known.name}.`);
+  // A sole authority has the network's name, so its company may choose another.
+  const { name } = known === undefined || content.authorities.members.length === 1 ? card.authority : known;
+  const moved = movedContent(content, { ...networkNodeOf(card), name }) as SharedContent;
+  const members = moved.authorities.members.map((member) => (member.account === account ? { ...member, name } : member));
+  return { ...moved, authorities: { ...moved.authorities, members } };
+}
+
+function requireListable({ nodes = [], chain }: SharedContent): void {
+  // A card with the key of another company would pull that company's service to the card's address.
+  if (!isDistinct(nodes.flatMap(({ storage, validators }) => [...storage, ...validators])))
+    throw planInvalid(say`A node has a key of another node.`);
+  if (nodes.length > 2 * authoritiesMax || chain.rpcUrls.length > CHAIN_NODES_MAX)
+    throw planInvalid(say`The network file has no room for more nodes.`);
+}
+
+function validatorListsOf(present: ValidatorList, companies: readonly Company[]): ValidatorList[] {
+  const own = companies.map(({ node, card }) => {
+    const wanted = node.validators.slice(0, validatorsEach(companies.length));
+    const known = card?.validators ?? present.flat();
+    const validators = wanted.flatMap((key) => known.find((validator) => validator.key === key) ?? []);
+    if (validators.length < validatorsEach(companies.length)) throw addressNeeded(node.name);
+    return validators;
+  });
+  const target = validatorLayout(own);
+  const lists = validatorListFault(present) === null ? validatorSteps(present, target) : null;
+  if (lists !== null) return lists;
+  const fault = validatorListFault(target) ?? say`no series of single changes leads to the planned list`;
+  throw planInvalid(say`This change of the validators is not possible: ${fault}.`);
+}
+
+/** Returns null if the newest market has the right storage nodes. */
+function nextMarket(markets: readonly TradeMarket[], companies: readonly Company[]): TradeMarket | null {
+  const newest = markets.at(-1) as TradeMarket;
+  const isInUse = (key: Hex) => newest.proxies.some(({ signingKey }) => signingKey === key);
+  const offers = companies.map(({ node, card }) => {
+    const known = [...proxiesOfAll(markets), ...(card?.storage ?? [])];
+    const storage = node.storage.slice(0, nodeStorageMax).flatMap((key) => known.find(({ signingKey }) => signingKey === key) ?? []);
+    return { name: node.name, storage, inUse: node.storage.filter(isInUse).length };
+  });
+  // A small network takes two storage nodes from the first companies. Prefer those that run two already.
+  offers.sort((left, right) => right.storage.length - left.storage.length || right.inUse - left.inUse);
+  const layout = storageLayout(offers.map((offer) => Array.from({ length: nodeStorageMax }, (_, position) => ({ offer, position }))));
+  const proxies = layout.nodes.map(({ offer, position }, place) => {
+    const proxy = offer.storage[position];
+    if (proxy === undefined) throw addressNeeded(offer.name);
+    return { ...proxy, index: place + 1 };
+  });
+  if (proxies.length === newest.proxies.length && proxies.every(({ signingKey }) => isInUse(signingKey))) return null;
+  if (!isDistinct(proxiesOfAll([...markets, { proxies }]).map(({ account }) => account)))
+    throw planInvalid(say`A node has a key of another node.`);
+  if (markets.length >= MARKETS_MAX) throw planInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
+  // A threshold that the operators have raised stays, as far as the storage nodes allow it.
+  const threshold = Math.max(layout.threshold, Math.min(newest.threshold, Math.ceil(proxies.length / 2)));
+  return { ...newest, address: noContract, threshold, proxies };
+}
+
+/** An endpoint that belongs to no node stays, unless the last company leaves its host. */
+function remainingEndpoints(start: SharedContent, listed: SharedContent, nodes: readonly NetworkNode[]): string[] {
+  const serves = (list: readonly NetworkNode[], endpoint: string) => list.some(({ url }) => nodeUrls(url).chain === endpoint);
+  const hosts = (list: readonly { url: string }[], endpoint: string) => list.some(({ url }) => hostOf(url) === hostOf(endpoint));
+  return listed.chain.rpcUrls.filter((endpoint) => {
+    if (serves(listed.nodes ?? [], endpoint)) return serves(nodes, endpoint);
+    return hosts(nodes, endpoint) || !hosts(companiesIn(start), endpoint);
+  });
+}
+
+function hostOf(url: string): string {
+  return new URL(url).hostname;
+}
+
+function isDistinct(values: readonly string[]): boolean {
+  return new Set(values).size === values.length;
+}
+
+function addressNeeded(name: string): Error {
+  return planInvalid(say`The change also needs the address of ${name}, which \`vouchsafe node up\` prints there.`);
+}

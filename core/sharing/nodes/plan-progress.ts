@@ -1,0 +1,19 @@
+/** What an operator sees of a plan. */
+import { z } from 'zod';
+import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
+import { localizedTextShape } from '../../base/localized-text-shape.ts';
+
+const text = localizedTextShape(z.string().max(20_000), 8);
+
+export const planProgressSchema = z.object({
+  id: z.templateLiteral(['0x', z.string().regex(/^[0-9a-f]{64}$/)]),
+  code: z.string().max(80),
+  words: text,
+  state: z.enum(['approvals', 'running', 'done', 'dropped']),
+  /** The companies whose approval would bring the plan nearer. */
+  missing: z.array(z.string().max(networkNameMax)).max(2 * authoritiesMax),
+  step: text.nullable(),
+  /** Why the plan does not advance at the moment. */
+  error: text.nullable(),
+});
+export type PlanProgress = z.infer<typeof planProgressSchema>;

@@ -1,0 +1,96 @@
+/**
+ * Finds a plan's next step from the network's verified state alone, so that any authority can resume the plan.
+ * The authorities change last. The majority that approved the plan can therefore sign all its steps.
+ */
+import canonicalize from 'canonicalize';
+import type { Hex } from '../../base/bytes.ts';
+import { majorityOf } from '../../crypto/key-parts.ts';
+import type { ValidatorList } from '../../ledger/validators.ts';
+import { withList } from '../authorities/changes/list.ts';
+import { noContract } from '../chain.ts';
+import type { AuthorityCard, Checkpoint } from '../network-file.ts';
+import type { Consents, NetworkState } from './plan.ts';
+import { type PlanEffects, type SharedContent, sharedContentOf, withAccount } from './plan-effects.ts';
+
+export interface PlanState extends NetworkState {
+  /** The block before the current epoch. */
+  readonly checkpoint: Checkpoint;
+  /** The plan's payees that have their coin. */
+  readonly paid: readonly Hex[];
+}
+
+export interface FileStep {
+  readonly kind: 'list' | 'settle';
+  /** The next network file. */
+  readonly content: SharedContent;
+  /** If true, the last market of `content` needs an address. */
+  readonly addsMarket: boolean;
+}
+
+export type PlanStep =
+  | FileStep
+  | { readonly kind: 'pay'; readonly account: Hex }
+  | { readonly kind: 'order'; readonly epoch: number; readonly validators: ValidatorList }
+  | { readonly kind: 'authorities' };
+
+const done = { kind: 'done' } as const;
+const overtaken = { kind: 'overtaken' } as const;
+
+/** Returns `overtaken` if another change has led the network off the plan's way. The approval does not cover undoing that change. */
+export function nextStep(effects: PlanEffects, state: PlanState): PlanStep | typeof done | typeof overtaken {
+  const { plan, start, listed, settled, validatorLists, changesShares } = effects;
+  const present = sharedContentOf(state.file);
+  const matches = (stage: SharedContent) => layoutOf(effects, stage) === layoutOf(effects, present);
+  const orders = state.epoch - plan.start.epoch;
+  if (canonicalize([plan.start.validators, ...validatorLists][orders]) !== canonicalize(state.validators)) return overtaken;
+  const validators = validatorLists[orders];
+  if (state.changes !== plan.start.changes) return validators === undefined && isFinalFile(effects, state.file) ? done : overtaken;
+  const kept = { serial: present.serial + 1, rates: present.rates, checkpoint: present.checkpoint };
+  const isSettled = matches(settled);
+  if (!isSettled && !matches(listed))
+    return matches(start) ? { kind: 'list', content: { ...listed, ...kept }, addsMarket: false } : overtaken;
+  const account = effects.payees.find((payee) => !state.paid.includes(payee));
+  if (account !== undefined) return { kind: 'pay', account };
+  if (validators !== undefined) return { kind: 'order', epoch: state.epoch, validators };
+  const { checkpoint } = state;
+  if (!isSettled) return { kind: 'settle', content: { ...settled, ...kept, checkpoint }, addsMarket: effects.market !== null };
+  if (orders > 0 && present.checkpoint?.hash !== checkpoint.hash)
+    return { kind: 'settle', content: { ...present, ...kept, checkpoint }, addsMarket: false };
+  return changesShares ? { kind: 'authorities' } : done;
+}
+
+/** Whether this is the network file at the plan's end. */
+export function isFinalFile(effects: PlanEffects, file: string): boolean {
+  return layoutOf(effects, sharedContentOf(file)) === layoutOf(effects, withList(effects.settled, effects.authorities));
+}
+
+/** Sets the address of the newest market. */
+export function withMarketAt(content: SharedContent, address: Hex): SharedContent {
+  const markets = content.contracts.markets.map((market, position, all) => (position === all.length - 1 ? { ...market, address } : market));
+  return { ...content, contracts: { ...content.contracts, markets } };
+}
+
+/** Returns all companies that may approve the plan, at the addresses that the plan gives them. */
+export function approversOf({ listed, authorities }: PlanEffects): AuthorityCard[] {
+  const present = listed.authorities.members;
+  return [...present, ...authorities.filter(({ account }) => withAccount(present, account) === undefined)];
+}
+
+/**
+ * Returns how many approvals are missing, and who can give them. A plan needs a majority of the present authorities.
+ * It also needs each company whose card it holds, because only that company knows whether the card is current.
+ */
+export function missingApprovals(effects: PlanEffects, consents: Consents): { count: number; companies: AuthorityCard[] } {
+  const present = effects.listed.authorities.members;
+  const undecided = approversOf(effects).filter(({ account }) => consents.every(({ author }) => author !== account));
+  const required = undecided.filter(({ account }) => effects.plan.cards.some(({ authority }) => authority.account === account));
+  const certain = present.length - (undecided.length - required.length);
+  const further = Math.max(0, majorityOf(present.length) - certain);
+  return { count: required.length + further, companies: further > 0 ? undecided : required };
+}
+
+/** Returns what a plan fixes of a network file. Rates and checkpoints may change beside the plan. */
+function layoutOf({ start }: PlanEffects, content: SharedContent): string | undefined {
+  const hasNewMarket = content.contracts.markets.length > start.contracts.markets.length;
+  return canonicalize({ ...(hasNewMarket ? withMarketAt(content, noContract) : content), serial: 0, rates: null, checkpoint: null });
+}

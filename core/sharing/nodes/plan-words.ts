@@ -1,0 +1,121 @@
+/** Describes a plan for the operators. The text compares the start with the end, and must name every effect. */
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { listed, type Sentence, say } from '../../base/sentence.ts';
+import { majorityOf } from '../../crypto/key-parts.ts';
+import type { ListedValidator } from '../../ledger/validators.ts';
+import { missingFrom, shownUrl } from '../authorities/call-words.ts';
+import { isSameIssuer } from '../network-certificates.ts';
+import type { AuthorityCard, TradeMarket } from '../network-file.ts';
+import { proxiesOfAll } from '../network-proxies.ts';
+import type { NodeCard } from './card.ts';
+import { layoutLimits } from './layout.ts';
+import { planCode, planId } from './plan.ts';
+import { companiesIn, locksOutOlderMembers, type PlanEffects, withAccount } from './plan-effects.ts';
+import { approversOf, type PlanStep } from './plan-steps.ts';
+
+const lockOutWords = say`Members with an older version of Vouchsafe lose their last chain node. They cannot trade until they update.`;
+
+export function planWords(effects: PlanEffects): Sentence {
+  const { plan, start, authorities, payees } = effects;
+  const proposer = proposerOf(effects);
+  const words = [say`${proposer} wants to change the network "${start.name}".`, ...plan.cards.flatMap((card) => cardWords(effects, card))];
+  const leaving = companiesIn(start).filter(({ account }) => withAccount(authorities, account) === undefined);
+  for (const { name, url } of leaving) words.push(say`${name} (${new URL(url).host}) leaves.`);
+  if (effects.changesShares) {
+    const names = authorities.map(({ name, url }) => `${name} (${new URL(url).host})`).join(', ');
+    words.push(say`These authorities get new shares: ${names}.`);
+    words.push(say`The majority will be ${majorityOf(authorities.length)} of ${authorities.length}.`);
+  }
+  words.push(...validatorWords(effects), ...storageWords(effects), ...chainWords(effects));
+  if (payees.length > 0) words.push(say`The treasury pays ${payees.length} coins to the joining companies, for their transactions.`);
+  words.push(...layoutLimits(authorities.length));
+  const owners = plan.cards.map(({ authority }) => nameOf(effects, authority.account));
+  const witnesses = [...new Set([proposer, ...owners])].join(', ');
+  words.push(say`Before you approve, call these companies: ${witnesses}. Check that each of them sees the code ${planCode(planId(plan))}.`);
+  return listed(words, ' ');
+}
+
+export function proposerOf(effects: PlanEffects): string {
+  return nameOf(effects, effects.plan.proposer);
+}
+
+export function stepWords({ plan, validatorLists }: PlanEffects, step: PlanStep): Sentence {
+  switch (step.kind) {
+    case 'list':
+      return say`Listing the nodes in the network file.`;
+    case 'pay':
+      return say`Sending coins to the joining companies.`;
+    case 'order':
+      return say`Changing the validators: step ${step.epoch - plan.start.epoch + 1} of ${validatorLists.length}.`;
+    case 'settle':
+      return step.addsMarket ? say`Opening a market with the new list of storage nodes.` : say`Publishing the checkpoint.`;
+    case 'authorities':
+      return say`Giving the authorities new shares.`;
+  }
+}
+
+export function confirmationNeeded(): AppError {
+  return new AppError('PLAN_NEEDS_CONFIRMATION', {
+    what: lockOutWords,
+    consequence: 'Nothing was proposed.',
+    remedy: 'Ask all members to update. Then confirm the change, in the app or with `--lock-out-older-members`.',
+  });
+}
+
+function nameOf(effects: PlanEffects, account: Hex): string {
+  return (withAccount(approversOf(effects), account) as AuthorityCard).name;
+}
+
+function cardWords(effects: PlanEffects, card: NodeCard): Sentence[] {
+  const { start } = effects;
+  const { account, authority: root } = card.authority;
+  const name = nameOf(effects, account);
+  const known = withAccount(start.authorities.members, account);
+  const node = withAccount(start.nodes, account);
+  if (known === undefined) return [say`${name} joins, with its node at ${card.url}.`];
+  if (node === undefined) return [say`${name} runs its services as a node at ${card.url}.`];
+  const words = [];
+  if (node.url !== card.url) words.push(say`${name} moves from ${node.url} to ${card.url}.`);
+  if (!isSameIssuer(node.authority, root)) words.push(say`${name} gets a new certificate.`);
+  if (node.validators.join() !== card.validators.map(({ key }) => key).join()) words.push(say`${name} gets new validator keys.`);
+  return words;
+}
+
+function validatorWords({ plan, validatorLists }: PlanEffects): Sentence[] {
+  const next = validatorLists.at(-1);
+  if (next === undefined) return [];
+  const counted = (validators: readonly ListedValidator[]) =>
+    [...Map.groupBy(validators, ({ host, port }) => `${host}:${port}`)].map(([address, { length }]) => `${address} (${length})`).join(', ');
+  const removed = counted(missingFrom(next.flat(), plan.start.validators.flat()));
+  const added = counted(missingFrom(plan.start.validators.flat(), next.flat()));
+  const words = [];
+  if (removed) words.push(say`Remove validators at ${removed}.`);
+  if (added) words.push(say`Add validators at ${added}.`);
+  return [...words, say`The chain will have ${next.flat().length} validators in ${next.length} groups.`];
+}
+
+function storageWords({ start, listed: { contracts }, market }: PlanEffects): Sentence[] {
+  const before = proxiesOfAll(start.contracts.markets);
+  const words = proxiesOfAll(contracts.markets).flatMap(({ signingKey, url }) => {
+    const moved = before.find((proxy) => proxy.signingKey === signingKey && proxy.url !== url);
+    return moved === undefined ? [] : say`The storage node at ${shownUrl(moved.url)} moves to ${shownUrl(url)}.`;
+  });
+  if (market === null) return words;
+  const present = contracts.markets.at(-1) as TradeMarket;
+  const nodes = ({ proxies }: TradeMarket) => proxies.map(({ url, signingKey }) => ({ url: shownUrl(url), signingKey }));
+  for (const { url } of missingFrom(nodes(market), nodes(present))) words.push(say`Remove the storage node at ${url}.`);
+  for (const { url } of missingFrom(nodes(present), nodes(market))) words.push(say`Add the storage node at ${url}.`);
+  words.push(say`Open a new market, in which a delivery needs ${market.threshold} of ${market.proxies.length} storage nodes.`);
+  if (market.threshold !== present.threshold) words.push(say`In the current market, a delivery needs ${present.threshold}.`);
+  return words;
+}
+
+function chainWords(effects: PlanEffects): Sentence[] {
+  const { start, settled } = effects;
+  const words = missingFrom(settled.chain.rpcUrls, start.chain.rpcUrls).map((url) => say`Remove the chain node at ${shownUrl(url)}.`);
+  for (const url of missingFrom(start.chain.rpcUrls, settled.chain.rpcUrls)) words.push(say`Add the chain node at ${shownUrl(url)}.`);
+  if (start.checkpoint === undefined) words.push(say`The network gets its first checkpoint. Programs then accept only proved answers.`);
+  if (locksOutOlderMembers(effects)) words.push(lockOutWords);
+  return words;
+}

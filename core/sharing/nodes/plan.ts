@@ -1,0 +1,100 @@
+/**
+ * A plan changes the nodes of a network with one approval from each company (docs/spec/nodes.md).
+ * It holds no steps, only the state at its start and the wanted change. Each authority derives the steps itself.
+ */
+import { sha256 } from '@noble/hashes/sha2.js';
+import canonicalize from 'canonicalize';
+import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
+import type { Sentence } from '../../base/sentence.ts';
+import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
+import { listedValidatorSchema } from '../../ledger/validators.ts';
+import { APPROVAL_SECONDS } from '../authorities/approvals.ts';
+import { pieceSchema } from '../authorities/changes/document.ts';
+import { hexOfLength } from '../enrolment.ts';
+import { NETWORK_FILE_BYTES_MAX } from '../network-file.ts';
+import { inGroups } from '../signer-code.ts';
+import { nodeCardSchema } from './card.ts';
+import { planProgressSchema } from './plan-progress.ts';
+
+const stateSchema = z.strictObject({
+  file: z.string().max(NETWORK_FILE_BYTES_MAX),
+  /** The number of changes that the contract `Authorities` has counted. */
+  changes: z.int().min(0),
+  epoch: z.int().min(0),
+  validators: z.array(z.array(listedValidatorSchema).max(groupMembersMax).readonly()).max(groupsMax).readonly(),
+});
+/** The parts of a network that a plan can change. */
+export type NetworkState = z.infer<typeof stateSchema>;
+
+const cards = z.array(nodeCardSchema).max(authoritiesMax);
+
+export const planSchema = z.strictObject({
+  version: z.literal(1),
+  start: stateSchema,
+  proposer: hexOfLength(20),
+  /** The nodes that join, and those with a new address or new keys. */
+  cards,
+  /** The accounts of the leaving companies. */
+  leaving: z.array(hexOfLength(20)).max(2 * authoritiesMax),
+  /** True if the proposer lacks its share, for example after restoring an old backup. */
+  renewsShares: z.boolean(),
+  /** The deadline for approvals, in Unix seconds. */
+  until: z.int().positive(),
+});
+export type Plan = z.infer<typeof planSchema>;
+
+/** A consent is an empty piece that an authority signs over the plan's id, after its operator has approved. */
+export const consentsSchema = z.array(pieceSchema.extend({ content: z.literal('0x') })).max(2 * authoritiesMax);
+export type Consents = z.infer<typeof consentsSchema>;
+
+const version = z.literal(3);
+
+/** `POST /v3/plan-consents`, signed by an authority. The plan is sent only to a receiver that lacks it. */
+export const consentRequestSchema = z.strictObject({ version, id: hexOfLength(32), consents: consentsSchema, plan: planSchema.optional() });
+/** `consents` is null if the receiver lacks the plan. */
+export const consentResponseSchema = z.object({ version, consents: consentsSchema.nullable(), isRefused: z.boolean() });
+
+/** `POST /v3/plans`, signed by the operator. `remove` holds the names of companies. */
+export const planRequestSchema = z.strictObject({
+  version,
+  cards,
+  remove: z.array(z.string().max(networkNameMax)).max(authoritiesMax),
+  locksOutOlderMembers: z.boolean(),
+});
+export type PlanRequest = z.infer<typeof planRequestSchema>;
+/** `progress` is null if there is nothing to change. */
+export const planResponseSchema = z.object({ version, progress: planProgressSchema.nullable() });
+/** `GET /v3/plans`, for the operator. */
+export const planListSchema = z.object({ version, plans: z.array(planProgressSchema) });
+
+export function planId(plan: Plan): Hex {
+  return toHex(sha256(utf8(`vouchsafe:plan:1\n${canonicalize(plan)}`)));
+}
+
+/** Returns the code that the operators compare. With fewer than 160 bits, a proposer could find two plans with the same code. */
+export function planCode(id: Hex): string {
+  return inGroups(id.slice(2, 42));
+}
+
+/** Returns the last second for the steps of an approved plan. */
+export function lastSecondOf({ until }: Plan): number {
+  return until + APPROVAL_SECONDS;
+}
+
+/** Returns the `support` of a plan's call. It names the plan, so that no authority shows a step as a proposal of its own. */
+export function stepSupport(id: Hex, file = ''): string {
+  return `plan ${id}\n${file}`;
+}
+
+/** Returns null if the call belongs to no plan. */
+export function readStepSupport(support: string | undefined): { id: Hex; file: string } | null {
+  const [, id, file = ''] = /^plan (0x[0-9a-f]{64})\n(.*)$/s.exec(support ?? '') ?? [];
+  return id === undefined ? null : { id: id as Hex, file };
+}
+
+export function planInvalid(what: Sentence): AppError {
+  return new AppError('PLAN_INVALID', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
+}
