@@ -21,13 +21,13 @@ async function start(unit, instance = '') {
   const [, line] = /^ExecStart=\/bin\/sh -c '(.*)'$/m.exec(readFileSync(`/usr/lib/systemd/system/vouchsafe-${unit}.service`, 'utf8'));
   const command = line.replaceAll('$$', '$').replaceAll('%i', instance).replaceAll('/var/lib/vouchsafe', network);
   const child = spawn('setpriv', ['--no-new-privs', 'sh', '-c', command], {
-    env: { ...process.env, CREDENTIALS_DIRECTORY: process.cwd(), VOUCHSAFE_OPTIONS: '--json' },
+    env: { ...process.env, CREDENTIALS_DIRECTORY: process.cwd(), RUNTIME_DIRECTORY: process.cwd(), VOUCHSAFE_OPTIONS: '--json' },
     stdio: ['ignore', 'pipe', 'inherit'],
     timeout: serviceMsMax,
   });
   services.push({ child, ended: once(child, 'exit') });
   for await (const entry of createInterface({ input: child.stdout }))
-    if (JSON.parse(entry).event === 'ready')
+    if (['ready', 'node-ready'].includes(JSON.parse(entry).event))
       return console.log(`  checked: the command of vouchsafe-${unit}${instance} has started its service`);
   throw new Error(`the command of vouchsafe-${unit}${instance} ended before it was ready`);
 }
@@ -35,7 +35,10 @@ async function start(unit, instance = '') {
 writeFileSync('passphrase', passphrase);
 const create = ['network', 'create', '--home', network, '--first-port', '0', '--passphrase-fd', '0', '--json'];
 assert.equal(JSON.parse(execFileSync('vouchsafe', create, { input: passphrase })).home, network);
+const node = ['node', 'up', '--home', path.join(network, 'node'), '--name', 'Alder', '--no-start', '--passphrase-fd', '0'];
+execFileSync('vouchsafe', node, { input: passphrase });
 try {
+  await start('node');
   await start('validator@', '1-1');
   await start('pkg');
   await start('proxy@', '1');

@@ -17,6 +17,8 @@ import { Upstream } from './upstream.ts';
 export interface FrontOptions {
   readonly host: string;
   readonly port: number;
+  /** A socket that already listens on that port. The front closes it when it stops. */
+  readonly fd?: number | undefined;
   /** The first is the current one. The others serve members that still know a former name. Without any, the front speaks plain HTTP. */
   readonly certificates: readonly { readonly host: string; readonly tls: ServiceCertificate }[];
   /** The IP address of a reverse proxy. Only it may name a client, in `X-Forwarded-For`. */
@@ -56,7 +58,7 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
     else upstream.forward(request, response, clientAddress(request, reverseProxy));
   });
   try {
-    await once(server.listen(port, host), 'listening');
+    await once(server.listen(options.fd === undefined ? { port, host } : { fd: options.fd }), 'listening');
   } catch (error) {
     server.close();
     throw listenFailure(say`node`, options, error);

@@ -12,9 +12,30 @@ import { frontFile, frontSchema } from '../role-files.ts';
 import type { RoleContext } from './context.ts';
 import { keepService, type Stoppable, stopAll } from './kept-service.ts';
 
+const SYSTEMD_FD = 3;
+
 export function startFrontRole(context: RoleContext): Promise<Stoppable> {
   const settings = () => textIn(join(context.home, frontFile));
-  return keepService({ name: 'front', log: context.log, settings, start: () => openPorts(context), mustStart: true });
+  let hasStarted = false;
+  const start = async () => {
+    if (hasStarted && portFromSystemd() !== undefined) return endProcess();
+    const ports = await openPorts(context);
+    hasStarted = true;
+    return ports;
+  };
+  return keepService({ name: 'front', log: context.log, settings, start, mustStart: true });
+}
+
+/** A socket unit can open a port that the front may not open itself, such as 443. The socket's name is its port. */
+function portFromSystemd(): number | undefined {
+  const { LISTEN_PID, LISTEN_FDNAMES } = process.env;
+  return LISTEN_PID === String(process.pid) ? Number(LISTEN_FDNAMES) : undefined;
+}
+
+/** Only a new process gets systemd's socket again. */
+function endProcess(): Stoppable {
+  process.kill(process.pid, 'SIGTERM');
+  return { stop: async () => undefined };
 }
 
 async function openPorts({ home, log, open }: RoleContext): Promise<Stoppable> {
@@ -37,7 +58,19 @@ async function openPorts({ home, log, open }: RoleContext): Promise<Stoppable> {
       const place = sharing[0] as NodePlace;
       const certificates = speaksTls(place) ? sharing.flatMap(certificateOf) : [];
       const { reverseProxy } = place;
-      fronts.push(await startFront({ ...frontListenOf(place), certificates, reverseProxy, routes, card: async () => card, log }));
+      const { host, port } = frontListenOf(place);
+      fronts.push(
+        await startFront({
+          host,
+          port,
+          fd: port === portFromSystemd() ? SYSTEMD_FD : undefined,
+          certificates,
+          reverseProxy,
+          routes,
+          card: async () => card,
+          log,
+        }),
+      );
     };
     const [current = [], ...former] = Map.groupBy(places, (place) => frontListenOf(place).port).values();
     await serve(current);

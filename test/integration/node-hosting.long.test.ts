@@ -1,0 +1,114 @@
+/** Two companies run their nodes as processes: Alder with `node up`, and Birch as systemd would. The tests build on each other. */
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeEach, expect, test } from 'vitest';
+import { nodeCardAt } from '../../core/services/node/cards.ts';
+import { createNode, relocateNode } from '../../core/services/node/creation.ts';
+import { roleNames } from '../../core/services/node/folder.ts';
+import { usageOf } from '../bench/feeds/usage.ts';
+import { cheapCost } from '../kit/cheap-passphrase.ts';
+import { begin, vouchsafe } from '../kit/command-line.ts';
+import { nodePassphrase as passphrase, startTestNode } from '../kit/nodes.ts';
+import { nodeUnits } from '../kit/systemd-units.ts';
+import { typist } from '../kit/typing-member.ts';
+
+const patiently = { timeout: 180_000, interval: 1000 };
+const folder = mkdtempSync(join(tmpdir(), 'node-hosting-'));
+const types = typist({ passphrase });
+const backups = join(folder, 'backups');
+const secret = ['--backup-passphrase-file', join(folder, 'secret')] as const;
+mkdirSync(backups);
+writeFileSync(secret[1], 'the passphrase of a backup', { mode: 0o600 });
+
+const settings = { lock: { passphrase, cost: cheapCost }, host: '127.0.0.1', port: 0, validatorPort: 0 };
+const systemd = nodeUnits(join(folder, 'birch'), passphrase);
+const home = join(folder, 'alder');
+const { address } = await createNode({ ...settings, home, name: 'Alder' });
+const birch = await createNode({ ...settings, home: systemd.home, name: 'Birch' });
+const alder = begin(['node', 'up', '--home', home, '--metrics', '0'], { passphrase });
+const manager = systemd.startManager();
+const units = [manager];
+const logs = () => [alder.transcript(), ...units.map(({ log }) => log())];
+
+beforeEach(({ onTestFailed }) =>
+  onTestFailed(() =>
+    console.log(
+      logs()
+        .map((log) => log.slice(-3000))
+        .join('\n\n'),
+    ),
+  ),
+);
+afterAll(async () => {
+  await Promise.all([alder.end('SIGTERM'), ...units.map(({ stop }) => stop())]);
+  rmSync(folder, { recursive: true });
+});
+
+test('roles that see only their own homes found a network', async () => {
+  await expect.poll(manager.log, patiently).toContain(birch.address);
+  units.push(...roleNames.map((role) => systemd.startRole(role, role === 'front' ? new URL(birch.card.url).port : undefined)));
+  await alder.says(address);
+  await expect.poll(() => nodeCardAt(birch.address), patiently).toEqual(birch.card);
+  await expect
+    .poll(
+      () =>
+        logs()
+          .join()
+          .match(/"service":"pkg"/g)?.length,
+      patiently,
+    )
+    .toBe(2);
+  const { id } = await types('node', 'found', address, '--no-wait', '--home', systemd.home);
+  await expect.poll(() => types('authorities', 'approve', id, '--home', home), patiently).toMatchObject({ id });
+  await types('node', 'found', address, '--home', systemd.home);
+  expect(logs().join()).not.toMatch(/service-failed|EROFS/);
+});
+
+test('a node at rest takes under 600 MB, also with six validators', async () => {
+  await expect.poll(() => usageOf(alder).megabytes.reduce((sum, each) => sum + each), patiently).toBeLessThan(600);
+});
+
+test('each role serves its metrics', async () => {
+  const urls = alder.transcript().match(/(?<=metrics \{"url":")[^"]+/g) ?? [];
+  const pages = (await Promise.all(urls.map(async (url) => (await fetch(url)).text()))).join();
+  for (const name of ['validator-6', 'pkg', 'proxy-2']) expect(pages).toContain(`vouchsafe_home_bytes{home="${name}"}`);
+});
+
+test('`node up` refuses another host for a node that the network lists', async () => {
+  expect((await vouchsafe(['node', 'up', '--home', home, '--host', 'localhost'], { passphrase })).errors).toContain('node move');
+});
+
+test('one of two nodes returns from a scheduled backup with its validators, and the chain goes on', async ({ onTestFinished }) => {
+  await types('backup', 'schedule', 'set', '--folder', backups, ...secret, '--home', home);
+  await expect.poll(alder.transcript, patiently).toContain('backup-saved');
+  expect(readdirSync(join(home, 'validators', 'copies'))).toEqual([]);
+  await pay(home);
+  await alder.end('SIGTERM');
+  expect(alder.exitCode()).toBe(0);
+
+  const restored = join(folder, 'restored');
+  const file = readdirSync(backups).find((name) => name.endsWith('.vouchsafe-backup')) as string;
+  await types('backup', 'restore', join(backups, file), ...secret, '--home', restored);
+  const node = await startTestNode(folder, 'Alder', { home: restored });
+  onTestFinished(node.stop);
+  expect(node.address).toBe(address);
+  const resumed = () => node.events.filter(({ data }) => String(data?.line).includes('resumed signing')).length;
+  await expect.poll(resumed, patiently).toBe(6);
+  await pay(restored);
+});
+
+test("a front on systemd's socket exits after a move, and every unit stops cleanly", async () => {
+  await relocateNode({ ...settings, home: systemd.home, host: 'localhost' });
+  await units[1]?.ended;
+  for (const { stop } of units) expect(await stop()).toEqual([0, null]);
+});
+
+/** A payment needs both authorities, and the validators of both companies. */
+async function pay(proposer: string): Promise<void> {
+  await vouchsafe(['network', 'fund', birch.card.operatorAccount, '1', '--home', proposer], { passphrase });
+  const proposals = (): Promise<{ id: string; state: string }[]> => types('authorities', 'approve', '--home', systemd.home);
+  const { id = '' } = (await proposals()).find(({ state }) => state === 'waiting') ?? {};
+  await types('authorities', 'approve', id, '--home', systemd.home);
+  await expect.poll(async () => (await proposals()).find((proposal) => proposal.id === id)?.state, patiently).toBe('done');
+}
