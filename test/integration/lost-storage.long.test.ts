@@ -90,7 +90,7 @@ async function replaceNodes(): Promise<void> {
   }
   const { network } = await changeProxies(at('network'), net.lock, { join: joining, retire: net.network.proxies.map(({ url }) => url) });
   for (const client of proxyClients(network, network.proxies))
-    await expect.poll(() => client.copyStatus(), patience).toEqual({ serial: 2, missing: 0, damaged: 0, unread: [] });
+    await vi.waitFor(async () => expect(await client.copyStatus()).toEqual({ serial: 2, missing: 0, damaged: 0, unread: [] }), patience);
   for (const proxy of net.services.proxies) await net.stop(proxy);
 }
 
