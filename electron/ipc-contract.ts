@@ -6,10 +6,10 @@
  */
 
 import { z } from 'zod';
-import { networkNameMax, proxiesMax } from '../core/base/limits.ts';
+import { authoritiesMax, networkNameMax, proxiesMax } from '../core/base/limits.ts';
 import { importOptionsSchema } from '../core/dataset/import/options.ts';
 import { listingName } from '../core/operations/listings.ts';
-import { type Operation, operationsIn } from '../core/operations/operation.ts';
+import { type Operation, operationsIn, operator } from '../core/operations/operation.ts';
 import { authorityAddresses, operatorOperations } from '../core/operations/operator.ts';
 import { listedValidatorView } from '../core/operations/operator-views.ts';
 import { dryRunView, requirementWordsView } from '../core/operations/requests.ts';
@@ -70,6 +70,13 @@ function channelsOf<Table extends Record<string, Operation>>(table: Table): Chan
 
 const name = shortName;
 const networkRef = z.strictObject({ networkId: localId });
+const host = line(253).trim().min(1);
+/** The port 0 means a free port. In a move, it means the present one. */
+const port = z.int().min(0).max(65_535);
+const nodePorts = { port, validatorPort: port };
+const planRef = networkRef.extend({ locksOutOlderMembers: z.boolean() });
+/** `isProposed` is false if the change is already in effect. */
+const proposed = z.strictObject({ isProposed: z.boolean() });
 const validatorRef = z.strictObject({ validatorId: localId });
 const groupRef = z.strictObject({ networkId: localId, group: z.int().min(0).max(63) });
 
@@ -184,10 +191,10 @@ export const contract = {
       proxies: z.int().min(1).max(proxiesMax),
       threshold: z.int().min(1).max(proxiesMax),
       /** The name or address under which other computers reach this computer. Without `host`, the network serves only this computer. */
-      host: line(253).trim().min(1).exactOptional(),
+      host: host.exactOptional(),
       /** A TLS certificate for `host`. Without `tls`, the network creates its own certificate authority. */
       tls: z.strictObject({ certificate: fileToken, privateKey: fileToken }).exactOptional(),
-      /** This company's name, and the addresses of the other founders' authorities. */
+      /** This company's name, and the addresses of the other founders' nodes. The call then returns once they are invited. */
       founding: z.strictObject({ company: name, founders: authorityAddresses.min(1) }).exactOptional(),
     }),
     networkRef,
@@ -214,12 +221,21 @@ export const contract = {
   'ownNetwork.saveLogs': main.action(networkRef, savedFile),
   'ownNetwork.file': main.query(networkRef, networkFileView),
 
-  /** Creates and starts a company's authority, which joins a network later. Port 0 picks a free port. */
-  'ownNetwork.createAuthority': main.task(
-    z.strictObject({ name, host: line(253).trim().min(1), port: z.int().min(0).max(65_535) }),
-    networkRef,
+  /** Creates and starts a company's node, which founds or joins a network later. */
+  'ownNetwork.createNode': main.task(z.strictObject({ name, host, ...nodePorts }), networkRef, { cancellable: false }),
+  /** Turns an authority, or a network that was created here, into a node. Only a network's sole authority can choose a name. */
+  'ownNetwork.becomeNode': main.task(networkRef.extend({ name: name.exactOptional(), ...nodePorts }), done, { cancellable: false }),
+  /** These three only propose. After the approvals, the nodes do the rest, also while the app is locked. */
+  'ownNetwork.found': operator.task(networkRef.extend({ name, addresses: authorityAddresses.min(1) }), done),
+  'ownNetwork.changeNodes': operator.task(
+    planRef.extend({ add: authorityAddresses, remove: z.array(name).max(authoritiesMax) }),
+    proposed,
     { cancellable: false },
   ),
+  'ownNetwork.move': operator.task(planRef.extend({ host, ...nodePorts }), proposed, { cancellable: false }),
+
+  /** Creates and starts only an authority, for a network without nodes. */
+  'ownNetwork.createAuthority': main.task(z.strictObject({ name, host, port }), networkRef, { cancellable: false }),
   /** Sets the URL of the node from which the authority reads the chain, and restarts the authority. */
   'ownNetwork.setNode': main.action(networkRef.extend({ url: line(300).nullable() }), done),
 

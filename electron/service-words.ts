@@ -11,6 +11,8 @@ const words: Readonly<Record<string, Sentence>> = {
   pkg: say`pkg`,
   proxy: say`proxy`,
   backup: say`backup`,
+  manager: say`node`,
+  front: say`node`,
   scheduler: say`backup`,
 };
 

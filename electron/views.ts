@@ -13,7 +13,19 @@ import { contentView } from '../core/operations/tables.ts';
 /** The content of an invitation link. The link does not contain the network file. That file must be signed by `signer`. */
 export const invitationView = z.strictObject({ signer: id32, name: line(80).nullable() });
 export type InvitationView = z.infer<typeof invitationView>;
-export const serviceKind = z.enum(['vault', 'delegate', 'data', 'prover', 'operator', 'validator', 'pkg', 'proxy', 'scheduler']);
+export const serviceKind = z.enum([
+  'vault',
+  'delegate',
+  'data',
+  'prover',
+  'operator',
+  'validator',
+  'pkg',
+  'proxy',
+  'scheduler',
+  'manager',
+  'front',
+]);
 export type ServiceKind = z.infer<typeof serviceKind>;
 
 /**
@@ -60,7 +72,7 @@ export type ProfileView = z.infer<typeof profileView>;
 export const sampleNetworkName = 'Sample network';
 /** The column of the sample dataset, and the dataset's price. The catalogue and the guide's request agree on both. */
 export const sampleData = { column: 'Temperature', coins: 2n } as const;
-/** A network whose services run on this machine. If only a company's authority runs here, `groups` is empty and `proxies` is 0. */
+/** A network whose services run on this machine. For a company's node or authority, `groups` is empty and `proxies` is 0. */
 export const ownNetworkView = z.strictObject({
   id: localId,
   name: line(80),
@@ -70,6 +82,7 @@ export const ownNetworkView = z.strictObject({
    * `founding`: the companies have not finished creating the network.
    */
   stage: z.enum(['unjoined', 'founding', 'ready']),
+  isNode: z.boolean(),
   development: z.boolean(),
   /** The number of validators in each group. */
   groups: z.array(z.int().min(1)).max(64),
@@ -132,6 +145,7 @@ export const networkFileView = z.strictObject({
   signer: id32,
   chainId: z.int(),
   ownChain: z.boolean(),
+  hasNodes: z.boolean(),
   rpcUrls: z.array(line(300)),
   pkgUrl: line(300),
   proxies: z.int(),

@@ -9,3 +9,9 @@ export const phraseWordCount = 24;
 
 /** The maximum number of authorities in a network. */
 export const authoritiesMax = 15;
+/**
+ * Minimum number of groups, and of validators per group, in a real network.
+ * Benchmarks use smaller committees to compare RBFT with protocols that have no groups.
+ */
+export const groupsMin = 4;
+export const groupMembersMin = 3;

@@ -2,6 +2,7 @@
 
 import { Command, CommanderError } from 'commander';
 import { preventCoreFiles } from '../adapters/system/core-files.ts';
+import { release } from '../base/release.ts';
 import { english } from '../base/sentence.ts';
 import { authoritiesCommand } from './authorities/authorities-commands.ts';
 import { ceremonyCommand } from './authorities/ceremony-commands.ts';
@@ -38,7 +39,7 @@ export function commandLine(): Command {
     .description(
       'Vouch for data, share it safely: prove that data meets a request without showing it, and deliver it encrypted to the buyer.',
     )
-    .version('0.1.0')
+    .version(release)
     // An option applies only to the command that it follows. This matters because both `pkg` and `pkg list` define `--passphrase-fd`.
     .enablePositionalOptions()
     .showHelpAfterError();

@@ -23,6 +23,7 @@ import {
 } from '../operations/listings.ts';
 import { certificateView, machineItemView, machineView, rule } from '../operations/machines.ts';
 import { ceremonyView, freshnessView, networkStatusView, verificationView } from '../operations/network.ts';
+import { nodeStatusView } from '../operations/node-status.ts';
 import { statedView } from '../operations/offers.ts';
 import { operatorOperations } from '../operations/operator.ts';
 import * as operator from '../operations/operator-views.ts';
@@ -275,6 +276,17 @@ export const jsonFields = {
   'authorities change': object(
     changedAuthorities,
     '`faulty` names the companies that sent invalid data. `unfunded` lists the accounts that have no coins for fees.',
+  ),
+  'node status': object(
+    {
+      ...nodeStatusView.shape,
+      authorityError: textOrNull,
+      companies: list({ ...nodeStatusView.shape.companies.element.shape, problems: texts }),
+      changes: list({ ...nodeStatusView.shape.changes.element.shape, step: text, error: textOrNull }),
+      limits: texts,
+      switchOff: object({ ...nodeStatusView.shape.switchOff.shape, reasons: texts }),
+    },
+    'An unknown figure is null. `authorityError` says why your own authority does not answer.',
   ),
   'authorities split': object({ ...changedAuthorities, backups: list({ file, savedAt: time }) }),
   'authorities approve': object(proposal).or(list(proposal)).describe('Prints the list if you give no id. `words` describes the proposal.'),

@@ -134,6 +134,13 @@ export function printFields(fields: Readonly<Record<string, string | number | bi
   for (const [name, value] of Object.entries(fields)) print(`${name.padEnd(width)}  ${value}`);
 }
 
+/** Returns the lines of a table, with its columns aligned. */
+export function alignedRows(table: readonly (readonly string[])[]): string[] {
+  const widthOf = (position: number) => Math.max(...table.map((row) => row[position]?.length ?? 0));
+  const padded = (cell: string, position: number) => cell.padEnd(widthOf(position));
+  return table.map((row) => row.map(padded).join('  ').trimEnd());
+}
+
 /** Prints an error for the user. An unexpected error includes its stack, for a bug report. */
 export function printError(error: unknown): void {
   if (error instanceof AppError) {

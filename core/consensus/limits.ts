@@ -1,11 +1,7 @@
 /** The limits of every queue, message and loop in core/consensus. Times are in milliseconds. */
 
-/**
- * Minimum number of groups, and of members per group, in a real network.
- * Benchmarks use smaller committees to compare RBFT with protocols that have no groups.
- */
-export const groupsMin = 4;
-export const groupMembersMin = 3;
+export { groupMembersMin, groupsMin } from '../base/limits.ts';
+
 /** Maximum number of groups, and of members per group. These limits also bound the size of a certificate. */
 export const groupsMax = 64;
 export const groupMembersMax = 64;

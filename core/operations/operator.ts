@@ -9,6 +9,7 @@ import { isVisibleName } from '../base/names.ts';
 import { currencyCode, moneyText, rateChange, ratesSchema } from '../sharing/rates.ts';
 import { noteLengthMax } from '../sharing/settlement.ts';
 import { ceremonyView } from './network.ts';
+import { nodeStatusView } from './node-status.ts';
 import { noWindow, operator } from './operation.ts';
 import * as views from './operator-views.ts';
 import {
@@ -107,11 +108,15 @@ export const operatorOperations = {
   /** `nodes` are the numbers of storage nodes on this computer. */
   'ownNetwork.setQuotas': operator.action(z.strictObject({ nodes: storageNodes, quotas: quotaSettings }), done),
 
+  'ownNetwork.status': operator.query(nothing, nodeStatusView),
   /** Returns the address with which other companies invite this authority into their network. */
   'ownNetwork.address': operator.query(nothing, line(400).nullable()),
   'ownNetwork.authorities': operator.query(nothing, views.authoritiesView),
-  /** Returns the names of the companies at these addresses. */
-  'ownNetwork.companies': operator.query(z.strictObject({ addresses: authorityAddresses }), z.array(line(80))),
+  /** Returns the companies at these addresses. */
+  'ownNetwork.companies': operator.query(
+    z.strictObject({ addresses: authorityAddresses }),
+    z.array(z.strictObject({ name: line(80), isNode: z.boolean() })),
+  ),
   /** `split` divides the master secret of a version 1 PKG among the authorities. By default, that happens if the PKG still holds it. */
   'ownNetwork.changeAuthorities': operator.task(
     z.strictObject({ change: authoritiesChange, split: z.boolean().optional() }),

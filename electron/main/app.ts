@@ -303,7 +303,10 @@ function newLock(parts: {
       files.clear();
       tasks.forgetEnded();
     },
-    leaving: () => parts.stopDelegates().then(() => services.stopKinds(['data', 'prover', 'scheduler', 'proxy', 'pkg', 'validator'])),
+    leaving: () =>
+      parts
+        .stopDelegates()
+        .then(() => services.stopKinds(['data', 'prover', 'scheduler', 'proxy', 'pkg', 'validator', 'front', 'manager'])),
     changed,
     wait: (ms) => setTimeout(ms),
   });

@@ -30,11 +30,11 @@ const profileRecord = profileView.extend({
   sampleMachine: z.enum(['wanted', 'made']).nullable().default(null),
 });
 export type ProfileRecord = z.infer<typeof profileRecord>;
-const networkRecord = ownNetworkView.omit({ state: true }).extend({
+const networkRecord = ownNetworkView.omit({ state: true, isNode: true }).extend({
   /** Older installation files lack this field. */
   stage: ownNetworkView.shape.stage.default('ready'),
   /**
-   * The arguments of the call `ownNetwork.create`. They are kept until the network has been created completely.
+   * The arguments of a founding that a release without nodes began. They are kept until the network has been created completely.
    * `tls` holds file paths, not the window's file tokens (files.ts).
    */
   plan: contract['ownNetwork.create'].request

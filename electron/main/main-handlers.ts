@@ -232,6 +232,8 @@ function networkHandlers(parts: HandlerParts): MainHandlers {
       const paths = tls && { tls: { certificate: files.get(tls.certificate).path, privateKey: files.get(tls.privateKey).path } };
       return { networkId: await networks.create({ ...plan, ...paths }, context) };
     },
+    'ownNetwork.createNode': async (node) => ({ networkId: await networks.createNode(node) }),
+    'ownNetwork.becomeNode': ({ networkId, ...node }) => networks.becomeNode(networkId, node),
     'ownNetwork.createAuthority': async (plan) => ({ networkId: await networks.createAuthority(plan) }),
     'ownNetwork.setNode': ({ networkId, url }) => networks.setNode(networkId, url),
     'ownNetwork.file': async ({ networkId }) => viewOfNetworkFile(await networks.networkFile(networkId)),

@@ -62,6 +62,7 @@ export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.
     threshold: network.threshold,
     templates: network.templates,
     trust: (await import('../../core/services/network/trust-view.ts')).trustOf(network),
+    hasNodes: network.nodes !== undefined,
     reach: reachOf(network),
   };
 }

@@ -13,13 +13,15 @@ import { english, say } from '../../core/base/sentence.ts';
 import { progressView } from '../../core/operations/shapes.ts';
 import { hasSchedule } from '../../core/services/backup/schedule.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
-import { networkFolders, smallestGroups } from '../../core/services/network/folders.ts';
+import { networkFolders } from '../../core/services/network/folders.ts';
 import { firstProxies } from '../../core/sharing/network-proxies.ts';
 import type { RequestOf } from '../ipc-contract.ts';
+import type { NewNode } from '../processes/operator/node-handlers.ts';
 import { type OwnNetworkView, ownNetworkView } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Installation, NetworkRecord } from './installation.ts';
 import { networkIdentity, networkOf, readNetworkText } from './network-files.ts';
+import { holdsNode, nodeServices } from './node-services.ts';
 import type { UserPlaces } from './places.ts';
 import type { ServicePlan, Services } from './supervisor.ts';
 import { newLocalId } from './tasks.ts';
@@ -41,6 +43,9 @@ export interface NetworkPorts {
   log(line: string): void;
 }
 
+/** Gets the id of the operator's service. */
+type OperatorStep = (operator: string) => Promise<unknown>;
+
 const savedBackup = z.object({ savedAtMs: z.int() });
 const upgraded = ownNetworkView.pick({ proxies: true });
 const created = ownNetworkView.pick({ name: true, development: true, groups: true, proxies: true, threshold: true });
@@ -49,6 +54,8 @@ export class Networks {
   readonly #ports: NetworkPorts;
   /** One promise for each network that is being created, by network id. */
   readonly #builds = new Map<string, Promise<void>>();
+  /** One promise for each network whose folder is becoming a node. */
+  readonly #conversions = new Map<string, Promise<void>>();
 
   constructor(ports: NetworkPorts) {
     this.#ports = ports;
@@ -56,7 +63,9 @@ export class Networks {
 
   views(): OwnNetworkView[] {
     const { installation, services } = this.#ports;
-    return installation.state.networks.map(({ wanted: _, plan, ...network }) => {
+    return installation.state.networks.map(({ wanted: _, plan, ...record }) => {
+      const network = this.#isNode(record.id) ? { ...record, isNode: true, groups: [], proxies: 0 } : { ...record, isNode: false };
+      if (this.#conversions.has(network.id)) return { ...network, state: 'starting' };
       if (plan !== undefined) return { ...network, state: this.#builds.has(network.id) ? 'starting' : 'stopped' };
       const states = this.#servers(network).map(({ id }) => services.stateOf(id));
       const running = states.filter((state) => state === 'running').length;
@@ -69,42 +78,30 @@ export class Networks {
 
   /**
    * Creates and starts a network. `plan.tls` holds file paths, not the file tokens (random ids) that the window sent.
-   * A failed creation normally leaves no files. The exception is a network that several companies create together.
-   * Once the other companies are invited, the files stay after a failure, and {@link start} resumes the creation.
+   * A failure leaves no files. With other founders, this creates the company's node and proposes the founding.
    */
   async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
     const { services, places } = this.#ports;
+    const { name, host, tls, founding } = plan;
+    if (founding !== undefined) {
+      const invite = (operator: string) => services.call(operator, 'ownNetwork.found', { name, addresses: founding.founders }, context);
+      return this.createNode({ name: founding.company, host, tls, port: 0, validatorPort: 0 }, invite);
+    }
     const id = newLocalId();
-    const invited = Promise.withResolvers<void>();
-    let building: Promise<void> | undefined;
-    const make = () => {
-      building = this.#build(id, plan, scaled(context, 0, 0.85), invited.resolve);
-      return Promise.race([building, invited.promise]);
-    };
+    const make = () => this.#build(id, plan, scaled(context, 0, 0.85));
     await whileMaking(places.network(id), make, () => services.stop(operatorId(id)));
-    await building;
     await this.start(id, scaled(context, 0.85, 1));
     return id;
   }
 
-  /**
-   * Creates a network's folder, or finishes a folder whose creation was interrupted.
-   * Adds the network to the installation file when the folder is complete, or as soon as the other founding companies are invited.
-   */
-  #build(id: string, plan: RequestOf<'ownNetwork.create'>, context: CallContext, onInvited?: () => void): Promise<void> {
+  /** Creates a network's folder, or finishes an interrupted founding. Then adds the network to the installation file. */
+  #build(id: string, plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<void> {
     const { services } = this.#ports;
-    const { name, proxies, threshold } = plan;
-    const onProgress = (progress: unknown) => {
-      context.onProgress(progress);
-      if (progressView.safeParse(progress).data?.step !== 'network-founders') return;
-      this.#register({ id, name, proxies, threshold, groups: [...smallestGroups], development: true, stage: 'founding', plan });
-      onInvited?.();
-    };
     const build = async () => {
       let network: unknown;
       try {
-        await services.start(this.#operator(id, proxies));
-        network = await services.call(operatorId(id), 'create', plan, { ...context, onProgress });
+        await services.start(this.#operator(id, plan.proxies));
+        network = await services.call(operatorId(id), 'create', plan, context);
       } finally {
         // Stop the operator process, because it now has the keys of all services in memory. At its next start, it loads only its own keys.
         await services.stop(operatorId(id));
@@ -121,23 +118,61 @@ export class Networks {
   #register(network: Omit<NetworkRecord, 'wanted' | 'lastBackupAtMs'>): void {
     const { installation } = this.#ports;
     const others = installation.state.networks.filter(({ id }) => id !== network.id);
-    installation.update({ networks: [...others, { ...network, wanted: network.stage !== 'founding', lastBackupAtMs: null }] });
+    installation.update({ networks: [...others, { ...network, wanted: true, lastBackupAtMs: null }] });
   }
 
-  /** Creates and starts a company's authority. A failure leaves no files. */
-  async createAuthority(plan: RequestOf<'ownNetwork.createAuthority'>): Promise<string> {
+  /** Creates and starts a company's node. `finish` is the last step of the creation. */
+  createNode(node: NewNode & { readonly name: string }, finish?: OperatorStep): Promise<string> {
+    return this.#createCompany('createNode', node, finish);
+  }
+
+  createAuthority(plan: RequestOf<'ownNetwork.createAuthority'>): Promise<string> {
+    return this.#createCompany('createAuthority', plan);
+  }
+
+  /** A failure leaves no files. */
+  async #createCompany(method: string, plan: { readonly name: string }, finish?: OperatorStep): Promise<string> {
     const { services, places } = this.#ports;
     const id = newLocalId();
+    const shape = { id, groups: [], proxies: 0 };
     const make = async () => {
-      await services.start(this.#operator(id, 0));
-      await services.call(operatorId(id), 'createAuthority', plan);
-      // Stop the operator process, because it still has the authority's keys in memory.
-      await services.stop(operatorId(id));
-      await services.start(this.#authority(id));
-      this.#register({ id, name: plan.name, stage: 'unjoined', development: false, groups: [], proxies: 0, threshold: 0 });
+      await this.#inNewOperator(id, (operator) => services.call(operator, method, plan));
+      await Promise.all(this.#servers(shape).map((server) => services.start(server)));
+      if (finish !== undefined) await this.#inNewOperator(id, finish);
+      this.#register({ ...shape, name: plan.name, stage: 'unjoined', development: false, threshold: 0 });
     };
-    await whileMaking(places.network(id), make, () => Promise.all([operatorId(id), `pkg-${id}`].map((service) => services.stop(service))));
+    await whileMaking(places.network(id), make, () => Promise.all(this.#servers(shape).map((server) => services.stop(server.id))));
     return id;
+  }
+
+  /** Turns a network's folder into a node. The services start again in any case. */
+  async becomeNode(id: string, node: NewNode): Promise<void> {
+    const { services, installation } = this.#ports;
+    const ended = Promise.withResolvers<void>();
+    this.#conversions.set(id, ended.promise);
+    try {
+      await this.#stopServices(id);
+      await this.#inNewOperator(id, (operator) => services.call(operator, 'createNode', node));
+      // Earlier backups lack the node's keys.
+      installation.updateNetwork(id, { lastBackupAtMs: null });
+    } finally {
+      await this.start(id).finally(() => {
+        this.#conversions.delete(id);
+        ended.resolve();
+        this.#ports.changed();
+      });
+    }
+  }
+
+  /** Stops the operator's process afterwards, because `step` may leave the keys of services in its memory. */
+  async #inNewOperator(id: string, step: OperatorStep): Promise<void> {
+    const { services } = this.#ports;
+    try {
+      await services.start(this.#operator(id, 0));
+      await step(operatorId(id));
+    } finally {
+      await services.stop(operatorId(id));
+    }
   }
 
   /** Sets the blockchain node from which the authority reads the chain, and restarts the authority. */
@@ -149,7 +184,11 @@ export class Networks {
   }
 
   #authority(id: string): ServicePlan {
-    return this.#servers({ id, groups: [], proxies: 0 })[0] as ServicePlan;
+    return this.#servers({ id, groups: [], proxies: 0 }).find(({ kind }) => kind === 'pkg') as ServicePlan;
+  }
+
+  #isNode(id: string): boolean {
+    return holdsNode(this.#ports.places.network(id));
   }
 
   /**
@@ -172,16 +211,13 @@ export class Networks {
         ),
       );
     onProgress({ step: 'start-validator', fraction: 0 });
-    await startAll(
-      servers.filter(({ kind }) => kind === 'validator'),
-      () => undefined,
-    );
+    await startAll(servers.filter(startsFirst), () => undefined);
     // Upgrade the network before the PKG and the proxies start, because they read the network file at startup.
     const isNew = await this.#upgrade(id).catch((error: unknown) => {
       failures.push(error);
       return false;
     });
-    const others = this.#servers(this.#record(id)).filter(({ kind }) => kind !== 'validator');
+    const others = this.#servers(this.#record(id)).filter((server) => !startsFirst(server));
     let started = 0;
     const reportProgress = (kind: string) => onProgress({ step: `start-${kind}`, fraction: (1 + started) / (1 + others.length) });
     reportProgress('pkg');
@@ -244,7 +280,7 @@ export class Networks {
 
   /** Upgrades a version 1 network by adding a version 2 market. The chain must be running. Returns false if no upgrade was needed. */
   async #upgrade(id: string): Promise<boolean> {
-    if (this.#record(id).stage === 'unjoined') return false;
+    if (this.#record(id).stage === 'unjoined' || this.#conversions.has(id)) return false;
     if ((await networkOf(await this.networkFile(id))).network.markets.length > 0) return false;
     const { services, installation } = this.#ports;
     const operator = await this.operatorOf(id);
@@ -257,9 +293,13 @@ export class Networks {
 
   /** Stops a network's services. The validators stop last. */
   async stop(id: string): Promise<void> {
-    const { services, installation } = this.#ports;
+    this.#ports.installation.updateNetwork(id, { wanted: false });
+    await this.#stopServices(id);
+  }
+
+  async #stopServices(id: string): Promise<void> {
+    const { services } = this.#ports;
     const servers = this.#servers(this.#record(id));
-    installation.updateNetwork(id, { wanted: false });
     await services.stop(schedulerId(id));
     await services.stop(operatorId(id));
     for (const { id: server } of servers.reverse()) await services.stop(server);
@@ -316,6 +356,7 @@ export class Networks {
 
   /** Returns the id of a network's operator service, and starts that service if needed. */
   async operatorOf(id: string): Promise<string> {
+    await this.#conversions.get(id);
     await this.#ports.services.start(this.#operator(id, this.#record(id).proxies));
     return operatorId(id);
   }
@@ -325,6 +366,8 @@ export class Networks {
    */
   async copyLedger(id: string, folder: string): Promise<boolean> {
     const { services } = this.#ports;
+    // A backup asks a node's validators directly.
+    if (this.#isNode(id)) return false;
     const running = this.#servers(this.#record(id)).filter((plan) => plan.kind === 'validator' && services.stateOf(plan.id) === 'running');
     const { authority } = (await networkOf(await this.networkFile(id))).network;
     const standings = await Promise.all(
@@ -416,25 +459,31 @@ export class Networks {
       kind: 'operator',
       belongsTo: id,
       configuration: () => ({ home, key: this.#ports.key() }),
-      peers: Array.from({ length: proxies }, (_, position) => ({ id: `proxy-${id}-${position + 1}`, name: `proxy-${position + 1}` })),
+      peers: Array.from({ length: this.#isNode(id) ? 1 : proxies }, (_, position) => ({
+        id: `proxy-${id}-${position + 1}`,
+        name: `proxy-${position + 1}`,
+      })),
       onEvent: (event, value) => this.#ports.onEvent(operatorId(id), event, value),
     };
   }
 
   #servers({ id, groups, proxies }: Pick<NetworkRecord, 'id' | 'groups' | 'proxies'>): ServicePlan[] {
-    const folders = networkFolders(this.#ports.places.network(id), { groups, proxies });
+    const { services, installation, places } = this.#ports;
+    const onEvent = (service: string, event: string, value: unknown) => {
+      if (['pseudonyms-enrolled', 'network-joined', 'network-file-renewed'].includes(event)) this.#catchUp(id);
+      // Earlier backups lack the authority's new share, so the app asks for a new backup.
+      if (event === 'share-received') installation.updateNetwork(id, { lastBackupAtMs: null });
+      this.#ports.onEvent(service, event, value);
+    };
+    if (this.#isNode(id)) return nodeServices(id, places.network(id), { services, key: () => this.#ports.key(), onEvent });
+    const folders = networkFolders(places.network(id), { groups, proxies });
     const server = (kind: ServicePlan['kind'], name: string, homes: readonly string[]): ServicePlan => ({
       id: name,
       kind,
       belongsTo: id,
       configuration: () => ({ homes, key: this.#ports.key() }),
       peers: [],
-      onEvent: (event, value) => {
-        if (['pseudonyms-enrolled', 'network-joined', 'network-file-renewed'].includes(event)) this.#catchUp(id);
-        // Earlier backups lack the authority's new share, so the app asks for a new backup.
-        if (event === 'share-received') this.#ports.installation.updateNetwork(id, { lastBackupAtMs: null });
-        this.#ports.onEvent(name, event, value);
-      },
+      onEvent: (event, value) => onEvent(name, event, value),
     });
     return [
       // The validators of a group run in one process, so each validator can reuse the verification results of the others.
@@ -458,6 +507,10 @@ export function scaled({ signal, onProgress }: CallContext, from: number, to: nu
       onProgress({ ...progress, fraction });
     },
   };
+}
+
+function startsFirst({ kind }: ServicePlan): boolean {
+  return kind !== 'pkg' && kind !== 'proxy';
 }
 
 function networkFileIn(home: string): string {

@@ -39,7 +39,7 @@ export function endWithServices(services: Services): void {
     void services
       .stopKinds(['vault', 'delegate', 'operator', 'data', 'prover', 'scheduler'])
       .then(() => services.stopKinds(['proxy', 'pkg']))
-      .then(() => services.stopKinds(['validator']))
+      .then(() => services.stopKinds(['validator', 'front', 'manager']))
       .finally(() => {
         clearTimeout(force);
         app.quit();

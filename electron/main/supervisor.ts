@@ -23,7 +23,7 @@ export interface ServiceProcess extends Port {
 export interface ServicePorts {
   /** Handlers for the calls that every service may make to the main process. */
   readonly handlers?: Handlers;
-  fork(kind: ServiceKind, id: string): ServiceProcess;
+  fork(program: ServiceKind | 'node-role', id: string): ServiceProcess;
   /** Creates a message channel and returns its two ports. */
   channel(): readonly [unknown, unknown];
 }
@@ -32,6 +32,8 @@ export interface ServicePorts {
 export interface ServicePlan {
   readonly id: string;
   readonly kind: ServiceKind;
+  /** By default, the program has the name of the kind. */
+  readonly program?: 'node-role';
   /** The id of the profile or network that the service belongs to. */
   readonly belongsTo: string | null;
   /**
@@ -228,7 +230,7 @@ export class Services {
       this.#giveUp(service, viewOfError(error), error);
       return;
     }
-    const child = this.#ports.fork(plan.kind, plan.id);
+    const child = this.#ports.fork(plan.program ?? plan.kind, plan.id);
     const link = new Link(child, { ...this.#ports.handlers, ...plan.handlers });
     service.process = child;
     service.link = link;

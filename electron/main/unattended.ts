@@ -17,6 +17,7 @@ import { scheduleView } from '../../core/services/backup/schedule.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import type { ProxyStorage } from '../../core/services/proxy/proxy.ts';
 import type { Installation, NetworkRecord } from './installation.ts';
+import { holdsNode } from './node-services.ts';
 import type { UserPlaces } from './places.ts';
 import type { Services } from './supervisor.ts';
 
@@ -62,12 +63,17 @@ export function watchNetworks(ports: WatchPorts): void {
   void repeatUntilAborted(poll, onFailure, { everyMs: sampleMs, signal: new AbortController().signal });
 }
 
-function partsOf({ services }: WatchPorts, { id, groups, proxies }: NetworkRecord) {
+function partsOf({ services, places }: WatchPorts, { id, groups, proxies }: NetworkRecord) {
+  const isNode = holdsNode(places.network(id));
+  // Nobody reaches a node's authority or storage without its front.
+  const front = isNode ? services.stateOf(`front-${id}`) : 'running';
   const numbered = (kind: NetworkPart['kind'], length: number) => Array.from({ length }, (_, index) => ({ kind, number: index + 1 }));
-  return [...numbered('validator', groups.length), ...numbered('pkg', 1), ...numbered('proxy', proxies)].map((part) => {
-    const service = part.kind === 'pkg' ? `pkg-${id}` : `${part.kind}-${id}-${part.number}`;
-    return { part, service, state: services.stateOf(service) };
-  });
+  return [...numbered('validator', isNode ? 1 : groups.length), ...numbered('pkg', 1), ...numbered('proxy', isNode ? 1 : proxies)].map(
+    (part) => {
+      const service = part.kind === 'pkg' ? `pkg-${id}` : `${part.kind}-${id}-${part.number}`;
+      return { part, service, state: front === 'running' || part.kind === 'validator' ? services.stateOf(service) : front };
+    },
+  );
 }
 
 async function record(ports: WatchPorts, network: NetworkRecord): Promise<void> {

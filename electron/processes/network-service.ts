@@ -12,6 +12,7 @@ import { type Running, startService } from '../../core/services/hosting/service-
 import type { Network } from '../../core/sharing/network-file.ts';
 import { serviceWords } from '../service-words.ts';
 import type { JoinedValidatorView } from '../views.ts';
+import { serviceLog } from './service-log.ts';
 import { runService, type StartedService, type Surroundings } from './service-process.ts';
 
 const configSchema = z.strictObject({
@@ -22,22 +23,13 @@ const configSchema = z.strictObject({
   joining: z.unknown().optional(),
 });
 
-/** The PKG's events that this process forwards. The main process and the operator's screens react to them. */
-const operatorEvents = [
-  'application-received',
-  'pseudonyms-enrolled',
-  'approval-needed',
-  'network-joined',
-  'network-file-renewed',
-  'share-received',
-];
-
 export function runNetworkService(kind: ServiceName): void {
   runService((config, surroundings) => startNetworkService(kind, config, surroundings));
 }
 
 /** Starts one service for each folder in `config.homes`. Only a validator process has more than one folder. */
-export async function startNetworkService(kind: ServiceName, config: unknown, { main, log }: Surroundings): Promise<StartedService> {
+export async function startNetworkService(kind: ServiceName, config: unknown, surroundings: Surroundings): Promise<StartedService> {
+  const { main, log } = surroundings;
   const { homes, key, joining } = configSchema.parse(config);
   const running: Running[] = [];
   const stop = async (): Promise<void> => {
@@ -64,19 +56,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
           consequence: 'Nothing was started and nothing was changed.',
           remedy: "The network's folder is damaged. Restore it from a backup, or create the network again.",
         });
-      running.push(
-        await startService(
-          home,
-          { key },
-          ({ event, data }) => {
-            log(`${event} ${JSON.stringify(data)}`);
-            if (kind !== 'pkg' || !operatorEvents.includes(event)) return;
-            main.notify('data.changed', { topics: ['operator'] });
-            main.notify(event, {});
-          },
-          (error) => void giveUp(error),
-        ),
-      );
+      running.push(await startService(home, { key }, serviceLog(surroundings, kind === 'pkg'), (error) => void giveUp(error)));
     }
   } catch (error) {
     await stop();

@@ -3,43 +3,18 @@
  * The operator then holds a ceremony with the real circuits.
  */
 
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { cachedKnownPowers } from '../kit/ceremony-files.ts';
-import { newFolder, type RunningApp } from './app.ts';
+import type { RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
-import { approveProposal, expectGoodLayout, runAuthority, says, start } from './installations.ts';
+import { approveProposal, backedUp, expectGoodLayout, moved, runAuthority, says, start } from './installations.ts';
 import { launchSample } from './sample-app.ts';
-import { choosePassphrase } from './secret-page.ts';
-import { givePassphrase } from './secret-window.ts';
-import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
+import { willChoose } from './system-dialogs.ts';
 
 /** The timeout for one computation of the ceremony on a busy machine. */
 const COMPUTING_MS = 900_000;
-const passphrase = 'seven pumps hum in the valley tonight';
 let alder: RunningApp;
-
-/** Saves a company's backup and returns its path. */
-async function backedUp(company: RunningApp): Promise<string> {
-  const backup = join(newFolder(), 'company.vouchsafe-backup');
-  await handsAt(company.window).open('Overview');
-  await willSaveTo(company.app, backup);
-  await handsAt(company.window).press('Back up network…');
-  await choosePassphrase(company.app, passphrase);
-  await says(company, /^The last backup is from/);
-  return backup;
-}
-
-/** Saves a company's backup, quits its app, and restores the backup in a new installation. */
-async function moved(company: RunningApp): Promise<RunningApp> {
-  const backup = await backedUp(company);
-  await company.close();
-  const next = await start();
-  const { token } = await chooseFile(next.app, next.window, 'backup', backup);
-  await Promise.all([ask(next.window, 'backup.restore', { file: token }), givePassphrase(next.app, passphrase)]);
-  return next;
-}
 
 beforeAll(async () => {
   alder = await launchSample();
@@ -52,7 +27,7 @@ afterAll(() => alder.close());
 test('an invited company restores its backup, approves a payment, and is removed again', async ({ onTestFinished }) => {
   let birch = await start();
   onTestFinished(() => birch.close());
-  const address = await runAuthority(birch, 'Birch', 'localhost');
+  const address = await runAuthority(birch, 'Birch', 'localhost', { asNode: false });
   const { open, press, pick, type, agree } = handsAt(alder.window);
   await backedUp(alder);
   await open('Authorities');

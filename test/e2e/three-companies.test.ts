@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { newFolder, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
-import { approveProposal, expectGoodLayout, patience, runAuthority, says, setUpProfile, start } from './installations.ts';
+import { approveProposal, expectGoodLayout, moved, patience, runAuthority, says, setUpProfile, start } from './installations.ts';
 import { paid } from './sample-trade.ts';
 import { importFewRows, offered, record, requireFewRows } from './small-trade.ts';
 import { willChoose, willSaveTo } from './system-dialogs.ts';
@@ -47,37 +47,36 @@ test('the app refuses an invalid company address, and uses valid addresses to in
   await type({ 'Name of the network': 'Valley Works', 'Name or address of this computer': host, 'Name of your company': 'Alder' });
   await type({ 'Addresses of the other companies': 'Birch' });
   await press('Make the network');
-  await says(alder, 'AUTHORITY_ADDRESS_INVALID');
+  await says(alder, 'NODE_ADDRESS_INVALID');
   expect((await ask(window, 'app.get', {})).networks).toEqual([]);
   await type({ 'Addresses of the other companies': addresses.join('\n') });
   await expectGoodLayout(alder, 'founding-form');
   await press('Make the network');
-  const waiting = await window.getByText(/^These companies have not approved yet: Birch, Cedar\./).innerText(patience);
-  code = waiting.slice(waiting.lastIndexOf(': ') + 2, -1);
+  const waiting = await window.getByText(/^Compare this code by phone/).innerText(patience);
+  code = waiting.slice(waiting.lastIndexOf(': ') + 2);
+  await expectGoodLayout(alder, 'founding-waiting');
   await says(birch, 'Proposal by Alder');
   await expectGoodLayout(birch, 'founding-invitation');
 });
 
-test('the founding resumes after the app was locked, and finishes when both invitees check the founding code and approve', async () => {
+test("the founding finishes while the founder's app is locked, once both invitees have checked the code and approved", async () => {
   await approveProposal(birch, code);
-  await says(alder, /^These companies have not approved yet: Cedar\./);
+  await says(alder, 'Waiting for the approval of Cedar.');
   await ask(alder.window, 'lock.lock', {});
-  await ask(alder.window, 'lock.unlock', {});
-  await says(alder, 'The founding of Valley Works is not finished');
-  await handsAt(alder.window).press('Start');
   await approveProposal(cedar, code);
-  await says(alder, 'Network is working');
   for (const company of [birch, cedar]) await says(company, '3 of 3 authorities work, and 2 are needed');
+  await ask(alder.window, 'lock.unlock', {});
   await says(birch, 'One authority may fail.');
   await expectGoodLayout(birch, 'authorities-three');
 });
 
-test('a company makes its authority read the chain from its own validator', async () => {
-  const { open, press } = handsAt(birch.window);
-  await press('Run a validator here');
-  await says(birch, /^Your authority reads the chain only from http:\/\/127\.0\.0\.1:/);
+test('Overview shows every company, and says that one may switch off', async () => {
+  const { open, row } = handsAt(birch.window);
   await open('Overview');
   await says(birch, 'Network is working');
+  await says(birch, 'Can we switch off now? Yes, for a while');
+  await row(/^Cedar Working \d+\.\d+\.\d+ /).scrollIntoViewIfNeeded();
+  await expectGoodLayout(birch, 'overview-companies');
 });
 
 test('members join and get their coins once two companies have approved them', async () => {
@@ -160,6 +159,9 @@ test('two companies replace the offline company, and members see the new list of
   const address = await runAuthority(cedar, 'Dogwood', host);
   const { pick, type, agree } = handsAt(birch.window);
   await says(birch, '2 of 3 authorities work, and 2 are needed');
+  await pick('Actions for Cedar', 'Remove');
+  await says(birch, /needs a successor/);
+  await agree('Cancel');
   await pick('Actions for Cedar', 'Replace');
   await type({ 'Addresses of the other companies': address });
   await agree('Continue');
@@ -169,4 +171,16 @@ test('two companies replace the offline company, and members see the new list of
   for (const company of [alder, birch, cedar]) await says(company, '3 of 3 authorities work, and 2 are needed');
   const listed = async () => (await ask(buyer.window, 'network.status', {})).trust.authorities;
   await expect.poll(listed, patience).toEqual(['Alder', 'Birch', 'Dogwood']);
+});
+
+test('a restored node gets new validators through one approval', async () => {
+  birch = await moved(birch);
+  const { open, press, agree } = handsAt(birch.window);
+  await open('Overview');
+  await says(birch, 'The network does not know your node’s new address');
+  await expectGoodLayout(birch, 'node-restored');
+  await press('Propose the address');
+  await agree('Propose the change');
+  await approveProposal(alder, /Birch/);
+  await says(birch, 'Network is working');
 });

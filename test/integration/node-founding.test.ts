@@ -88,3 +88,15 @@ test('a founder signs no first file with other storage nodes, proving keys or pi
   for (const change of [{ nodes: undefined }, { nodes: network.nodes?.slice(1) }, { checkpoint: undefined }])
     expect(matches(change)).toBe(false);
 });
+
+test('`node status` shows both companies, also while the own node is stopped', async () => {
+  const working = { state: 'working', validators: { running: 6, all: 6 }, storage: { running: 2, all: 2 } };
+  await expect
+    .poll(() => types(birch, 'node', 'status'), { timeout: 60_000, interval: 500 })
+    .toMatchObject({ membership: 'listed', authorityError: null, companies: [working, working], switchOff: { answer: 'no' } });
+  await birch.stop();
+  const { output } = await vouchsafe(['node', 'status', '--home', birch.home], run);
+  expect(output).toContain('If your node is stopped, start it with:');
+  expect(output).toMatch(/^Birch \(you\) +offline +- +- +0 of 6 +0 of 2 +-$/m);
+  expect(output).toContain('Can we switch off now? No.');
+});

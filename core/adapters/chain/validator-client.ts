@@ -128,6 +128,12 @@ export class ValidatorClient {
     return this.#ask('vouchsafe_status', [], statusSchema);
   }
 
+  /** Returns the version of the validator's program. */
+  async release(): Promise<string> {
+    const client = await this.#ask('web3_clientVersion', [], z.string().regex(/^Vouchsafe\/[\w.+-]{1,40}$/));
+    return client.replace('Vouchsafe/', '');
+  }
+
   /** Returns the validator's timings for the blocks that have become final since `fromMs`. */
   pace(fromMs: number): Promise<Pace> {
     return this.#ask('vouchsafe_pace', [fromMs], paceSchema);

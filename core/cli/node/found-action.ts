@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import { isFoundedWith, proposeFounding, waitUntilFounded } from '../../services/node/founding.ts';
-import type { FoundingProgress } from '../../sharing/nodes/founding-progress.ts';
+import { type FoundingProgress, foundingStep } from '../../sharing/nodes/founding-progress.ts';
 import { addResult, print, printMessage } from '../output.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
 
@@ -11,13 +11,6 @@ interface FoundOptions extends HomeOptions {
   readonly name?: string;
   readonly wait: boolean;
 }
-
-const stageWords = {
-  chain: 'Starting the chain.',
-  secret: "Making the shares of the network's secret.",
-  contracts: 'Deploying the contracts.',
-  file: 'Signing the network file.',
-};
 
 export async function found(addresses: readonly string[], options: FoundOptions): Promise<void> {
   const { home, name } = options;
@@ -48,9 +41,9 @@ export async function found(addresses: readonly string[], options: FoundOptions)
 
 function progressPrinter(): (progress: FoundingProgress) => void {
   let printed = '';
-  return ({ stage, missing, error }) => {
-    const approvals = missing.length > 0 ? `Waiting for the approval of ${missing.join(', ')}.` : 'All founders have approved.';
-    const doing = stage === 'approvals' ? approvals : stageWords[stage];
+  return (progress) => {
+    const { error } = progress;
+    const doing = english(foundingStep(progress));
     const line = error === null ? doing : `${doing} ${english(error)} Your node keeps trying.`;
     if (line !== printed) printMessage(line);
     printed = line;

@@ -24,6 +24,9 @@ export function nodeCommand(): Command {
     .addOption(new Option('--keys-folder <folder>', "for the systemd units: start no role, and put each role's keys here").hideHelp())
     .action(async (options) => (await import('./up-action.ts')).up(options));
   addFoundCommand(node);
+  homeCommand(node, 'status', "show each company's state, and whether your node can be switched off", {
+    home: "your node's folder",
+  }).action(async (options) => (await import('./status-action.ts')).status(options));
   node
     .command('role', { hidden: true })
     .description('run one role of a node; `node up` and the systemd units use this command')

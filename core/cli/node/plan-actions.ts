@@ -3,7 +3,7 @@ import { english } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { proposeMove, proposePlan, waitForPlan } from '../../services/node/plans.ts';
 import { openOwnAuthority } from '../../services/operator/operator.ts';
-import type { PlanProgress } from '../../sharing/nodes/plan-progress.ts';
+import { type PlanProgress, planStep } from '../../sharing/nodes/plan-progress.ts';
 import { addResult, print, printMessage } from '../output.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
 import { type PlaceFlags, placeFrom } from './up-action.ts';
@@ -55,12 +55,10 @@ async function run(options: PlanOptions, propose: Propose): Promise<void> {
 
 function progressPrinter(): (progress: PlanProgress) => void {
   let printed = '';
-  return ({ state, missing, step, error }) => {
+  return (progress) => {
+    const { state, error } = progress;
     if (state === 'done') return;
-    const doing =
-      state === 'approvals'
-        ? `Waiting for approvals. Not yet approved by: ${missing.join(', ')}.`
-        : english(step ?? 'The change is approved.');
+    const doing = english(planStep(progress));
     const line = error === null ? doing : `${doing} ${english(error)} The nodes keep trying.`;
     if (line !== printed) printMessage(line);
     printed = line;

@@ -6,14 +6,15 @@ import { keepHeapSmall } from '../../adapters/system/small-heap.ts';
 import { createNode } from '../../services/node/creation.ts';
 import { textIn } from '../../services/node/files.ts';
 import { startNode } from '../../services/node/manager.ts';
+import { membershipOf } from '../../services/node/membership.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { type NodeCard, nodeAddress } from '../../sharing/nodes/card.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import type { MetricsOptions } from '../hosting/metrics-option.ts';
 import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
 import { addResult, print, printEvent, printFields, printLog } from '../output.ts';
-import { command, shellWord } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
+import { nextStep } from './next-step.ts';
 import { runUntilStopped } from './until-stopped.ts';
 
 export interface PlaceFlags extends ReachOptions {
@@ -75,16 +76,6 @@ async function describe(home: string, card: NodeCard): Promise<void> {
   printFields({ company: card.authority.name, address, ports });
   if (card.url.startsWith('http:')) print('Only this machine can reach the node, because it has no --host.');
   const file = await textIn(join(home, 'network.json'));
-  if (file === undefined) {
-    print('Send the whole address to the company that founds the network or invites you.');
-    return print(`Then approve with: ${command('authorities approve', home)}`);
-  }
-  const { nodes, authorities } = readNetworkFile(file).network;
-  const isOwn = ({ account }: { account: string }) => account === card.authority.account;
-  const listed = nodes?.find(isOwn);
-  if (!authorities?.members.some(isOwn)) print('The network does not list your company any more.');
-  else if (listed === undefined)
-    print(`When every company runs its node, one of them passes the others' addresses to: ${command('node add ADDRESS...', home)}`);
-  else if (listed.url !== card.url || listed.validators[0] !== card.validators[0]?.key)
-    print(`The network does not know this address yet. Propose it with: ${command(`node add ${shellWord(address)}`, home)}`);
+  const membership = file === undefined ? 'waiting' : membershipOf(card, readNetworkFile(file).network);
+  for (const line of nextStep(membership, address, home)) print(line);
 }

@@ -6,7 +6,7 @@ import type { PreviewView } from '../../operations/previews.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/member.ts';
 import { offerIdArgument } from '../arguments.ts';
-import { addResult, print } from '../output.ts';
+import { addResult, alignedRows, print } from '../output.ts';
 import { precisionWords } from '../precision-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -86,8 +86,7 @@ function readingLines({ width, columns, sample, shown }: PreviewView): string[] 
   if (shown < width) lines.push(`The preview has room for the content of the first ${shown} columns.`);
   if (sample.length === 0) return lines;
   const table = [names.slice(0, shown), ...sample.map((row) => row.map((cell) => cell ?? ''))];
-  const widthOf = (position: number) => Math.max(...table.map((row) => row[position]?.length ?? 0));
-  const aligned = table.map((row) => `  ${row.map((cell, position) => cell.padEnd(widthOf(position))).join('  ')}`.trimEnd());
+  const aligned = alignedRows(table).map((row) => `  ${row}`.trimEnd());
   return [...lines, '', 'Sample rows:', ...aligned];
 }
 

@@ -60,7 +60,7 @@ export async function proposeFounding(order: FoundingOrder): Promise<FoundingPro
   const own = await ownNodeCard(home);
   const authority = await authorityOf(order);
   // A repeated call asks no other founder, because those may be offline or may have joined already.
-  const known = await progressAt(authority, signal);
+  const known = await foundingAt(authority, signal);
   if (known !== null && isRepeated(known, own, order)) return known;
   const cards = await foundersOf(own, order);
   const name = withoutJoiners(order.name ?? defaultName(cards));
@@ -101,11 +101,6 @@ export async function isFoundedWith(home: string, addresses: readonly string[]):
   return addresses.every((address) => nodes.some(({ url }) => address.startsWith(`${url}#`)));
 }
 
-/** Returns null if this node has proposed no founding, or has joined a network. @throws AppError `HOME_*`, `SERVICE_*` */
-export async function foundingProgress(home: string, lock: DocumentLock): Promise<FoundingProgress | null> {
-  return hasJoined(join(home, 'pkg')) ? null : progressAt(await authorityOf({ home, lock }));
-}
-
 /** Waits without a time limit, also while the node restarts. @throws AppError `FOUNDING_ENDED`, `HOME_*` */
 export async function waitUntilFounded(node: OwnNode & { readonly onProgress?: (progress: FoundingProgress) => void }): Promise<Network> {
   const { home, signal, onProgress } = node;
@@ -113,7 +108,7 @@ export async function waitUntilFounded(node: OwnNode & { readonly onProgress?: (
   let last: FoundingProgress | undefined;
   const attempt = async () => {
     if (hasJoined(join(home, 'pkg'))) return hasJoined(home) || undefined;
-    const progress = await progressAt(authority, signal).catch((error: unknown) => {
+    const progress = await foundingAt(authority, signal).catch((error: unknown) => {
       if (!isAppError(error)) throw error;
       // The authority restarts when it joins.
       return last === undefined || hasJoined(join(home, 'pkg')) ? last : { ...last, error: error.sentences.what };
@@ -139,7 +134,7 @@ async function waitForServices(network: Network, signal: AbortSignal | undefined
   await Promise.all([...authorities, ...storage]);
 }
 
-async function progressAt({ connection, signer }: AuthorityOperatorClient, signal?: AbortSignal): Promise<FoundingProgress | null> {
+export async function foundingAt({ connection, signer }: AuthorityOperatorClient, signal?: AbortSignal): Promise<FoundingProgress | null> {
   return (await connection.requestJson({ method: 'GET', path, signer, signal }, foundingStatusSchema)).progress;
 }
 

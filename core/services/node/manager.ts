@@ -24,8 +24,13 @@ interface NodeStart {
   readonly home: string;
   readonly lock: DocumentLock;
   readonly log: ServiceLog;
-  /** The roles run as child processes by default. They can also run in this process, or as units of systemd with keys from a folder. */
-  readonly roles?: 'processes' | 'inline' | { readonly keysFolder: string };
+  /**
+   * The roles run as child processes by default. They can also run in this process, or as units of systemd with keys from a folder.
+   * A function gets each role's keys, and the caller starts the roles.
+   */
+  readonly roles?: 'processes' | 'inline' | { readonly keysFolder: string } | ((launch: RoleLaunch) => void);
+  /** If false, the manager needs `lock` only during its start. */
+  readonly makesBackups?: boolean;
   /** The manager serves metrics at this port. The validators, the authority and the storage nodes use the next three. */
   readonly metrics?: RoleLaunch['metrics'];
 }
@@ -36,7 +41,7 @@ export interface RunningNode extends Stoppable {
 
 /** @throws AppError `NODE_*`, `HOME_*`, `SEALED_WRONG_PASSPHRASE`, `SERVICE_PORT_TAKEN`, `SERVICE_NOT_LISTENING` */
 export async function startNode(options: NodeStart): Promise<RunningNode> {
-  const { home, log } = options;
+  const { home, log, makesBackups = true } = options;
   const settings = await readNode(home);
   const held = lockHome(home, 'node.lock');
   const started: Stoppable[] = [];
@@ -52,7 +57,7 @@ export async function startNode(options: NodeStart): Promise<RunningNode> {
     started.push({ stop: async () => metrics?.close() });
     started.push(repeating(relay, failureLog(log, 'relay-failed')));
     for (const launch of launches) started.push(await launchRole(launch, options));
-    for (const name of ['', 'pkg', ...settings.storage])
+    for (const name of makesBackups ? ['', 'pkg', ...settings.storage] : [])
       started.push(repeating((signal) => followSchedule(join(home, name), options, signal), failureLog(log, 'backup-failed')));
   } catch (error) {
     await stop();
@@ -76,8 +81,9 @@ async function launchesOf({ home, lock, metrics }: NodeStart, settings: NodeSett
 async function launchRole(launch: RoleLaunch, { roles = 'processes', log }: NodeStart): Promise<Stoppable> {
   if (roles === 'processes') return superviseRole(launch, log);
   if (roles === 'inline') return startRole(launch, log);
+  if (typeof roles === 'function') roles(launch);
   // All units have one user, so the file grants no access. Only systemd can read it, and it removes the folder at the end.
-  await writeFileAtomically(join(roles.keysFolder, launch.role), utf8(JSON.stringify(launch)), 0o000);
+  else await writeFileAtomically(join(roles.keysFolder, launch.role), utf8(JSON.stringify(launch)), 0o000);
   return { stop: async () => undefined };
 }
 

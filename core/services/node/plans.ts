@@ -67,7 +67,11 @@ export async function proposePlan(change: NodeChange): Promise<PlanProgress | nu
 export async function proposeMove(move: Proposing & Parameters<typeof relocateNode>[0]): Promise<PlanProgress | null> {
   const { own, content } = await joinedNode(move.home);
   const endpoints = unpinnedEndpoints(content);
-  const hasLastEndpoint = endpoints.length > 0 && endpoints.every((url) => new URL(url).origin === own.url);
+  // A founder's earlier endpoints have ports of their own, and end when the node leaves their host.
+  const { hostname } = new URL(own.url);
+  const leavesHost = (move.host?.toLowerCase() ?? hostname) !== hostname;
+  const isLost = (url: URL) => url.origin === own.url || (leavesHost && url.hostname === hostname);
+  const hasLastEndpoint = endpoints.length > 0 && endpoints.every((url) => isLost(new URL(url)));
   // The authority checks this too, but only after the node has its new address.
   if (hasLastEndpoint && !move.locksOutOlderMembers) throw confirmationNeeded();
   const add = [nodeAddress(await relocateNode(move))];

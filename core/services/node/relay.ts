@@ -26,7 +26,7 @@ export function relayIn(home: string, log: ServiceLog): () => Promise<void> {
 async function relay(home: string, log: ServiceLog): Promise<void> {
   const settings = await readNode(home);
   await writeRoleFiles(home, settings);
-  const joined = await joinedFile(home);
+  const joined = await joinedFile(home, log);
   const assigned = await dutiesIn(join(home, 'pkg'));
   const genesis = await textIn(join(home, 'pkg', 'genesis.json'));
   const networkFile = joined ?? (genesis === undefined ? assigned.networkFile : undefined);
@@ -37,13 +37,14 @@ async function relay(home: string, log: ServiceLog): Promise<void> {
 }
 
 /** Updates the company's network file from the authority's. A node that has joined never changes its chain. */
-async function joinedFile(home: string): Promise<string | undefined> {
+async function joinedFile(home: string, log: ServiceLog): Promise<string | undefined> {
   const known = await textIn(join(home, 'network.json'));
   const followed = await textIn(join(home, 'pkg', 'network.json'));
   if (followed === undefined) return known;
-  const { serial } = readNetworkFile(followed).network;
+  const { name, serial } = readNetworkFile(followed).network;
   if (known !== undefined && (!isSameChain(known, followed) || serial <= readNetworkFile(known).network.serial)) return known;
   await putText(join(home, 'network.json'), followed);
+  if (known === undefined) log({ event: 'network-joined', data: { name } });
   return followed;
 }
 

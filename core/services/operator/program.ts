@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -16,7 +16,7 @@ import type { ApplicationView } from '../../operations/operator-views.ts';
 import type { DeepReadonly } from '../../operations/shapes.ts';
 import { entityRoles } from '../../sharing/chain-reader.ts';
 import type { Network } from '../../sharing/network-file.ts';
-import { cardAt } from '../authority/cards.ts';
+import { ownDestination } from '../authority/cards.ts';
 import { ceremonyWatch } from '../ceremony/call-watch.ts';
 import { findCeremony } from '../ceremony/hosts.ts';
 import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
@@ -57,7 +57,8 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
     authority ??= await (isShared
       ? operator.use(async (open) => open.authority)
       : operator.whileClosed(() => openOwnAuthority(home, lock)));
-    return authority;
+    // A node's authority can move while this program runs.
+    return new AuthorityOperatorClient(await ownDestination(home), authority.signer);
   }
 
   async function inspection() {
@@ -169,13 +170,14 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
       return pace && { fromMs, toMs, sinceMs: pace.sinceMs, ...paceSeries(pace, { fromMs, toMs, parts: PACE_POINTS }) };
     },
     'ownNetwork.proxies': async () =>
-      (await import('./inspection/storage.ts')).storageViews(existsSync(join(home, 'proxy-1')) ? peer : null, await network()),
+      (await import('./inspection/storage.ts')).storageViews(home, existsSync(join(home, 'proxy-1')) ? peer : null, await network()),
     'ownNetwork.setQuotas': async ({ nodes, quotas }) => {
       const { changeQuotas } = await import('../hosting/quotas.ts');
       for (const node of nodes) await changeQuotas(join(home, `proxy-${node}`), quotas);
       return {};
     },
 
+    'ownNetwork.status': async (_, context) => (await import('../node/status.ts')).nodeStatus(home, () => ownAuthority(context)),
     'ownNetwork.address': async () => (await import('../authority/home.ts')).addressOf(home),
     'ownNetwork.authorities': async () => {
       const survey = await (await import('./inspection/authorities.ts')).surveyAuthorities(home);
@@ -183,7 +185,10 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
       const ownNode = await (await import('../authority/own-node.ts')).ownNodeOf(home);
       return { ...survey, needsSplit: await mustSplit(), ownNode, wholeBackups: backups.map(({ path }) => path) };
     },
-    'ownNetwork.companies': ({ addresses }) => Promise.all(addresses.map(async (address) => (await cardAt(address, signal)).name)),
+    'ownNetwork.companies': async ({ addresses }) => {
+      const { companyAt } = await import('./inspection/company.ts');
+      return Promise.all(addresses.map((address) => companyAt(address, signal)));
+    },
     'ownNetwork.changeAuthorities': async ({ change, split }, { onProgress, isCommand }) => {
       onProgress({ step: 'change-authorities', fraction: null });
       const { changeAuthorities } = await import('./changes/authorities.ts');

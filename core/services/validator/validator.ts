@@ -14,6 +14,7 @@ import type { CopyPlace } from '../../adapters/validator/snapshot-client.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
+import { release } from '../../base/release.ts';
 import type { Verify } from '../../consensus/signing.ts';
 import { clockComplaint } from '../../ledger/block-time.ts';
 import { ethereumMethods } from '../../ledger/ethereum-methods.ts';
@@ -199,7 +200,13 @@ function serve(
   fail: (error: unknown) => void,
 ): Promise<JsonRpcServer> {
   const { host = '127.0.0.1', port, tls, publicHosts, front, clock = systemClock } = config;
-  const ofEthereum = ethereumMethods({ ledger: chain.ledger, clock, random: systemRandom, keccak256, clientVersion: 'Vouchsafe/0.1.0' });
+  const ofEthereum = ethereumMethods({
+    ledger: chain.ledger,
+    clock,
+    random: systemRandom,
+    keccak256,
+    clientVersion: `Vouchsafe/${release}`,
+  });
   const onFailure = (method: string, error: unknown): void => {
     config.log?.(`${method} failed: ${error instanceof Error ? error.message : String(error)}`);
     if (isAppError(error, 'LEDGER_DISK_FAILED') || isAppError(error, 'LEDGER_STORE_CORRUPT')) fail(error);

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { authoritiesMax } from '../../base/limits.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
 import { hexOfLength } from '../enrolment.ts';
 
 const localizedText = localizedTextShape(z.string().max(20_000), 8);
@@ -25,3 +26,14 @@ export type FoundingProgress = z.infer<typeof foundingProgressSchema>;
 export const foundingProposedSchema = z.object({ version: z.literal(3), progress: foundingProgressSchema });
 /** `GET /v3/founding-plan`. */
 export const foundingStatusSchema = z.object({ version: z.literal(3), progress: foundingProgressSchema.nullable() });
+
+export function foundingStep({ stage, missing }: FoundingProgress): Sentence {
+  const steps = {
+    approvals: missing.length > 0 ? say`Waiting for the approval of ${missing.join(', ')}.` : say`All founders have approved.`,
+    chain: say`Starting the chain.`,
+    secret: say`Making the shares of the network's secret.`,
+    contracts: say`Deploying the contracts.`,
+    file: say`Signing the network file.`,
+  };
+  return steps[stage];
+}

@@ -1,7 +1,7 @@
 /** Decides which validators and storage nodes each company runs (docs/spec/nodes.md). A company's first ones are always used first. */
 import { assert } from '../../base/assert.ts';
+import { groupMembersMin, groupsMin } from '../../base/limits.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { groupMembersMin, groupsMin } from '../../consensus/limits.ts';
 
 /** The most validators and storage nodes that a layout asks of one company. */
 export const nodeValidatorsMax = 6;

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
 import { localizedTextShape } from '../../base/localized-text-shape.ts';
+import { type LocalizedText, say } from '../../base/sentence.ts';
 
 const text = localizedTextShape(z.string().max(20_000), 8);
 
@@ -17,3 +18,8 @@ export const planProgressSchema = z.object({
   error: text.nullable(),
 });
 export type PlanProgress = z.infer<typeof planProgressSchema>;
+
+export function planStep({ state, missing, step }: PlanProgress): LocalizedText {
+  if (state === 'approvals') return say`Waiting for approvals. Not yet approved by: ${missing.join(', ')}.`;
+  return step ?? say`The change is approved.`;
+}

@@ -21,6 +21,7 @@ import { createNetwork, ownChainId } from '../../../core/services/operator/found
 import { openOperatorProgram } from '../../../core/services/operator/program.ts';
 import { contract, type RequestOf } from '../../ipc-contract.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
+import { nodeHandlers } from './node-handlers.ts';
 
 /** If the proving keys must be created before the network, their creation fills this fraction of the progress bar. */
 const provingKeysPart = 0.7;
@@ -54,6 +55,7 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
   return {
     handlers: {
       ...Object.fromEntries(Object.keys(handlers).map((name) => [name, notifying(name as OperatorOperation)])),
+      ...nodeHandlers({ home, lock, signal }, (work) => operator.whileClosed(work).finally(changed)),
       create: (value: unknown, context: CallContext) => create(home, key, log, value, context),
       upgrade: async (): Promise<{ readonly proxies: number }> => {
         const onStep = (step: Sentence) => log(`made: ${english(step)}`);

@@ -1,39 +1,47 @@
-/** The view for an authority that has not joined a network yet. It shows the authority's address and the invitations it has received. */
-import { Check, Copy } from 'lucide-react';
+/** The view for a node or an authority that has not joined a network yet. It shows the address, and the invitations received. */
 import type { OwnNetworkView } from '../../../electron/views.ts';
-import { useAction, useCall } from '../../api/client.ts';
+import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, ErrorPanel, Query, Row, Stack, Text } from '../../ui/index.ts';
-import styles from '../members/members.module.css';
+import { Card, Query, Stack, Text } from '../../ui/index.ts';
+import { BecomeNode } from '../node/become-node.tsx';
+import { FoundNetwork } from '../node/found-network.tsx';
+import { NodeChanges } from '../node/node-changes.tsx';
+import { useNodeStatus } from '../node/node-status.ts';
+import { OwnAddress } from '../node/own-address.tsx';
 import { Proposals } from './proposals.tsx';
 
-export function AwaitInvitation({ network: { id: networkId, name } }: { readonly network: OwnNetworkView }) {
+export function AwaitInvitation({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('authorities');
-  const own = useCall('ownNetwork.address', { networkId });
-  const copying = useAction('app.copy');
+  const { id: networkId, name, isNode } = network;
+  const authority = useCall('ownNetwork.address', { networkId }, { enabled: !isNode });
+  const node = useNodeStatus(network);
   return (
     <Stack gap={4}>
+      <NodeChanges network={network} />
       <Proposals networkId={networkId} />
       <Card title={t('unjoined', { name })}>
-        <Query result={own}>
-          {(address) =>
-            address !== null && (
-              <Stack gap={3}>
-                <Text>{t('unjoined.text')}</Text>
-                <p className={styles.message}>{address}</p>
-                <Row>
-                  <Button icon={copying.value ? <Check /> : <Copy />} onPress={() => copying.start({ text: address })}>
-                    {t('unjoined.copy')}
-                  </Button>
-                </Row>
-                <ErrorPanel error={copying.error} compact />
-                <Text size="small" tone="quiet">
-                  {t('unjoined.port', { port: new URL(address).port || 443 })}
-                </Text>
-              </Stack>
-            )
-          }
-        </Query>
+        <Stack gap={3}>
+          {!node.data?.changes.length && <Text>{t('unjoined.text')}</Text>}
+          {isNode ? (
+            <Query result={node}>
+              {({ address, validatorPort }) => (
+                <OwnAddress address={address} validatorPort={validatorPort}>
+                  <FoundNetwork networkId={networkId} />
+                </OwnAddress>
+              )}
+            </Query>
+          ) : (
+            <Query result={authority}>
+              {(address) =>
+                address !== null && (
+                  <OwnAddress address={address}>
+                    <BecomeNode networkId={networkId} />
+                  </OwnAddress>
+                )
+              }
+            </Query>
+          )}
+        </Stack>
       </Card>
     </Stack>
   );

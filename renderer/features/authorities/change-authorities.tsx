@@ -3,9 +3,11 @@
 import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';
 import type { AuthoritiesView } from '../../../core/operations/operator-views.ts';
-import { isProposed, useAction, useTask } from '../../api/client.ts';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { isProposed, useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Dialog, ErrorPanel, Notice, Stack, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
+import { ChangeNodes } from '../node/change-nodes.tsx';
 import { AddressesField, addressesIn } from './addresses-field.tsx';
 
 export interface WantedChange {
@@ -15,14 +17,16 @@ export interface WantedChange {
 }
 
 interface ChangeProps {
-  readonly networkId: string;
+  readonly network: OwnNetworkView;
   readonly seen: AuthoritiesView;
   readonly change: WantedChange;
   readonly onClose: () => void;
 }
 
-export function ChangeAuthorities({ networkId, seen, change: { kind, name }, onClose }: ChangeProps) {
+export function ChangeAuthorities({ network, seen, change: { kind, name }, onClose }: ChangeProps) {
   const t = useTexts('authorities');
+  const networkId = network.id;
+  const hasNodes = useCall('ownNetwork.file', { networkId }).data?.hasNodes;
   const [typed, setTyped] = useState('');
   const finding = useAction('ownNetwork.companies');
   const changing = useTask('ownNetwork.changeAuthorities');
@@ -30,7 +34,7 @@ export function ChangeAuthorities({ networkId, seen, change: { kind, name }, onC
   const added = kind === 'invite' || kind === 'replace' ? finding.value : [];
   // A network's first authority has a default name instead of a company name.
   // So an operator who invites a second company must also enter the name of their own company.
-  const [ownName, setOwnName] = useState(kind === 'invite' && seen.members.length === 1 ? '' : null);
+  const [ownName, setOwnName] = useState(kind === 'invite' && seen.members.length === 1 && !network.isNode ? '' : null);
   const staying = ownName === null ? seen.members.map((member) => member.name).filter((each) => each !== name) : [ownName];
   const change = { add, remove: name === undefined ? [] : [name], renew: kind === 'renew', ...(ownName !== null && { name: ownName }) };
   const propose = async () => {
@@ -44,6 +48,10 @@ export function ChangeAuthorities({ networkId, seen, change: { kind, name }, onC
     }
     onClose();
   };
+  const title = t(`${kind}.title`, { name });
+  const names = [...staying, ...(added ?? []).map((company) => company.name)];
+  if (added !== undefined && kind !== 'renew' && (hasNodes || added.some(({ isNode }) => isNode)))
+    return <ChangeNodes network={network} seen={seen} title={title} names={names} change={change} onClose={onClose} />;
   const footer = (
     <>
       <Button onPress={onClose}>{t(changing.running ? 'close' : 'cancel')}</Button>
@@ -64,7 +72,7 @@ export function ChangeAuthorities({ networkId, seen, change: { kind, name }, onC
     </>
   );
   return (
-    <Dialog isOpen isDismissable={false} onClose={onClose} title={t(`${kind}.title`, { name })} footer={footer}>
+    <Dialog isOpen isDismissable={false} onClose={onClose} title={title} footer={footer}>
       <Stack gap={4}>
         {added === undefined && ownName !== null && (
           <TextField label={t('ownName')} value={ownName} onChange={setOwnName} maxLength={networkNameMax} />
@@ -72,7 +80,7 @@ export function ChangeAuthorities({ networkId, seen, change: { kind, name }, onC
         {added === undefined ? (
           <AddressesField value={typed} onChange={(text) => finding.running || setTyped(text)} />
         ) : (
-          <NextList names={[...staying, ...added]} seen={seen} />
+          <NextList names={names} seen={seen} />
         )}
         <ErrorPanel error={finding.error} compact />
         <TaskProgress task={changing} />

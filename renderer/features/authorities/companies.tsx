@@ -6,6 +6,7 @@ import { Replace, Trash2, UserPlus } from 'lucide-react';
 import { useState } from 'react';
 import { authoritiesMax } from '../../../core/base/limits.ts';
 import type { AuthoritiesView } from '../../../core/operations/operator-views.ts';
+import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Badge, Button, ErrorPanel, Menu, Notice, Query, Section, Stack, StateBadge, Text } from '../../ui/index.ts';
@@ -13,7 +14,8 @@ import { Rows, SettingRow } from '../settings/rows.tsx';
 import styles from './authorities.module.css';
 import { ChangeAuthorities, type WantedChange } from './change-authorities.tsx';
 
-export function Companies({ networkId }: { readonly networkId: string }) {
+export function Companies({ network }: { readonly network: OwnNetworkView }) {
+  const networkId = network.id;
   const t = useTexts('authorities');
   const survey = useCall('ownNetwork.authorities', { networkId }, { everyMs: 5_000 });
   const isLocal = useCall('ownNetwork.file', { networkId }).data?.reach === null;
@@ -66,7 +68,7 @@ export function Companies({ networkId }: { readonly networkId: string }) {
                 </Text>
               )}
             </Stack>
-            {change !== null && <ChangeAuthorities networkId={networkId} seen={seen} change={change} onClose={() => setChange(null)} />}
+            {change !== null && <ChangeAuthorities network={network} seen={seen} change={change} onClose={() => setChange(null)} />}
           </Section>
         );
       }}

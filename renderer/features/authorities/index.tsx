@@ -4,6 +4,8 @@ import { useTexts } from '../../app/texts.ts';
 import { Page, PageHeader, Stack } from '../../ui/index.ts';
 import { HostCeremony } from '../ceremony/host-ceremony.tsx';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { NodeChanges } from '../node/node-changes.tsx';
+import { YourNode } from '../node/your-node.tsx';
 import { Companies } from './companies.tsx';
 import { OwnNode } from './own-node.tsx';
 import { Proposals } from './proposals.tsx';
@@ -17,9 +19,11 @@ export default function Authorities() {
       <WhileRunning network={network}>
         {(running) => (
           <Stack key={running.id} gap={8}>
+            <NodeChanges network={running} />
             <Proposals networkId={running.id} />
-            <Companies networkId={running.id} />
-            <OwnNode network={running} />
+            <Companies network={running} />
+            <YourNode network={running} />
+            {!running.isNode && <OwnNode network={running} />}
             <HostCeremony networkId={running.id} />
           </Stack>
         )}

@@ -2,6 +2,7 @@
 
 import { Laptop, Users } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
+import { networkDefaults } from '../../../core/base/defaults.ts';
 import { networkNameMax, proxiesMax } from '../../../core/base/limits.ts';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
@@ -111,7 +112,7 @@ export function NetworkForm({
               label={t('network.host')}
               value={draft.host}
               onChange={(host) => onChange({ host })}
-              help={t('network.host.help')}
+              help={t(draft.founding === null ? 'network.host.help' : 'node.host.help')}
               isRequired
               maxLength={253}
             />
@@ -141,7 +142,7 @@ function Founders({ draft: { founding }, onChange }: DraftProps) {
     <>
       <Checkbox
         isSelected={founding !== null}
-        onChange={(on) => onChange({ founding: on ? { company: '', founders: '' } : null })}
+        onChange={(on) => onChange({ ...networkDefaults, founding: on ? { company: '', founders: '' } : null })}
         help={t('network.founding.help')}
       >
         {t('network.founding')}
@@ -172,19 +173,21 @@ function MoreOptions({ draft, onChange }: DraftProps) {
   return (
     <Disclosure title={t('network.more')}>
       <Stack gap={4}>
-        <div className={styles.pair}>
-          {(['proxies', 'threshold'] as const).map((field) => (
-            <NumberField
-              key={field}
-              label={t(`network.${field}`)}
-              initial={draft[field]}
-              onChange={(value) => onChange({ [field]: value })}
-              min={1}
-              max={proxiesMax}
-              help={t(`network.${field}.help`)}
-            />
-          ))}
-        </div>
+        {(users === 'local' || draft.founding === null) && (
+          <div className={styles.pair}>
+            {(['proxies', 'threshold'] as const).map((field) => (
+              <NumberField
+                key={field}
+                label={t(`network.${field}`)}
+                initial={draft[field]}
+                onChange={(value) => onChange({ [field]: value })}
+                min={1}
+                max={proxiesMax}
+                help={t(`network.${field}.help`)}
+              />
+            ))}
+          </div>
+        )}
         {users === 'others' && (
           <Checkbox isSelected={tls !== null} onChange={(on) => onChange({ tls: on ? {} : null })} help={t('network.tls.help')}>
             {t('network.tls')}

@@ -1,24 +1,30 @@
-/** The form that creates a company's authority. Another company then invites the authority into a network. */
+/** The form that creates a company's node, or only its authority. */
 import type { SubmitEvent } from 'react';
 import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';
 import { useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Stack, TaskProgress, TextField } from '../../ui/index.ts';
+import { Button, Card, Checkbox, Stack, TaskProgress, TextField } from '../../ui/index.ts';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import { chooseNetwork } from '../network/network-choice.tsx';
+import { freePorts, PortFields, portsIn } from '../node/port-fields.tsx';
 import styles from './first-start.module.css';
 
 export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void }) {
   const t = useTexts('first-start');
-  const task = useTask('ownNetwork.createAuthority');
+  const node = useTask('ownNetwork.createNode');
+  const authority = useTask('ownNetwork.createAuthority');
   const [name, setName] = useState('');
   const [host, setHost] = useState('');
-  const [port, setPort] = useState('');
-  const isPort = /^\d*$/.test(port) && Number(port) <= 65_535;
+  const [typed, setTyped] = useState(freePorts);
+  const [isAuthorityOnly, setAuthorityOnly] = useState(false);
+  const ports = portsIn(isAuthorityOnly ? { ...typed, validatorPort: '' } : typed);
+  const isRunning = node.running || authority.running;
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    if (task.running) return;
-    task.run({ name, host, port: Number(port) }).then(
+    if (isRunning || ports === null) return;
+    const creating = isAuthorityOnly ? authority.run({ name, host, port: ports.port }) : node.run({ name, host, ...ports });
+    creating.then(
       ({ networkId }) => {
         chooseNetwork(networkId);
         onDone('/authorities');
@@ -38,19 +44,25 @@ export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void
             isRequired
             maxLength={networkNameMax}
           />
-          <TextField label={t('network.host')} help={t('network.host.help')} value={host} onChange={setHost} isRequired maxLength={253} />
           <TextField
-            label={t('authority.port')}
-            help={t('authority.port.help')}
-            value={port}
-            onChange={setPort}
-            problem={isPort ? null : t('authority.port.problem')}
+            label={t('network.host')}
+            help={t(isAuthorityOnly ? 'network.host.help' : 'node.host.help')}
+            value={host}
+            onChange={setHost}
+            isRequired
+            maxLength={253}
           />
+          <PortFields value={typed} onChange={setTyped} hasValidators={!isAuthorityOnly} />
+          <Disclosure title={t('network.more')}>
+            <Checkbox isSelected={isAuthorityOnly} onChange={setAuthorityOnly} help={t('authority.only.help')}>
+              {t('authority.only')}
+            </Checkbox>
+          </Disclosure>
         </Stack>
       </Card>
-      <TaskProgress task={task} />
+      {isAuthorityOnly ? <TaskProgress task={authority} /> : <TaskProgress task={node} />}
       <div className={styles.end}>
-        <Button kind="primary" type="submit" busy={task.running} isDisabled={name.trim() === '' || host.trim() === '' || !isPort}>
+        <Button kind="primary" type="submit" busy={isRunning} isDisabled={name.trim() === '' || host.trim() === '' || ports === null}>
           {t('authority.start')}
         </Button>
       </div>

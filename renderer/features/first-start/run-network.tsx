@@ -3,9 +3,8 @@
 import { useState } from 'react';
 import { networkDefaults } from '../../../core/base/defaults.ts';
 import { useTask } from '../../api/client.ts';
-import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Notice, Stack } from '../../ui/index.ts';
+import { Button, Notice, Stack, TaskProgress } from '../../ui/index.ts';
 import { chooseNetwork } from '../network/network-choice.tsx';
 import { type NetworkDraft, NetworkForm } from './network-form.tsx';
 import { ProfileForm } from './profile-form.tsx';
@@ -13,7 +12,6 @@ import { networkSteps, TaskSteps } from './task-steps.tsx';
 
 export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void }) {
   const t = useTexts('first-start');
-  const { networks } = useApp();
   const task = useTask('ownNetwork.create');
   const [draft, setDraft] = useState<NetworkDraft>({
     name: t('network.default-name'),
@@ -42,13 +40,13 @@ export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void 
       </Stack>
     );
   }
+  const isShared = draft.users === 'others' && draft.founding !== null;
+  if (task.running && isShared) return <TaskProgress task={task} title={t('found.inviting')} />;
   if (task.running) return <TaskSteps task={task} title={t('network.making')} expected={networkSteps} />;
-  const unfinished = networks.find(({ stage, name }) => stage === 'founding' && name === draft.name.trim());
-  if (task.error !== null && unfinished !== undefined)
-    return <ErrorPanel error={task.error} onRetry={() => onDone(`/network/${unfinished.id}`)} />;
   const show = ({ networkId }: { readonly networkId: string }) => {
     chooseNetwork(networkId);
-    setMade(networkId);
+    if (isShared) onDone('/authorities');
+    else setMade(networkId);
   };
   return (
     <NetworkForm

@@ -30,7 +30,7 @@ export function Invite({ networkId, kind }: { readonly networkId: string; readon
 
 function Steps({
   networkId,
-  network: { name, signer, reach },
+  network: { name, signer, reach, hasNodes },
 }: {
   readonly networkId: string;
   readonly network: ResponseOf<'ownNetwork.file'>;
@@ -95,7 +95,7 @@ function Steps({
         {signerCode(signer)}
       </Text>
       <Text size="small" tone="quiet">
-        {t('invite.ports', reach)}
+        {hasNodes ? t('invite.nodes') : t('invite.ports', reach)}
       </Text>
     </Stack>
   );

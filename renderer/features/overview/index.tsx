@@ -9,6 +9,9 @@ import { Button, ErrorPanel, LinkButton, Notice, Page, PageHeader, Stack, TaskPr
 import { Invite } from '../members/invite.tsx';
 import { Health } from '../network/health.tsx';
 import { isUp, useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { CompanyTable } from '../node/company-table.tsx';
+import { NodeChanges } from '../node/node-changes.tsx';
+import { useNodeStatus } from '../node/node-status.ts';
 import { monthName } from '../settlement/statement.ts';
 import { QuotaWarning } from '../storage/quotas.tsx';
 import { CheckpointSteps } from '../validators/checkpoint.tsx';
@@ -49,6 +52,8 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
   const members = useCall('ownNetwork.applications', { networkId }, whenUp).data;
   const months = useCall('ownNetwork.settlement', { networkId }, whenUp).data;
   const services = useCall('app.services', {}).data ?? [];
+  // A change of the nodes publishes its checkpoint by itself.
+  const isChanging = useNodeStatus(network).data?.changes.some(({ isApproved }) => isApproved);
   const failing = services.filter((service) => service.belongsTo === networkId && service.state === 'failing');
   const pending = members?.filter((member) => member.state === 'pending').length ?? 0;
   const unsettled = months?.findLast(({ isOver, lines }) => isOver && lines.some(({ isSettled }) => !isSettled))?.month;
@@ -59,7 +64,11 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
     <Page>
       <PageHeader
         title={t('title')}
-        lead={reach === undefined ? network.name : t(reach === null ? 'local' : 'shared', { name: network.name, host: reach?.host })}
+        lead={
+          reach === undefined || network.isNode
+            ? network.name
+            : t(reach === null ? 'local' : 'shared', { name: network.name, host: reach?.host })
+        }
         actions={
           <>
             {choice}
@@ -79,7 +88,8 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
           {() => (
             <>
               <Health network={network} />
-              <CheckpointSteps networkId={network.id} />
+              <NodeChanges network={network} />
+              {!isChanging && <CheckpointSteps networkId={network.id} />}
               {failing.map(({ id, error }) => (
                 <ErrorPanel key={id} error={error} compact />
               ))}
@@ -87,6 +97,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
               <QuotaWarning networkId={networkId} action={<LinkButton to="/storage">{t('toStorage')}</LinkButton>} />
               <NetworkFigures networkId={networkId} members={members} months={months} />
               <Decisions pending={pending} unsettled={unsettled} kind={{ review: kindOf('review'), settle: kindOf('settle') }} />
+              {network.isNode && <CompanyTable network={network} />}
             </>
           )}
         </WhileRunning>

@@ -13,7 +13,7 @@ export function LastDay({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('overview');
   const day = useCall('ownNetwork.lastDay', { networkId: network.id }, { everyMs: 15_000 });
   const counts = { validator: network.groups.length, pkg: 1, proxy: network.proxies };
-  const kinds = (['validator', 'pkg', 'proxy'] as const).filter((kind) => counts[kind] > 0);
+  const kinds = (['validator', 'pkg', 'proxy'] as const).filter((kind) => network.isNode || counts[kind] > 0);
   return (
     <Section title={t('day')} lead={t('day.lead')}>
       <Stack gap={4}>

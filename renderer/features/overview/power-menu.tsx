@@ -7,15 +7,17 @@ import { useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { ConfirmDialog, Menu } from '../../ui/index.ts';
+import { SwitchOff } from '../node/switch-off.tsx';
 
-export function PowerMenu({ network: { id: networkId, state, groups } }: { readonly network: OwnNetworkView }) {
+export function PowerMenu({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('network');
+  const { id: networkId, state, groups, isNode } = network;
   const { profiles } = useApp();
   const stopping = useTask('ownNetwork.stop');
   const removing = useTask('ownNetwork.remove');
   const [asked, setAsked] = useState<'stop' | 'remove' | null>(null);
   const close = () => setAsked(null);
-  const isAuthorityOnly = groups.length === 0;
+  const subject = isNode ? 'Node' : groups.length === 0 ? 'Authority' : 'Network';
   const isStopped = state === 'stopped';
   const names = profiles.filter((profile) => profile.networkId === networkId).map(({ name }) => name);
   return (
@@ -38,21 +40,22 @@ export function PowerMenu({ network: { id: networkId, state, groups } }: { reado
       <ConfirmDialog
         isOpen={asked === 'stop'}
         onClose={close}
-        title={t(isAuthorityOnly ? 'stopAuthorityTitle' : 'stopTitle')}
+        title={t(`stop${subject}Title`)}
         confirmLabel={t('stop')}
         onConfirm={() => stopping.run({ networkId })}
       >
-        {t(isAuthorityOnly ? 'stopAuthorityText' : 'stopText')}
+        <p>{t(`stop${subject}Text`)}</p>
+        {isNode && <SwitchOff network={network} />}
       </ConfirmDialog>
       <ConfirmDialog
         isOpen={asked === 'remove'}
         onClose={close}
-        title={t(isAuthorityOnly ? 'removeAuthorityTitle' : 'removeNetworkTitle')}
+        title={t(`remove${subject}Title`)}
         confirmLabel={t('removeNetwork')}
         danger
         onConfirm={() => removing.run({ networkId })}
       >
-        <p>{t(isAuthorityOnly ? 'removeAuthorityText' : 'removeNetworkText')}</p>
+        <p>{t(`remove${subject}Text`)}</p>
         {names.length > 0 && <p>{t('removeNetworkProfiles', { names: names.join(', ') })}</p>}
       </ConfirmDialog>
     </>

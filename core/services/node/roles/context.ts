@@ -4,6 +4,7 @@ import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { ServiceLog } from '../../../adapters/http/server/http-service.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { Metrics } from '../../hosting/metrics.ts';
+import type { Running } from '../../hosting/service-home.ts';
 import { roleNames } from '../folder.ts';
 
 export const launchSchema = z.strictObject({
@@ -21,5 +22,7 @@ export interface RoleContext {
   readonly names: readonly string[];
   readonly log: ServiceLog;
   readonly metrics: Metrics | undefined;
+  /** The services that run now, by the name of their home. */
+  readonly services: Map<string, Running>;
   open(name: string): Promise<HomeStore>;
 }

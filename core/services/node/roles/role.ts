@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { ServiceLog } from '../../../adapters/http/server/http-service.ts';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
-import type { RoleLaunch } from './context.ts';
+import type { RoleContext, RoleLaunch } from './context.ts';
 import type { Stoppable } from './kept-service.ts';
+
+type RunningRole = Stoppable & Pick<RoleContext, 'services'>;
 
 const starters = {
   front: async () => (await import('./front.ts')).startFrontRole,
@@ -13,13 +15,14 @@ const starters = {
   storage: async () => (await import('./services.ts')).startStorage,
 };
 
-export async function startRole({ role, home, keys, metrics: address }: RoleLaunch, log: ServiceLog): Promise<Stoppable> {
+export async function startRole({ role, home, keys, metrics: address }: RoleLaunch, log: ServiceLog): Promise<RunningRole> {
   const start = await starters[role]();
   const metrics = address && (await serveMetrics(address, log));
   const open = (name: string) => HomeStore.openWithKey({ folder: join(home, name), key: fromHex(keys[name] as Hex) });
+  const services: RoleContext['services'] = new Map();
   try {
-    const running = await start({ home, names: Object.keys(keys), log, metrics, open });
-    return { stop: () => running.stop().finally(() => metrics?.close()) };
+    const running = await start({ home, names: Object.keys(keys), log, metrics, services, open });
+    return { services, stop: () => running.stop().finally(() => metrics?.close()) };
   } catch (error) {
     metrics?.close();
     throw error;

@@ -26,7 +26,7 @@ export async function startStorage(context: RoleContext): Promise<Stoppable> {
   return { stop: () => stopAll(kept) };
 }
 
-export function serviceIn({ home, log: roleLog, metrics, open }: RoleContext, name: string): ServicePlan<Running> {
+export function serviceIn({ home, log: roleLog, metrics, services, open }: RoleContext, name: string): ServicePlan<Running> {
   const folder = join(home, name);
   const log = metrics?.counting(folder, roleLog) ?? roleLog;
   return {
@@ -37,8 +37,10 @@ export function serviceIn({ home, log: roleLog, metrics, open }: RoleContext, na
     async start(onFailure) {
       const service = await startOpened(await open(name), log, onFailure);
       await metrics?.add(folder, service);
+      services.set(name, service);
       log({ event: 'ready', data: { service: service.name, home: name } });
       const stop = () => {
+        services.delete(name);
         metrics?.remove(folder);
         return service.stop();
       };

@@ -79,6 +79,11 @@ async function askHandOver(home: string, network: Network): Promise<boolean | nu
   }
 }
 
+/** @throws AppError `SERVICE_*` */
+export function shareStatusOf(service: Omit<Listed, 'account'>, network: Network, signal: AbortSignal) {
+  return authorityConnection(service, network).requestJson({ method: 'GET', path: '/v3/share', signal }, shareStatusSchema);
+}
+
 async function statusOf(
   service: Omit<Listed, 'account'>,
   network: Network,
@@ -86,7 +91,7 @@ async function statusOf(
 ): Promise<{ account: Hex; hasShare: boolean } | null> {
   const signal = AbortSignal.any([late, AbortSignal.timeout(RESPONSE_TIMEOUT_MS)]);
   try {
-    return await authorityConnection(service, network).requestJson({ method: 'GET', path: '/v3/share', signal }, shareStatusSchema);
+    return await shareStatusOf(service, network, signal);
   } catch (error) {
     if (isAppError(error) || signal.aborted) return null;
     throw error;

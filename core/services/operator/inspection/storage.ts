@@ -5,6 +5,7 @@ import type { Network, NetworkProxy } from '../../../sharing/network-file.ts';
 import { everyProxy, firstProxies } from '../../../sharing/network-proxies.ts';
 import type { Link } from '../../hosting/link.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
+import { isNode, readNode } from '../../node/folder.ts';
 import type { ProxyStorage } from '../../proxy/proxy.ts';
 
 /** Returns the connection to the process with this name. */
@@ -29,17 +30,27 @@ const nothingKnown = {
  * Lists the storage nodes of the newest market, then the retired nodes, which serve only earlier trades.
  * `peer` is null if no storage node runs on this computer.
  */
-export function storageViews(peer: Peer | null, network: Network) {
+export async function storageViews(home: string, peer: Peer | null, network: Network) {
+  const local = await localIndexes(home, network);
+  // All storage nodes of a company's node share one process.
+  const processOf = (index: number) => `proxy-${isNode(home) ? 1 : index}`;
   return Promise.all(
     everyProxy(network).map(async (proxy) => {
-      // In each market, the nodes are numbered from 1, so a node can have different numbers in different markets.
-      // The name of a local node's process contains the node's number in the first market. Look up that number.
-      const index = peer && (firstProxies(network).proxies.find(({ signingKey }) => signingKey === proxy.signingKey)?.index ?? null);
+      const index = peer && (local.get(proxy.signingKey) ?? null);
       const state =
-        peer === null || index === null ? { ...nothingKnown, reachable: await responds(network, proxy) } : await storageOf(peer, index);
+        peer === null || index === null
+          ? { ...nothingKnown, reachable: await responds(network, proxy) }
+          : await storageOf(peer(processOf(index)), index);
       return { index, url: proxy.url, retired: !network.proxies.includes(proxy), ...state };
     }),
   );
+}
+
+/** Returns the number in the name of each local storage node's home, by signing key. Each market has its own numbers. */
+async function localIndexes(home: string, network: Network): Promise<Map<string, number>> {
+  if (!isNode(home)) return new Map(firstProxies(network).proxies.map(({ signingKey, index }) => [signingKey, index]));
+  const { card, storage } = await readNode(home);
+  return new Map(card.storage.map(({ signingKey }, position) => [signingKey, Number(storage[position]?.replace('proxy-', ''))]));
 }
 
 async function responds(network: Network, proxy: NetworkProxy): Promise<boolean> {
@@ -49,12 +60,12 @@ async function responds(network: Network, proxy: NetworkProxy): Promise<boolean>
   return info?.status === 'fulfilled' && info.value.signingKey === proxy.signingKey;
 }
 
-async function storageOf(peer: Peer, index: number) {
-  const asked = peer(`proxy-${index}`).then((proxy) => proxy.call<{ readonly storage: ProxyStorage | null }>('status', {}));
+async function storageOf(link: Promise<Link>, index: number) {
+  const asked = link.then((proxy) => proxy.call<{ readonly storage: ProxyStorage | null }>('status', { index }));
   const late = new Promise<null>((resolve) => setTimeout(resolve, RESPONSE_TIMEOUT_MS, null));
   const response = await Promise.race([asked.catch(() => null), late]); // shown as unreachable
   const { grants, ...counts } = response?.storage ?? nothingKnown;
-  return { reachable: response !== null, ...counts, grants: grants.map(grantView) };
+  return { reachable: response?.storage != null, ...counts, grants: grants.map(grantView) };
 }
 
 function grantView({ offerId, state, liveUntil }: ProxyStorage['grants'][number]) {

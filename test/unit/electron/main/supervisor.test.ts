@@ -8,7 +8,6 @@ import { AppError } from '../../../../core/base/app-error.ts';
 import { english } from '../../../../core/base/sentence.ts';
 import { ServiceLogs } from '../../../../electron/main/service-logs.ts';
 import { type ServicePlan, type ServiceProcess, Services } from '../../../../electron/main/supervisor.ts';
-import type { ServiceKind } from '../../../../electron/views.ts';
 
 /** The message handler of a fake process. */
 type Behaviour = (process: FakeProcess, message: { readonly kind?: string; readonly id?: number; readonly name?: string }) => void;
@@ -65,7 +64,7 @@ const refusing: Behaviour = (process, { id, name }) => {
   if (name === 'start') process.answer(id, { ok: false, error });
 };
 
-function supervisor(behaviourOf: (kind: ServiceKind) => Behaviour = () => obedient) {
+function supervisor(behaviourOf: (program: string) => Behaviour = () => obedient) {
   const forked: FakeProcess[] = [];
   const logs = new ServiceLogs();
   const services = new Services(

@@ -1,0 +1,47 @@
+/** Implements `vouchsafe node status`. */
+import { english } from '../../base/sentence.ts';
+import type { CompanyStatus, NodeStatusView } from '../../operations/node-status.ts';
+import { withOperator } from '../network/with-operator.ts';
+import { addResult, alignedRows, print, printFields } from '../output.ts';
+import { command } from '../turns.ts';
+import type { HomeOptions } from '../unlock.ts';
+import { nextStep } from './next-step.ts';
+
+const answerWords = { no: 'No.', 'for-now': 'Yes, for a while.', 'for-good': 'Yes, for good.' };
+const headers = ['company', 'state', 'release', 'height', 'validators', 'storage nodes', 'missing copies'];
+
+export async function status(options: HomeOptions): Promise<void> {
+  const seen = inEnglish(await withOperator(options, (call) => call('ownNetwork.status', {})));
+  const { name, address, companies, limits, switchOff } = seen;
+  addResult<'node status'>(seen);
+  const ports = `${seen.port} for members, ${seen.validatorPort} for validators`;
+  printFields({ company: name, network: seen.network ?? 'none yet', address, ports });
+  if (seen.authorityError !== null)
+    print('', seen.authorityError, `If your node is stopped, start it with: ${command('node up', options.home)}`);
+  if (companies.length > 0) print('', ...alignedRows([headers, ...companies.map(cellsOf)]));
+  for (const company of companies) if (company.problems.length > 0) print(`${company.name}: ${company.problems.join(' ')}`);
+  if (limits.length > 0) print('', ...limits);
+  for (const { id, code, step, error } of seen.changes) {
+    print('');
+    printFields({ proposal: id, code, step });
+    if (error !== null) print(`${error} Your node keeps trying.`);
+  }
+  if (seen.changes.length === 0 && seen.membership !== 'listed') print('', ...nextStep(seen.membership, address, options.home));
+  print('', `Can we switch off now? ${answerWords[switchOff.answer]}`, ...switchOff.reasons.map((reason) => `  ${reason}`));
+}
+
+function inEnglish(seen: NodeStatusView) {
+  return {
+    ...seen,
+    authorityError: seen.authorityError && english(seen.authorityError),
+    companies: seen.companies.map((company) => ({ ...company, problems: company.problems.map(english) })),
+    changes: seen.changes.map((change) => ({ ...change, step: english(change.step), error: change.error && english(change.error) })),
+    limits: seen.limits.map(english),
+    switchOff: { answer: seen.switchOff.answer, reasons: seen.switchOff.reasons.map(english) },
+  };
+}
+
+function cellsOf({ name, isOwn, state, release, height, validators, storage, missingCopies }: CompanyStatus): string[] {
+  const counts = [validators, storage].map((count) => count && `${count.running} of ${count.all}`);
+  return [isOwn ? `${name} (you)` : name, state, release, height, ...counts, missingCopies].map((cell) => String(cell ?? '-'));
+}

@@ -1,0 +1,53 @@
+/** What a company sees of its node and of the other companies. Each company reports its own figures, and nothing verifies them. */
+import { z } from 'zod';
+import { id32, line, localizedText } from './shapes.ts';
+
+const runningCount = z.strictObject({ running: z.int(), all: z.int() });
+
+/** A figure is null if the company's service does not answer, or if the network file lists no node for the company. */
+const companyStatus = z.strictObject({
+  name: line(80),
+  url: line(300),
+  isOwn: z.boolean(),
+  state: z.enum(['working', 'joining', 'impaired', 'offline']),
+  /** Why the company is impaired. */
+  problems: z.array(localizedText),
+  release: line(40).nullable(),
+  height: z.int().nullable(),
+  validators: runningCount.nullable(),
+  storage: runningCount.nullable(),
+  /** The items that the company's storage nodes have yet to copy or repair. */
+  missingCopies: z.int().nullable(),
+});
+export type CompanyStatus = z.infer<typeof companyStatus>;
+
+/** An unfinished founding or plan. `error` says why it does not advance at the moment. */
+const changeStatus = z.strictObject({
+  id: id32,
+  code: line(80),
+  isApproved: z.boolean(),
+  step: localizedText,
+  error: localizedText.nullable(),
+});
+export type ChangeStatus = z.infer<typeof changeStatus>;
+
+export const nodeStatusView = z.strictObject({
+  name: line(80),
+  address: line(400),
+  port: z.int(),
+  validatorPort: z.int(),
+  /** Why the node's own authority does not answer. */
+  authorityError: localizedText.nullable(),
+  network: line(80).nullable(),
+  /**
+   * `waiting`: the node has no network. `unlisted`: the network knows only the company's authority.
+   * `outdated`: the network lists an earlier address or earlier keys of the node.
+   */
+  membership: z.enum(['waiting', 'unlisted', 'outdated', 'listed', 'removed']),
+  companies: z.array(companyStatus),
+  changes: z.array(changeStatus),
+  /** What a network of this size does not withstand. */
+  limits: z.array(localizedText),
+  switchOff: z.strictObject({ answer: z.enum(['no', 'for-now', 'for-good']), reasons: z.array(localizedText) }),
+});
+export type NodeStatusView = z.infer<typeof nodeStatusView>;

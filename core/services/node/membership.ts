@@ -1,0 +1,15 @@
+/** Compares a node's card with what its network lists. */
+import { isDeepStrictEqual } from 'node:util';
+import type { NodeStatusView } from '../../operations/node-status.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { type NodeCard, networkNodeOf } from '../../sharing/nodes/card.ts';
+
+export function membershipOf(card: NodeCard, { authorities, nodes }: Network): NodeStatusView['membership'] {
+  const own = networkNodeOf(card);
+  if (!authorities?.members.some(({ account }) => account === own.account)) return 'removed';
+  const listed = nodes?.find(({ account }) => account === own.account);
+  if (listed === undefined) return 'unlisted';
+  return (['url', 'authority', 'validators'] as const).every((field) => isDeepStrictEqual(listed[field], own[field]))
+    ? 'listed'
+    : 'outdated';
+}

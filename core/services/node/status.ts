@@ -1,0 +1,74 @@
+/** Collects what `vouchsafe node status` and the app's Overview show. It also works while the node is stopped. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import type { ChangeStatus, NodeStatusView } from '../../operations/node-status.ts';
+import { type NodeCard, networkNodeOf, nodeAddress } from '../../sharing/nodes/card.ts';
+import { foundingStep } from '../../sharing/nodes/founding-progress.ts';
+import { layoutLimits } from '../../sharing/nodes/layout.ts';
+import { planStep } from '../../sharing/nodes/plan-progress.ts';
+import { hasJoined } from '../authority/home.ts';
+import { renewedNetwork } from '../network/renewal.ts';
+import { companyStatuses } from './company-status.ts';
+import { readChainState } from './duties.ts';
+import { readNode } from './folder.ts';
+import { foundingAt } from './founding.ts';
+import { membershipOf } from './membership.ts';
+import { plansAt } from './plans.ts';
+import { surveyServices } from './survey.ts';
+import { switchOffAdvice } from './switch-off.ts';
+
+type NetworkStatus = Pick<NodeStatusView, 'network' | 'membership' | 'companies' | 'limits' | 'switchOff'>;
+
+/** @throws AppError `NODE_MISSING`, `NODE_FILE_DAMAGED`, `HOME_*` */
+export async function nodeStatus(home: string, ownAuthority: () => Promise<AuthorityOperatorClient>): Promise<NodeStatusView> {
+  const { card, place } = await readNode(home);
+  const authority = await ownAuthority();
+  const [{ changes, authorityError }, status] = await Promise.all([changesAt(home, authority), networkStatus(home, card)]);
+  // Only the first founder's authority reports a founding. The others write the genesis document when it begins.
+  const isFounding = status.membership === 'waiting' && existsSync(join(home, 'pkg', 'genesis.json'));
+  if (isFounding || changes.some(({ isApproved }) => isApproved))
+    status.switchOff = { answer: 'no', reasons: [say`An approved change is under way. Wait until it has ended.`] };
+  const { port, validatorPort } = place;
+  return { name: card.authority.name, address: nodeAddress(card), port, validatorPort, authorityError, changes, ...status };
+}
+
+async function networkStatus(home: string, card: NodeCard): Promise<NetworkStatus> {
+  if (!hasJoined(home)) {
+    const reasons = [say`The node has no network yet. It must run to receive an invitation.`];
+    return { network: null, membership: 'waiting', companies: [], limits: [], switchOff: { answer: 'for-now', reasons } };
+  }
+  const { network } = await renewedNetwork(home);
+  const survey = await surveyServices(network);
+  const { account, storage, validators } = networkNodeOf(card);
+  // A founder's folder can run validators that its card does not list.
+  const running = (await readChainState(home))?.own ?? [];
+  return {
+    network: network.name,
+    membership: membershipOf(card, network),
+    companies: companyStatuses(network, survey, account),
+    limits: network.nodes === undefined ? [] : layoutLimits(network.nodes.length),
+    switchOff: switchOffAdvice(network, survey, { account, storage, validators: [...validators, ...running] }),
+  };
+}
+
+async function changesAt(home: string, authority: AuthorityOperatorClient): Promise<Pick<NodeStatusView, 'changes' | 'authorityError'>> {
+  try {
+    const plans = (await plansAt(authority)).filter(({ state }) => state === 'approvals' || state === 'running');
+    const changes = plans.map((plan): ChangeStatus => {
+      const { id, code, state, error } = plan;
+      return { id, code, isApproved: state === 'running', step: planStep(plan), error };
+    });
+    const founding = hasJoined(join(home, 'pkg')) ? null : await foundingAt(authority);
+    if (founding !== null) {
+      const { id, code, stage, error } = founding;
+      changes.push({ id, code, isApproved: stage !== 'approvals', step: foundingStep(founding), error });
+    }
+    return { changes, authorityError: null };
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    return { changes: [], authorityError: error.sentences.what };
+  }
+}

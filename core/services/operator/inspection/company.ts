@@ -1,0 +1,12 @@
+/** Finds the company at an address. The addresses of nodes and of single authorities look alike. */
+import { isAppError } from '../../../base/app-error.ts';
+import { cardAt } from '../../authority/cards.ts';
+import { nodeCardAt } from '../../node/cards.ts';
+
+/** @throws AppError `NODE_ADDRESS_INVALID`, `AUTHORITY_ADDRESS_INVALID`, `SERVICE_*` */
+export async function companyAt(address: string, signal: AbortSignal): Promise<{ name: string; isNode: boolean }> {
+  const [node, authority] = await Promise.allSettled([nodeCardAt(address, signal), cardAt(address, signal)]);
+  if (node.status === 'fulfilled') return { name: node.value.authority.name, isNode: true };
+  if (authority.status === 'fulfilled') return { name: authority.value.name, isNode: false };
+  throw isAppError(authority.reason, 'AUTHORITY_ADDRESS_INVALID') ? authority.reason : node.reason;
+}

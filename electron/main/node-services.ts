@@ -1,0 +1,45 @@
+/**
+ * Describes the processes of a company's node: its manager, and one for each role.
+ * Only the manager gets the sealing key. It gives each role its homes' keys, so a role can restart while the app is locked.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { RoleName } from '../../core/services/node/folder.ts';
+import type { ServiceKind } from '../views.ts';
+import type { ServicePlan, Services } from './supervisor.ts';
+
+interface NodePorts {
+  readonly services: Services;
+  key(): Uint8Array;
+  onEvent(service: string, event: string, value: unknown): void;
+}
+
+/** The node's own module would load cryptography into the main process. */
+export function holdsNode(home: string): boolean {
+  return existsSync(join(home, 'node.json'));
+}
+
+/** Returns the processes in the order of their start. */
+export function nodeServices(networkId: string, home: string, { services, key, onEvent }: NodePorts): ServicePlan[] {
+  const manager = `manager-${networkId}`;
+  const service = (kind: ServiceKind, id: string, configuration: () => unknown): ServicePlan => ({
+    id,
+    kind,
+    belongsTo: networkId,
+    configuration,
+    peers: [],
+    onEvent: (event, value) => onEvent(id, event, value),
+  });
+  const roleService = (role: RoleName, kind: ServiceKind, id: string): ServicePlan => ({
+    ...service(kind, id, () => null),
+    program: 'node-role',
+    handlers: { launch: () => services.call(manager, 'launch', role) },
+  });
+  return [
+    service('manager', manager, () => ({ home, key: key() })),
+    roleService('front', 'front', `front-${networkId}`),
+    roleService('validators', 'validator', `validator-${networkId}-1`),
+    roleService('authority', 'pkg', `pkg-${networkId}`),
+    roleService('storage', 'proxy', `proxy-${networkId}-1`),
+  ];
+}

@@ -1,0 +1,19 @@
+/** Runs the manager of a company's node. It keeps the roles' keys and erases the sealing key. The main process starts the roles. */
+import { z } from 'zod';
+import { path } from '../../core/operations/shapes.ts';
+import type { RoleName } from '../../core/services/node/folder.ts';
+import { startNode } from '../../core/services/node/manager.ts';
+import type { RoleLaunch } from '../../core/services/node/roles/context.ts';
+import { serviceLog } from './service-log.ts';
+import { runService } from './service-process.ts';
+
+const configSchema = z.strictObject({ home: path, key: z.instanceof(Uint8Array) });
+
+runService(async (config, surroundings) => {
+  const { home, key } = configSchema.parse(config);
+  const launches = new Map<RoleName, RoleLaunch>();
+  const roles = (launch: RoleLaunch) => void launches.set(launch.role, launch);
+  const log = serviceLog(surroundings, true);
+  const { stop } = await startNode({ home, lock: { key }, log, roles, makesBackups: false }).finally(() => key.fill(0));
+  return { handlers: { launch: async (role: RoleName) => launches.get(role) }, stop };
+});

@@ -1,0 +1,63 @@
+/** Shows the companies after a change of the nodes, and proposes it. A company that invites a node becomes one first. */
+import { useState } from 'react';
+import type { AuthoritiesView } from '../../../core/operations/operator-views.ts';
+import { layoutChangeFault, layoutLimits } from '../../../core/sharing/nodes/layout.ts';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { call } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Notice, Text } from '../../ui/index.ts';
+import { useNodeStatus } from './node-status.ts';
+import { PlanDialog } from './plan-dialog.tsx';
+import { freePorts, PortFields, portsIn } from './port-fields.tsx';
+
+interface ChangeProps {
+  readonly network: OwnNetworkView;
+  readonly seen: AuthoritiesView;
+  readonly title: string;
+  /** The staying and the added companies. A company can be among both. */
+  readonly names: readonly string[];
+  readonly change: { readonly add: string[]; readonly remove: string[]; readonly name?: string };
+  readonly onClose: () => void;
+}
+
+export function ChangeNodes({ network, seen, title, names, change: { add, remove, name }, onClose }: ChangeProps) {
+  const t = useTexts('authorities');
+  const inWords = useLocalizedText();
+  const [typed, setTyped] = useState(freePorts);
+  const ports = portsIn(typed);
+  const { id: networkId, isNode } = network;
+  // A network's first authority takes the name of its node.
+  const nodeName = useNodeStatus(network).data?.name;
+  const listedName = seen.members.find(({ isOwn }) => isOwn)?.name;
+  const next = [...new Set(names.map((each) => (each === listedName ? (nodeName ?? each) : each)))];
+  const fault = layoutChangeFault(seen.members.length, next.length);
+  if (fault !== null || seen.needsSplit)
+    return (
+      <PlanDialog title={title} onPropose={null} onClose={onClose}>
+        <Notice kind="warning">{fault === null ? t('split.first') : t('impossible', { reason: inWords(fault) })}</Notice>
+      </PlanDialog>
+    );
+  const propose =
+    ports &&
+    (async (locksOutOlderMembers: boolean) => {
+      if (!isNode) await call('ownNetwork.becomeNode', { networkId, ...ports, ...(name !== undefined && { name }) });
+      return call('ownNetwork.changeNodes', { networkId, add, remove, locksOutOlderMembers });
+    });
+  const limits = layoutLimits(next.length).map((limit) => inWords(limit));
+  return (
+    <PlanDialog title={title} onPropose={propose} onClose={onClose} isDanger={add.length === 0}>
+      <Text strong>{t('next', { count: next.length, names: next.join(', ') })}</Text>
+      <Text>
+        {t('next.majority')} {t('next.text')}
+      </Text>
+      {limits.length > 0 && <Notice kind="warning">{limits.join(' ')}</Notice>}
+      {seen.members.length === 1 && <Text>{t('next.backups')}</Text>}
+      {!isNode && (
+        <>
+          <Text>{t('next.node')}</Text>
+          <PortFields value={typed} onChange={setTyped} />
+        </>
+      )}
+    </PlanDialog>
+  );
+}

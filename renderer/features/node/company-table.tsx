@@ -1,0 +1,48 @@
+/** The Overview's table of all companies. */
+import type { CompanyStatus } from '../../../core/operations/node-status.ts';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Badge, Count, type DataColumn, Section, Stack, Text } from '../../ui/index.ts';
+import { ShortTable } from '../network/short-table.tsx';
+import { useNodeStatus } from './node-status.ts';
+import { SwitchOff } from './switch-off.tsx';
+
+const tones = { working: 'success', joining: 'accent', impaired: 'warning', offline: 'danger' } as const;
+const unknown = '–';
+
+export function CompanyTable({ network }: { readonly network: OwnNetworkView }) {
+  const t = useTexts('node');
+  const inWords = useLocalizedText();
+  const { data, error } = useNodeStatus(network);
+  const { companies = [], limits = [] } = (error === null && data) || {};
+  const count = (value: number | null) => (value === null ? unknown : <Count value={value} />);
+  const part = (value: CompanyStatus['storage']) => (value === null ? unknown : t('of', value));
+  const columns: DataColumn<CompanyStatus>[] = [
+    { id: 'company', header: t('company'), width: '1.3fr', cell: ({ name, isOwn }) => (isOwn ? t('own', { name }) : name) },
+    { id: 'state', header: t('state'), width: '1.2fr', cell: ({ state }) => <Badge tone={tones[state]}>{t(`state.${state}`)}</Badge> },
+    { id: 'release', header: t('release'), width: '0.8fr', cell: ({ release }) => release ?? unknown },
+    { id: 'height', header: t('height'), align: 'end', cell: ({ height }) => count(height) },
+    { id: 'validators', header: t('validators'), align: 'end', secondary: true, cell: ({ validators }) => part(validators) },
+    { id: 'storage', header: t('storage'), align: 'end', secondary: true, cell: ({ storage }) => part(storage) },
+    { id: 'copies', header: t('copies'), width: '1.5fr', align: 'end', cell: ({ missingCopies }) => count(missingCopies) },
+  ];
+  const impaired = companies.filter(({ problems }) => problems.length > 0);
+  return (
+    <Section title={t('companies')}>
+      <Stack gap={3}>
+        {companies.length > 0 && <ShortTable label={t('companies')} rows={companies} rowKey={({ url }) => url} columns={columns} />}
+        {impaired.map(({ name, url, problems }) => (
+          <Text key={url}>
+            <strong>{name}:</strong> {problems.map((problem) => inWords(problem)).join(' ')}
+          </Text>
+        ))}
+        <SwitchOff network={network} />
+        {limits.length > 0 && (
+          <Text size="small" tone="quiet">
+            {limits.map((limit) => inWords(limit)).join(' ')}
+          </Text>
+        )}
+      </Stack>
+    </Section>
+  );
+}

@@ -1,0 +1,36 @@
+/** The button and dialog with which a node that has no network proposes a founding. */
+import { useState } from 'react';
+import { networkNameMax } from '../../../core/base/limits.ts';
+import { useTask } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { AddressesField, addressesIn } from '../authorities/addresses-field.tsx';
+import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+
+export function FoundNetwork({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('first-start');
+  const founding = useTask('ownNetwork.found');
+  const [isOpen, setOpen] = useState(false);
+  const [name, setName] = useState('');
+  const [typed, setTyped] = useState('');
+  const addresses = addressesIn(typed);
+  const isComplete = name.trim() !== '' && addresses.length > 0;
+  return (
+    <>
+      <Button onPress={() => setOpen(true)}>{t('found')}</Button>
+      {isOpen && (
+        <DecisionDialog
+          title={t('found')}
+          confirmLabel={t('found.propose')}
+          onConfirm={isComplete ? () => founding.run({ networkId, name, addresses }) : null}
+          onClose={() => setOpen(false)}
+        >
+          <TextField label={t('network.name')} value={name} onChange={setName} maxLength={networkNameMax} />
+          <AddressesField value={typed} onChange={setTyped} />
+          <Text>{t('network.founding.text')}</Text>
+          {founding.running && <TaskProgress task={founding} />}
+        </DecisionDialog>
+      )}
+    </>
+  );
+}

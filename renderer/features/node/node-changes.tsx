@@ -1,0 +1,38 @@
+/** Shows how far a founding or a change of the nodes has come, and warns if the network does not know the node's address. */
+import { useState } from 'react';
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { call } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Button, Notice, Text } from '../../ui/index.ts';
+import { useNodeStatus } from './node-status.ts';
+import { PlanDialog } from './plan-dialog.tsx';
+
+export function NodeChanges({ network }: { readonly network: OwnNetworkView }) {
+  const t = useTexts('node');
+  const inWords = useLocalizedText();
+  const status = useNodeStatus(network).data;
+  const [isAsked, setAsked] = useState(false);
+  if (status === undefined) return null;
+  const announce = (locksOutOlderMembers: boolean) =>
+    call('ownNetwork.changeNodes', { networkId: network.id, add: [status.address], remove: [], locksOutOlderMembers });
+  return (
+    <>
+      {status.changes.map(({ id, code, isApproved, step, error }) => (
+        <Notice key={id} kind={error === null ? 'info' : 'warning'} title={inWords(step)}>
+          <p>{isApproved ? t('change.running') : t('change.code', { code })}</p>
+          {error !== null && <p>{t('change.error', { reason: inWords(error) })}</p>}
+        </Notice>
+      ))}
+      {status.membership === 'outdated' && status.changes.length === 0 && (
+        <Notice kind="warning" title={t('outdated')} action={<Button onPress={() => setAsked(true)}>{t('announce')}</Button>}>
+          {t('outdated.text')}
+        </Notice>
+      )}
+      {isAsked && (
+        <PlanDialog title={t('announce')} onPropose={announce} onClose={() => setAsked(false)}>
+          <Text>{t('outdated.text')}</Text>
+        </PlanDialog>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,34 @@
+/** Shows the address that a company sends to the others, and the ports that it must open. `children` are further buttons. */
+import { Check, Copy } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { useAction } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, Row, Stack, Text } from '../../ui/index.ts';
+import styles from '../members/members.module.css';
+
+interface AddressProps {
+  readonly address: string;
+  readonly validatorPort?: number;
+  readonly children?: ReactNode;
+}
+
+export function OwnAddress({ address, validatorPort, children }: AddressProps) {
+  const t = useTexts('authorities');
+  const copying = useAction('app.copy');
+  const port = new URL(address).port || 443;
+  return (
+    <Stack gap={3}>
+      <p className={styles.message}>{address}</p>
+      <Row wrap>
+        <Button icon={copying.value ? <Check /> : <Copy />} onPress={() => copying.start({ text: address })}>
+          {t('unjoined.copy')}
+        </Button>
+        {children}
+      </Row>
+      <ErrorPanel error={copying.error} compact />
+      <Text size="small" tone="quiet">
+        {t(validatorPort === undefined ? 'unjoined.port' : 'unjoined.ports', { port, validatorPort: String(validatorPort) })}
+      </Text>
+    </Stack>
+  );
+}

@@ -1,0 +1,66 @@
+/** The dialog that proposes a change of the nodes. If the change locks out members with an older release, it asks once more. */
+import { useMutation } from '@tanstack/react-query';
+import { type ReactNode, useState } from 'react';
+import { errorViewOf } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Button, Checkbox, Dialog, ErrorPanel, Notice, Stack, toast } from '../../ui/index.ts';
+import { reveal } from '../catalogue/decision-dialog.tsx';
+
+interface PlanProps {
+  readonly title: string;
+  /** Null disables the button. */
+  readonly onPropose: ((locksOutOlderMembers: boolean) => Promise<{ readonly isProposed: boolean }>) | null;
+  readonly onClose: () => void;
+  readonly isDanger?: boolean;
+  readonly children: ReactNode;
+}
+
+export function PlanDialog({ title, onPropose, onClose, isDanger = false, children }: PlanProps) {
+  const t = useTexts('authorities');
+  const inWords = useLocalizedText();
+  const [warning, setWarning] = useState<string | null>(null);
+  const [isConfirmed, setConfirmed] = useState(false);
+  const propose = async () => {
+    try {
+      const outcome = await onPropose?.(isConfirmed);
+      toast({ text: t(outcome?.isProposed ? 'proposed' : 'unchanged') });
+      onClose();
+    } catch (error) {
+      const { code, what } = errorViewOf(error);
+      if (code !== 'PLAN_NEEDS_CONFIRMATION') throw error;
+      setWarning(inWords(what));
+    }
+  };
+  const { mutate, isPending, error } = useMutation({ mutationFn: propose });
+  const isDisabled = onPropose === null || (warning !== null && !isConfirmed);
+  const footer = (
+    <>
+      <Button onPress={onClose}>{t(isPending ? 'close' : 'cancel')}</Button>
+      <Button kind={isDanger ? 'danger' : 'primary'} busy={isPending} isDisabled={isDisabled} onPress={() => mutate()}>
+        {t('propose')}
+      </Button>
+    </>
+  );
+  return (
+    <Dialog isOpen isDismissable={false} onClose={onClose} title={title} footer={footer}>
+      <Stack gap={4}>
+        {children}
+        {warning !== null && (
+          <div ref={reveal} role="alert">
+            <Stack gap={3}>
+              <Notice kind="warning">{warning}</Notice>
+              <Checkbox isSelected={isConfirmed} onChange={setConfirmed}>
+                {t('lockOut')}
+              </Checkbox>
+            </Stack>
+          </div>
+        )}
+        {error !== null && (
+          <div ref={reveal}>
+            <ErrorPanel error={error} compact />
+          </div>
+        )}
+      </Stack>
+    </Dialog>
+  );
+}

@@ -1,0 +1,25 @@
+/** Answers "Can we switch off now?". */
+import type { OwnNetworkView } from '../../../electron/views.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { ErrorPanel, Notice, Skeleton, Stack } from '../../ui/index.ts';
+import { useNodeStatus } from './node-status.ts';
+
+export function SwitchOff({ network }: { readonly network: OwnNetworkView }) {
+  const t = useTexts('node');
+  const inWords = useLocalizedText();
+  const { data, error, isFetchedAfterMount } = useNodeStatus(network);
+  // An earlier yes may be wrong by now.
+  if (error !== null) return <ErrorPanel error={error} compact />;
+  if (data === undefined || !isFetchedAfterMount) return <Skeleton lines={2} />;
+  const { answer } = data.switchOff;
+  const reasons = data.switchOff.reasons.map((reason) => inWords(reason));
+  return (
+    <Notice kind={answer === 'no' ? 'warning' : 'info'} title={t(`switchOff.${answer}`)}>
+      <Stack gap={1}>
+        {reasons.map((reason) => (
+          <p key={reason}>{reason}</p>
+        ))}
+      </Stack>
+    </Notice>
+  );
+}
