@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, afterEach, expect, onTestFinished, test } from 'vitest';
 import { nodeCardAt } from '../../core/services/node/cards.ts';
 import { createNode, relocateNode } from '../../core/services/node/creation.ts';
 import { roleNames } from '../../core/services/node/folder.ts';
@@ -31,15 +31,9 @@ const manager = systemd.startManager();
 const units = [manager];
 const logs = () => [alder.transcript(), ...units.map(({ log }) => log())];
 
-beforeEach(({ onTestFailed }) =>
-  onTestFailed(() =>
-    console.log(
-      logs()
-        .map((log) => log.slice(-3000))
-        .join('\n\n'),
-    ),
-  ),
-);
+afterEach(({ task }) => {
+  if (task.result?.state === 'fail') for (const log of logs()) process.stderr.write(`${log.slice(-3000)}\n`);
+});
 afterAll(async () => {
   await Promise.all([alder.end('SIGTERM'), ...units.map(({ stop }) => stop())]);
   rmSync(folder, { recursive: true });
@@ -79,23 +73,22 @@ test('`node up` refuses another host for a node that the network lists', async (
   expect((await vouchsafe(['node', 'up', '--home', home, '--host', 'localhost'], { passphrase })).errors).toContain('node move');
 });
 
-test('one of two nodes returns from a scheduled backup with its validators, and the chain goes on', async ({ onTestFinished }) => {
+test('one of two nodes returns from a scheduled backup with its validators, and the chain goes on', async () => {
   await types('backup', 'schedule', 'set', '--folder', backups, ...secret, '--home', home);
   await expect.poll(alder.transcript, patiently).toContain('backup-saved');
   expect(readdirSync(join(home, 'validators', 'copies'))).toEqual([]);
   await pay(home);
-  await alder.end('SIGTERM');
+  // Ctrl-C signals every process.
+  for (const [pid] of alder.transcript().matchAll(/(?<="process":)\d+/g)) process.kill(Number(pid), 'SIGINT');
+  await alder.end('SIGINT');
   expect(alder.exitCode()).toBe(0);
+  expect(alder.transcript()).not.toContain('service-failed');
 
-  const restored = join(folder, 'restored');
-  const file = readdirSync(backups).find((name) => name.endsWith('.vouchsafe-backup')) as string;
-  await types('backup', 'restore', join(backups, file), ...secret, '--home', restored);
-  const node = await startTestNode(folder, 'Alder', { home: restored });
-  onTestFinished(node.stop);
-  expect(node.address).toBe(address);
-  const resumed = () => node.events.filter(({ data }) => String(data?.line).includes('resumed signing')).length;
-  await expect.poll(resumed, patiently).toBe(6);
-  await pay(restored);
+  await restoreAndPay(join(folder, 'restored'));
+});
+
+test('it also returns after its validators have changed their view, as each recovery makes them do', async () => {
+  await restoreAndPay(join(folder, 'restored-again'));
 });
 
 test("a front on systemd's socket exits after a move, and every unit stops cleanly", async () => {
@@ -103,6 +96,20 @@ test("a front on systemd's socket exits after a move, and every unit stops clean
   await units[1]?.ended;
   for (const { stop } of units) expect(await stop()).toEqual([0, null]);
 });
+
+async function restoreAndPay(restored: string): Promise<void> {
+  const file = readdirSync(backups).find((name) => name.endsWith('.vouchsafe-backup')) as string;
+  const { output } = await vouchsafe(['backup', 'restore', join(backups, file), ...secret, '--home', restored], { passphrase });
+  expect(output).toContain('every other company must restart its node');
+  await units[2]?.stop();
+  units[2] = systemd.startRole('validators');
+  const node = await startTestNode(folder, 'Alder', { home: restored });
+  onTestFinished(node.stop);
+  expect(node.address).toBe(address);
+  const resumed = () => node.events.filter(({ data }) => String(data?.line).includes('resumed signing')).length;
+  await expect.poll(resumed, patiently).toBe(6);
+  await pay(restored);
+}
 
 /** A payment needs both authorities, and the validators of both companies. */
 async function pay(proposer: string): Promise<void> {

@@ -3,6 +3,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { readNewPassphrase, readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../services/backup/backup.ts';
 import { isNode } from '../../services/node/folder.ts';
+import { canReplaceValidators } from '../../services/node/restore.ts';
 import { addResult, print, printFields, printMessage } from '../output.ts';
 import { command as commandLine, shellWord } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from '../unlock.ts';
@@ -67,6 +68,11 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
   const summary = await restoreBackup(file, passphrase, options.home, lock, { sameValidators: options.sameValidators });
   addResult<'backup restore'>({ file, home: options.home, ...summaryView(summary) });
   printFields({ home: options.home, bytes: summary.bytes, ...contentsOf(summary) });
+  if (isNode(options.home) && (options.sameValidators || !(await canReplaceValidators(options.home))))
+    printMessage(
+      'The validators keep their keys, because the chain cannot replace them without this node.',
+      'Before you start it, every other company must restart its node. If the log shows `votes-lost`, do that and restore again.',
+    );
   printMessage(kinds[summary.kind].next(options.home));
 }
 

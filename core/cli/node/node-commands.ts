@@ -19,6 +19,7 @@ export function nodeCommand(): Command {
     )
     .option('--certificate <file>', 'a public TLS certificate, in PEM format (default: the address pins its own)')
     .option('--private-key <file>', 'the private key of that certificate')
+    .option('--direct', 'drop an earlier --listen, --reverse-proxy and --certificate')
     .option('--no-start', 'only create the node and print its address')
     .addOption(metricsOption())
     .addOption(new Option('--keys-folder <folder>', "for the systemd units: start no role, and put each role's keys here").hideHelp())

@@ -25,5 +25,6 @@ export function addPlanCommands(node: Command): void {
     .option('--reverse-proxy <address>', 'IP address of a reverse proxy with a public certificate')
     .option('--certificate <file>', 'a public TLS certificate, in PEM format')
     .option('--private-key <file>', 'the private key of that certificate')
+    .option('--direct', 'drop an earlier --listen, --reverse-proxy and --certificate')
     .action(async (options) => (await import('./plan-actions.ts')).move(options));
 }

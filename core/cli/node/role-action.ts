@@ -1,4 +1,5 @@
 /** Implements `vouchsafe node role`. The role's keys come from the manager over IPC, or from systemd on standard input. */
+import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { keepHeapSmall } from '../../adapters/system/small-heap.ts';
 import { tryParseJson } from '../../base/json.ts';
@@ -8,6 +9,7 @@ import type { Stoppable } from '../../services/node/roles/kept-service.ts';
 import { startRole } from '../../services/node/roles/role.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { printEvent, printLog, warn } from '../output.ts';
+import { stopSignals } from '../stop-signals.ts';
 import { runUntilStopped } from './until-stopped.ts';
 
 export async function runRole(role: string): Promise<void> {
@@ -28,13 +30,13 @@ async function runForManager(role: string): Promise<void> {
   // A send fails only if the manager is gone, and the role then stops.
   const postMessage = (message: unknown) => process.send?.(message, () => undefined);
   const link: Link = new Link({ postMessage, on: (event, listener) => process.on(event, listener) }, { start }, warn);
-  const stop = async () => {
-    // The manager has received the error of a failed start.
-    const [outcome] = await Promise.allSettled([starting]);
-    if (outcome.status === 'fulfilled') await outcome.value?.stop();
-  };
   link.notify('listening', null);
-  await runUntilStopped(async () => ({ stop })).finally(() => process.connected && process.disconnect?.());
+  // Ctrl-C reaches the manager too, which stops the roles in order by closing their channels.
+  for (const signal of stopSignals) process.on(signal, () => undefined);
+  if (process.connected) await once(process, 'disconnect');
+  // The manager has received the error of a failed start.
+  const [outcome] = await Promise.allSettled([starting]);
+  if (outcome.status === 'fulfilled') await outcome.value?.stop();
 }
 
 function launchOf(role: string, value: unknown): RoleLaunch {

@@ -22,6 +22,7 @@ export interface PlaceFlags extends ReachOptions {
   readonly validatorPort?: string;
   readonly listen?: string;
   readonly reverseProxy?: string;
+  readonly direct?: boolean;
 }
 
 interface UpOptions extends HomeOptions, PlaceFlags, MetricsOptions {
@@ -61,6 +62,7 @@ export function placeFrom(flags: PlaceFlags) {
     validatorPort: portOf(flags.validatorPort, '--validator-port'),
     listen: flags.listen === undefined ? undefined : listenAddress(flags.listen),
     reverseProxy: flags.reverseProxy,
+    direct: flags.direct,
   };
 }
 

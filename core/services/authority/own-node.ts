@@ -24,6 +24,8 @@ export async function ownNodeOf(home: string): Promise<string | null> {
  */
 export async function setOwnNode(home: string, url: string | null): Promise<void> {
   const description = await authorityDescription(home);
+  if (description.listen.front !== undefined)
+    throw nodeInvalid(say`The authority of a node always reads the chain from its own validator.`);
   if (url !== null && !serviceUrl.safeParse(url).success)
     throw nodeInvalid(say`The address of a node must begin with https://, or with http:// for a node on this machine.`);
   if (url !== null && hasJoined(home)) {

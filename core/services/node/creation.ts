@@ -34,6 +34,8 @@ interface NodeOptions extends PlaceOptions {
   readonly lock: DocumentLock;
   /** The company's name. */
   readonly name?: string | undefined;
+  /** Drops the stored `listen`, `reverseProxy` and `tls`. */
+  readonly direct?: boolean | undefined;
 }
 
 /** The part of a card that no move changes. */
@@ -112,14 +114,15 @@ function checkedName(options: NodeOptions, present: string | undefined): string 
 
 async function changedPlace(known: NodePlace, options: NodeOptions): Promise<NodePlace> {
   const host = options.host?.toLowerCase() ?? known.host;
+  const kept = options.direct ? undefined : known;
   const place = {
     host,
     port: options.port || known.port,
     validatorPort: options.validatorPort || known.validatorPort,
-    listen: options.listen ?? known.listen,
-    reverseProxy: options.reverseProxy ?? known.reverseProxy,
+    listen: options.listen ?? kept?.listen,
+    reverseProxy: options.reverseProxy ?? kept?.reverseProxy,
     // A certificate is valid only for its host.
-    tls: options.tls ?? (host === known.host ? known.tls : undefined),
+    tls: options.tls ?? (host === known.host ? kept?.tls : undefined),
   };
   checkPlace(place);
   const taken = (await portsInUse(options.home)).find((port) => port === frontListenOf(place).port || port === place.validatorPort);

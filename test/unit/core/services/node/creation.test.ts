@@ -5,6 +5,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { requestKeyFrom } from '../../../../../core/crypto/request-key.ts';
 import { createAuthorityHome } from '../../../../../core/services/authority/home.ts';
+import { setOwnNode } from '../../../../../core/services/authority/own-node.ts';
 import { createNode, relocateNode } from '../../../../../core/services/node/creation.ts';
 import { putText } from '../../../../../core/services/node/files.ts';
 import { readNode } from '../../../../../core/services/node/folder.ts';
@@ -44,14 +45,19 @@ test.each([
   expect(existsSync(options.home)).toBe(false);
 });
 
+test("refuses another chain node for a node's authority", async () => {
+  await expect(setOwnNode(birch.home, null)).rejects.toThrow('its own validator');
+});
+
 test('refuses another name for an existing node', async () => {
   await expect(createNode({ ...birch, name: 'Cedar' })).rejects.toThrow('has the name Birch');
 });
 
-test('a node behind a reverse proxy is at port 443, and pins no certificate', async () => {
+test('a node behind a reverse proxy is at port 443, and pins no certificate until it serves directly', async () => {
   const behind = await createNode({ ...birchIn('behind'), reverseProxy: '127.0.0.1' });
   expect(behind.card.url).toBe('https://birch.example');
   expect(behind.card.authority).not.toHaveProperty('authority');
+  expect((await createNode({ ...birchIn('behind'), direct: true })).card.authority).toHaveProperty('authority');
 });
 
 test("a company's folder keeps its authority's name, host, keys and port", async () => {
