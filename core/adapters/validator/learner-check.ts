@@ -59,16 +59,29 @@ export async function requireCaughtUp(chain: Chain, present: ValidatorList, orde
  */
 export async function requireQuorumAfter(chain: Chain, present: ValidatorList, order: MembershipOrder): Promise<void> {
   const newest = await asking(() => chain.getBlockNumber())();
-  const [blocking] = await probe(order.validators.flat(), order.genesisHash, newest, (reports) => {
+  const next = withMovedPort(present, order.validators);
+  const [blocking] = await probe(next.flat(), order.genesisHash, newest, (reports) => {
     const missing = reports.filter((report) => !isReady(report));
     const changed = missing.filter(({ validator }) => !present.flat().some((known) => isSameValidator(known, validator)));
-    const strengths = order.validators.map((group) => ({
+    const strengths = next.map((group) => ({
       members: group.length,
       able: group.length - missing.filter(({ validator }) => group.includes(validator)).length,
     }));
     return changed.length > 0 || resilienceOf(strengths).makesBlocks ? changed : missing;
   });
   if (blocking !== undefined) throw notReady(blocking, newest);
+}
+
+/** Validators that share a port move together, but an order lists only one of them at the new address. Returns where they all are. */
+function withMovedPort(present: ValidatorList, next: ValidatorList): ValidatorList {
+  const isAt = (left: ListedValidator, right: ListedValidator) => left.host === right.host && left.port === right.port;
+  for (const former of present.flat()) {
+    const moved = next.flat().find((validator) => validator.key === former.key && !isAt(validator, former));
+    if (moved === undefined) continue;
+    const { host, port } = moved;
+    return next.map((group) => group.map((validator) => (isAt(validator, former) ? { ...validator, host, port } : validator)));
+  }
+  return next;
 }
 
 /** Connects as an observer, and asks for the block `wanted` until no validator blocks the order. Returns those that still do. */
