@@ -23,9 +23,9 @@ export function remove(company: string, options: PlanOptions & { readonly succes
   return run(options, (common) => proposePlan({ ...common, add: options.successor, remove: [company] }));
 }
 
-export function move(options: PlanOptions & PlaceFlags): Promise<void> {
+export function move(options: PlanOptions & PlaceFlags & { readonly newCertificate?: boolean }): Promise<void> {
   const place = placeFrom(options);
-  return run(options, (common) => proposeMove({ ...common, ...place }));
+  return run(options, (common) => proposeMove({ ...common, ...place, newCertificate: options.newCertificate }));
 }
 
 async function run(options: PlanOptions, propose: Propose): Promise<void> {

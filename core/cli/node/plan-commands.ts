@@ -19,6 +19,7 @@ export function addPlanCommands(node: Command): void {
 
   planCommand('move', 'give your running node a new address and certificate, and propose them')
     .requiredOption('--host <name>', 'the new host name or IPv4 address')
+    .option('--new-certificate', "replace the node's own certificate, also if the host stays")
     .option('--port <number>', 'a new port for members')
     .option('--validator-port <number>', "a new port for other companies' validators")
     .option('--listen <address>', "ADDRESS:PORT at which the members' connections arrive, if they are forwarded")

@@ -12,12 +12,13 @@ export async function certificatesIn(front: Documents): Promise<z.infer<typeof s
   return (await front.load(document, schema)) ?? [];
 }
 
-/** Returns the root for `host`. The first call creates it, with its only certificate. */
-export async function certifyHost(front: Documents, host: string): Promise<NetworkAuthority> {
+/** Returns the root for `host`. If there is none, or it is `outdated`, creates one with its only certificate. */
+export async function certifyHost(front: Documents, host: string, outdated?: NetworkAuthority): Promise<NetworkAuthority> {
   const stored = await certificatesIn(front);
   const known = stored.find((entry) => entry.host === host);
-  if (known !== undefined) return { host, certificate: known.root };
+  if (known !== undefined && known.root !== outdated?.certificate) return { host, certificate: known.root };
   const root = makeAuthority();
-  await front.save(document, schema, [...stored, { host, root: root.cert, pair: issueCertificate(root, host) }]);
+  const others = stored.filter((entry) => entry !== known);
+  await front.save(document, schema, [...others, { host, root: root.cert, pair: issueCertificate(root, host) }]);
   return { host, certificate: root.cert };
 }

@@ -14,7 +14,7 @@ import { say } from '../../base/sentence.ts';
 import type { RequestKey } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { ListedValidator } from '../../ledger/validators.ts';
-import { type AuthorityCard, authorityCard, readNetworkFile } from '../../sharing/network-file.ts';
+import { type AuthorityCard, authorityCard, type NetworkNode, readNetworkFile } from '../../sharing/network-file.ts';
 import { type NodeCard, nodeAddress, signNodeCard } from '../../sharing/nodes/card.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { openAuthorityKeys, publicKeysOf } from '../authority/keys.ts';
@@ -56,11 +56,21 @@ export async function createNode(options: NodeOptions): Promise<{ card: NodeCard
 }
 
 /** Gives a node a new address with the same keys, also while it runs. It keeps answering at the former one. Safe to repeat. */
-export async function relocateNode(options: NodeOptions): Promise<NodeCard> {
+export async function relocateNode(options: NodeOptions & { readonly newCertificate?: boolean | undefined }): Promise<NodeCard> {
   const known = await readNode(options.home);
   const place = await changedPlace(known.place, options);
+  if (options.newCertificate) await replaceCertificate(options, place, known.card);
   const formerPlaces = [known.place, ...known.formerPlaces].filter((former) => originOf(former) !== originOf(place));
   return moveTo(options, { ...known, place, formerPlaces: formerPlaces.slice(0, FORMER_PLACES_MAX) });
+}
+
+/** Replaces only the root that the network lists, so a repeated call keeps the one that waits for approval. */
+async function replaceCertificate({ home, lock }: NodeOptions, place: NodePlace, card: NodeCard): Promise<void> {
+  if (!isPinned(place))
+    throw settingsInvalid(say`This node uses no certificate of its own.`, say`To renew a public certificate, replace its files.`);
+  const listed = await listedNode(home, card);
+  const front = await HomeStore.openBesideService(join(home, 'front'), lock);
+  await closing(front, () => certifyHost(homeDocuments(front), hostnameOf(place), listed?.authority));
 }
 
 async function createFolder(options: NodeOptions): Promise<NodeCard> {
@@ -88,7 +98,7 @@ async function correctNode(options: NodeOptions): Promise<NodeCard> {
   const place = await changedPlace(known.place, options);
   if (canonicalize(place) === canonicalize(known.place)) return known.card;
   const publicPart = (of: NodePlace) => [originOf(of), of.validatorPort, isPinned(of)].join();
-  if (publicPart(place) !== publicPart(known.place) && (await isListed(options.home, known.card)))
+  if (publicPart(place) !== publicPart(known.place) && (await listedNode(options.home, known.card)) !== undefined)
     throw settingsInvalid(
       say`The network knows this node at ${known.card.url}, with other settings.`,
       say`Start it with --home alone. To change its address, then run \`vouchsafe node move\`.`,
@@ -96,10 +106,10 @@ async function correctNode(options: NodeOptions): Promise<NodeCard> {
   return moveTo(options, { ...known, place });
 }
 
-async function isListed(home: string, card: NodeCard): Promise<boolean> {
+async function listedNode(home: string, card: NodeCard): Promise<NetworkNode | undefined> {
   const file = await textIn(join(home, 'pkg', 'network.json'));
   const nodes = file === undefined ? [] : (readNetworkFile(file).network.nodes ?? []);
-  return nodes.some(({ account }) => account === card.authority.account);
+  return nodes.find(({ account }) => account === card.authority.account);
 }
 
 function checkedName(options: NodeOptions, present: string | undefined): string {

@@ -2,6 +2,7 @@
  * Replaces the network's certificate authority (CA), and the certificates of the services in the network's folder.
  * Invariant: each of those homes holds its next certificate before any service sees the file that names the new CA.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -19,6 +20,7 @@ import { readServiceDescription } from '../../hosting/service-description.ts';
 import { sealNextCertificates, switchCertificates } from '../../network/certificates.ts';
 import { networkFolders } from '../../network/folders.ts';
 import { type HeldNetwork, renewedNetwork } from '../../network/renewal.ts';
+import { isNode } from '../../node/folder.ts';
 import { networkShape } from '../founding/creation.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
@@ -43,6 +45,8 @@ interface Renewal {
  * @throws AppError `CERTIFICATES_NOT_RENEWED`, `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*`, `SERVICE_*`
  */
 export async function renewCertificates(home: string, lock: DocumentLock, onSealed: (code: string) => void): Promise<Renewal> {
+  if (isNode(home))
+    refuse(say`Each node has its own certificate.`, say`To replace yours, run \`vouchsafe node move --host HOST --new-certificate\`.`);
   const operator = await HomeStore.open(join(home, 'operator'), lock);
   const stores: HomeStore[] = [];
   try {
