@@ -13,7 +13,7 @@ import { english } from '../base/sentence.ts';
 import type { FeedView } from '../operations/feeds.ts';
 import type { Participant } from '../services/member/home/participant.ts';
 import type { Call } from '../services/member/member.ts';
-import { type MemberProgram, openProgram } from '../services/member/program.ts';
+import { KeptProgram } from '../services/member/running/kept-program.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
 import { person } from './story.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
@@ -32,42 +32,80 @@ interface Reading {
   readonly temperature: number;
 }
 
+interface SoldFeed {
+  readonly link: string;
+  readonly fromMs: number;
+}
+
 /** Runs all stages. @throws the AppErrors of the steps */
-export async function playFeed(plan: Pick<StoryPlan, 'folder' | 'lock'>, listener: StoryListener): Promise<void> {
-  const programs: MemberProgram[] = [];
-  const running = async (participant: Participant) => {
-    const program = await openProgram(participant, { notify: () => undefined, log: (line) => listener.progress(line), translate: english });
-    programs.push(program);
-    await program.begin();
-    return program.call;
-  };
-  try {
+export function playFeed(plan: Pick<StoryPlan, 'folder' | 'lock'>, listener: StoryListener): Promise<void> {
+  return withPrograms(plan.lock, listener, async (running) => {
     listener.stage(1, 'Join the network');
     const owner = await running(await person(plan, 'owner', 'Ada Owner', entityRoles.owner, listener));
     const buyer = await running(await person(plan, 'consumer', 'Carl Consumer', entityRoles.consumer, listener));
-    const fromMs = (Math.floor(Date.now() / HOUR_MS) - HOURS.length) * HOUR_MS;
-    const hours = HOURS.map((hour) => readingsOf(fromMs, hour));
+    await sellFeed(plan.folder, owner, buyer, listener);
+  });
+}
 
-    listener.stage(2, 'A machine writes four hours');
-    await writeReadings(owner, hours.flat(), listener);
-
-    listener.stage(3, 'The owner sets a price once');
-    const feed = await addFeed(owner, fromMs, listener);
-
-    listener.stage(4, 'The buyer subscribes once');
-    const folder = resolve(plan.folder, 'deliveries');
-    const terms = { budget: String(20n * PRICE), fromMs, untilMs: fromMs + 48 * HOUR_MS, path: folder };
-    const { subscriptionId } = await buyer('subscription.add', { listing: feed.link, pseudonymIndex: 0, ...terms });
-    listener.done(`the budget is ${formatCoins(20n * PRICE)} coins, enough for twenty hours`);
-
-    listener.stage(5, 'Each hour is proved, delivered, checked and paid');
-    await showPayments(owner, buyer, subscriptionId, fromMs, listener);
-
-    listener.stage(6, "Read the buyer's folder");
-    await showFolder(folder, hours.toSpliced(HOT_HOUR, 1), listener);
+/** Lets `work` start members' programs as `vouchsafe run` does, and stops them afterwards. */
+export async function withPrograms(
+  lock: StoryPlan['lock'],
+  listener: StoryListener,
+  work: (running: (participant: Participant) => Promise<Call>) => Promise<void>,
+): Promise<void> {
+  const programs: KeptProgram[] = [];
+  const failed = Promise.withResolvers<never>();
+  const host = { notify: () => undefined, log: (line: string) => listener.progress(line), translate: english };
+  const running = async (participant: Participant): Promise<Call> => {
+    await participant.close();
+    const program = new KeptProgram({ home: participant.home, lock }, host, new Map(), failed.reject);
+    programs.push(program);
+    await program.open();
+    return (name, request) => program.use(({ call }) => call(name, request));
+  };
+  try {
+    await Promise.race([work(running), failed.promise]);
   } finally {
-    await Promise.all(programs.map((program) => program.close()));
+    await Promise.all(programs.map((program) => program.stop(async () => undefined)));
   }
+}
+
+/** Runs stages 2 to 6. */
+export async function sellFeed(demoFolder: string, owner: Call, buyer: Call, listener: StoryListener): Promise<SoldFeed> {
+  const fromMs = (Math.floor(Date.now() / HOUR_MS) - HOURS.length) * HOUR_MS;
+  const hours = HOURS.map((hour) => readingsOf(fromMs, hour));
+
+  listener.stage(2, 'A machine writes four hours');
+  await writeReadings(owner, hours.flat(), listener);
+
+  listener.stage(3, 'The owner sets a price once');
+  const feed = await addFeed(owner, fromMs, listener);
+
+  listener.stage(4, 'The buyer subscribes once');
+  const folder = resolve(demoFolder, 'deliveries');
+  const terms = { budget: String(20n * PRICE), fromMs, untilMs: fromMs + 48 * HOUR_MS, path: folder };
+  const { subscriptionId } = await buyer('subscription.add', { listing: feed.link, pseudonymIndex: 0, ...terms });
+  listener.done(`the budget is ${formatCoins(20n * PRICE)} coins, enough for twenty hours`);
+
+  listener.stage(5, 'Each hour is proved, delivered, checked and paid');
+  await showPayments(owner, buyer, subscriptionId, fromMs, listener);
+
+  listener.stage(6, "Read the buyer's folder");
+  await showFolder(folder, hours.toSpliced(HOT_HOUR, 1), listener);
+  return { link: feed.link, fromMs };
+}
+
+/** Lets another member buy only the feed's first hour. */
+export async function buyFirstHour(demoFolder: string, buyer: Call, { link, fromMs }: SoldFeed, listener: StoryListener): Promise<void> {
+  const folder = resolve(demoFolder, 'first-hour');
+  const terms = { budget: String(PRICE), fromMs, untilMs: fromMs + HOUR_MS, path: folder };
+  const { subscriptionId } = await buyer('subscription.add', { listing: link, pseudonymIndex: 0, ...terms });
+  const spentOnPaid = async () => {
+    const { recent, spent } = await buyer('subscription.get', { subscriptionId });
+    return recent.some(({ startMs, state }) => startMs === fromMs && state === 'paid') ? BigInt(spent) : undefined;
+  };
+  listener.check(`the new member has paid ${formatCoins(PRICE)} coins for hour 1`, (await poll(spentOnPaid, patience)) === PRICE);
+  await showFolder(folder, [readingsOf(fromMs, 0)], listener);
 }
 
 /** The press runs between 60 and 80 degrees, and overheats for five minutes of one hour. */
@@ -149,6 +187,6 @@ async function showFolder(folder: string, hours: readonly (readonly Reading[])[]
   const found = [];
   for (const name of (await readdir(folder)).filter((file) => file.endsWith('.parquet')).sort())
     found.push(await parquetReadObjects({ file: new Uint8Array(await readFile(join(folder, name))).buffer }));
-  listener.check(`it holds exactly the ${hours.flat().length} readings of those three hours`, isDeepStrictEqual(found, hours));
+  listener.check(`it holds exactly the ${hours.flat().length} readings that were bought`, isDeepStrictEqual(found, hours));
   listener.done(`with --keep, pandas reads it: pandas.read_parquet(${JSON.stringify(folder)})`);
 }

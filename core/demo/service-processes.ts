@@ -17,11 +17,12 @@ export function stopService(service: ChildProcess): Promise<void> {
  * The service stops when the parent process exits.
  */
 export function spawnService(kind: string, homes: readonly string[], passphrase: string): ChildProcess {
-  const child = startOwnProcess(
-    'command-line',
-    [kind, '--home', ...homes, '--passphrase-fd', '3'],
-    ['ignore', 'pipe', 'pipe', 'pipe', 'ipc'],
-  );
+  return spawnCommand([kind, '--home', ...homes], passphrase);
+}
+
+/** Starts any command in the same way. */
+export function spawnCommand(args: readonly string[], passphrase: string): ChildProcess {
+  const child = startOwnProcess('command-line', [...args, '--passphrase-fd', '3'], ['ignore', 'pipe', 'pipe', 'pipe', 'ipc']);
   const pipe = child.stdio[3] as NodeJS.WritableStream;
   // The pipe breaks if the child dies before it reads the passphrase.
   // Ignore the pipe's error, because the function `ready` reports the child's exit.
@@ -31,14 +32,14 @@ export function spawnService(kind: string, homes: readonly string[], passphrase:
 }
 
 /**
- * Waits until the child has printed enough lines that start with "ready:". The argument `times` says how many are needed.
+ * Waits until the child has printed enough lines that match `line`. The argument `times` says how many are needed.
  * If the child exits before that, the promise rejects with an error that includes the child's output.
  */
-export function ready(child: ChildProcess, kind: string, times = 1): Promise<void> {
+export function ready(child: ChildProcess, kind: string, times = 1, line = /^ready: /gm): Promise<void> {
   return new Promise((resolve, reject) => {
     let text = '';
     let readyLines = 0;
-    const count = (output: string) => output.match(/^ready: /gm)?.length ?? 0;
+    const count = (output: string) => output.match(line)?.length ?? 0;
     const failed = () =>
       reject(
         new AppError('SERVICE_NOT_STARTED', {

@@ -162,6 +162,6 @@ test('the demo sells three of four hours', { timeout: LONG_MS }, async () => {
   const { code, output, errors } = await vouchsafe(['demo', '--feed'], { msMax: LONG_MS });
   expect(errors).toBe('');
   expect(output).toContain('checked: the subscriber has paid 0.3 coins for three hours, and nothing for hour 3');
-  expect(output).toContain('checked: it holds exactly the 1080 readings of those three hours');
+  expect(output).toContain('checked: it holds exactly the 1080 readings that were bought');
   expect(code).toBe(0);
 });

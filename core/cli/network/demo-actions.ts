@@ -18,6 +18,8 @@ import type { PassphraseCost } from '../../crypto/sealed-document.ts';
 import { playAuthorities } from '../../demo/authorities.ts';
 import { playFeed } from '../../demo/feed.ts';
 import { forceRefusals } from '../../demo/force.ts';
+import { NodeOperators } from '../../demo/node-operators.ts';
+import { playNodes } from '../../demo/nodes.ts';
 import { DataNotFitting } from '../../demo/sale.ts';
 import { ready, spawnService, stopService } from '../../demo/service-processes.ts';
 import { playStory } from '../../demo/story.ts';
@@ -55,6 +57,7 @@ interface DemoOptions {
   readonly keep?: string;
   readonly force?: boolean;
   readonly authorities?: string;
+  readonly companies?: string;
   readonly feed?: boolean;
 }
 
@@ -95,13 +98,15 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       ...(options.column === undefined ? {} : { column: options.column }),
     };
     const network = await networkPlanOf(options, plan, report);
-    if (companies === 1) {
+    if (companies === 1 && options.companies === undefined) {
       report.stage(0, 'Make the network');
       await createNetwork(network);
       await startServices(services, network.home, passphrase, report);
     }
     try {
-      if (options.feed) await playFeed(plan, report);
+      if (options.companies !== undefined)
+        await playNodes({ folder, lock, operators: new NodeOperators(folder, passphrase, report, services), listener: report });
+      else if (options.feed) await playFeed(plan, report);
       else await (companies === 1 ? playStory(plan, report) : playAuthorities(plan, network, companies, report));
     } catch (error) {
       if (!(error instanceof DataNotFitting)) throw error;

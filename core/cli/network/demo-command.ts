@@ -22,5 +22,10 @@ export function demoCommand(): Command {
         'force',
       ]),
     )
+    .addOption(
+      new Option('--companies <number>', 'let 4 companies found a network and sell a feed; a fifth joins, and the first one leaves')
+        .choices(['4'])
+        .conflicts(['data', 'column', 'between', 'rows', 'chain', 'authorities', 'force']),
+    )
     .action(async (options) => (await import('./demo-actions.ts')).runDemo(options));
 }

@@ -40,7 +40,7 @@ export function matchesFounding(network: Network, proposal: Proposal, founded: F
   const approved = termsOf(proposal);
   const stated = {
     ...approved,
-    network: { name, chain, authority, firstBlock, ...(nodes && { nodes, checkpoint, marketId: markets.map(marketIdOf)[0] }) },
+    network: { name, chain, authority, firstBlock, ...(nodes && { nodes: [...nodes], checkpoint, marketId: markets.map(marketIdOf)[0] }) },
     contract: authorities.contract,
     next: authorities.members,
   };

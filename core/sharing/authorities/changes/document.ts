@@ -33,7 +33,7 @@ const placeSchema = z.object({
   authority: authorityCard.shape.authority,
   firstBlock: z.int().min(0),
   // Only a founding by nodes has these three.
-  nodes: z.array(networkNode).max(authoritiesMax).readonly().optional(),
+  nodes: z.array(networkNode).max(authoritiesMax).optional(),
   checkpoint: checkpointSchema.optional(),
   marketId: hexOfLength(32).optional(),
 });

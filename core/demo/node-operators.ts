@@ -1,0 +1,105 @@
+/** Plays the administrators of several companies. They run the commands of docs/operate, each in a process of its own. */
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { AppError } from '../base/app-error.ts';
+import { ownNodeCard } from '../services/node/folder.ts';
+import { nodeAddress } from '../sharing/nodes/card.ts';
+import { ready, spawnCommand, stopService } from './service-processes.ts';
+import type { StoryListener } from './story-parts.ts';
+
+const proposalSchema = z.object({ id: z.string(), code: z.string() });
+const approvalSchema = z.object({ words: z.string() });
+
+export class NodeOperators {
+  /** The number of commands so far, without restarts of a node. */
+  commands = 0;
+  readonly #folder: string;
+  readonly #passphrase: string;
+  readonly #listener: StoryListener;
+  readonly #nodes = new Map<string, ChildProcess>();
+  readonly #children: ChildProcess[];
+
+  /** Adds each process to `children`. The caller stops them. */
+  constructor(folder: string, passphrase: string, listener: StoryListener, children: ChildProcess[]) {
+    this.#folder = folder;
+    this.#passphrase = passphrase;
+    this.#listener = listener;
+    this.#children = children;
+  }
+
+  homeOf(company: string): string {
+    return join(this.#folder, company.toLowerCase());
+  }
+
+  /** Creates or starts the company's node, and returns its address. */
+  async up(company: string): Promise<string> {
+    const isNew = !this.#nodes.has(company);
+    if (isNew) this.commands++;
+    const settings = isNew ? ['--name', company, ...this.placeOf(company)] : [];
+    const node = this.#begin(company, ['node', 'up', ...settings]);
+    this.#nodes.set(company, node);
+    await ready(node, `node of ${company}`, 1, /The node is running/g);
+    return nodeAddress(await ownNodeCard(this.homeOf(company)));
+  }
+
+  async switchOff(company: string): Promise<void> {
+    const node = this.#nodes.get(company);
+    if (node !== undefined) await stopService(node);
+  }
+
+  /** Proposes a change, lets each approver approve it once, and waits for its end. */
+  async change(proposer: string, words: readonly string[], approvers: readonly string[]): Promise<void> {
+    const { id, code } = proposalSchema.parse(await this.run(proposer, [...words, '--no-wait']));
+    const seen: string[] = [];
+    for (const company of approvers) seen.push(approvalSchema.parse(await this.run(company, ['authorities', 'approve', id])).words);
+    const isSameCode = seen.every((text) => text.includes(code));
+    this.#listener.check(`${approvers.join(', ')} have each approved once, and saw the code ${code}`, isSameCode);
+    await this.awaitChange(proposer, words);
+  }
+
+  /** Runs a command to its end, and returns its JSON. */
+  async run(company: string, words: readonly string[]): Promise<unknown> {
+    this.commands++;
+    const child = this.#begin(company, words, ['--json']);
+    let output = '';
+    child.stdout?.setEncoding('utf8').on('data', (text: string) => {
+      output += text;
+    });
+    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      for (const line of text.trim().split('\n')) this.#listener.progress(line);
+    });
+    const [code] = await once(child, 'close');
+    if (code === 0) return JSON.parse(output);
+    throw new AppError('DEMO_CHECK_FAILED', {
+      what: `The command of ${company} failed: ${output.trim()}`,
+      consequence: 'The demo was stopped here.',
+      remedy: 'Fix that problem and try again.',
+    });
+  }
+
+  /** A repeated command finds the same plan, and waits for it. */
+  protected async awaitChange(proposer: string, words: readonly string[]): Promise<void> {
+    await this.run(proposer, words);
+  }
+
+  /** The options that say where a new node listens. Port 0 is any free port. */
+  protected placeOf(_company: string): string[] {
+    return ['--port', '0', '--validator-port', '0'];
+  }
+
+  /** Starts a command on the company's machine. */
+  protected spawn(_company: string, args: readonly string[], passphrase: string): ChildProcess {
+    return spawnCommand(args, passphrase);
+  }
+
+  #begin(company: string, words: readonly string[], more: readonly string[] = []): ChildProcess {
+    const homeOption = words[0] === 'pkg' ? '--network-home' : '--home';
+    const shown = words.join(' ').replaceAll(/([0-9a-f]{8})[0-9a-f]{16,}/g, '$1...');
+    this.#listener.done(`$ vouchsafe ${shown} ${homeOption} ${company.toLowerCase()}`);
+    const child = this.spawn(company, [...words, homeOption, this.homeOf(company), ...more], this.#passphrase);
+    this.#children.push(child);
+    return child;
+  }
+}

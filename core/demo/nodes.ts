@@ -1,0 +1,99 @@
+/**
+ * `demo --companies 4`: four companies found a network, on which a feed is sold.
+ * A fifth joins, the first founder disappears and is removed, and a new member buys an old period.
+ */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { providerOf } from '../adapters/chain/connect.ts';
+import { askValidators } from '../adapters/chain/epoch-reader.ts';
+import { poll } from '../adapters/system/polling.ts';
+import type { Hex } from '../base/bytes.ts';
+import { majorityOf } from '../crypto/key-parts.ts';
+import type { Participant } from '../services/member/home/participant.ts';
+import { createParticipant } from '../services/member/home/participant-home.ts';
+import { networkIn } from '../services/network/renewal.ts';
+import { entityRoles } from '../sharing/chain-reader.ts';
+import { buyFirstHour, sellFeed, withPrograms } from './feed.ts';
+import type { NodeOperators } from './node-operators.ts';
+import type { StoryListener, StoryPlan } from './story-parts.ts';
+
+const FOUNDING_COMMANDS_MAX = 10;
+const STARTING_COINS = 20n;
+const founders = ['Alder', 'Birch', 'Cedar', 'Dogwood'];
+export const remainingCompanies = ['Birch', 'Cedar', 'Dogwood', 'Elm'];
+
+export interface NodeStory extends Pick<StoryPlan, 'folder' | 'lock'> {
+  readonly operators: NodeOperators;
+  readonly listener: StoryListener;
+}
+
+/** Runs all stages, and leaves the nodes running. @throws the AppErrors of the steps */
+export async function playNodes(story: NodeStory): Promise<void> {
+  const { folder, operators, listener } = story;
+  listener.stage(0, 'Four companies found a network');
+  const addresses: string[] = [];
+  for (const company of founders) addresses.push(await operators.up(company));
+  await operators.change('Alder', ['node', 'found', ...addresses.slice(1)], founders.slice(1));
+  listener.check(`the founding took ${operators.commands} commands and one round of approval`, operators.commands <= FOUNDING_COMMANDS_MAX);
+  await checkLayout(story, founders);
+
+  await withPrograms(story.lock, listener, async (running) => {
+    listener.stage(1, 'Two members join');
+    const owner = await running(await admit(story, founders, 'owner', entityRoles.owner));
+    const buyer = await running(await admit(story, founders, 'buyer', entityRoles.consumer));
+    const feed = await sellFeed(folder, owner, buyer, listener);
+
+    listener.stage(7, 'A fifth company joins');
+    await operators.change('Alder', ['node', 'add', await operators.up('Elm')], ['Birch', 'Cedar', 'Elm']);
+    await checkLayout(story, [...founders, 'Elm']);
+
+    listener.stage(8, 'The first founder is switched off for good, and removed');
+    await operators.switchOff('Alder');
+    await operators.change('Birch', ['node', 'remove', 'Alder', '--lock-out-older-members'], ['Cedar', 'Elm']);
+    await checkLayout(story, remainingCompanies);
+
+    listener.stage(9, 'A new member buys an old period');
+    const newcomer = await running(await admit(story, remainingCompanies.toReversed(), 'newcomer', entityRoles.consumer));
+    await buyFirstHour(folder, newcomer, feed, listener);
+  });
+}
+
+/** Reads the first company's network file, and the verified list of validators. */
+export async function checkLayout({ operators, listener }: NodeStory, companies: readonly string[]): Promise<void> {
+  const { network } = await networkIn(join(operators.homeOf(companies[0] as string), 'pkg'));
+  const { nodes = [], authorities, proxies, chain } = network;
+  const provider = providerOf(network);
+  const epoch = await askValidators(provider, network).finally(() => provider.destroy());
+  const owners = [
+    (authorities?.members ?? []).map(({ name }) => name),
+    epoch.validators.map((group) => nodes.find(({ validators }) => group.every(({ key }) => validators.includes(key as Hex)))?.name),
+    proxies.map(({ signingKey }) => nodes.find(({ storage }) => storage.includes(signingKey))?.name),
+    chain.rpcUrls.map((endpoint) => nodes.find(({ url }) => endpoint.startsWith(`${url}/`))?.name),
+  ];
+  listener.check(
+    `${companies.join(', ')} each run one authority, group of validators, storage node and chain endpoint`,
+    owners.every((names) => isDeepStrictEqual(names.toSorted(), companies.toSorted())),
+  );
+  listener.check('only a majority of them can change the validators', epoch.authorities === authorities?.contract);
+}
+
+/** Creates a member from the first company's network file. The first majority of `companies` admits and funds it. */
+export async function admit(story: NodeStory, companies: readonly string[], name: string, roles: number): Promise<Participant> {
+  const { folder, lock, operators, listener } = story;
+  const networkFile = await readFile(join(operators.homeOf(companies[0] as string), 'network.json'), 'utf8');
+  const { participant } = await createParticipant({ home: join(folder, name), lock, networkFile });
+  try {
+    const { applicationId } = await participant.membership.apply({ name, contact: `${name}@example.org`, roles });
+    for (const company of companies.slice(0, majorityOf(companies.length)))
+      await operators.run(company, ['pkg', 'approve', applicationId, '--coins', String(STARTING_COINS)]);
+    await participant.membership.enrol(1);
+    const { address } = participant.keysOf(0).account;
+    const wei = await poll(async () => (await participant.coins(address)) || undefined, { everyMs: 500, forMs: 5 * 60_000 });
+    listener.check(`the ${name} is a member, and has ${STARTING_COINS} coins`, wei === STARTING_COINS * 10n ** 18n);
+    return participant;
+  } catch (error) {
+    await participant.close();
+    throw error;
+  }
+}
