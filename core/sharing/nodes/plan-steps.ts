@@ -64,6 +64,12 @@ export function isFinalFile(effects: PlanEffects, file: string): boolean {
   return layoutOf(effects, sharedContentOf(file)) === layoutOf(effects, withList(effects.settled, effects.authorities));
 }
 
+/** New members recognise a network file by its signer. A leaving company may therefore sign the last file only if no company stays. */
+export function maySignFinalFile({ plan, start }: PlanEffects, key: Hex): boolean {
+  const staying = start.authorities.members.filter(({ account }) => !plan.leaving.includes(account));
+  return staying.length === 0 || staying.some(({ requestKey }) => requestKey === key);
+}
+
 /** Sets the address of the newest market. */
 export function withMarketAt(content: SharedContent, address: Hex): SharedContent {
   const markets = content.contracts.markets.map((market, position, all) => (position === all.length - 1 ? { ...market, address } : market));

@@ -6,14 +6,14 @@ import { type CallEffect, nameEffect } from '../../../adapters/chain/call-effect
 import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
 import { unlessAborted } from '../../../adapters/system/polling.ts';
 import { isAppError } from '../../../base/app-error.ts';
-import type { Hex } from '../../../base/bytes.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
 import { english, say, sentenceOf } from '../../../base/sentence.ts';
 import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
 import { contentWithList } from '../../../sharing/authorities/changes/list.ts';
 import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
 import { networkFileHash, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
 import { stepSupport } from '../../../sharing/nodes/plan.ts';
-import { type FileStep, type PlanStep, withMarketAt } from '../../../sharing/nodes/plan-steps.ts';
+import { type FileStep, maySignFinalFile, type PlanStep, withMarketAt } from '../../../sharing/nodes/plan-steps.ts';
 import { stepWords } from '../../../sharing/nodes/plan-words.ts';
 import { infoAt } from '../cards.ts';
 import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
@@ -28,6 +28,8 @@ import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
 const TAKE_OVER_MS = 30_000;
 /** The pause after a failure is a fifth of the time that the step has stalled, and at most this long. */
 const RETRY_MS_MAX = 30_000;
+/** A step's first attempts often fail while services start, so only later failures are reported. */
+const QUIET_MS = 10_000;
 
 export interface DriverParts {
   readonly store: PlanStore;
@@ -60,6 +62,8 @@ export class PlanDriver {
         await this.#advance(stored);
       } catch (error) {
         if (!isAppError(error) || this.#context.stopped.aborted) throw error;
+        const turn = this.#turns.get(stored);
+        if (turn !== undefined && performance.now() - turn.sinceMs < QUIET_MS) continue;
         const isNew = stored.stepFailure === undefined || english(stored.stepFailure) !== error.text.what;
         if (isNew) this.#context.log({ event: 'plan-delayed', data: { id: stored.id, reason: error.text.what } });
         stored.stepFailure = sentenceOf(error.sentences.what);
@@ -74,6 +78,7 @@ export class PlanDriver {
     if (!isAgreed(stored)) return;
     const turn = this.#turnAt(stored, step);
     if (!store.isApproved(stored) || performance.now() < turn.dueMs) return;
+    if (step.kind === 'authorities' && !maySignFinalFile(stored.effects, toHex(this.#context.keys.requestKey.publicKey))) return;
     try {
       await this.#perform(stored, step, file);
     } catch (error) {
@@ -116,7 +121,7 @@ export class PlanDriver {
 
   async #publish(stored: StoredPlan, step: FileStep, file: string): Promise<void> {
     const content = step.addsMarket ? withMarketAt(step.content, stored.record.market ?? (await this.#deploy(stored))) : step.content;
-    // The chain records the file's hash, so any key may sign the file.
+    // The chain records the file's hash, so the file needs no operator's key.
     const text = signNetworkFile(content, this.#context.keys.requestKey.privateKey);
     await requireFileReady(this.#context, stored.effects, step, text);
     const effect = nameEffect(content.authorities.contract, networkFileHash(file), networkFileHash(text));

@@ -10,7 +10,7 @@ import { isPadded, networkFileHash, readNetworkFile } from '../../../sharing/net
 import { nodeAddress } from '../../../sharing/nodes/card.ts';
 import { readStepSupport } from '../../../sharing/nodes/plan.ts';
 import type { PlanEffects } from '../../../sharing/nodes/plan-effects.ts';
-import { type FileStep, isFinalFile, withMarketAt } from '../../../sharing/nodes/plan-steps.ts';
+import { type FileStep, isFinalFile, maySignFinalFile, withMarketAt } from '../../../sharing/nodes/plan-steps.ts';
 import { nodeUrls } from '../../../sharing/nodes/urls.ts';
 import { nodeCardAt } from '../../node/cards.ts';
 import { requireServingNodes } from '../../operator/changes/chain-nodes.ts';
@@ -53,6 +53,7 @@ export function planDecision(store: PlanStore, context?: AuthorityContext): Plan
     for (const stored of store.running()) {
       const { effects } = stored;
       if (proposal.number !== effects.plan.start.changes + 1 || !isFinalFile(effects, proposal.file)) continue;
+      if (!maySignFinalFile(effects, readNetworkFile(proposal.file).signer)) continue;
       if (context !== undefined && (await readStep(context, effects)).step.kind !== 'authorities') continue;
       if (store.isApproved(stored)) return 'approved';
       decision = 'waiting';

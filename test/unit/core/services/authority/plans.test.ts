@@ -15,7 +15,7 @@ import { networkFileHash, readNetworkFile, signNetworkFile } from '../../../../.
 import { lastSecondOf, type Plan, planId, stepSupport } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import type { PlanState } from '../../../../../core/sharing/nodes/plan-steps.ts';
-import { operatorKey, repeated } from '../../../../kit/network-file.ts';
+import { repeated } from '../../../../kit/network-file.ts';
 import { carryOut, foundedState, type PaperCompany, paperCompany, paperPlan, withContent } from '../../../../kit/plan-scene.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 
@@ -108,13 +108,14 @@ describe('the approval of a plan', () => {
     }
   });
 
-  it('covers new shares only as the last step, and only for the planned list', async () => {
+  it('covers new shares only as the last step, for the planned list, in the file of a staying company', async () => {
     const { steps, end, store, contextAt } = await authorityWith(succession);
-    const other = signNetworkFile(contentWithList(end.file, [alder.card.authority, elm.card.authority]), operatorKey);
+    const signedBy = ({ keys }: PaperCompany) => signNetworkFile(sharedContentOf(end.file), keys.requestKey.privateKey);
+    const other = signNetworkFile(contentWithList(end.file, [alder.card.authority, elm.card.authority]), alder.keys.requestKey.privateKey);
     for (const { state, step } of steps) {
       const decide = planDecision(store, contextAt(state));
-      expect(await decide({ kind: 'change', number: 2, file: end.file })).toBe(step.kind === 'authorities' ? 'approved' : undefined);
-      expect(await decide({ kind: 'change', number: 2, file: other })).toBeUndefined();
+      expect(await decide({ kind: 'change', number: 2, file: signedBy(alder) })).toBe(step.kind === 'authorities' ? 'approved' : undefined);
+      for (const file of [other, signedBy(dogwood)]) expect(await decide({ kind: 'change', number: 2, file })).toBeUndefined();
     }
   });
 
