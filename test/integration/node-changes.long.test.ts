@@ -11,7 +11,7 @@ import { networkIn } from '../../core/services/network/renewal.ts';
 import { plansAt } from '../../core/services/node/plans.ts';
 import { surveyAuthorities } from '../../core/services/operator/inspection/authorities.ts';
 import { openOwnAuthority } from '../../core/services/operator/operator.ts';
-import { vouchsafe } from '../kit/command-line.ts';
+import { serve, vouchsafe } from '../kit/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../kit/nodes.ts';
 
 const patience = { timeout: 300_000, interval: 500 };
@@ -33,7 +33,7 @@ function attempt({ home }: { home: string }, ...words: string[]) {
   return vouchsafe([...words, '--home', home, '--json'], { passphrase: nodePassphrase });
 }
 
-async function run(node: { home: string }, ...words: string[]): Promise<{ id: Hex; state: string; words: string }> {
+async function run(node: { home: string }, ...words: string[]): Promise<{ id: Hex; state: string; words: string; address: string }> {
   const { code, output, errors } = await attempt(node, ...words);
   expect(code, output + errors).toBe(0);
   return JSON.parse(output);
@@ -70,7 +70,7 @@ async function layoutAt({ home }: TestNode) {
   const letters = (keys: string[]) => keys.map(ownerOf).sort().join('');
   const provider = providerOf(network);
   const { validators, startHeight } = await askValidators(provider, network).finally(() => provider.destroy());
-  expect(network.checkpoint?.height).toBe(startHeight - 1);
+  expect(network.checkpoint?.height).toBe(startHeight);
   const { members } = await surveyAuthorities(home);
   return {
     shares: members.map(({ name, hasShare }) => (hasShare ? name[0] : '-')).join(''),
@@ -193,5 +193,41 @@ describe('a network of one operator', () => {
     await approve(id, alder, cedar);
     await untilDone(id, alder, birch, cedar);
     expect(await layoutAt(cedar)).toEqual({ shares: 'ABC', storage: 'AABBC', groups: 'ABC ABC ABC ABC' });
+  });
+});
+
+describe('a network of two authorities', () => {
+  afterAll(stopAll);
+
+  it('moves to nodes without new shares', async () => {
+    const first = { home: join(folder, 'founder') };
+    const second = { home: join(folder, 'invited') };
+    const { address } = await run(second, 'authorities', 'init', '--name', 'Birch', '--host', '127.0.0.1', '--port', '0');
+    const authority = await serve(['network', 'start', '--home', second.home], 1, { passphrase: nodePassphrase });
+    const approveFounding = async () => {
+      const [{ id }] = JSON.parse((await attempt(second, 'authorities', 'approve')).output);
+      await run(second, 'authorities', 'approve', id);
+    };
+    const founding = run(
+      first,
+      'network',
+      'create',
+      '--company',
+      'Alder',
+      '--host',
+      '127.0.0.1',
+      '--first-port',
+      '0',
+      '--founders',
+      address,
+    );
+    await Promise.all([founding, vi.waitFor(approveFounding, { ...patience, interval: 3000 })]).finally(() => authority.stop());
+    const alder = await start('Alder', first);
+    const birch = await start('Birch', second);
+    const { id, words } = await run(birch, 'node', 'add', alder.address, '--no-wait');
+    expect(words).not.toContain('new shares');
+    await approve(id, alder);
+    await untilDone(id, alder, birch);
+    expect(await layoutAt(birch)).toEqual({ shares: 'AB', storage: 'AABB', groups: 'AAA AAA BBB BBB' });
   });
 });

@@ -26,6 +26,8 @@ import { ownNodeCard } from './folder.ts';
 const POLL_MS = 500;
 /** The time that a node's roles get to restart. */
 const RESTART_MS = 60_000;
+/** An authority restarts soon after its node's first start, to read the chain from its own validator. */
+const START_MS = 15_000;
 
 interface Proposing {
   readonly home: string;
@@ -55,12 +57,15 @@ export async function proposePlan(change: NodeChange): Promise<PlanProgress | nu
   const hasOthers = cards.some(({ authority }) => authority.account !== own.authority.account);
   if (content.authorities.members.length === 1 && !hasOthers)
     throw planInvalid(say`This change is not possible: ${say`a network of nodes needs at least two companies`}.`);
-  // The authorities carry out the plan, so they need the first operator's powers.
-  if (content.nodes === undefined) await handOver(home, keys, signal);
   const { connection, signer } = await ownAuthority(home, keys.decisionKey);
   const value = { version: 3, cards, remove: remove.map(withoutJoiners), locksOutOlderMembers };
   const request = { method: 'POST', path: '/v3/plans', value, signer, signal, isSlow: true };
-  return (await connection.requestJson(request, planResponseSchema)).progress;
+  const send = async () => {
+    // The authorities carry out the plan, so they need the first operator's powers.
+    if (content.nodes === undefined) await handOver(home, keys, signal);
+    return (await connection.requestJson(request, planResponseSchema)).progress;
+  };
+  return retry(send, isRestarting, { everyMs: POLL_MS, forMs: START_MS, signal });
 }
 
 /** Gives the running node a new address, and proposes it to the network. Safe to repeat. @throws AppError as {@link proposePlan} */
