@@ -14,7 +14,7 @@ import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import { serve, vouchsafe } from '../kit/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../kit/nodes.ts';
 
-const patience = { timeout: 300_000, interval: 500 };
+const patience = { timeout: 600_000, interval: 500 };
 const folder = mkdtempSync(join(tmpdir(), 'node-changes-'));
 const started: TestNode[] = [];
 afterAll(() => rmSync(folder, { recursive: true }));

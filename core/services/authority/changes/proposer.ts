@@ -162,9 +162,11 @@ export class ChangeProposer {
   }
 
   async #ask(card: AuthorityCard, { network }: ChangeTerms, value: ChangeRequest): Promise<ChangeResponse> {
-    const { keys, handler, stopped: signal } = this.#parts;
+    const { keys, seat, handler, stopped: signal } = this.#parts;
     if (card.account === keys.account.address) return handler.handle(value);
-    const isSlow = value.pieces.length > 0;
+    // A joining authority checks all contracts before it consents.
+    const isJoining = seat.present()?.every(({ account }) => account !== card.account) ?? false;
+    const isSlow = isJoining || value.pieces.length > 0;
     const request = { method: 'POST', path: '/v3/changes', value, signer: keySigner(keys.requestKey), signal, isSlow };
     return (await authorityConnection(card, network).requestJson(request, changeResponseSchema)).piece;
   }

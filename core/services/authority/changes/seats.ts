@@ -13,6 +13,7 @@ import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorit
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
+import { createQueue } from '../../../base/task-queue.ts';
 import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
 import {
   type Attempt,
@@ -102,7 +103,14 @@ export interface Newcomer {
 }
 
 export function newcomerSeat(base: AuthorityBase, { card, onJoined, checkFounding }: Newcomer): Seat {
-  let checked: Proposal | undefined;
+  let checked: unknown;
+  const mutex = createQueue();
+  // The check can outlast a request. A repeated request waits for its result, also if another company has signed the same file.
+  const checkOnce = async (proposal: Proposal) => {
+    const subject = proposal.kind === 'change' ? readNetworkFile(proposal.file).network : proposal;
+    if (!isDeepStrictEqual(checked, subject)) await requireKnownCode(proposal, base);
+    checked = subject;
+  };
   return {
     present: () => null,
     async check({ proposal }, { next }) {
@@ -111,8 +119,7 @@ export function newcomerSeat(base: AuthorityBase, { card, onJoined, checkFoundin
       return null;
     },
     async state(proposal) {
-      if (!isDeepStrictEqual(checked, proposal)) await requireKnownCode(proposal, base);
-      checked = proposal;
+      await mutex(() => checkOnce(proposal));
       return invitedState(proposal, base);
     },
     parameters: async (terms) =>
