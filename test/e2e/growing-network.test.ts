@@ -53,6 +53,8 @@ test('an invited company restores its backup, approves a payment, and is removed
   const payment = { networkId, address: `0x${'12'.repeat(20)}`, amount: String(10n ** 19n) };
   await expect(ask(alder.window, 'ownNetwork.fund', payment)).rejects.toThrow('AUTHORITIES_WAITING');
   await approveProposal(birch, payment.address);
+  await handsAt(birch.window).press('Run a validator here');
+  await says(birch, /^Your authority reads the chain only from http:\/\/127\.0\.0\.1:/);
 
   await pick('Actions for Birch', 'Remove');
   await agree('Propose the change');
