@@ -146,6 +146,9 @@ deb:
 win:
   icon: resources/icons/vouchsafe.ico
   target: nsis
+  extraFiles:
+    - from: scripts/package/windows/vouchsafe.cmd
+      to: bin/vouchsafe.cmd
 
 nsis:
   oneClick: false
@@ -157,6 +160,8 @@ mac:
   icon: resources/icons/vouchsafe.icns
   category: public.app-category.utilities
   target: [dmg, zip]
+  extendInfo:
+    NSLocalNetworkUsageDescription: Vouchsafe reads data from your machines, and connects to your network's servers.
   hardenedRuntime: true
   gatekeeperAssess: false
   entitlements: scripts/package/entitlements.mac.plist

@@ -5,9 +5,11 @@
  * Compiling also gives `circuit.sym`, the signals' names, which only tests read.
  * Invariant: each output folder is complete or absent.
  */
+
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -18,7 +20,11 @@ import { deltaFilter } from './delta-filter.ts';
 
 const projectRoot = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 const templatesFolder = path.join('circuits', 'templates');
-const outputFolder = path.join('build', 'circuits');
+/** The user's cache, which all checkouts and installations share. */
+export const cacheFolder = (): string => path.join(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'vouchsafe');
+/** The npm package may be read-only, and most of its users never need the circuits. It therefore unpacks them into the cache. */
+const isInstalled = projectRoot.split(path.sep).includes('node_modules');
+const outputFolder = isInstalled ? path.join(cacheFolder(), 'circuits') : path.join(projectRoot, 'build', 'circuits');
 const compiler = path.join('node_modules', 'circom2', 'cli.js');
 
 export const precompiledCircuits = new Precompiled(path.join(projectRoot, 'circuits'), deltaFilter);
@@ -38,7 +44,7 @@ export interface CircuitDescription {
 
 /** Returns the folder of a compiled circuit. */
 export function circuitFolder(name: string): string {
-  return path.join(projectRoot, outputFolder, name);
+  return path.join(outputFolder, name);
 }
 
 /** Reads the description of a compiled circuit. Returns null if the circuit is not compiled. */

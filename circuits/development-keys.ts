@@ -7,12 +7,11 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createReadStream, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { parseVerifyingKey, type VerifyingKey } from '../core/proofs/verifying-key.ts';
-import { buildCircuits, circuitFolder, isCompiled, readDescription } from './build.ts';
+import { buildCircuits, cacheFolder, circuitFolder, isCompiled, readDescription } from './build.ts';
 import { defaultCircuits } from './catalogue.ts';
 import type { KeyJob } from './proving-key-thread.ts';
 
@@ -23,6 +22,8 @@ export interface DevelopmentKeys {
   readonly development: true;
   /** SHA-256 of the circuit's r1cs file. */
   readonly r1cs: string;
+  /** The folder of the compiled circuit. */
+  readonly folder: string;
   readonly provingKeyPath: string;
   readonly verifyingKey: VerifyingKey;
   /** SHA-256 of the proving key's file, hexadecimal. */
@@ -39,7 +40,7 @@ interface KeyRecord {
 function cachePathsOf(circuit: string) {
   const r1cs = readDescription(circuit)?.r1cs;
   if (r1cs === undefined) throw new Error(`${circuit} was not compiled`);
-  const folder = path.join(process.env['XDG_CACHE_HOME'] || path.join(os.homedir(), '.cache'), 'vouchsafe', 'keys');
+  const folder = path.join(cacheFolder(), 'keys');
   return { r1cs, folder, provingKeyPath: path.join(folder, `${r1cs}.zkey`), recordPath: path.join(folder, `${r1cs}.json`) };
 }
 
@@ -80,6 +81,7 @@ export async function developmentKeys(circuit: string, report: (text: string) =>
     circuit,
     development: true,
     r1cs,
+    folder: circuitFolder(circuit),
     provingKeyPath,
     verifyingKey: parseVerifyingKey(record.verifyingKey),
     sha256: record.sha256,

@@ -4,11 +4,10 @@
  * process takes over. When run as a program, this file generates the keys of the default circuits.
  */
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { type HomeLock, isHeldByAnother, lockFile } from '../core/adapters/home/home-lock.ts';
-import { removeLeftovers } from './build.ts';
+import { cacheFolder, removeLeftovers } from './build.ts';
 import { defaultCircuits } from './catalogue.ts';
 import { areKeysMade, type DevelopmentKeys, developmentKeys } from './development-keys.ts';
 
@@ -19,7 +18,7 @@ export async function preparedKeys(circuit: string, report: (text: string) => vo
   // Existing keys need no lock. Taking the lock could mean waiting for another checkout that is building its own version of the circuit.
   if (areKeysMade(circuit)) return developmentKeys(circuit);
   // The lock is in the user's cache, because the checkout may be read-only.
-  const cache = path.join(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'vouchsafe');
+  const cache = cacheFolder();
   const lockFolder = path.join(cache, 'circuits');
   mkdirSync(lockFolder, { recursive: true });
   const reports = path.join(lockFolder, `${circuit}.log`);

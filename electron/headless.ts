@@ -21,10 +21,14 @@ export function runHeadless(argv: readonly string[]): void {
   // Keep Chromium's non-fatal messages (no message bus, no GPU) out of the command's output.
   app.commandLine.appendSwitch('log-level', '3');
   app.disableHardwareAcceleration();
+  // Each command and child process would otherwise have an icon in the Dock.
+  if (process.platform === 'darwin') app.setActivationPolicy('prohibited');
   // Keep Chromium's files apart from those of the windowed app.
   app.setPath('userData', join(app.getPath('userData'), 'headless'));
 
   const args = argv.slice(argv.indexOf(headlessSwitch) + 1).filter((word) => !isChromiumSwitch(word));
+  // This word ends Electron's switches, and is not part of the command (own-process.ts).
+  if (args[0] === '--') args.shift();
   let done = false;
   // Electron normally quits when it receives a signal. Prevent that, because the command must clean up first.
   app.on('before-quit', (event) => {

@@ -44,6 +44,12 @@ const commandLine = (...fixed) => {
 /** Defines a command that calls the function `name` of a script. Only this command loads the script. */
 const script = (steps, file, name) => ({ steps, run: async (args) => (await import(file))[name](args) });
 
+/** Scripts read the archive's name from the output of `npm pack`, so this prints only to standard error. */
+async function completeArchive() {
+  if (process.env.npm_command !== 'pack' || process.env.npm_config_dry_run === 'true') return 0;
+  return runElectronNode(['--disable-warning=ExperimentalWarning', 'scripts/package/server-archive.ts'], { stdio: ['ignore', 2, 2] });
+}
+
 const headlessSteps = [...commandLineSteps, 'circuits'];
 const allSteps = [...headlessSteps, 'windows'];
 
@@ -70,6 +76,7 @@ const commands = {
   pictures: script(allSteps, './pictures.mjs', 'makePictures'),
   // `packageApp` checks Electron's version first, and then runs the build steps itself.
   package: script([], './package/package-app.mjs', 'packageApp'),
+  postpack: { isCommandLine: true, run: completeArchive },
   setup: { steps: (names) => allSteps.filter((name) => names.length === 0 || names.includes(name)), run: async () => 0 },
 };
 

@@ -30,7 +30,7 @@ find "$work/project" -mindepth 1 -maxdepth 1 ! -name node_modules -exec rm -r {}
 { git ls-files --cached --others --exclude-standard; echo build/contracts; echo build/cli; } | tar -c --ignore-failed-read -T - | tar -x -C "$work/project"
 cd "$work/project"
 if ! cmp -s package-lock.json node_modules/installed-lock.json; then
-  npm ci --os=win32 --cpu=x64 --loglevel=error
+  npm ci --ignore-scripts --os=win32 --cpu=x64 --loglevel=error
   cp package-lock.json node_modules/installed-lock.json
 fi
 

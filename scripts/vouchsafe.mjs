@@ -1,11 +1,23 @@
 #!/usr/bin/env node
-/** The entry point that `npm install --global` installs. It works like `npm run vouchsafe`, from any folder. */
 import { existsSync } from 'node:fs';
+/** The entry point that `npm install --global` installs. It works like `npm run vouchsafe`, from any folder. */
+import module from 'node:module';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SetUpError } from './setup/failure.mjs';
 import { readCached } from './setup/file-states.mjs';
 import { cacheFolder, projectRoot } from './setup/places.mjs';
+
+/** The archive of `npm pack` has this program, which needs no set-up. */
+const serverProgram = path.join(projectRoot, 'server', 'build', 'server-cli', 'main.js');
+const SERVER_NODE_MIN = 24;
+
+async function runOnThisNode() {
+  // Child processes inherit the variable. If the cache cannot be written, Node runs without it.
+  process.env.NODE_COMPILE_CACHE ??= path.join(cacheFolder(), 'compiled');
+  module.enableCompileCache(process.env.NODE_COMPILE_CACHE);
+  await import(pathToFileURL(serverProgram).href);
+}
 
 /**
  * Returns the folder from which Vouchsafe runs. For a global installation, this is a copy in the cache.
@@ -20,14 +32,19 @@ async function runnableFolder() {
   return installedCopy(cacheFile);
 }
 
-// A script of another npm project may call this command. npm's variables then describe that other project, so delete them.
-delete process.env.INIT_CWD;
-delete process.env.npm_lifecycle_event;
-process.argv.splice(2, 0, 'vouchsafe');
-try {
-  await import(pathToFileURL(path.join(await runnableFolder(), 'scripts', 'run.mjs')).href);
-} catch (error) {
-  if (!(error instanceof SetUpError)) throw error;
-  console.error(`\n${error.message}`);
-  process.exitCode = 1;
+async function runOnElectron() {
+  // A script of another npm project may call this command. npm's variables then describe that other project, so delete them.
+  delete process.env.INIT_CWD;
+  delete process.env.npm_lifecycle_event;
+  process.argv.splice(2, 0, 'vouchsafe');
+  try {
+    await import(pathToFileURL(path.join(await runnableFolder(), 'scripts', 'run.mjs')).href);
+  } catch (error) {
+    if (!(error instanceof SetUpError)) throw error;
+    console.error(`\n${error.message}`);
+    process.exitCode = 1;
+  }
 }
+
+if (Number.parseInt(process.versions.node, 10) >= SERVER_NODE_MIN && existsSync(serverProgram)) await runOnThisNode();
+else await runOnElectron();

@@ -43,12 +43,13 @@ jobs:
       - name: Install the programs that the long tests call
         if: matrix.name == 'long'
         run: |
-          sudo apt-get install -y --no-install-recommends fish zsh prometheus jq influxdb influxdb-client
+          sudo apt-get install -y --no-install-recommends fish zsh prometheus jq influxdb influxdb-client nftables nginx-light
           # The tests start their own servers.
-          sudo systemctl stop prometheus influxdb
+          sudo systemctl stop prometheus influxdb nginx
           create() { "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$@"; }
           create "$RUNNER_TEMP/tools" micromamba actionlint shellcheck mosquitto python=3.12 asyncua
           create ./build/bucket-servers minio-server seaweedfs
+          for n in 22 24; do create "./build/node-$n" "nodejs=$n"; done
           printf '%s\n' "$RUNNER_TEMP/tools/bin" "$RUNNER_TEMP/tools/sbin" >> "$GITHUB_PATH"
       - run: npm run ${{ matrix.script }}
       - name: Keep the timings, and the pictures of failures

@@ -39,6 +39,8 @@ jobs:
         include:
           - runner: ubuntu-24.04
             targets: AppImage,deb,rpm
+          - runner: ubuntu-24.04-arm
+            targets: AppImage,deb,rpm
           - runner: windows-2025
             targets: nsis
           - runner: macos-26
@@ -97,14 +99,23 @@ jobs:
           unset APPLE_API_KEY_TEXT
           npm run package -- --targets ${{ matrix.targets }}
           rm "$APPLE_API_KEY"
+      - name: Pack the archive for servers
+        if: runner.os == 'Linux'
+        run: npm pack --pack-destination build/package
+      - name: Start each package
+        run: scripts/package/start-packages.sh
+      - name: Keep one archive for servers, because it fits every platform
+        if: runner.os == 'Linux' && runner.arch != 'X64'
+        run: rm build/package/*.tgz
       - uses: actions/upload-artifact@v6
         with:
-          name: package-${{ runner.os }}
+          name: package-${{ runner.os }}-${{ runner.arch }}
           if-no-files-found: error
           path: |
             build/package/*.AppImage
             build/package/*.deb
             build/package/*.rpm
+            build/package/*.tgz
             build/package/*.exe
             build/package/*.dmg
             build/package/*.zip

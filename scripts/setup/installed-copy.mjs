@@ -1,14 +1,17 @@
 /**
  * Copies a global npm installation of Vouchsafe to the user's cache. The copy is then set up like a checkout (docs/manual/command-line.md).
- * The copy is needed because Node refuses to run TypeScript inside node_modules, and npm's folder may be read-only.
+ * An installation from git or on an older Node needs the copy.
+ * Node refuses to run TypeScript inside node_modules, and npm's folder may be read-only.
  * The name of the copy's folder includes a hash of the copied files. The folder has a temporary name until the copy is complete.
  */
+
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { filesUnder } from './build-steps.mjs';
 import { SetUpError } from './failure.mjs';
 import { statesOf, writeCached } from './file-states.mjs';
+import { neededPackages } from './needed-packages.mjs';
 import { cacheFolder, projectRoot } from './places.mjs';
 
 /** The devDependencies that the copy keeps. Electron runs the command line, and the other packages build it, the contracts and the circuits. */
@@ -40,7 +43,7 @@ function makeCopy(folder, files, manifest) {
   const packages = neededPackages({ ...lock.packages, '': { ...lock.packages[''], devDependencies } });
   try {
     for (const file of files) write(file, read(file));
-    write('package.json', JSON.stringify({ ...manifest, devDependencies }));
+    write('package.json', JSON.stringify({ ...manifest, dependencies: lock.packages[''].dependencies, devDependencies }));
     write('package-lock.json', JSON.stringify({ ...lock, packages }));
     renameSync(partial, folder);
   } catch (cause) {
@@ -54,22 +57,4 @@ function makeCopy(folder, files, manifest) {
       { cause },
     );
   }
-}
-
-/** Returns the lock file entries that the root package needs, directly or indirectly. */
-function neededPackages(locked) {
-  const find = (from, name) => {
-    const place = path.posix.join(from, 'node_modules', name);
-    if (place in locked) return [place];
-    return from === '.' ? [] : find(path.posix.dirname(from), name);
-  };
-  const needed = new Set(['']);
-  // The loop also visits the entries that it adds.
-  for (const from of needed) {
-    const { dependencies, devDependencies, optionalDependencies, peerDependencies = {}, peerDependenciesMeta } = locked[from];
-    const peers = Object.keys(peerDependencies).filter((name) => !peerDependenciesMeta?.[name]?.optional);
-    const names = [...Object.keys({ ...dependencies, ...devDependencies, ...optionalDependencies }), ...peers];
-    for (const place of names.flatMap((name) => find(from, name))) needed.add(place);
-  }
-  return Object.fromEntries([...needed].map((place) => [place, locked[place]]));
 }

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { DiskBlobStore } from '../../core/adapters/blobs/blob-store.ts';
 import { contribute as contributeToKey } from '../../core/adapters/ceremony/ceremony.ts';
-import { constraintsOf } from '../../core/adapters/ceremony/pinned-keys.ts';
 import { CeremonyClient } from '../../core/adapters/http/clients/ceremony.ts';
 import { pseudonymSigner } from '../../core/adapters/http/request-signature.ts';
 import { sha256OfFile } from '../../core/adapters/proving/artifact-store.ts';
+import { constraintsOf } from '../../core/adapters/proving/circuit-artifacts.ts';
 import { assert } from '../../core/base/assert.ts';
 import { english } from '../../core/base/sentence.ts';
 import { checkNewKeys } from '../../core/services/ceremony/checks.ts';
@@ -26,7 +26,7 @@ import { disableQuickProofs } from '../kit/quick-proofs.ts';
 
 disableQuickProofs();
 
-vi.mock('../../core/adapters/ceremony/pinned-keys.ts', { spy: true });
+vi.mock('../../core/adapters/proving/circuit-artifacts.ts', { spy: true });
 
 let net: Awaited<ReturnType<typeof startAuthoritiesNetwork>>;
 let ada: Participant;

@@ -1,9 +1,11 @@
 /**
  * Provides a circuit's witness calculator and keys. A packaged app includes these files for some circuits.
- * In a source checkout, the files are built on demand.
+ * In a source checkout and in the npm package, the files are built on demand.
  * The keys are for development only, because one party generates them alone, and that party could forge proofs.
  */
+
 import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
 import { z } from 'zod';
 import type { DevelopmentKeys } from '../../../circuits/development-keys.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -66,9 +68,9 @@ export async function makeMissingCircuits(
 export async function circuitArtifacts(circuit: string): Promise<CircuitArtifacts> {
   const names = circuitArtifactNames(circuit);
   if (!builtArtifacts.packaged) {
-    const { provingKeyPath, verifyingKey } = await madeHere(circuit);
+    const { folder, provingKeyPath, verifyingKey } = await madeHere(circuit);
     return {
-      witnessCalculator: await builtArtifacts.file(names.witnessCalculator),
+      witnessCalculator: await fileAt(join(folder, 'circuit.wasm')),
       provingKey: await fileAt(provingKeyPath),
       verifyingKey,
     };
@@ -89,6 +91,12 @@ export async function circuitArtifacts(circuit: string): Promise<CircuitArtifact
   ]);
   const { verifyingKey } = keysSchema.parse(JSON.parse(new TextDecoder().decode(builtArtifacts.read(names.keys))));
   return { witnessCalculator, provingKey, verifyingKey: parseVerifyingKey(verifyingKey) };
+}
+
+/** Returns a circuit's r1cs file. Throws like {@link circuitArtifacts}. */
+export async function constraintsOf(circuit: string): Promise<ArtifactFile> {
+  if (builtArtifacts.packaged) return builtArtifacts.file(circuitArtifactNames(circuit).constraints);
+  return fileAt(join((await madeHere(circuit)).folder, 'circuit.r1cs'));
 }
 
 async function madeHere(circuit: string, report?: (text: string) => void): Promise<DevelopmentKeys> {

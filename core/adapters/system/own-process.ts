@@ -1,6 +1,6 @@
 /**
  * Starts one of Vouchsafe's own programs as a child process: the command line, the prover, a ceremony job, a share keeper or a source.
- * When Electron runs in Node mode, the child runs the program's source file.
+ * On plain Node, and when Electron runs in Node mode, the child runs the program's source file.
  * A packaged app has no Node mode, because Electron's build option (fuse) RunAsNode is off.
  * A packaged app therefore starts a second copy of itself without windows, and selects the program with a command-line argument.
  */
@@ -46,7 +46,8 @@ export function startOwnProcess(
   serialization: SerializationType = 'json',
 ): ChildProcess {
   const { type, defaultApp } = process as unknown as ElectronProcess;
-  const own = program === 'command-line' ? args : [programWords[program]];
+  // Without `--`, Electron on Windows exits silently if an argument follows a URL.
+  const own = program === 'command-line' ? ['--', ...args] : [programWords[program]];
   const executable = type === 'utility' ? process.env[executableVariable] : undefined;
   // Turn off Chromium's sandbox. On Linux, a child process of a service may lack the privilege to start the sandbox. Turning it off is
   // safe, because the sandbox applies only to web pages, and the child opens no web page.

@@ -5,8 +5,9 @@
  */
 import { z } from 'zod';
 import { computeFirstKeys, computeFixedParts, type FirstKey, type PowersFacts } from '../../adapters/ceremony/ceremony.ts';
-import { constraintsOf, pinnedFirstKey } from '../../adapters/ceremony/pinned-keys.ts';
+import { pinnedFirstKey } from '../../adapters/ceremony/pinned-keys.ts';
 import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
+import { constraintsOf } from '../../adapters/proving/circuit-artifacts.ts';
 import { say } from '../../base/sentence.ts';
 import { marketCircuits } from '../../proofs/conditions/statements.ts';
 import {

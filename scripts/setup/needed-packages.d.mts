@@ -1,0 +1,1 @@
+export function neededPackages(locked: Record<string, object>): Record<string, object>;
