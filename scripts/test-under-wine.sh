@@ -3,7 +3,6 @@
 #   apt-get install --no-install-recommends wine wine64 xvfb xauth gcc-mingw-w64-x86-64-win32
 #   WINDOWS_NODE=/path/to/node.exe scripts/test-under-wine.sh [FILE ...]
 # node.exe (22.19 or newer) comes from nodejs.org, or: micromamba create --platform win-64 -p DIR -c conda-forge nodejs
-# One test of peer-transport fails on Node 22, whose TLS differs from that of Electron.
 set -euo pipefail
 node_exe=$(realpath "${WINDOWS_NODE:?must name node.exe; the top of this script says where to get it}")
 cd "$(dirname "$0")/.."

@@ -201,7 +201,9 @@ export class PeerConnection {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     this.#options.counters.dropped += this.#queue.clear();
-    this.#options.socket.destroy();
+    // With OpenSSL, our greeting may still be unsent. The peer needs it to report the mismatch too.
+    if (code === 'PEER_OTHER_NETWORK' || code === 'PEER_OTHER_VERSION') this.#options.socket.destroySoon();
+    else this.#options.socket.destroy();
     this.#options.onClosed(code, cause);
   }
 }
