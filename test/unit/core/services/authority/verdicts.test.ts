@@ -46,6 +46,7 @@ test.each<[Conduct, string[]]>([
   const context = {
     ...own,
     log,
+    clock: { nowMs: () => scene.state.blockSeconds * 1000 },
     outbox: { perform },
     followed: readNetworkFile(scene.fileWith(scene.companies)),
     authorities: { state: async () => scene.state, isMade: async () => false },
