@@ -104,14 +104,17 @@ export function inputsOf(name) {
   const { program, reads, leavesOut = [] } = buildSteps[name];
   const inputs = new Set(['package-lock.json', program, ...reads].flatMap(filesUnder));
   // The loop also visits the files that it adds to `inputs`, so it finds indirect imports too.
-  for (const file of inputs) for (const imported of importsOf(file)) if (!leavesOut.includes(path.basename(imported))) inputs.add(imported);
+  for (const file of inputs)
+    for (const imported of importsOf(file, { types: false })) if (!leavesOut.includes(path.basename(imported))) inputs.add(imported);
   return [...inputs].sort();
 }
 
-/** Returns the project files that `file` imports, statically or dynamically. */
-export function importsOf(file) {
+/** Returns the project files that `file` imports, statically or dynamically. Types never change a step's output. */
+export function importsOf(file, { types = true } = {}) {
   if (!/\.tsx?$/.test(file)) return [];
-  return [...readFileSync(inProject(file), 'utf8').matchAll(/(?:from|import)[\s(]*'(\.[^']+)'/g)]
+  const source = readFileSync(inProject(file), 'utf8');
+  const code = types ? source : source.replace(/^import type [^;]+;/gm, '');
+  return [...code.matchAll(/(?:from|import)[\s(]*'(\.[^']+)'/g)]
     .map(([, imported]) => path.join(path.dirname(file), imported))
     .filter((imported) => existsSync(inProject(imported)));
 }
