@@ -33,6 +33,11 @@ const CONNECTIONS_MAX = 2048;
 const CLIENT_CONNECTIONS_MAX = 256;
 /** One client's open requests at one role. They equal the connections that the role allows on a port of its own. */
 const requestsMax = { service: 64, chain: 128 };
+/**
+ * Node.js silently drops the headers after the first 1,000. Without `Via`, a role would take the client for a local one.
+ * Without `Content-Length`, it would read the body as a further request.
+ */
+const HEADERS_MAX = 100;
 const IDLE_MS = 60_000;
 const HANDSHAKE_MS = 10_000;
 const timeouts = { headersTimeout: 10_000, requestTimeout: 120_000, keepAliveTimeout: 5_000, connectionsCheckingInterval: 1000 };
@@ -53,7 +58,8 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
   const sockets = openSockets(server);
   server.on('request', (request, response) => {
     const upstream = upstreams.find((candidate) => candidate.serves(request));
-    if (request.url === nodePaths.card && request.method === 'GET') void sendCard(response, options);
+    if (request.rawHeaders.length > 2 * HEADERS_MAX) response.writeHead(431, { connection: 'close' }).end();
+    else if (request.url === nodePaths.card && request.method === 'GET') void sendCard(response, options);
     else if (upstream === undefined) response.writeHead(404).end();
     else upstream.forward(request, response, clientAddress(request, reverseProxy));
   });

@@ -70,6 +70,12 @@ async function ask(url: string, options: RequestOptions = {}, body?: string | Ui
   return { status: response.statusCode, body: await text(response) };
 }
 
+function askRaw(message: string): Promise<string> {
+  const socket = connect({ host, port });
+  socket.write(message);
+  return text(socket);
+}
+
 const newTrade = (ciphertextBytes: number) => createTrade(world, [{ signingKey: systemRandom.bytes(32) }], { ciphertextBytes });
 
 function certified(name: string) {
@@ -132,6 +138,15 @@ describe('a front', () => {
     await ask(urls.chain, { headers: { 'transfer-encoding': 'chunked' } }, rawCall('wait'));
     await ask(urls.chain);
     expect(wait).not.toHaveBeenCalled();
+  });
+
+  it("refuses so many headers that the front's own, or a body's length, would be dropped", async () => {
+    await start();
+    const padding = Array.from({ length: 1100 }, (_, index) => `x${index}:\r\n`).join('');
+    const inner = rawCall('isGuest');
+    const hidesVia = rawCall('isGuest', '/chain').replace('\r\n\r\n', `\r\n${padding}Connection: close\r\n\r\n`);
+    const hidesLength = `GET /chain HTTP/1.1\r\nHost: localhost\r\n${padding}Connection: close\r\nContent-Length: ${inner.length}\r\n\r\n${inner}`;
+    for (const message of [hidesVia, hidesLength]) expect(await askRaw(message)).toMatch(/^HTTP\/1.1 431 /);
   });
 
   it("limits a client's open requests, and frees them with their connection", async () => {
