@@ -3,9 +3,11 @@ import { describe, expect, test } from 'vitest';
 import { loadVerifier } from '../../../../core/adapters/chain/load-verifier.ts';
 import { type Hex, toHex } from '../../../../core/base/bytes.ts';
 import { english, type Sentence } from '../../../../core/base/sentence.ts';
+import { Committee } from '../../../../core/consensus/committee.ts';
 import { encodeBlock } from '../../../../core/ledger/block.ts';
 import type { FinalBlock } from '../../../../core/ledger/final-blocks.ts';
 import { pastBlocks, statePart } from '../../../../core/ledger/ledger-copy.ts';
+import { encodeRecordCall, misbehaviourAddress } from '../../../../core/ledger/misbehaviour.ts';
 import {
   decodeMembershipOrder,
   encodeMembershipOrder,
@@ -15,9 +17,10 @@ import {
   orderFault,
 } from '../../../../core/ledger/system-transactions.ts';
 import { orderFor } from '../../../../core/ledger/validator-changes.ts';
-import type { ValidatorList } from '../../../../core/ledger/validators.ts';
+import { membersOf, type ValidatorList } from '../../../../core/ledger/validators.ts';
 import { validatorChangeWords } from '../../../../core/sharing/authorities/call-words.ts';
 import { certificateFor } from '../../../kit/certified-proposer.ts';
+import { hashOf, memberVote } from '../../../kit/consensus-scene.ts';
 import { append, begunIn, genesis, openLedger } from '../../../kit/copied-chain.ts';
 import { memoryStore } from '../../../kit/ledger-network.ts';
 import { validators as four, listed } from '../../../kit/listed-validators.ts';
@@ -99,6 +102,43 @@ describe('a chain whose groups change', () => {
     expect(verifier.checkpoint(shrunk, ledger.blocks.storedAt(3).block)).toEqual(shrunk);
     expect(() => verifier.advance(shrunk, signed(4, [0, 1, 2], five))).toThrow('lacks the signatures');
     expect(verifier.advance(shrunk, signed(4, [1, 2, 3], five.slice(1))).epoch).toEqual(ledger.epoch);
+  });
+
+  test.each([
+    [5, 4],
+    [6, 4],
+    [7, 5],
+  ])('with %i groups needs %i different ones', async (count, quorum) => {
+    const verifier = await loadVerifier(ledger);
+    const list = [...six, [18, 19, 20].map(listed)].slice(0, count);
+    const anchor = { ...verifier.genesis(genesis), epoch: epochOf(list) };
+    const groups = [...list.keys()].slice(-quorum);
+    expect(verifier.advance(anchor, signed(1, groups, list)).height).toBe(1);
+    for (const tooFew of [groups.slice(1), [...groups.slice(1), count - 1]])
+      expect(() => verifier.advance(anchor, signed(1, tooFew, list))).toThrow('lacks the signatures');
+  });
+
+  test('refuses an old order, and blames no validator that has inherited a number', async () => {
+    const chain = await openLedger(memoryStore());
+    const orderOf = (list: ValidatorList) => ({
+      to: membershipAddress,
+      data: toHex(encodeMembershipOrder(orderFor(genesisHash, chain.epoch, list))),
+    });
+    const first = orderOf(five);
+    await append(chain, first);
+    await append(chain, orderOf(four));
+    await expect(append(chain, first)).rejects.toThrow('it is for epoch 0');
+    await append(chain, orderOf(five));
+    await append(chain, orderOf(five.slice(1)));
+
+    const before = new Committee(genesisHash, 3, membersOf(five));
+    const after = new Committee(genesisHash, 4, membersOf(five.slice(1)));
+    const vote = (block: number) => memberVote(before, 0, { phase: 'commit', height: 4, view: 0, blockHash: hashOf(block) });
+    const evidence = { kind: 'two-votes', first: vote(1), second: vote(2) } as const;
+    const accuse = (committee: Committee, epoch: number) =>
+      append(chain, { to: misbehaviourAddress, data: toHex(encodeRecordCall(committee, { epoch, evidence })) });
+    for (const epoch of [3, 4]) await expect(accuse(after, epoch)).rejects.toThrow('not a valid proof');
+    await accuse(before, 3);
   });
 
   test('is copied with all its lists', async () => {
