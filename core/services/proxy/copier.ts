@@ -83,6 +83,7 @@ export class Copier {
   async #read({ client, signingKey }: Peer): Promise<boolean> {
     const { queue, index, signal } = this.#options;
     const untilMs = performance.now() + TURN_MS;
+    if (queue.takeOverflow(signingKey)) this.#cursors.delete(signingKey);
     do {
       const { items, next } = await this.#paced(() => client.inventory(this.#cursors.get(signingKey), signal));
       if (!queue.hasRoom(signingKey)) return false;

@@ -118,7 +118,8 @@ export class ProxyCopies {
       const unread = peers.filter((peer) => !read.includes(peer));
       this.#status = this.#statusOf(serial, unread);
     }
-    if (this.#status.missing + this.#status.damaged + this.#urgent.size === 0) await this.#datasets.clearDownloads();
+    const mayResume = this.#status.missing + this.#status.damaged + this.#urgent.size > 0;
+    await this.#datasets.clearDownloads(mayResume);
   }
 
   #statusOf(serial: number, unread: readonly Peer[]): CopyStatus {

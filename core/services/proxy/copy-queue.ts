@@ -33,6 +33,8 @@ export interface QueuedItem extends InventoryItem {
 export class CopyQueue {
   readonly #database: DatabaseSync;
   readonly #clock: Clock;
+  /** For each peer with too many unconfirmed items, the time at which the first was dropped. */
+  readonly #overflowMs = new Map<Hex, number>();
 
   constructor(database: DatabaseSync, clock: Clock) {
     this.#database = database;
@@ -52,8 +54,16 @@ export class CopyQueue {
     );
     inTransaction(this.#database, () => {
       for (const { kind, id, revision, mark, isMissing } of items) insert.run(kind, id, revision, peer, mark, Number(isMissing));
-      trim.run(peer, PEER_UNCONFIRMED_MAX);
+      const { changes } = trim.run(peer, PEER_UNCONFIRMED_MAX);
+      if (changes > 0 && !this.#overflowMs.has(peer)) this.#overflowMs.set(peer, this.#clock.nowMs());
     });
+  }
+
+  /** Returns true once, when the peer's dropped items are due for a retry. The caller must then add its whole inventory again. */
+  takeOverflow(peer: Hex): boolean {
+    const sinceMs = this.#overflowMs.get(peer);
+    if (sinceMs === undefined || this.#clock.nowMs() - sinceMs < RETRY_MS.most) return false;
+    return this.#overflowMs.delete(peer);
   }
 
   /** Queues the repair of each damaged file from this peer. */

@@ -115,9 +115,10 @@ export class DatasetCopies {
     return 'settled';
   }
 
-  /** Deletes what failed downloads have left. */
-  async clearDownloads(): Promise<void> {
-    for (const name of (await readdir(this.#folder).catch(unlessMissing)) ?? [])
+  /** Deletes what failed downloads have left. While downloads may resume, it deletes only those of deleted datasets. */
+  async clearDownloads(mayResume: boolean): Promise<void> {
+    const names = (await readdir(this.#folder).catch(unlessMissing)) ?? [];
+    for (const name of names.filter((sha256) => !mayResume || this.#options.orders.hasDeletedFile(sha256)))
       await this.#fileMutex(name, () => rm(join(this.#folder, name), { recursive: true, force: true }));
   }
 

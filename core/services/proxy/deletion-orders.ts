@@ -59,6 +59,11 @@ export class DeletionOrders {
     return this.#database.prepare('SELECT 1 FROM deletion WHERE ciphertext_hash = ? AND owner = ?').get(sha256, owner) !== undefined;
   }
 
+  /** Whether an order of any owner has deleted this file. */
+  hasDeletedFile(sha256: string): boolean {
+    return this.#database.prepare('SELECT 1 FROM deletion WHERE ciphertext_hash = ? AND finished').get(sha256) !== undefined;
+  }
+
   unfinished(): DatasetOrder[] {
     const fields = 'dataset_id AS datasetId, owner, header_hash AS headerHash, ciphertext_hash AS ciphertextHash, mark';
     return this.#database.prepare(`SELECT ${fields} FROM deletion WHERE finished = 0`).all() as unknown as DatasetOrder[];

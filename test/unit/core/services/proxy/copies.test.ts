@@ -197,6 +197,17 @@ test('stores nothing if the owner deletes the dataset during its download', asyn
   expect([await second.round(), await second.storage()]).toMatchObject([complete, { ciphertexts: 0, headers: 0 }]);
 });
 
+test('deletes the unfinished copy of a deleted dataset while other items are missing', async () => {
+  const { dataset, first, second, record } = await twoNodes();
+  const other = record();
+  await first.upload(other);
+  vi.spyOn(DiskBlobStore.prototype, 'adopt').mockRejectedValue(new Error('interrupted'));
+  await second.round();
+  await second.delete(dataset);
+  await second.round();
+  expect(readdirSync(join(second.home, 'copies'))).toEqual([other.file.sha256]);
+});
+
 test('keeps a copy of a deleted dataset for as long as its buyer may fetch it', async () => {
   const { world, trade, dataset, first, second } = await twoNodes();
   setOffer(trade, dataset, askOnChain(world, trade), 'paid', trade.now);
@@ -262,6 +273,24 @@ test('reads past pages of unknown and unrecorded items, and past a damaged heade
   const last = record();
   await first.upload(last);
   expect([await second.round(), await second.has(last)]).toEqual([complete, true]);
+});
+
+test('copies a dataset that unrecorded headers have pushed out of the queue', async () => {
+  const scene = await twoNodes();
+  const { world, dataset, first, second, record } = scene;
+  world.chain.records.clear();
+  await second.round();
+  alter(
+    second,
+    `WITH RECURSIVE numbers(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 9999)
+     INSERT INTO copy_queue SELECT 'dataset', format('0x%064x', n), 0, '${first.listed.signingKey}', NULL, 0, 1, 1 << 50 FROM numbers`,
+  );
+  await first.upload(record());
+  world.chain.records.clear();
+  await second.round();
+  world.chain.records.set(dataset.record.datasetId, dataset.record);
+  pass(scene, 61);
+  expect([await second.round(), await second.has(dataset)]).toEqual([complete, true]);
 });
 
 test('finds and repairs changed and lost files in the weekly check', async () => {
