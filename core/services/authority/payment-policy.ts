@@ -26,7 +26,11 @@ export function paymentPolicy(context: AuthorityContext, starting: StartingPayme
         coins === '1' ? say`Pay 1 coin from the treasury to ${recipient}.` : say`Pay ${coins} coins from the treasury to ${recipient}.`,
       ];
       if (owner === undefined) words.push(say`Your authority has no record of its owner.`);
-      if (isStarting) words.push(say`The payment is proposed as starting coins.`);
+      if (isStarting)
+        words.push(
+          say`The payment is proposed as starting coins.`,
+          say`Your approval never expires. If you also approve another payment to this member, both can be paid.`,
+        );
       return { kind: 'ask', words: listed(words, ' '), member: applications.byPseudonym(target)?.name };
     },
   };

@@ -142,7 +142,8 @@ export class Proposals {
       if (isAppError(error, 'CALL_REFUSED')) await this.#approvals.drop(id, error.sentences.what);
       throw error;
     });
-    if (state !== 'approved' && state !== 'done') return null;
+    // A stored `done` is no approval, and `collect` signs any call that the chain has not executed.
+    if (state !== 'approved' && !(state === 'done' && (await this.#signatures.isMade(call)))) return null;
     const { isMade, missing } = await this.#signatures.collect(call, support);
     if (isMade) {
       await this.#signatures.complete(call);

@@ -15,7 +15,13 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { type Approval, type CallProgress, signatureRequestSchema, signatureResponseSchema } from '../../sharing/authorities/approvals.ts';
+import {
+  type Approval,
+  type CallProgress,
+  outlivesProposal,
+  signatureRequestSchema,
+  signatureResponseSchema,
+} from '../../sharing/authorities/approvals.ts';
 import {
   type AuthoritiesCall,
   type CallDomain,
@@ -113,7 +119,10 @@ export class Signatures {
     const ruling = await this.#rule(call, support, state);
     if (ruling.kind === 'refuse') throw callRefused(ruling.reason);
     if (ruling.kind !== 'ask') return ruling.kind === 'sign' ? 'approved' : 'checking';
-    if (ruling.isApproved && proposer.account !== this.#context.keys.account.address) return 'approved';
+    if (proposer.account !== this.#context.keys.account.address) {
+      if (outlivesProposal(call, this.#nowSeconds(state))) throw callRefused(say`its deadline is more than 7 days away`);
+      if (ruling.isApproved) return 'approved';
+    }
     const id = this.idOf(call);
     const signers = signatures.map((signature) => signerOf(id, signature));
     const signed = this.#namesOf(signers, state);
@@ -235,9 +244,12 @@ export class Signatures {
     return among(this.#members(await this.#reader.state()), keyId);
   }
 
+  #nowSeconds({ blockSeconds }: AuthoritiesState): number {
+    return Math.max(blockSeconds, this.#context.clock.nowMs() / 1000);
+  }
+
   async #rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState): Promise<Ruling> {
-    if (call.until <= Math.max(state.blockSeconds, this.#context.clock.nowMs() / 1000))
-      return { kind: 'refuse', reason: say`the proposal has expired` };
+    if (call.until <= this.#nowSeconds(state)) return { kind: 'refuse', reason: say`the proposal has expired` };
     for (const policy of this.#policies) {
       const ruling = await policy.rule(call, support, state);
       if (ruling !== null) return ruling;

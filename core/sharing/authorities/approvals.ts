@@ -8,7 +8,7 @@ import { say } from '../../base/sentence.ts';
 import { hexOfLength } from '../enrolment.ts';
 import { NETWORK_FILE_BYTES_MAX } from '../network-file.ts';
 import { applicantSchema, reasonSchema } from '../pkg-messages.ts';
-import { callSchema } from './calls.ts';
+import { type AuthoritiesCall, callSchema } from './calls.ts';
 
 const DAY_SECONDS = 24 * 3600;
 /** A proposal waits for approvals for at most this long. */
@@ -27,6 +27,12 @@ export function deadlineAfter(nowSeconds: number): number {
  * Companies that approve a member on different days thus sign the same call, which the contract executes only once.
  */
 export const STARTING_COINS_UNTIL = 253_402_300_799;
+
+/** Whether a signature would stay valid after the operator sees the proposal expire. The proposer's clock may be in the next day. */
+export function outlivesProposal({ data, until }: AuthoritiesCall, nowSeconds: number): boolean {
+  const paysStartingCoins = data === '0x' && until === STARTING_COINS_UNTIL;
+  return !paysStartingCoins && until > deadlineAfter(nowSeconds + DAY_SECONDS);
+}
 
 const version = z.literal(3);
 const company = z.string().max(networkNameMax);

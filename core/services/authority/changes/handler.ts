@@ -83,9 +83,10 @@ export class ChangeHandler {
     const state = await this.#seat.follow();
     if (state !== undefined) await keeper.forgetSealingKeys(clock.nowMs(), state.changes);
     let hasOpen = false;
-    for (const { id, support } of (await this.#approvals.list()).filter(isOpen)) {
+    for (const { id, call, support } of (await this.#approvals.list()).filter(isOpen)) {
       const number = /^change (\d+) /.exec(support ?? '')?.[1];
-      if (number === undefined) continue;
+      // The proposer of a call chooses its `support`.
+      if (number === undefined || call !== undefined) continue;
       if (state === undefined || Number(number) > state.changes) hasOpen = true;
       else await (support === outcomeOf(state) ? this.#approvals.finish(id) : this.#approvals.drop(id));
     }

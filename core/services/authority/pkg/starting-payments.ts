@@ -1,6 +1,6 @@
 /**
  * Proposes the starting coins that the operator has granted, as soon as the member has a pseudonym. The operator can be away.
- * Invariant: the authority approves at most one call for each member. Any two majorities overlap, so the member is paid at most once.
+ * Invariant: the authority approves at most one call for each member by itself. A second payment needs a company that signs both.
  */
 import type { FastifyInstance } from 'fastify';
 import { paymentEffect } from '../../../adapters/chain/call-effects.ts';
