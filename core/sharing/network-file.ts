@@ -337,6 +337,12 @@ export function isPadded(text: string): boolean {
   return text !== fileText(JSON.parse(text));
 }
 
+/** Whether a valid network file has fields that {@link signNetworkFile} would drop. */
+export function hasUnknownFields(text: string): boolean {
+  const { network } = fileSchema.parse(JSON.parse(text));
+  return canonicalize(network) !== canonicalize(contentSchema.parse(network));
+}
+
 /** Returns the SHA-256 of a network file. The contract `Authorities` stores this hash for the approved file. */
 export function networkFileHash(text: string): Hex {
   return toHex(sha256(utf8(text)));

@@ -5,6 +5,8 @@
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { ed25519 } from '@noble/curves/ed25519.js';
+import canonicalize from 'canonicalize';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
@@ -13,6 +15,7 @@ import { authorityConnection } from '../../core/adapters/http/clients/authority.
 import { keySigner } from '../../core/adapters/http/request-signature.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { assert } from '../../core/base/assert.ts';
+import { toHex, utf8 } from '../../core/base/bytes.ts';
 import { english, type Sentence } from '../../core/base/sentence.ts';
 import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
 import { requestKeyFrom } from '../../core/crypto/request-key.ts';
@@ -29,7 +32,7 @@ import { createNetwork } from '../../core/services/operator/founding/creation.ts
 import { surveyAuthorities } from '../../core/services/operator/inspection/authorities.ts';
 import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import { withHash } from '../../core/sharing/authorities/founding-file.ts';
-import { type NetworkContent, signNetworkFile } from '../../core/sharing/network-file.ts';
+import type { NetworkContent } from '../../core/sharing/network-file.ts';
 import {
   type AuthoritiesNetwork,
   approveAll,
@@ -133,20 +136,27 @@ test('refuses the first network file if it has a wrong sender, unapproved settin
   };
   await expect(found({ ...site, plan: { ...site.plan, onStep } }, [birch, cedar])).rejects.toThrow('interrupted');
   const { content, requestKey } = await fileWithoutContracts();
-  const send = (change: object, key = requestKey) => {
-    const value = { version: 3, file: signNetworkFile({ ...content, ...change }, operatorKey), until: 1 };
+  const send = (change: object, key = requestKey, padding = '') => {
+    // `signNetworkFile` would drop an unknown field.
+    const network = { ...content, ...change };
+    const signature = toHex(ed25519.sign(utf8(`vouchsafe:network-file:1\n${canonicalize(network)}`), operatorKey));
+    const file = JSON.stringify({ network, signer: toHex(ed25519.getPublicKey(operatorKey)), signature }, null, 2);
+    const value = { version: 3, file: `${file}\n${padding}`, until: 1 };
     return authorityConnection(birch.card).sendJson({ method: 'POST', path: '/v3/founding', value, signer: keySigner(key) });
   };
   await expect(send({}, requestKeyFrom(operatorKey))).rejects.toThrow('The sender has not founded');
   const changes = [
     { name: 'Another network' },
     { development: false },
+    { unknown: true },
+    { contracts: { ...content.contracts, unknown: true } },
     { authorities: { ...content.authorities, members: [alder.card, birch.card] } },
     { pkg: { ...content.pkg, parameters: '0x00' } },
     { pkg: { ...content.pkg, enrolmentAddress: alder.card.account } },
   ];
   for (const change of changes)
     await expect(send(change)).rejects.toThrow('does not describe the network that the operator agreed to create');
+  await expect(send({}, requestKey, ' ')).rejects.toThrow('does not describe the network');
   await expect(send({})).rejects.toMatchObject({ code: 'NETWORK_CHAIN_MISMATCH' });
   expect(hasJoined(birch.home)).toBe(false);
 });

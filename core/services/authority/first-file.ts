@@ -17,7 +17,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { type AuthoritiesCall, signCall } from '../../sharing/authorities/calls.ts';
 import { FOUNDING_BODY_BYTES_MAX, foundingRequestSchema, matchesFounding, withHash } from '../../sharing/authorities/founding-file.ts';
-import { networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
+import { hasUnknownFields, isPadded, networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
 import { requireKnownContracts } from '../network/renewal.ts';
 import type { NewcomerChanges } from './changes/routes.ts';
 import type { Newcomer } from './changes/seats.ts';
@@ -46,7 +46,9 @@ export function addFirstFile(
     const foundings = (await changes.founded()).filter(({ proposal }) => proposal.next[0]?.requestKey === sender);
     if (foundings.length === 0) throw fileRefused(say`The sender has not founded a network with this authority.`);
     const founding = foundings.find(({ proposal, parameters }) => matchesFounding(network, proposal, withHash(base.engine, parameters)));
-    if (founding === undefined) throw fileRefused(say`The network file does not describe the network that the operator agreed to create.`);
+    // Later files must keep an unknown field, and this program cannot write one. Only the first founder could then propose changes.
+    if (founding === undefined || hasUnknownFields(file) || isPadded(file))
+      throw fileRefused(say`The network file does not describe the network that the operator agreed to create.`);
     await checkFounding(founding.proposal);
     await asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl: base.rpcUrl });
     await storeNetworkFile(base.home, file);
