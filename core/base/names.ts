@@ -1,4 +1,4 @@
-/** Decides which invisible characters the name of a person or a company may contain. */
+/** Decides which invisible characters the name of a person or a company may contain, and which names look alike. */
 
 const joiningLetter = String.raw`(?=[\p{L}\p{M}])[\p{scx=Arabic}\p{scx=Syriac}\p{scx=Nko}\p{scx=Mongolian}]`;
 /** The sign that removes a consonant's vowel, in the scripts of South and Southeast Asia. */
@@ -27,4 +27,16 @@ export function isVisibleName(text: string): boolean {
 /** Returns the nearest spelling for programs that refuse all joiners. A space keeps the parts of a Persian word apart. */
 export function withoutJoiners(text: string): string {
   return text.replace(wordBreak, ' ').replace(neededJoiner, '');
+}
+
+/** Latin letters, each with the digits and the Latin, Cyrillic and Greek letters that resemble it in upper or lower case. */
+const lookAlikes = 'aаα bвβ cс dԁ eеε hнһη jј kкκ l1iıіӏι mмμ nν o0оο pрρ qԛ sѕ tтτ wԝ xхχ yуυ zζ'.split(' ');
+
+/** Returns the same text for names that differ only in case, spacing, invisible characters or common look-alike letters. */
+export function nameSkeleton(name: string): string {
+  return name
+    .normalize('NFKD')
+    .toLowerCase()
+    .replace(/[\s\u2800\p{Default_Ignorable_Code_Point}]/gu, '')
+    .replace(/./gu, (letter) => lookAlikes.find((group) => group.includes(letter))?.[0] ?? letter);
 }

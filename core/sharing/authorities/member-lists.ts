@@ -1,6 +1,6 @@
 /** Compares the other authorities' lists of members, to find those that this authority should keep (docs/spec/authorities.md). */
 import { z } from 'zod';
-import { withoutJoiners } from '../../base/names.ts';
+import { nameSkeleton, withoutJoiners } from '../../base/names.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { entityRoles } from '../chain-reader.ts';
 import { hexOfLength } from '../enrolment.ts';
@@ -39,16 +39,21 @@ export function endorsementsIn(lists: readonly { readonly company: string; reado
     .sort((left, right) => (left.member.applicantKey < right.member.applicantKey ? -1 : 1));
 }
 
-export function keepingWords(endorsements: readonly Endorsement[]): Sentence {
-  const lines = endorsements.map(({ member: { name, contact, roles }, companies }) => {
+/** `known` holds the authority's own applications. They help to spot a company that lists its own key under a member's name. */
+export function keepingWords(endorsements: readonly Endorsement[], known: readonly Member[]): Sentence {
+  const byName = Map.groupBy([...known, ...endorsements.map(({ member }) => member)], ({ name }) => nameSkeleton(name));
+  const lines = endorsements.map(({ member: { applicantKey, name, contact, roles }, companies }) => {
     // The quotes keep a name from passing for a part of the sentence.
     const person = JSON.stringify(`${name} <${contact}>`);
-    return say`${person} (${roleWords(roles)}) is a member according to ${companies.join(', ')}.`;
+    const line = say`${person} (${roleWords(roles)}) is a member according to ${companies.join(', ')}.`;
+    const hasNamesake = byName.get(nameSkeleton(name))?.some((other) => other.applicantKey !== applicantKey);
+    return hasNamesake ? listed([line, say`Warning: this name also appears with another key.`], ' ') : line;
   });
-  return listed(
-    [say`Keep the following members. Too few of the current companies have approved them, so they could not renew.`, ...lines],
-    '\n',
-  );
+  const heading = [
+    say`Keep the following members. Too few of the current companies have approved them, so they could not renew.`,
+    say`Your authority cannot check what the companies say. Approving also admits anyone here who was never a member.`,
+  ];
+  return listed([listed(heading, ' '), ...lines], '\n');
 }
 
 function roleWords(roles: number): Sentence {

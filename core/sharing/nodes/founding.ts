@@ -1,6 +1,7 @@
 /** The plan by which nodes found a network, and the messages that carry it (docs/spec/formats-authorities.md). */
 import { z } from 'zod';
 import { authoritiesMax } from '../../base/limits.ts';
+import { nameSkeleton } from '../../base/names.ts';
 import { say } from '../../base/sentence.ts';
 import { chainIdMax } from '../../ledger/genesis.ts';
 import { changeRequestSchema } from '../authorities/changes/document.ts';
@@ -45,7 +46,7 @@ export function requireFittingFounders(cards: readonly NodeCard[]): void {
 
 function marksOf({ url, authority, operatorAccount, storage, validators }: NodeCard): string[] {
   return [
-    `name ${authority.name.normalize('NFKC').trim().toLowerCase()}`,
+    `name ${nameSkeleton(authority.name)}`,
     url,
     operatorAccount,
     authority.account,

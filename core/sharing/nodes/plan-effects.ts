@@ -4,6 +4,7 @@
  */
 import type { Hex } from '../../base/bytes.ts';
 import { authoritiesMax } from '../../base/limits.ts';
+import { nameSkeleton } from '../../base/names.ts';
 import { say } from '../../base/sentence.ts';
 import { type ValidatorList, validatorListFault } from '../../ledger/validators.ts';
 import { requireDistinct } from '../authorities/changes/list.ts';
@@ -76,6 +77,7 @@ export function effectsOf(plan: Plan): PlanEffects {
   const fault = layoutChangeFault(present.length, authorities.length);
   if (fault !== null) throw planInvalid(say`This change is not possible: ${fault}.`);
   requireDistinct(authorities);
+  for (const { authority } of joining) requireOwnName(authority, authorities);
   requireListable(listed);
   const companies = authorities.map(({ account, name }) => {
     const node = withAccount(listed.nodes, account);
@@ -130,6 +132,11 @@ function withCard(content: SharedContent, card: NodeCard): SharedContent {
   const moved = movedContent(content, { ...networkNodeOf(card), name }) as SharedContent;
   const members = moved.authorities.members.map((member) => (member.account === account ? { ...member, name } : member));
   return { ...moved, authorities: { ...moved.authorities, members } };
+}
+
+function requireOwnName({ name, account }: AuthorityCard, authorities: readonly AuthorityCard[]): void {
+  if (authorities.some((other) => other.account !== account && nameSkeleton(other.name) === nameSkeleton(name)))
+    throw planInvalid(say`The name ${name} looks like that of another company.`);
 }
 
 function requireListable({ nodes = [], chain }: SharedContent): void {

@@ -33,6 +33,9 @@ export function planWords(effects: PlanEffects): Sentence {
   const owners = plan.cards.map(({ authority }) => nameOf(effects, authority.account));
   const witnesses = [...new Set([proposer, ...owners])].join(', ');
   words.push(say`Before you approve, call these companies: ${witnesses}. Check that each of them sees the code ${planCode(planId(plan))}.`);
+  // A joining company has not verified the start, so the proposer could have put its own keys under the others' names.
+  const others = authorities.map(({ name }) => name).filter((name) => name !== proposer && !owners.includes(name));
+  if (payees.length > 0 && others.length > 0) words.push(say`If your company is joining, also call these: ${others.join(', ')}.`);
   return listed(words, ' ');
 }
 

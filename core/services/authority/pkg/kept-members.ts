@@ -135,7 +135,7 @@ export class KeptMembers {
   }
 
   async #askOperator(lacking: readonly Endorsement[]): Promise<void> {
-    const { documents, clock } = this.#context;
+    const { applications, documents, clock } = this.#context;
     const members = lacking.map(({ member }) => member);
     const id = hashOf(`keep ${JSON.stringify(members)}`) as Hex;
     const asked = await documents.load(document, questionSchema);
@@ -151,7 +151,8 @@ export class KeptMembers {
     if (members.length === 0) return;
     await documents.save(document, questionSchema, { version: 1, id, members, isRefused: false });
     const untilMs = clock.nowMs() + APPROVAL_SECONDS * 1000;
-    await this.#approvals.ask({ id, words: keepingWords(lacking), proposer: 'Vouchsafe', signed: [], needed: 1, untilMs });
+    const words = keepingWords(lacking, applications.all());
+    await this.#approvals.ask({ id, words, proposer: 'Vouchsafe', signed: [], needed: 1, untilMs });
   }
 
   async #applyDecision(): Promise<void> {

@@ -11,7 +11,7 @@ import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/ca
 import { signPiece } from '../../../../../core/sharing/authorities/changes/document.ts';
 import { contentWithList } from '../../../../../core/sharing/authorities/changes/list.ts';
 import type { AuthoritiesState } from '../../../../../core/sharing/authorities/reader.ts';
-import { networkFileHash, readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { networkFileHash, readNetworkFile, signNetworkFile, type TradeMarket } from '../../../../../core/sharing/network-file.ts';
 import { lastSecondOf, type Plan, planId, stepSupport } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import type { PlanState } from '../../../../../core/sharing/nodes/plan-steps.ts';
@@ -106,6 +106,25 @@ describe('the approval of a plan', () => {
       expect(await ruleOn(withContent(end, change).file)).toBe('refuse');
       expect(await ruleOn(withContent(end, change).file, end.file)).toBe('refuse');
     }
+  });
+
+  it('covers no market with other settings, or at the address of an earlier one', async () => {
+    const { steps, rule, contract } = await authorityWith(succession);
+    const [before, after] = steps.slice(-2).map(({ state }) => state) as [PlanState, PlanState];
+    const { contracts } = sharedContentOf(after.file);
+    const [earlier, market] = contracts.markets as [TradeMarket, TradeMarket];
+    for (const change of [{ threshold: 1 }, { verifier: alder.account }, { proxies: earlier.proxies }, { address: earlier.address }]) {
+      const { file } = withContent(after, { contracts: { ...contracts, markets: [earlier, { ...market, ...change }] } });
+      const effect = nameEffect(contract, networkFileHash(before.file), networkFileHash(file));
+      expect(await rule(before, { ...effect, until }, file)).toBe('refuse');
+    }
+  });
+
+  it('does not return when an ended plan is sent again', async () => {
+    const { store, stored, rulings } = await authorityWith(succession);
+    await store.end(stored, 'overtaken');
+    await store.addConsents(await store.add(stored.effects), stored.record.consents);
+    expect(await rulings()).toEqual(new Set(['wait']));
   });
 
   it('covers new shares only as the last step, for the planned list, in the file of a staying company', async () => {

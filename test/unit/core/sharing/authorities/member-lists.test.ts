@@ -1,6 +1,7 @@
 /** Tests which companies count as vouching for a member. */
 import { expect, test } from 'vitest';
-import { endorsementsIn, type MemberEntry } from '../../../../../core/sharing/authorities/member-lists.ts';
+import { english } from '../../../../../core/base/sentence.ts';
+import { endorsementsIn, keepingWords, type MemberEntry } from '../../../../../core/sharing/authorities/member-lists.ts';
 import { repeated } from '../../../../kit/network-file.ts';
 
 const mia: MemberEntry = { applicantKey: repeated('11', 32), name: 'Mia', contact: 'mia', roles: 1, state: 'admitted' };
@@ -15,4 +16,13 @@ test.each<[string, Partial<MemberEntry>[][], string[]]>([
 ])('%s', (_, changes, expected) => {
   const lists = changes.map((list, index) => ({ company: 'ABC'.charAt(index), members: list.map((change) => ({ ...mia, ...change })) }));
   expect(endorsementsIn(lists).flatMap(({ companies }) => companies)).toEqual(expected);
+});
+
+test("warns of another key under a member's name", () => {
+  const double = { ...mia, name: '\u041cia', applicantKey: repeated('22', 32) };
+  const words = (members: MemberEntry[], known: MemberEntry[]) => english(keepingWords(endorsementsIn([{ company: 'A', members }]), known));
+  expect(words([double], [mia])).toContain('with another key');
+  expect(words([double, mia], [])).toContain('with another key');
+  expect(words([mia], [mia])).not.toContain('with another key');
+  expect(words([double], [])).toContain('who was never a member');
 });

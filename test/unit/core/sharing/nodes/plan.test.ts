@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
 import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
 import type { NodeCard } from '../../../../../core/sharing/nodes/card.ts';
+import { requireFittingFounders } from '../../../../../core/sharing/nodes/founding.ts';
 import { planCode, planId } from '../../../../../core/sharing/nodes/plan.ts';
 import { effectsOf, locksOutOlderMembers, sharedContentOf } from '../../../../../core/sharing/nodes/plan-effects.ts';
 import { missingApprovals, nextStep, type PlanState } from '../../../../../core/sharing/nodes/plan-steps.ts';
@@ -62,7 +63,8 @@ describe('the steps of a plan', () => {
       'Add the chain node at https://elm.example/chain',
       'The treasury pays 2 coins to the joining companies, for their transactions',
       'Before you approve, call these companies: Alder, Elm',
-      'Check that each of them sees the code CODE.',
+      'Check that each of them sees the code CODE',
+      'If your company is joining, also call these: Birch, Cedar, Dogwood.',
     ]);
   });
 
@@ -132,6 +134,24 @@ describe('a plan', () => {
     ['does not have the keys of Birch', [edited(elm, { authority: { ...elm.card.authority, account: birch.account } })], []],
   ])('is refused with "%s", case %#', (reason, add, remove) => {
     expect(() => effectsOf(paperPlan(four, add, remove))).toThrow(reason);
+  });
+
+  it.each(['\u0410lder', 'AIder', 'Alder\u3164', 'Al\ufe00der', 'Al\u200ader'])('admits no look-alike name, case %#', (name) => {
+    const double = paperCompany(name, { host: 'other.example' });
+    expect(() => change(four, [double])).toThrow('looks like that of another company');
+    expect(() => requireFittingFounders([alder.card, double.card])).toThrow('has the name');
+  });
+
+  it('shows that a card claims the storage node of a company that has left', () => {
+    const { words } = change(change(five, [], [elm]).end, [edited(birch, { storage: [...birch.card.storage, ...elm.card.storage] })]);
+    expect(words).toContain('The storage node at https://elm.example/ moves to https://birch.example/storage-3.');
+  });
+
+  it('is overtaken at every step of another plan from the same state', () => {
+    const plans = [change(five, [], [elm]), change(five, [], [dogwood]), change(five, [paperCompany('Fir')])];
+    for (const { effects } of plans)
+      for (const { steps, end } of plans.filter((other) => other.effects !== effects))
+        for (const { state } of [...steps.slice(1), { state: end }]) expect(nextStep(effects, state).kind).toBe('overtaken');
   });
 
   it('needs the card of every company that is no node yet', () => {
