@@ -31,7 +31,7 @@ let token = '';
 let link = '';
 const faults: string[] = [];
 
-const host = { notify: () => undefined, log: (line: string) => void faults.push(line), translate: english };
+const host = { notify: () => undefined, log: (line: string) => void faults.push(line), logHealth: () => undefined, translate: english };
 
 async function start(participant: Participant): Promise<MemberProgram> {
   const program = await openProgram(participant, host);

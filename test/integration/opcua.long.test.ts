@@ -163,7 +163,7 @@ test('with a queue of 2, every change arrives and holds until the next', async (
 test("with a user's certificate, the readings reach a buyer who pays for them", async () => {
   const net = await startTradeNetwork();
   const faults: string[] = [];
-  const host = { notify: () => undefined, log: (line: string) => void faults.push(line), translate: english };
+  const host = { notify: () => undefined, log: (line: string) => void faults.push(line), logHealth: () => undefined, translate: english };
   const owner = await openProgram(net.owner, host);
   const buyer = await openProgram(net.buyer, host);
   onTestFinished(() => Promise.all([owner.close(), buyer.close()]).then(() => net.end()));

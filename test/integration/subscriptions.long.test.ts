@@ -50,7 +50,7 @@ const rowsOf = (name: string) => readFileSync(table(name), 'utf8').trim().split(
 
 async function open(name: string, participant?: Participant): Promise<MemberProgram> {
   const notify = (event: string, value: unknown) => void (event === 'notice' && name === 'buyer' && notices.push(value as Notice));
-  const host = { notify, log: (line: string) => void faults.push(`${name}: ${line}`), translate: english };
+  const host = { notify, log: (line: string) => void faults.push(`${name}: ${line}`), logHealth: () => undefined, translate: english };
   programs.set(name, await openProgram(participant ?? (await net.reopen(name)), host));
   return home(name);
 }

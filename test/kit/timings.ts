@@ -1,7 +1,7 @@
 /** Appends the time of each test file to build/test-timings.jsonl, and starts the slowest files first. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
-import { BaseSequencer, type Reporter, type TestModule, type TestSpecification } from 'vitest/node';
+import { BaseSequencer, type Reporter, type TestCase, type TestModule, type TestSpecification } from 'vitest/node';
 
 const log = new URL('../../build/test-timings.jsonl', import.meta.url);
 
@@ -14,6 +14,12 @@ interface Timing {
 
 export default class TimingsReporter implements Reporter {
   readonly #run = new Date().toISOString();
+
+  /** Vitest shows errors only at the end, which can be an hour away. */
+  onTestCaseResult(test: TestCase): void {
+    for (const { stack, message, diff = '' } of test.result().errors ?? [])
+      console.error(`Failure in ${test.module.relativeModuleId}: ${test.name}\n${stack ?? message}\n${diff}`);
+  }
 
   onTestModuleEnd(module: TestModule): void {
     // A file that ran only in part says little about its time.
