@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { ownNodeCard } from '../services/node/folder.ts';
 import { nodeAddress } from '../sharing/nodes/card.ts';
-import { ready, spawnCommand, stopService } from './service-processes.ts';
+import { exitOf, ready, spawnCommand, stopService } from './service-processes.ts';
 import type { StoryListener } from './story-parts.ts';
 
 const proposalSchema = z.object({ id: z.string(), code: z.string() });
@@ -73,7 +73,7 @@ export class NodeOperators {
     const [code] = await once(child, 'close');
     if (code === 0) return JSON.parse(output);
     throw new AppError('DEMO_CHECK_FAILED', {
-      what: `The command of ${company} failed: ${output.trim()}`,
+      what: `The command of ${company} failed (${exitOf(child)}): ${output.trim()}`,
       consequence: 'The demo was stopped here.',
       remedy: 'Fix that problem and try again.',
     });

@@ -3,6 +3,11 @@ import type { ChildProcess } from 'node:child_process';
 import { startOwnProcess } from '../adapters/system/own-process.ts';
 import { AppError } from '../base/app-error.ts';
 
+/** Says how a child has ended. */
+export function exitOf({ exitCode, signalCode }: ChildProcess): string {
+  return signalCode === null ? `exit code ${exitCode}` : `signal ${signalCode}`;
+}
+
 /** Stops a service and waits for its exit. */
 export function stopService(service: ChildProcess): Promise<void> {
   return new Promise((resolve) => {
@@ -43,7 +48,7 @@ export function ready(child: ChildProcess, kind: string, times = 1, line = /^rea
     const failed = () =>
       reject(
         new AppError('SERVICE_NOT_STARTED', {
-          what: `The ${kind} did not start: ${text.trim().slice(-600)}`,
+          what: `The ${kind} did not start (${exitOf(child)}): ${text.trim().slice(-600)}`,
           consequence: 'The demo was not started.',
           remedy: 'Fix that problem and try again.',
         }),

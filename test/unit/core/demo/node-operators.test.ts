@@ -1,0 +1,15 @@
+import { spawn } from 'node:child_process';
+import { expect, test, vi } from 'vitest';
+import { NodeOperators } from '../../../../core/demo/node-operators.ts';
+
+class FailingOperators extends NodeOperators {
+  protected override spawn() {
+    return spawn(process.execPath, ['-e', 'process.exit(7)']);
+  }
+}
+
+test('names the exit code of a failed command, and of a node that does not start', async () => {
+  const operators = new FailingOperators('demo', '', { stage: vi.fn(), done: vi.fn(), check: vi.fn(), progress: vi.fn() }, []);
+  await expect(operators.run('Alder', ['node', 'status'])).rejects.toThrow('The command of Alder failed (exit code 7)');
+  await expect(operators.up('Alder')).rejects.toThrow('did not start (exit code 7)');
+});
