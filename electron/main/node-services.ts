@@ -2,7 +2,7 @@
  * Describes the processes of a company's node: its manager, and one for each role.
  * Only the manager gets the sealing key. It gives each role its homes' keys, so a role can restart while the app is locked.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RoleName } from '../../core/services/node/folder.ts';
 import type { ServiceKind } from '../views.ts';
@@ -17,6 +17,11 @@ interface NodePorts {
 /** The node's own module would load cryptography into the main process. */
 export function holdsNode(home: string): boolean {
   return existsSync(join(home, 'node.json'));
+}
+
+/** Returns the numbers in the names of the storage nodes' homes. */
+export function storageNumbersIn(home: string): number[] {
+  return readdirSync(home).flatMap((name) => /^proxy-(\d+)$/.exec(name)?.slice(1).map(Number) ?? []);
 }
 
 /** Returns the processes in the order of their start. */

@@ -17,7 +17,7 @@ import { scheduleView } from '../../core/services/backup/schedule.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import type { ProxyStorage } from '../../core/services/proxy/proxy.ts';
 import type { Installation, NetworkRecord } from './installation.ts';
-import { holdsNode } from './node-services.ts';
+import { holdsNode, storageNumbersIn } from './node-services.ts';
 import type { UserPlaces } from './places.ts';
 import type { Services } from './supervisor.ts';
 
@@ -89,8 +89,11 @@ async function record(ports: WatchPorts, network: NetworkRecord): Promise<void> 
 async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Sentence[]> {
   const parts = partsOf(ports, network);
   const nodes = parts.filter(({ part, state }) => part.kind === 'proxy' && state === 'running');
-  const full = await Promise.all(nodes.map(({ service }) => isNearlyFull(ports.services, service)));
-  const schedule = await scheduleView(ports.places.network(network.id), Date.now()).catch((error: unknown) => ({
+  const home = ports.places.network(network.id);
+  // All storage nodes of a company's node share one process.
+  const requests = holdsNode(home) ? storageNumbersIn(home).map((index) => ({ index })) : [{}];
+  const full = await Promise.all(nodes.flatMap(({ service }) => requests.map((request) => isNearlyFull(ports.services, service, request))));
+  const schedule = await scheduleView(home, Date.now()).catch((error: unknown) => ({
     failure: error,
     isOverdue: false,
   }));
@@ -102,8 +105,9 @@ async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Se
   ];
 }
 
-async function isNearlyFull(services: Services, proxy: string): Promise<boolean> {
-  const asked = services.call<{ readonly storage: ProxyStorage | null }>(proxy, 'status', {}).catch(() => null); // its state shows the error
+async function isNearlyFull(services: Services, proxy: string, request: { index?: number }): Promise<boolean> {
+  // The service's state shows an error.
+  const asked = services.call<{ readonly storage: ProxyStorage | null }>(proxy, 'status', request).catch(() => null);
   const storage = (await Promise.race([asked, wait(timeoutMs, null)]))?.storage;
   return storage != null && nearlyUsedQuotas(storage).length > 0;
 }

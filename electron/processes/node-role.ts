@@ -9,7 +9,7 @@ runService(async (_, surroundings) => {
   const { services, stop } = await startRole(launch, serviceLog(surroundings, launch.role === 'authority'));
   const handlers = {
     /** `index` is the number of a storage node's home. */
-    status: async ({ index = 1 }: { readonly index?: number }) => ({
+    status: async ({ index }: { readonly index: number }) => ({
       storage: (await services.get(`proxy-${index}`)?.storage?.()) ?? null,
     }),
   };
