@@ -12,6 +12,7 @@ import { checkNetworkOnChain } from '../../core/adapters/chain/network-check.ts'
 import type { Hex } from '../../core/base/bytes.ts';
 import { type Running, startService } from '../../core/services/hosting/service-home.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
+import { requireServingNodes } from '../../core/services/operator/changes/chain-nodes.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import type { Network, TradeMarket } from '../../core/sharing/network-file.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
@@ -65,6 +66,11 @@ function otherKey(circuits: TradeMarket['circuits']): TradeMarket['circuits'] {
 describe('checking a network file against its chain', () => {
   test('accepts the file that was created with the chain', async () => {
     await expect(checkNetworkOnChain(provider, network)).resolves.toBeUndefined();
+  });
+
+  test('reports a node of the right chain that lacks a contract as catching up', async () => {
+    const later = withMarket(network, ({ address }) => ({ address: other(address) }));
+    await expect(requireServingNodes(later, network.chain.rpcUrls.slice(0, 1))).rejects.toThrow('is still catching up');
   });
 
   const changes: [string, (network: Network) => Network][] = [

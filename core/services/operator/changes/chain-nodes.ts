@@ -3,6 +3,8 @@
  * An operator runs these checks before proposing the change, and each authority runs them before signing the change.
  */
 import { providerOf } from '../../../adapters/chain/connect.ts';
+import { asking } from '../../../adapters/chain/contract-events.ts';
+import type { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../../../adapters/chain/network-check.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -61,12 +63,20 @@ export async function requireServingNodes(network: Network, next: string[], agre
       await checkNetworkOnChain(provider, network);
     } catch (error) {
       if (!isAppError(error)) throw error;
+      // A node with the right genesis block differs from the file only until it has caught up.
+      if (error.code === 'NETWORK_CHAIN_MISMATCH' && (await hasGenesisOf(provider, network)))
+        refuse(say`The chain node at ${rpcUrls.join(', ')} is still catching up with the chain.`);
       refuse(say`This network's chain is not available at ${rpcUrls.join(', ')}. ${error.sentences.what}`);
     } finally {
       provider.destroy();
     }
   }
 }
+
+const hasGenesisOf = asking(
+  async (provider: ChainProvider, { chain }: Network) =>
+    chain.genesisHash !== null && (await provider.getBlock(0))?.hash === chain.genesisHash,
+);
 
 function refuse(what: Sentence): never {
   throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
