@@ -66,11 +66,13 @@ const storageNodes = z.array(z.int().min(1).max(99)).min(1).max(99);
 export const operatorOperations = {
   'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView)),
   'ownNetwork.decide': operator.task(decision, views.applicationView, { cancellable: false }),
-  /** Returns the amount that applies. `needsRepeat` means that a sole operator must call again once the member has enrolled. */
+  /** Returns the amount that applies. `needsRepeat` means that a sole operator's coins wait for the member's enrolment. */
   'ownNetwork.grantStartingCoins': noWindow.task(
     applicationRef.extend({ amount: wei }),
     z.strictObject({ amount: wei, needsRepeat: z.boolean() }),
   ),
+  /** Waits for the enrolment, and sends the granted coins. Other commands can use the operator's home meanwhile. */
+  'ownNetwork.awaitStartingCoins': noWindow.task(applicationRef, z.strictObject({ isSent: z.boolean() })),
   /** `isResumed` means that the same payment was interrupted earlier. It is finished now, and no second one was sent. */
   'ownNetwork.fund': operator.task(z.strictObject({ address, amount: wei, reason }), z.strictObject({ isResumed: z.boolean() }), {
     cancellable: false,

@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { begin, vouchsafe } from '../kit/command-line.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'json-'));
@@ -62,9 +62,16 @@ test('enrols members, and keeps their recovery phrases out of standard error', a
     expect(phrase.split(' ')).toHaveLength(24);
     expect(messages).not.toContain(phrase);
     expect(await operator(`pkg approve ${applicationId}`)).toEqual({ applicationId, state: 'approved' });
-    const admit = () => operator(`pkg approve ${applicationId} --coins 5`);
+    const admit = () => operator(`pkg approve ${applicationId} --coins 5 --no-wait`);
     expect(await admit()).toMatchObject({ coins: '5', needsRepeat: true });
+    const waiting = begin(['pkg', 'approve', applicationId, '--coins', '5', '--network-home', at('net')], { passphrase });
+    onTestFinished(() => waiting.end('SIGTERM'));
+    await waiting.says('Waiting for the member to enrol');
+    await vi.waitFor(() => operator('pkg list'), 60_000);
     const [{ address }] = (await person('identity enrol --count 1')).pseudonyms;
+    await waiting.says('The starting coins were sent.');
+    await waiting.end('SIGTERM');
+    expect(await person('identity show')).toMatchObject({ pseudonyms: [{ coins: '5' }] });
     for (let round = 0; round < 2; round++) expect(await admit()).toMatchObject({ coins: '5', needsRepeat: false });
     expect(await network(`fund ${address} 15`)).toEqual({ to: address, coins: '15' });
   }

@@ -150,7 +150,7 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
 export async function decide(
   outcome: 'approve' | 'refuse' | 'revoke',
   text: string,
-  options: OperatorOptions & { readonly reason: string; readonly coins?: string },
+  options: OperatorOptions & { readonly reason: string; readonly coins?: string; readonly wait?: boolean },
 ): Promise<void> {
   const id = hexArgument(text, 16, 'the id of an application');
   const wei = options.coins === undefined ? undefined : parseCoins(options.coins, '--coins');
@@ -162,8 +162,13 @@ export async function decide(
     const coins = formatCoins(BigInt(amount));
     addResult<'pkg approve'>({ applicationId: id, state, coins, needsRepeat });
     if (BigInt(amount) !== wei) printMessage('Your earlier amount still applies. To send more, use `vouchsafe network fund`.');
-    if (needsRepeat) print(`Starting coins: ${coins}, not sent yet. Repeat this command once the member has enrolled.`);
-    else print(`Starting coins: ${coins}. The enrolled member gets them once, if a majority of the companies gives this amount.`);
+    if (!needsRepeat)
+      return print(`Starting coins: ${coins}. The enrolled member gets them once, if a majority of the companies gives this amount.`);
+    if (!options.wait) return print(`Starting coins: ${coins}, not sent yet. Repeat this command once the member has enrolled.`);
+    printMessage('Waiting for the member to enrol, to send the coins. You can also stop this command, and repeat it later.');
+    const { isSent } = await call('ownNetwork.awaitStartingCoins', { applicationId: id });
+    addResult<'pkg approve'>({ needsRepeat: !isSent });
+    print(isSent ? 'The starting coins were sent.' : 'No coins were sent. If the member is still approved, repeat this command.');
   });
 }
 

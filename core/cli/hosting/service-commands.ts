@@ -51,7 +51,9 @@ export function serviceCommands(): Command[] {
         '',
       )
       .action(async (text, options) => (await actions()).decide(outcome, text, options));
-  decision('approve').option('--coins <amount>', 'starting coins, paid once; all approving companies give the same amount');
+  decision('approve')
+    .option('--coins <amount>', 'starting coins, paid once; all approving companies give the same amount')
+    .option('--no-wait', "do not wait for the member's enrolment; a sole operator then repeats the command to pay");
   decision('refuse');
   decision('revoke');
   operator('compare', 'compare the readings of two recorded datasets, to check whether exclusive data was sold again')

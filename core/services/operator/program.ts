@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { retry } from '../../adapters/system/polling.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -105,6 +106,17 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
         await startingCoins.send(signal);
         return { amount: String(granted), needsRepeat: await startingCoins.isUnsent(id) };
       }),
+    'ownNetwork.awaitStartingCoins': async ({ applicationId }) => {
+      const id = applicationId as Hex;
+      const coins = await operator.use(async (open) => open.startingCoins);
+      await operator.whileClosed(() => coins.awaitEnrolment(id, signal));
+      const send = () =>
+        operator.use(async ({ startingCoins }) => {
+          await startingCoins.send(signal);
+          return { isSent: !(await startingCoins.isUnsent(id)) };
+        });
+      return retry(send, (error) => isAppError(error, 'HOME_IN_USE'), { everyMs: 1000, signal });
+    },
     'ownNetwork.fund': ({ address, amount, reason = '' }) =>
       operator.use((open) => withReason(open.authority, reason, open.fund(address as Hex, BigInt(amount)))),
     'ownNetwork.judge': async ({ offerId, decide }) => {

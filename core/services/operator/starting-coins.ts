@@ -7,6 +7,8 @@
 
 import { z } from 'zod';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { poll, retry } from '../../adapters/system/polling.ts';
+import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { TaskQueue } from '../../base/task-queue.ts';
 import { callSchema } from '../../sharing/authorities/calls.ts';
@@ -14,6 +16,9 @@ import type { SignedTransaction } from '../../sharing/chain.ts';
 import type { ApplicationState } from '../../sharing/pkg-messages.ts';
 import type { Majority } from './majority.ts';
 import { type TransferPorts, transferSchema } from './transfers.ts';
+
+const POLL_MS = 1000;
+const transientCodes = ['SERVICE_UNREACHABLE', 'SERVICE_BUSY'];
 
 const prefix = 'starting-coins-';
 const promiseSchema = z.strictObject({
@@ -66,6 +71,16 @@ export class StartingCoins {
   /** Whether the member's coins wait for a later call of {@link send}. */
   async isUnsent(applicationId: Hex): Promise<boolean> {
     return (await this.#ports.documents.load(documentOf(applicationId), promiseSchema))?.isSent === false;
+  }
+
+  /** Waits until the member has enrolled or has lost its approval. It outlasts a restart of the PKG, and works after the home is closed. */
+  async awaitEnrolment(applicationId: Hex, signal: AbortSignal): Promise<void> {
+    const pace = { everyMs: POLL_MS, signal };
+    await poll(async () => {
+      const members = await retry(this.#ports.members, (error) => isAppError(error) && transientCodes.includes(error.code), pace);
+      const member = members.find((each) => each.applicationId === applicationId);
+      return member?.state === 'approved' && member.addresses.length === 0 ? undefined : true;
+    }, pace);
   }
 
   /** Pays each approved member who has enrolled. Returns how many were paid. @throws AppError `CHAIN_*`, `SERVICE_*` */

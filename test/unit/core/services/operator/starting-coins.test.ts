@@ -52,6 +52,14 @@ it('waits for the enrolment, then pays once', async () => {
   expect(sign.mock.calls).toEqual([[hex(20), 40n]]);
 });
 
+it.each([{ addresses: [hex(20)] }, { state: 'revoked' }])('awaits an approved member until it has %o', async (change) => {
+  const { coins, member } = await memberOwed(40n);
+  member.addresses = [];
+  await expect(coins.awaitEnrolment(member.applicationId, AbortSignal.timeout(10))).rejects.toMatchObject({ name: 'TimeoutError' });
+  Object.assign(member, change);
+  await coins.awaitEnrolment(member.applicationId, signal);
+});
+
 it('resends an interrupted transfer, and signs a new transfer only if another transaction has used the nonce', async () => {
   const { coins, deliver, nonces } = await memberOwed(40n);
   deliver.mockRejectedValueOnce(new Error('gone')).mockResolvedValueOnce({ kind: 'replaced' });
