@@ -228,7 +228,7 @@ export const contract = {
   /** These three only propose. After the approvals, the nodes do the rest, also while the app is locked. */
   'ownNetwork.found': operator.task(networkRef.extend({ name, addresses: authorityAddresses.min(1) }), done),
   'ownNetwork.changeNodes': operator.task(
-    planRef.extend({ add: authorityAddresses, remove: z.array(name).max(authoritiesMax) }),
+    planRef.extend({ add: authorityAddresses, remove: z.array(name).max(authoritiesMax), handsOver: z.boolean().optional() }),
     proposed,
     { cancellable: false },
   ),

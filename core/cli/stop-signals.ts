@@ -2,3 +2,20 @@
 
 /** SIGHUP arrives when the terminal is closed. */
 export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/** A stop signal aborts `work`, and ends the process only after `work` has cleaned up. */
+export async function abortingOnStop<Result>(work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+  const stopping = new AbortController();
+  let received: NodeJS.Signals | undefined;
+  const stop = (signal: NodeJS.Signals) => {
+    received = signal;
+    stopping.abort();
+  };
+  for (const signal of stopSignals) process.on(signal, stop);
+  try {
+    return await work(stopping.signal);
+  } finally {
+    for (const signal of stopSignals) process.off(signal, stop);
+    if (received !== undefined) process.kill(process.pid, received);
+  }
+}

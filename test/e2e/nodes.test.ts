@@ -53,6 +53,8 @@ test("a network's only operator invites the node, and becomes a node too", async
   await type({ 'Name of your company': 'Alder', 'Addresses of the other companies': address });
   await agree('Continue');
   await says(alder, /^With two companies, trading stops/);
+  expect(await alder.window.getByRole('button', { name: 'Propose the change' }).isDisabled()).toBe(true);
+  await alder.window.getByText(/^Hand over the treasury/).click();
   await expectGoodLayout(alder, 'node-invite');
   await agree('Propose the change');
   await approveProposal(birch, /Birch/);

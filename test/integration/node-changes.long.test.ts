@@ -55,10 +55,11 @@ async function untilDone(id: Hex, ...nodes: TestNode[]): Promise<void> {
     for (const { name, events } of started)
       process.stderr.write(`${name} ${JSON.stringify(events.filter(({ data }) => data?.reason).slice(-8))}\n`);
   });
-  for (const { home, lock } of nodes) {
+  for (const { home, lock, events } of nodes) {
     const authority = await openOwnAuthority(home, lock);
     await expect.poll(async () => (await plansAt(authority)).find((plan) => plan.id === id), patience).toMatchObject({ state: 'done' });
     expect((await authority.approvals()).filter(({ state, call }) => state !== 'done' || call?.value.startsWith('1'))).toEqual([]);
+    expect(JSON.stringify(events.filter(({ event }) => event === 'plan-delayed'))).not.toContain('The chain is not the one');
   }
 }
 
@@ -169,6 +170,34 @@ describe('three companies', () => {
     await untilDone(id, alder, birch, cedar);
     expect(await layoutAt(birch)).toEqual({ shares: 'ABC', storage: 'AABBC', groups: 'ABC ABC ABC ABC' });
   });
+
+  it('restart a stopped chain from two backups with the same validators', async () => {
+    const backupOf = ({ name }: TestNode) => [join(folder, `${name}-newest.backup`), '--backup-passphrase-file', secret];
+    const restore = async (lost: TestNode) => {
+      const home = join(folder, `${lost.name}-same`);
+      const { errors } = await attempt({ home }, 'backup', 'restore', ...backupOf(lost), '--same-validators');
+      expect(errors).toContain('The validators keep their keys');
+      const restored = await start(lost.name, { home });
+      expect(restored.address).toBe(lost.address);
+      return restored;
+    };
+    for (const node of [birch, cedar]) await run(node, 'backup', 'save', ...backupOf(node));
+    await Promise.all([alder, birch, cedar].map((node) => node.stop()));
+    await alder.start();
+    birch = await restore(birch);
+    cedar = await restore(cedar);
+    const payment = ['network', 'fund', alder.card.operatorAccount, '3'];
+    await expect.poll(async () => (await attempt(alder, ...payment)).output, patience).toContain('AUTHORITIES_WAITING');
+    await run(birch, ...payment);
+  });
+
+  it('get one group each when a fourth joins', async () => {
+    const dogwood = await start('Dogwood');
+    const { id } = await run(alder, 'node', 'add', dogwood.address, '--no-wait');
+    await approve(id, birch, dogwood);
+    await untilDone(id, alder, birch, cedar, dogwood);
+    expect(await layoutAt(dogwood)).toEqual({ shares: 'ABCD', storage: 'ABCD', groups: 'AAA BBB CCC DDD' });
+  });
 });
 
 describe('a network of one operator', () => {
@@ -181,7 +210,11 @@ describe('a network of one operator', () => {
     await run({ home }, 'network', 'create', '--name', 'Forest', '--host', '127.0.0.1', '--first-port', '0');
     alder = await start('Alder', { home });
     birch = await start('Birch');
-    const { id } = await run(alder, 'node', 'add', birch.address, '--no-wait');
+    const impossible = await attempt(alder, 'node', 'remove', 'Oak', '--successor', birch.address, '--hand-over');
+    expect(impossible.output).toContain('No company of this network');
+    expect((await attempt(alder, 'node', 'add', birch.address)).output).toContain('HAND_OVER_NEEDS_CONFIRMATION');
+    const { id } = await run(alder, 'node', 'add', birch.address, '--hand-over', '--no-wait');
+    expect(await run(alder, 'node', 'add', birch.address, '--no-wait')).toMatchObject({ id });
     await approve(id, birch);
     await untilDone(id, alder, birch);
     expect(await layoutAt(birch)).toEqual({ shares: 'AB', storage: 'AABB', groups: 'AAA AAA BBB BBB' });

@@ -1,16 +1,18 @@
 /** Two companies found a network with `vouchsafe node found`. The tests build on each other. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { askValidators } from '../../core/adapters/chain/epoch-reader.ts';
+import { probeCertificate } from '../../core/adapters/http/certificates/certificate-probe.ts';
 import { readGenesisFile } from '../../core/adapters/ledger/genesis-file.ts';
 import { plannedNetwork } from '../../core/services/authority/founding/planned-network.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
+import { readNode } from '../../core/services/node/folder.ts';
 import { matchesFounding } from '../../core/sharing/authorities/founding-file.ts';
 import type { Network, TradeMarket } from '../../core/sharing/network-file.ts';
-import { vouchsafe } from '../kit/command-line.ts';
+import { begin, vouchsafe } from '../kit/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../kit/nodes.ts';
 import { typist } from '../kit/typing-member.ts';
 
@@ -87,6 +89,26 @@ test('a founder signs no first file with other storage nodes, proving keys or pi
     expect(matches({ markets: [{ ...market, ...change }] })).toBe(false);
   for (const change of [{ nodes: undefined }, { nodes: network.nodes?.slice(1) }, { checkpoint: undefined }])
     expect(matches(change)).toBe(false);
+});
+
+test('a refused move does not touch the node', async () => {
+  const savedAt = () => statSync(join(birch.home, 'node.json')).mtimeMs;
+  const before = savedAt();
+  const { errors } = await vouchsafe(['node', 'move', '--host', '127.0.0.2', '--home', birch.home], run);
+  expect(errors).toContain('Other machines cannot reach');
+  expect(savedAt()).toBe(before);
+});
+
+test('a move that is stopped at a taken port restores the address and the certificate', async () => {
+  const { home, card, events } = birch;
+  const before = await readNode(home);
+  const seen = events.length;
+  const taken = new URL(alder.card.url).host;
+  const moving = begin(['node', 'move', '--host', '127.0.0.1', '--listen', taken, '--new-certificate', '--home', home], run);
+  await expect.poll(() => events.slice(seen).map(({ event }) => event), { timeout: 60_000 }).toContain('service-failed');
+  await moving.end('SIGTERM');
+  expect(await readNode(home)).toEqual(before);
+  await expect.poll(() => probeCertificate(card.authority), { timeout: 60_000, interval: 200 }).toBe('trusted');
 });
 
 test('`node status` shows both companies, also while the own node is stopped', async () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, onTestFinished, test } from 'vitest';
 import { nodeCardAt } from '../../core/services/node/cards.ts';
-import { createNode, relocateNode } from '../../core/services/node/creation.ts';
+import { createNode, prepareMove } from '../../core/services/node/creation.ts';
 import { roleNames } from '../../core/services/node/folder.ts';
 import { usageOf } from '../bench/feeds/usage.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
@@ -92,7 +92,7 @@ test('it also returns after its validators have changed their view, as each reco
 });
 
 test("a front on systemd's socket exits after a move, and every unit stops cleanly", async () => {
-  await relocateNode({ ...settings, home: systemd.home, host: 'localhost' });
+  await (await prepareMove({ ...settings, home: systemd.home, host: 'localhost' })).apply();
   await units[1]?.ended;
   for (const { stop } of units) expect(await stop()).toEqual([0, null]);
 });

@@ -5,27 +5,31 @@ import { proposeMove, proposePlan, waitForPlan } from '../../services/node/plans
 import { openOwnAuthority } from '../../services/operator/operator.ts';
 import { type PlanProgress, planStep } from '../../sharing/nodes/plan-progress.ts';
 import { addResult, print, printMessage } from '../output.ts';
+import { abortingOnStop } from '../stop-signals.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
 import { type PlaceFlags, placeFrom } from './up-action.ts';
 
 interface PlanOptions extends HomeOptions {
   readonly lockOutOlderMembers?: boolean;
+  readonly handOver?: boolean;
   readonly wait: boolean;
 }
 
 type Propose = (common: { home: string; lock: DocumentLock; locksOutOlderMembers: boolean }) => Promise<PlanProgress | null>;
 
 export function add(addresses: readonly string[], options: PlanOptions): Promise<void> {
-  return run(options, (common) => proposePlan({ ...common, add: addresses }));
+  return run(options, (common) => proposePlan({ ...common, add: addresses, handsOver: options.handOver }));
 }
 
 export function remove(company: string, options: PlanOptions & { readonly successor?: readonly string[] }): Promise<void> {
-  return run(options, (common) => proposePlan({ ...common, add: options.successor, remove: [company] }));
+  return run(options, (common) => proposePlan({ ...common, add: options.successor, remove: [company], handsOver: options.handOver }));
 }
 
 export function move(options: PlanOptions & PlaceFlags & { readonly newCertificate?: boolean }): Promise<void> {
   const place = placeFrom(options);
-  return run(options, (common) => proposeMove({ ...common, ...place, newCertificate: options.newCertificate }));
+  return run(options, (common) =>
+    abortingOnStop((signal) => proposeMove({ ...common, ...place, newCertificate: options.newCertificate, signal })),
+  );
 }
 
 async function run(options: PlanOptions, propose: Propose): Promise<void> {

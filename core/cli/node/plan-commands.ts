@@ -2,6 +2,8 @@
 import type { Command } from 'commander';
 import { homeCommand } from '../home-command.ts';
 
+const handOverHelp = "confirm that a sole operator's control passes to the authorities, permanently";
+
 export function addPlanCommands(node: Command): void {
   const planCommand = (name: string, description: string) =>
     homeCommand(node, name, description, { home: "your node's folder" })
@@ -10,11 +12,13 @@ export function addPlanCommands(node: Command): void {
 
   planCommand('add', 'propose to add companies, or to accept a restored node')
     .argument('<addresses...>', 'the addresses that the nodes print')
+    .option('--hand-over', handOverHelp)
     .action(async (addresses, options) => (await import('./plan-actions.ts')).add(addresses, options));
 
   planCommand('remove', 'propose to remove a company; it need not agree or be online')
     .argument('<company>', "the company's name")
     .option('--successor <addresses...>', 'the node that takes its place; needed unless four companies remain')
+    .option('--hand-over', handOverHelp)
     .action(async (company, options) => (await import('./plan-actions.ts')).remove(company, options));
 
   planCommand('move', 'give your running node a new address and certificate, and propose them')

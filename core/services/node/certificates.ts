@@ -7,18 +7,30 @@ import type { NetworkAuthority } from '../../sharing/network-file.ts';
 const document = 'node-certificates';
 const pem = z.string().max(4096);
 const schema = z.array(z.strictObject({ host: z.string(), root: pem, pair: z.strictObject({ cert: pem, key: pem }) }));
+export type Certificates = z.infer<typeof schema>;
 
-export async function certificatesIn(front: Documents): Promise<z.infer<typeof schema>> {
+export async function certificatesIn(front: Documents): Promise<Certificates> {
   return (await front.load(document, schema)) ?? [];
 }
 
-/** Returns the root for `host`. If there is none, or it is `outdated`, creates one with its only certificate. */
-export async function certifyHost(front: Documents, host: string, outdated?: NetworkAuthority): Promise<NetworkAuthority> {
-  const stored = await certificatesIn(front);
+export function saveCertificates(front: Documents, certificates: Certificates): Promise<void> {
+  return front.save(document, schema, certificates);
+}
+
+/** Returns the root for `host`, and the list that holds it. If there is none, or it is `outdated`, creates one with its only certificate. */
+export function withHost(stored: Certificates, host: string, outdated?: NetworkAuthority) {
   const known = stored.find((entry) => entry.host === host);
-  if (known !== undefined && known.root !== outdated?.certificate) return { host, certificate: known.root };
+  if (known !== undefined && known.root !== outdated?.certificate) return { root: { host, certificate: known.root }, certificates: stored };
   const root = makeAuthority();
   const others = stored.filter((entry) => entry !== known);
-  await front.save(document, schema, [...others, { host, root: root.cert, pair: issueCertificate(root, host) }]);
-  return { host, certificate: root.cert };
+  const certificates = [...others, { host, root: root.cert, pair: issueCertificate(root, host) }];
+  return { root: { host, certificate: root.cert }, certificates };
+}
+
+/** Returns the root for `host`, and saves a new one if there is none. */
+export async function certifyHost(front: Documents, host: string): Promise<NetworkAuthority> {
+  const stored = await certificatesIn(front);
+  const { root, certificates } = withHost(stored, host);
+  if (certificates !== stored) await saveCertificates(front, certificates);
+  return root;
 }

@@ -14,11 +14,12 @@ import { say } from '../../base/sentence.ts';
 import type { RequestKey } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { ListedValidator } from '../../ledger/validators.ts';
-import { type AuthorityCard, authorityCard, type NetworkNode, readNetworkFile } from '../../sharing/network-file.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import { type AuthorityCard, authorityCard, type NetworkAuthority, type NetworkNode, readNetworkFile } from '../../sharing/network-file.ts';
 import { type NodeCard, nodeAddress, signNodeCard } from '../../sharing/nodes/card.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { openAuthorityKeys, publicKeysOf } from '../authority/keys.ts';
-import { certifyHost } from './certificates.ts';
+import { type Certificates, certificatesIn, certifyHost, saveCertificates, withHost } from './certificates.ts';
 import { putJson, textIn } from './files.ts';
 import { FORMER_PLACES_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode } from './folder.ts';
 import { closing, createHomes, LOCAL_PORTS } from './homes.ts';
@@ -55,22 +56,28 @@ export async function createNode(options: NodeOptions): Promise<{ card: NodeCard
   return { card, address: nodeAddress(card) };
 }
 
-/** Gives a node a new address with the same keys, also while it runs. It keeps answering at the former one. Safe to repeat. */
-export async function relocateNode(options: NodeOptions & { readonly newCertificate?: boolean | undefined }): Promise<NodeCard> {
-  const known = await readNode(options.home);
+/**
+ * Makes the card for a new address with the same keys. Nothing changes until `apply`, which also works while the node runs.
+ * The node then keeps answering at its former address. Safe to repeat.
+ */
+export async function prepareMove(options: NodeOptions & { readonly newCertificate?: boolean | undefined }) {
+  const { home, newCertificate } = options;
+  const known = await readNode(home);
   const place = await changedPlace(known.place, options);
-  if (options.newCertificate) await replaceCertificate(options, place, known.card);
-  const formerPlaces = [known.place, ...known.formerPlaces].filter((former) => originOf(former) !== originOf(place));
-  return moveTo(options, { ...known, place, formerPlaces: formerPlaces.slice(0, FORMER_PLACES_MAX) });
-}
-
-/** Replaces only the root that the network lists, so a repeated call keeps the one that waits for approval. */
-async function replaceCertificate({ home, lock }: NodeOptions, place: NodePlace, card: NodeCard): Promise<void> {
-  if (!isPinned(place))
+  if (newCertificate && !isPinned(place))
     throw settingsInvalid(say`This node uses no certificate of its own.`, say`To renew a public certificate, replace its files.`);
-  const listed = await listedNode(home, card);
-  const front = await HomeStore.openBesideService(join(home, 'front'), lock);
-  await closing(front, () => certifyHost(homeDocuments(front), hostnameOf(place), listed?.authority));
+  // Replace only the root that the network lists, so a repeated move keeps the one that waits for approval.
+  const outdated = newCertificate ? (await listedNode(home, known.card))?.authority : undefined;
+  const stored = await withFront(options, certificatesIn);
+  const { root, certificates } = withHost(stored, hostnameOf(place), outdated);
+  const card = cardFor(place, known.card, root, await signerOf(options));
+  const formerPlaces = [known.place, ...known.formerPlaces].filter((former) => originOf(former) !== originOf(place));
+  const moved = { ...known, place, card, formerPlaces: formerPlaces.slice(0, FORMER_PLACES_MAX) };
+  const save = async (settings: NodeSettings, served: Certificates) => {
+    await withFront(options, (front) => saveCertificates(front, served));
+    return saveNode(home, settings);
+  };
+  return { card, apply: () => save(moved, certificates), undo: () => save(known, stored) };
 }
 
 async function createFolder(options: NodeOptions): Promise<NodeCard> {
@@ -88,7 +95,8 @@ async function createFolder(options: NodeOptions): Promise<NodeCard> {
   const homes = await createHomes(home, lock, free);
   const keys = { ...homes, authority: { name, ...publicKeysOf(homes.authority) } };
   const front = await HomeStore.openOrCreate(join(home, 'front'), lock);
-  const card = await closing(front, () => cardFor(place, keys, front, homes.authority.requestKey));
+  const root = await closing(front, () => certifyHost(homeDocuments(front), hostnameOf(place)));
+  const card = cardFor(place, keys, root, homes.authority.requestKey);
   return saveNode(home, { version: 1, place, formerPlaces: [], storage: homes.storageHomes, card });
 }
 
@@ -141,19 +149,26 @@ async function changedPlace(known: NodePlace, options: NodeOptions): Promise<Nod
 }
 
 /** Saves the settings with a card for their place. */
-export async function moveTo({ home, lock }: NodeOptions, settings: Omit<NodeSettings, 'card'> & { card: NodeKeys }): Promise<NodeCard> {
-  const pkg = await HomeStore.openToRead(join(home, 'pkg'), lock);
-  const { requestKey } = await closing(pkg, () => openAuthorityKeys(homeDocuments(pkg), systemRandom));
-  const front = await HomeStore.openBesideService(join(home, 'front'), lock);
-  const card = await closing(front, () => cardFor(settings.place, settings.card, front, requestKey));
-  return saveNode(home, { ...settings, card });
+export async function moveTo(options: NodeOptions, settings: Omit<NodeSettings, 'card'> & { card: NodeKeys }): Promise<NodeCard> {
+  const root = await withFront(options, (front) => certifyHost(front, hostnameOf(settings.place)));
+  const card = cardFor(settings.place, settings.card, root, await signerOf(options));
+  return saveNode(options.home, { ...settings, card });
 }
 
-async function cardFor(place: NodePlace, keys: NodeKeys, front: HomeStore, signer: RequestKey): Promise<NodeCard> {
+async function signerOf({ home, lock }: NodeOptions): Promise<RequestKey> {
+  const pkg = await HomeStore.openToRead(join(home, 'pkg'), lock);
+  return (await closing(pkg, () => openAuthorityKeys(homeDocuments(pkg), systemRandom))).requestKey;
+}
+
+async function withFront<Result>({ home, lock }: NodeOptions, work: (front: Documents) => Promise<Result>): Promise<Result> {
+  const front = await HomeStore.openBesideService(join(home, 'front'), lock);
+  return closing(front, () => work(homeDocuments(front)));
+}
+
+function cardFor(place: NodePlace, keys: NodeKeys, root: NetworkAuthority, signer: RequestKey): NodeCard {
   const url = originOf(place);
   const urls = nodeUrls(url);
   const host = hostnameOf(place);
-  const root = await certifyHost(homeDocuments(front), host);
   const authority = isPinned(place) ? root : undefined;
   const content = {
     version: 1 as const,

@@ -8,20 +8,19 @@ import type { Hex } from '../../base/bytes.ts';
 import { withoutJoiners } from '../../base/names.ts';
 import { say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
-import { unpinnedEndpoints } from '../../sharing/network-certificates.ts';
 import { nodeAddress } from '../../sharing/nodes/card.ts';
-import { planInvalid, planListSchema, planResponseSchema } from '../../sharing/nodes/plan.ts';
+import { type PlanRequest, planInvalid, planListSchema, planResponseSchema } from '../../sharing/nodes/plan.ts';
 import { sharedContentOf } from '../../sharing/nodes/plan-effects.ts';
 import type { PlanProgress } from '../../sharing/nodes/plan-progress.ts';
-import { confirmationNeeded } from '../../sharing/nodes/plan-words.ts';
 import { hasJoined } from '../authority/home.ts';
 import { companyNetwork } from '../network/renewal.ts';
 import { handOver } from '../operator/founding/hand-over.ts';
 import { openOperatorKeys } from '../operator/keys.ts';
 import { ownAuthority } from '../operator/own-authority.ts';
 import { nodeCardAt } from './cards.ts';
-import { relocateNode } from './creation.ts';
+import { prepareMove } from './creation.ts';
 import { ownNodeCard } from './folder.ts';
+import { checkPlanRequest } from './plan-check.ts';
 
 const POLL_MS = 500;
 /** The time that a node's roles get to restart. */
@@ -40,13 +39,15 @@ interface Proposing {
 interface NodeChange extends Proposing {
   /** The addresses of joining nodes, and of nodes with new keys or a new address. */
   readonly add?: readonly string[] | undefined;
+  /** Confirms the permanent hand-over that a sole operator's first plan needs. */
+  readonly handsOver?: boolean | undefined;
   /** The names of leaving companies. */
   readonly remove?: readonly string[] | undefined;
 }
 
 /**
  * Proposes and approves a plan. Returns null if there is nothing to change. Safe to repeat.
- * @throws AppError `PLAN_*`, `CHANGE_*`, `NODE_*`, `CHAIN_*`, `SERVICE_*`
+ * @throws AppError `HAND_OVER_NEEDS_CONFIRMATION`, `PLAN_*`, `CHANGE_*`, `NODE_*`, `CHAIN_*`, `SERVICE_*`
  */
 export async function proposePlan(change: NodeChange): Promise<PlanProgress | null> {
   const { home, lock, add = [], remove = [], locksOutOlderMembers = false, signal } = change;
@@ -58,29 +59,37 @@ export async function proposePlan(change: NodeChange): Promise<PlanProgress | nu
   if (content.authorities.members.length === 1 && !hasOthers)
     throw planInvalid(say`This change is not possible: ${say`a network of nodes needs at least two companies`}.`);
   const { connection, signer } = await ownAuthority(home, keys.decisionKey);
-  const value = { version: 3, cards, remove: remove.map(withoutJoiners), locksOutOlderMembers };
+  const value: PlanRequest = { version: 3, cards, remove: remove.map(withoutJoiners), locksOutOlderMembers };
   const request = { method: 'POST', path: '/v3/plans', value, signer, signal, isSlow: true };
   const send = async () => {
-    // The authorities carry out the plan, so they need the first operator's powers.
-    if (content.nodes === undefined) await handOver(home, keys, signal);
+    if (content.nodes === undefined) {
+      await checkPlanRequest(home, value, change.handsOver);
+      // The authorities carry out the plan, so they need the first operator's powers.
+      await handOver(home, keys, signal);
+    }
     return (await connection.requestJson(request, planResponseSchema)).progress;
   };
   return retry(send, isRestarting, { everyMs: POLL_MS, forMs: START_MS, signal });
 }
 
-/** Gives the running node a new address, and proposes it to the network. Safe to repeat. @throws AppError as {@link proposePlan} */
-export async function proposeMove(move: Proposing & Parameters<typeof relocateNode>[0]): Promise<PlanProgress | null> {
-  const { own, content } = await joinedNode(move.home);
-  const endpoints = unpinnedEndpoints(content);
-  // A founder's earlier endpoints have ports of their own, and end when the node leaves their host.
-  const { hostname } = new URL(own.url);
-  const leavesHost = (move.host?.toLowerCase() ?? hostname) !== hostname;
-  const isLost = (url: URL) => url.origin === own.url || (leavesHost && url.hostname === hostname);
-  const hasLastEndpoint = endpoints.length > 0 && endpoints.every((url) => isLost(new URL(url)));
-  // The authority checks this too, but only after the node has its new address.
-  if (hasLastEndpoint && !move.locksOutOlderMembers) throw confirmationNeeded();
-  const add = [nodeAddress(await relocateNode(move))];
-  return retry(() => proposePlan({ ...move, add }), isRestarting, { everyMs: 2 * POLL_MS, forMs: RESTART_MS, signal: move.signal });
+/**
+ * Gives the running node a new address, and proposes it to the network. A failure leaves the node as it was. Safe to repeat.
+ * @throws AppError as {@link proposePlan}
+ */
+export async function proposeMove(move: Proposing & Parameters<typeof prepareMove>[0]): Promise<PlanProgress | null> {
+  const { home, locksOutOlderMembers = false, signal } = move;
+  await joinedNode(home);
+  const { card, apply, undo } = await prepareMove(move);
+  const pace = { everyMs: 2 * POLL_MS, forMs: RESTART_MS, signal };
+  await retry(() => checkPlanRequest(home, { version: 3, cards: [card], remove: [], locksOutOlderMembers }), isRestarting, pace);
+  try {
+    // Only a trial shows whether the node answers at the new address.
+    const add = [nodeAddress(await apply())];
+    return await retry(() => proposePlan({ ...move, add }), isRestarting, pace);
+  } catch (error) {
+    await undo();
+    throw error;
+  }
 }
 
 /** Returns the plans that the operator's authority knows, oldest first. @throws AppError `SERVICE_*` */

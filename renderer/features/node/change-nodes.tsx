@@ -5,7 +5,7 @@ import { layoutChangeFault, layoutLimits } from '../../../core/sharing/nodes/lay
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Notice, Text } from '../../ui/index.ts';
+import { Checkbox, Notice, Text } from '../../ui/index.ts';
 import { useNodeStatus } from './node-status.ts';
 import { PlanDialog } from './plan-dialog.tsx';
 import { freePorts, PortFields, portsIn } from './port-fields.tsx';
@@ -24,6 +24,8 @@ export function ChangeNodes({ network, seen, title, names, change: { add, remove
   const t = useTexts('authorities');
   const inWords = useLocalizedText();
   const [typed, setTyped] = useState(freePorts);
+  const [handsOver, setHandsOver] = useState(false);
+  const isSole = seen.members.length === 1;
   const ports = portsIn(typed);
   const { id: networkId, isNode } = network;
   // A network's first authority takes the name of its node.
@@ -41,17 +43,24 @@ export function ChangeNodes({ network, seen, title, names, change: { add, remove
     ports &&
     (async (locksOutOlderMembers: boolean) => {
       if (!isNode) await call('ownNetwork.becomeNode', { networkId, ...ports, ...(name !== undefined && { name }) });
-      return call('ownNetwork.changeNodes', { networkId, add, remove, locksOutOlderMembers });
+      return call('ownNetwork.changeNodes', { networkId, add, remove, locksOutOlderMembers, handsOver });
     });
   const limits = layoutLimits(next.length).map((limit) => inWords(limit));
   return (
-    <PlanDialog title={title} onPropose={propose} onClose={onClose} isDanger={add.length === 0}>
+    <PlanDialog title={title} onPropose={isSole && !handsOver ? null : propose} onClose={onClose} isDanger={add.length === 0}>
       <Text strong>{t('next', { count: next.length, names: next.join(', ') })}</Text>
       <Text>
         {t('next.majority')} {t('next.text')}
       </Text>
       {limits.length > 0 && <Notice kind="warning">{limits.join(' ')}</Notice>}
-      {seen.members.length === 1 && <Text>{t('next.backups')}</Text>}
+      {isSole && (
+        <>
+          <Text>{t('next.backups')}</Text>
+          <Checkbox isSelected={handsOver} onChange={setHandsOver}>
+            {t('next.handOver')}
+          </Checkbox>
+        </>
+      )}
       {!isNode && (
         <>
           <Text>{t('next.node')}</Text>

@@ -32,13 +32,13 @@ export async function propose(context: AuthorityContext, store: PlanStore, reque
   if (open !== undefined && store.isApproved(open)) return open;
   const { cards, leaving, unknown } = requested(start.file);
   if (unknown !== undefined && same.some(({ record }) => record.ending === 'done')) return null;
-  if (unknown !== undefined) throw planInvalid(say`No company of this network has the name "${unknown}".`);
+  if (unknown !== undefined) throw companyUnknown(unknown);
   const renewsShares = (await keeper.currentTwins((await authorities?.state()) ?? null)) === null;
   const until = deadlineAfter(clock.nowMs() / 1000);
   const effects = open?.effects ?? effectsOf({ version: 1, start, proposer: keys.account.address, cards, leaving, renewsShares, until });
   if ((await readStep(context, effects)).step.kind === 'done') return null;
   await requirePossible(context, effects);
-  if (locksOutOlderMembers(effects) && !request.locksOutOlderMembers) throw confirmationNeeded();
+  requireReachableNetwork(effects, request);
   const stored = await store.add(effects);
   await store.approve(stored);
   return stored;
@@ -47,7 +47,7 @@ export async function propose(context: AuthorityContext, store: PlanStore, reque
 type Change = Pick<Plan, 'cards' | 'leaving'> & { readonly unknown?: string | undefined };
 
 /** Returns what a request means for a network file. `unknown` is a name that the file lacks. */
-function changeFor({ cards: given, remove }: PlanRequest, own: Plan['cards'][number] | undefined, file: string): Change {
+export function changeFor({ cards: given, remove }: PlanRequest, own: Plan['cards'][number] | undefined, file: string): Change {
   const content = sharedContentOf(file);
   const companies = companiesIn(content);
   const isGiven = (account: Hex) => given.some(({ authority }) => authority.account === account);
@@ -63,11 +63,21 @@ function keyOf({ cards, leaving, unknown = '' }: Change): string {
   return [...cards.map(nodeFingerprint), ...leaving, unknown].sort().join();
 }
 
+export function companyUnknown(name: string): Error {
+  return planInvalid(say`No company of this network has the name "${name}".`);
+}
+
+/** Refuses a plan that cuts off a company, or older members without confirmation. */
+export function requireReachableNetwork(effects: PlanEffects, request: PlanRequest): void {
+  const { authorities } = effects;
+  const local = authorities.filter(({ url }) => loopbackHosts.includes(new URL(url).hostname));
+  if (local[0] && local.length < authorities.length) throw planInvalid(say`Other machines cannot reach the authority at ${local[0].url}.`);
+  if (locksOutOlderMembers(effects) && !request.locksOutOlderMembers) throw confirmationNeeded();
+}
+
 /** Refuses a plan that would stop halfway. */
 async function requirePossible({ followed, trade, chain, provider }: AuthorityContext, effects: PlanEffects): Promise<void> {
   const { start, authorities, payees } = effects;
-  const local = authorities.filter(({ url }) => loopbackHosts.includes(new URL(url).hostname));
-  if (local[0] && local.length < authorities.length) throw planInvalid(say`Other machines cannot reach the authority at ${local[0].url}.`);
   await requireJudgeStays(followed.network, authorities, trade, chain);
   const treasuryWei = await asking(() => provider.getBalance(start.authorities.contract))();
   if (treasuryWei < BigInt(payees.length) * JUDGE_WEI)

@@ -6,7 +6,7 @@ import { toHex } from '../../../../../core/base/bytes.ts';
 import { requestKeyFrom } from '../../../../../core/crypto/request-key.ts';
 import { createAuthorityHome } from '../../../../../core/services/authority/home.ts';
 import { setOwnNode } from '../../../../../core/services/authority/own-node.ts';
-import { createNode, relocateNode } from '../../../../../core/services/node/creation.ts';
+import { createNode, prepareMove } from '../../../../../core/services/node/creation.ts';
 import { putText } from '../../../../../core/services/node/files.ts';
 import { readNode } from '../../../../../core/services/node/folder.ts';
 import { type NodeCard, networkNodeOf, nodeCardSchema, signNodeCard } from '../../../../../core/sharing/nodes/card.ts';
@@ -72,8 +72,9 @@ test("a company's folder keeps its authority's name, host, keys and port", async
 test('a move keeps all keys and the former place, and is safe to repeat', async () => {
   const options = birchIn('moving');
   const before = networkNodeOf((await createNode(options)).card);
-  const moved = await relocateNode({ ...options, host: 'new.example' });
-  expect(await relocateNode({ ...options, host: 'new.example' })).toEqual(moved);
+  const move = async () => (await prepareMove({ ...options, host: 'new.example' })).apply();
+  const moved = await move();
+  expect(await move()).toEqual(moved);
   expect(networkNodeOf(moved)).toMatchObject({ ...before, url: 'https://new.example:17800', authority: { host: 'new.example' } });
   expect((await readNode(options.home)).formerPlaces).toMatchObject([{ host: 'birch.example' }]);
 });

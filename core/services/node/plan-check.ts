@@ -1,0 +1,40 @@
+/** Checks a plan before a hand-over or a move. The authority checks it again, but can do so only after those steps. */
+import { providerOf } from '../../adapters/chain/connect.ts';
+import { askValidators } from '../../adapters/chain/epoch-reader.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
+import { AppError } from '../../base/app-error.ts';
+import type { PlanRequest } from '../../sharing/nodes/plan.ts';
+import { effectsOf, sharedContentOf } from '../../sharing/nodes/plan-effects.ts';
+import { changeFor, companyUnknown, requireReachableNetwork } from '../authority/plans/proposing.ts';
+import { trustIn } from '../network/home-trust.ts';
+import { companyNetwork } from '../network/renewal.ts';
+import { ownNodeCard } from './folder.ts';
+
+/** Changes nothing. @throws AppError `HAND_OVER_NEEDS_CONFIRMATION`, `PLAN_*`, `CHANGE_*`, `CHAIN_*` */
+export async function checkPlanRequest(home: string, request: PlanRequest, handsOver = false): Promise<void> {
+  const own = await ownNodeCard(home);
+  const { start, isHandedOver } = await readState(home);
+  const { cards, leaving, unknown } = changeFor(request, own, start.file);
+  if (unknown !== undefined) throw companyUnknown(unknown);
+  const effects = effectsOf({ version: 1, start, proposer: own.authority.account, cards, leaving, renewsShares: false, until: 0 });
+  requireReachableNetwork(effects, request);
+  if (isHandedOver || handsOver) return;
+  throw new AppError('HAND_OVER_NEEDS_CONFIRMATION', {
+    what: 'This proposal hands your control of the treasury, the validators and the network file to the authorities. That is permanent, even if the others refuse.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Confirm the hand-over, in the app or with `--hand-over`. You stay the only authority until the others have joined.',
+  });
+}
+
+async function readState(home: string) {
+  const { network, text: file } = await companyNetwork(home);
+  const { contract } = sharedContentOf(file).authorities;
+  const provider = providerOf(network, { trust: trustIn(home) });
+  try {
+    const { changes, networkFile } = await createAuthoritiesReader(provider, contract, network.chain.confirmations).state();
+    const { number: epoch, validators } = await askValidators(provider, network);
+    return { start: { file, changes, epoch, validators }, isHandedOver: networkFile !== null };
+  } finally {
+    provider.destroy();
+  }
+}
