@@ -106,8 +106,7 @@ async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Se
 }
 
 async function isNearlyFull(services: Services, proxy: string, request: { index?: number }): Promise<boolean> {
-  // The service's state shows an error.
-  const asked = services.call<{ readonly storage: ProxyStorage | null }>(proxy, 'status', request).catch(() => null);
+  const asked = services.call<{ readonly storage: ProxyStorage | null }>(proxy, 'status', request).catch(() => null); // its state shows it
   const storage = (await Promise.race([asked, wait(timeoutMs, null)]))?.storage;
   return storage != null && nearlyUsedQuotas(storage).length > 0;
 }
