@@ -94,14 +94,14 @@ test('the history fills the gap of a server that restarts with other namespace n
 });
 
 test('no value holds while the server stalls', async () => {
+  const held = async () => (await (await scene.sources().journalOf(name)).read(['Press.Target'], 0, Date.now()))[0]?.held ?? [];
+  await expect.poll(held, patiently).not.toEqual([]);
   server.signal('SIGSTOP');
   const stalledNs = BigInt(Date.now() + 1000) * NS_PER_MS;
   await meets('MACHINE_UNREACHABLE');
   server.signal('SIGCONT');
   await isComplete();
-  const [target] = await (await scene.sources().journalOf(name)).read(['Press.Target'], 0, Date.now());
-  expect(target?.held?.length).toBeGreaterThan(0);
-  expect(target?.held?.filter(({ fromNs, toNs }) => fromNs <= stalledNs && stalledNs < toNs)).toEqual([]);
+  expect((await held()).filter(({ fromNs, toNs }) => fromNs <= stalledNs && stalledNs < toNs)).toEqual([]);
 });
 
 test('a changed certificate stops the readings until the user confirms it', async () => {

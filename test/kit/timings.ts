@@ -18,7 +18,7 @@ export default class TimingsReporter implements Reporter {
   /** Vitest shows errors only at the end, which can be an hour away. */
   onTestCaseResult(test: TestCase): void {
     for (const { stack, message, diff = '' } of test.result().errors ?? [])
-      console.error(`Failure in ${test.module.relativeModuleId}: ${test.name}\n${stack ?? message}\n${diff}`);
+      process.stderr.write(`Failure in ${test.module.relativeModuleId}: ${test.name}\n${stack ?? message}\n${diff}\n`);
   }
 
   onTestModuleEnd(module: TestModule): void {
