@@ -29,14 +29,54 @@ export function withoutJoiners(text: string): string {
   return text.replace(wordBreak, ' ').replace(neededJoiner, '');
 }
 
-/** Latin letters, each with the digits and the Latin, Cyrillic and Greek letters that resemble it in upper or lower case. */
-const lookAlikes = 'aаα bвβ cс dԁ eеε hнһη jј kкκ l1iıіӏι mмμ nν o0оο pрρ qԛ sѕ tтτ wԝ xхχ yуυ zζ'.split(' ');
+/** The Cyrillic, Greek, Armenian, Cherokee, Lisu and rare Latin characters that pass for each plain letter. */
+const lookAlikes = {
+  a: 'АаΑαᎪꓮɑᴀ',
+  b: 'ВвЬьΒβᏴꓐʙƅ',
+  c: 'СсϹϲᏟꓚᴄ',
+  d: 'ԀԁᎠꓓᴅĐđÐ',
+  e: 'ЕеҽΕεᎬꓰᴇ℮',
+  f: 'Ϝꓝꜰƒ',
+  g: 'ԌԍցᏀꓖɡɢ',
+  h: 'НнҺһΗհᎻꓧʜĦħ',
+  j: 'ЈјͿϳᎫꓙȷᴊ',
+  k: 'КкΚκᏦꓗĸᴋ',
+  l: 'ІіӀӏΙιԼᎥᏞꓲꓡıɩɪǀʟŁłIi1|',
+  m: 'МмΜϺᎷꓟᴍ',
+  n: 'пΝηոꓠɴ',
+  o: 'ОоΟοσՕօꓳᴏØø0',
+  p: 'РрΡρᏢꓑᴘ',
+  q: 'Ԛԛզ',
+  r: 'гᎡᏒꓣʀ',
+  s: 'ЅѕՏᏚꓢꜱ',
+  t: 'ТтΤτᎢꓔᴛŦŧ',
+  u: 'υμՍսꓴᴜ',
+  v: 'ѴѵνᏙꓦᴠ',
+  w: 'ԜԝѡωᎳꓪᴡ',
+  x: 'ХхΧχꓫ×',
+  y: 'УуҮүΥγᎩꓬʏ',
+  z: 'ΖᏃꓜᴢ',
+  3: 'Зз',
+  6: 'б',
+};
+const plainLetters = new Map(Object.entries(lookAlikes).flatMap(([plain, others]) => [...others].map((other) => [other, plain])));
 
-/** Returns the same text for names that differ only in case, spacing, invisible characters or common look-alike letters. */
+/** Returns the same text for names that differ only in case, accents, spacing, punctuation or common look-alike letters. */
 export function nameSkeleton(name: string): string {
-  return name
-    .normalize('NFKD')
+  return appearance(name.normalize('NFKD').toUpperCase());
+}
+
+/** Compares twice, because the two cases of a letter can resemble different letters: the Greek nu looks like N or v. */
+export function looksAlike(left: string, right: string): boolean {
+  return appearance(left) === appearance(right) || nameSkeleton(left) === nameSkeleton(right);
+}
+
+function appearance(name: string): string {
+  const plain = (text: string) => text.replace(/./gu, (character) => plainLetters.get(character) ?? character);
+  // Decomposing uncovers some look-alikes, and turns others into unlike letters.
+  return plain(plain(name).normalize('NFKD'))
     .toLowerCase()
-    .replace(/[\s\u2800\p{Default_Ignorable_Code_Point}]/gu, '')
-    .replace(/./gu, (letter) => lookAlikes.find((group) => group.includes(letter))?.[0] ?? letter);
+    .replace(/[^\p{L}\p{M}\p{N}]|[\p{Lm}\p{Default_Ignorable_Code_Point}\p{sc=Inherited}]/gu, '')
+    .replaceAll('m', 'rn')
+    .replaceAll('w', 'vv');
 }

@@ -20,6 +20,7 @@ export const hexUpTo = (byteLengthMax: number) =>
 export const rolesSchema = z.int().min(1).max(entityRolesAll);
 
 export const applicationStates = ['pending', 'approved', 'refused', 'revoked'] as const;
+export const nameStates = ['pending', 'refused', 'confirmed'] as const;
 
 /** The maximum number of pseudonyms in one enrolment request. */
 export const enrolmentBatchMax = 32;

@@ -1,0 +1,36 @@
+/** Decides which texts can be a confirmed name (docs/spec/names.md). */
+import { AppError } from './app-error.ts';
+import { isVisibleName, withoutJoiners } from './names.ts';
+import { say } from './sentence.ts';
+
+export const NAME_LENGTH_MAX = 200;
+
+/** Characters that show nothing or depend on the font, and piles of accents that cover other lines. */
+const unreadable = /[\p{Default_Ignorable_Code_Point}\p{Co}\p{Cs}\u2800]|\p{M}{5}/u;
+
+export function isCompanyName(text: string): boolean {
+  if (text.length > NAME_LENGTH_MAX || text !== text.trim().normalize('NFC')) return false;
+  return /[\p{L}\p{N}]/u.test(text) && isVisibleName(text) && !unreadable.test(withoutJoiners(text));
+}
+
+/** Returns a typed name in the form that is signed. @throws AppError `NAME_INVALID` */
+export function companyName(typed: string): string {
+  const name = typed.trim().normalize('NFC');
+  if (isCompanyName(name)) return name;
+  throw new AppError('NAME_INVALID', {
+    what:
+      name.length > NAME_LENGTH_MAX
+        ? say`The name has ${name.length} characters, and at most ${NAME_LENGTH_MAX} are allowed.`
+        : say`A name must be one line with a letter or digit, and without invisible characters.`,
+    consequence: 'Nothing was changed.',
+    remedy: "Type the name as it appears in the company's register entry.",
+  });
+}
+
+/** Whether Latin, Cyrillic or Greek letters stand beside letters or digits of another script. */
+export function mixesScripts(name: string): boolean {
+  const letters = name.normalize('NFKC').match(/(?!\p{sc=Common})[\p{L}\p{N}]/gu) ?? [];
+  return [/\p{sc=Latin}/u, /\p{sc=Cyrillic}/u, /\p{sc=Greek}/u].some(
+    (script) => new Set(letters.map((letter) => script.test(letter))).size > 1,
+  );
+}

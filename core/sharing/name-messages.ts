@@ -1,0 +1,37 @@
+/** HTTP bodies about confirmed names, between an authority and its clients (docs/spec/formats-http.md). */
+import { z } from 'zod';
+import { AppError } from '../base/app-error.ts';
+import type { Hex } from '../base/bytes.ts';
+import { isCompanyName, NAME_LENGTH_MAX } from '../base/company-name.ts';
+import { say } from '../base/sentence.ts';
+import { hexOfLength, nameStates } from './enrolment.ts';
+import { reasonSchema } from './pkg-messages.ts';
+
+export const companyNameSchema = z.string().refine(isCompanyName, `must be one line of 1 to ${NAME_LENGTH_MAX} visible characters, in NFC`);
+
+const version = z.literal(3);
+const state = z.enum(nameStates);
+const subject = z.object({ applicationId: hexOfLength(16), name: companyNameSchema });
+
+/** `POST /v3/names`. Only `request` replaces another pending name, and only `sign` binds the pseudonym. */
+export const nameRequestSchema = subject.extend({ version, pseudonym: hexOfLength(20), step: z.enum(['request', 'poll', 'sign']) });
+export type NameRequest = Omit<z.infer<typeof nameRequestSchema>, 'version'>;
+
+export const nameStatusSchema = z.object({ version, state, reason: reasonSchema, signature: hexOfLength(65).nullable() });
+export type NameStatus = Omit<z.infer<typeof nameStatusSchema>, 'version'>;
+
+/** `GET /v3/names`. The names of each application are in the order of their last change. */
+export const nameListSchema = z.object({ version, names: z.array(subject.extend({ state })) });
+export type RequestedName = z.infer<typeof nameListSchema>['names'][number];
+
+/** `POST /v3/name-decisions`. */
+export const nameDecisionSchema = subject.extend({ version, outcome: z.enum(['confirm', 'refuse']), reason: reasonSchema });
+export type NameDecision = Omit<z.infer<typeof nameDecisionSchema>, 'version'>;
+
+export function nameFixed(pseudonym: Hex): AppError {
+  return new AppError('NAME_FIXED', {
+    what: say`The pseudonym ${pseudonym} already has another name, and a name cannot be changed.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'Use another pseudonym or a new delegate for the new name.',
+  });
+}
