@@ -25,7 +25,7 @@ import type { AuthorityBase } from './context.ts';
 const PROPOSER_OPEN_MAX = 64;
 const PROPOSER_BYTES_MAX = 1_000_000;
 const OPEN_MAX = 1024;
-/** The number of closed proposals to keep, and for how long after their deadline. */
+/** The number of closed proposals to keep in each state, and for how long after their deadline. */
 const CLOSED_MAX = 256;
 const HISTORY_MS = 30 * 86_400_000;
 
@@ -183,7 +183,10 @@ export class Approvals {
   }
 
   #save(all: StoredApproval[]): Promise<void> {
-    const forgotten = new Set(all.filter((approval) => !isOpen(approval)).slice(0, -CLOSED_MAX));
+    // One company can make any number of proposals that expire. They must not push out a refusal or a payment.
+    const closed = all.filter((approval) => !isOpen(approval));
+    const byState = Map.groupBy(closed, ({ state }) => state);
+    const forgotten = new Set([...byState.values()].flatMap((same) => same.slice(0, -CLOSED_MAX)));
     return this.#base.documents.save(document, documentSchema, { version: 1, approvals: all.filter((entry) => !forgotten.has(entry)) });
   }
 }

@@ -138,7 +138,9 @@ export class Proposals {
 
   async #advance(id: Hex, call: AuthoritiesCall, support: string | undefined): Promise<CallProgress | null> {
     const own = this.#ownCard();
-    const state = await this.#stateOf(call, support, own).catch(async (error: unknown) => {
+    // A proposal that has just expired starts again. It must not pass for this company's own.
+    const name = (await this.#approvals.history()).find((approval) => approval.id === id)?.proposer ?? own.name;
+    const state = await this.#stateOf(call, support, { ...own, name }).catch(async (error: unknown) => {
       if (isAppError(error, 'CALL_REFUSED')) await this.#approvals.drop(id, error.sentences.what);
       throw error;
     });

@@ -6,6 +6,7 @@
  */
 
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { argumentsOf } from '../../adapters/chain/call-effects.ts';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import type { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
@@ -127,6 +128,8 @@ export class Signatures {
     const signers = signatures.map((signature) => signerOf(id, signature));
     const signed = this.#namesOf(signers, state);
     const terms = { needed: state.threshold, untilMs: call.until * 1000 };
+    // Only a network file is checked. Other text would be passed on in this company's name, and fill its room at the other authorities.
+    const namesFile = argumentsOf(call, 'authorities', this.#domain.contract, 'name') !== null;
     return this.#approvals.ask({
       id,
       words: ruling.words,
@@ -135,7 +138,7 @@ export class Signatures {
       signed,
       ...terms,
       call,
-      support,
+      support: namesFile ? support : undefined,
     });
   }
 

@@ -89,3 +89,14 @@ test("refused proposals count towards the limit on the total size of a company's
   await approvals.decide(id(1), 'refused');
   expect(await codeOf(ask(2, { support }))).toBe('APPROVALS_FULL');
 });
+
+test('short-lived proposals push out neither a refusal nor a finished proposal', async () => {
+  const { approvals, ask } = scene();
+  await ask(1);
+  await approvals.decide(id(1), 'refused');
+  await ask(2);
+  await approvals.finish(id(2));
+  for (let number = 3; number < 262; number++) await ask(number, { untilMs: 0 });
+  expect(await approvals.list()).toMatchObject([{ state: 'refused' }, { state: 'done' }]);
+  expect(await approvals.history()).toHaveLength(259);
+});

@@ -82,3 +82,23 @@ it('says that an approval of starting coins never expires', async () => {
   await receive({ ...payment, until: STARTING_COINS_UNTIL });
   expect((await approvals.list()).map(({ words }) => english(words))).toEqual([expect.stringContaining('never expires')]);
 });
+
+it('does not pass on the text that another company has attached to a payment', async () => {
+  const { receive, proposals, collect } = await authority();
+  await receive(payment, 'ballast');
+  await proposals.propose(payment);
+  expect(collect).toHaveBeenLastCalledWith(payment, undefined);
+});
+
+it('keeps the proposer of a proposal that ends during a retry', async () => {
+  const { receive, approvals, signatures, proposals, isMade, stop } = await authority();
+  await receive(payment);
+  isMade.mockImplementationOnce(async (call) => {
+    await approvals.drop(signatures.idOf(call));
+    stop.abort();
+    return false;
+  });
+  proposals.start();
+  await proposals.stop();
+  expect(await approvals.history()).toMatchObject([{ proposer: 'Alder' }]);
+});
