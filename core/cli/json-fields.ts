@@ -66,6 +66,9 @@ const offerId = text;
 const file = text;
 const terms = textOrNull;
 const reason = textOrNull;
+/** Confirmed names. */
+const ownerName = textOrNull;
+const buyerName = textOrNull;
 const expires = time.nullable();
 /** The conditions of a request, in the format of its version. */
 const requirement = z.unknown();
@@ -128,35 +131,58 @@ const watched = object(
 // A trade of version 1 has other states, so these are no enums.
 const trade = { offerId, state: textOrNull, requestId: requestId.nullable(), datasetId: datasetId.nullable() };
 const offer = { ...trade, owner: textOrNull, buyer: textOrNull, dueAt: time.nullable() };
+const namedOffer = { ...offer, ownerName, buyerName };
 const offerStates = 'The state is `none`, `open`, `sold`, `paid`, `at-fault`, `no-verdict` or `unsold`.';
 const endedOffer = object({ ...offer, block }, 'The offer ended in `block`.');
 const purchase = { ...trade, outcome: textOrNull, reason };
 const purchaseStates = 'The state is `found`, `fetched`, `bought`, `opened`, `received`, `refused` or `ended`.';
 const notes = { doubts: texts.nullable(), rounding: texts.nullable() };
 const purchaseStep = object(
-  { ...purchase, ...notes, warnings: texts, block },
+  { ...purchase, ownerName, ...notes, warnings: texts, block },
   `${purchaseStates} An open offer has \`doubts\` and \`rounding\`. After delivery, \`warnings\` says how the data differs from the offer. Only a trade of version 1 has \`block\`.`,
 );
 const trial = list({ asks: text, column: int.nullable(), fits: flag, doubt: textOrNull, conditions: z.array(z.unknown()) });
 const preview = object(omit(previewView, 'shown'));
 const together = previewOperations['offer.planPreview'].response.shape.together.unwrap().extend({ preview }).nullable();
 const stated = { ...pick(statedView, 'columns', 'extent'), terms, preview: statedView.shape.preview.nullable(), ...notes };
-const request = { requestId, buyer: text, price: coins, deadline: time, exclusiveUntil: expires, checkOnDelivery: flag, requirement };
+const request = {
+  requestId,
+  buyer: text,
+  buyerName,
+  price: coins,
+  deadline: time,
+  exclusiveUntil: expires,
+  checkOnDelivery: flag,
+  requirement,
+};
 const match = { ...omit(matchView, 'datasetName'), name };
 const exported = { file, bytes: int, description: textOrNull, origin: file, notes: texts };
-const purchases = list({ purchase: int, offerId, owner, seller: text, rows, terms });
+const purchases = list({ purchase: int, offerId, owner, ownerName, seller: text, rows, terms });
 const payments = list(
-  { period: text, trades: int, sum: coins, offerId, requestId, datasetId, owner, buyer: text, price: coins, paidAt: time },
+  {
+    period: text,
+    trades: int,
+    sum: coins,
+    offerId,
+    requestId,
+    datasetId,
+    owner,
+    ownerName,
+    buyer: text,
+    buyerName,
+    price: coins,
+    paidAt: time,
+  },
   "Without a period, the entries are months and years in this machine's time zone, with the first three fields. With a period, they are paid trades with the other fields, oldest first.",
 );
 const onlyVersion1 =
   'Only a trade of [version 1](spec/version-1.md) has this step. Otherwise the command does nothing and prints `"needed": false`.';
 
-const entry = { ...omit(entryView, 'priced'), terms, ...pricedView.shape, outliers: texts, priceCoins: coins };
-const ownEntry = { ...entry, buyers: list({ ...listingBuyerView.shape, earnedCoins: coins }), earned: wei, earnedCoins: coins };
+const entry = { ...omit(entryView, 'priced'), ownerName, terms, ...pricedView.shape, outliers: texts, priceCoins: coins };
+const ownEntry = { ...entry, buyers: list({ ...listingBuyerView.shape, buyerName, earnedCoins: coins }), earned: wei, earnedCoins: coins };
 const withPrice = 'The fields from `listingId` on exist only with a price. `price` is in [wei](manual/scripts.md#amounts).';
 const withEarnings = `${withPrice} So is \`earned\`.`;
-const order = { ...orderView.shape, price: coins, deadline: time, reason, obstacle: blockingError };
+const order = { ...orderView.shape, ownerName, price: coins, deadline: time, reason, obstacle: blockingError };
 const journal = { seriesCount: int, firstAt: time.nullable(), lastAt: time.nullable(), lastArrivalAt: time.nullable() };
 const machine = object({ ...omit(machineView, 'historyFromMs'), historyFrom: time.nullable() }).nullable();
 const sourceAsIs = omit(sourceView, 'address', 'hasTls', 'series', 'firstMs', 'lastMs', 'lastArrivalMs');
@@ -175,7 +201,7 @@ const source = {
 };
 const withToken = object({ ...source, token: textOrNull }, '`token` is shown only this once. Only a listener has one.');
 const feedAsIs = { ...omit(feedView, 'everyReading', 'cadence', 'recent', 'isKeptGoing'), ...omit(cadenceView, 'firstMs') };
-const subscribers = list({ ...omit(listingBuyerView, 'isActive'), active: flag, earned: coins });
+const subscribers = list({ ...omit(listingBuyerView, 'isActive'), buyerName, active: flag, earned: coins });
 const feed = {
   ...feedAsIs,
   from: time,
@@ -194,7 +220,17 @@ const withLink = 'The `link` of an unlisted feed is **secret**.';
 const subscriptionAsIs = omit(subscriptionView, 'fromMs', 'untilMs', 'cadence', 'conditions', 'terms', 'recent');
 const spending = { price: coins, budget: coins, spent: coins, months: list({ month: text, paid: int, cost: coins }) };
 const newVersion = object({ ...newVersionView.shape, price: coins, terms: textOrNull }).nullable();
-const summary = { ...subscriptionAsIs, newVersion, ...spending, from: time, until: time, warnings: texts, obstacle: blockingError, health };
+const summary = {
+  ...subscriptionAsIs,
+  ownerName,
+  newVersion,
+  ...spending,
+  from: time,
+  until: time,
+  warnings: texts,
+  obstacle: blockingError,
+  health,
+};
 const withTable = '`notInTable` counts the paid periods that the table lacks.';
 const subscription = object(
   {
@@ -352,11 +388,11 @@ export const jsonFields = {
   'identity withdraw': object({ to: text, coins, block }),
   'identity restore': object({ restored, missing: list({ kind: text, id: text, what: text, why: text }) }),
   statement: list(
-    { coins, ...omit(settledMonthView, 'lines'), trades: int, endedAt: time, ...statementEntry },
+    { coins, ...omit(settledMonthView, 'lines'), trades: int, endedAt: time, ...statementEntry, otherName: textOrNull },
     'Without a month, each entry is a month. With a month, each entry is a trade. `money` is null if there is no rate.',
   ),
   fees: object({ limit: coins, chargesFees: flag }),
-  activity: object({ ...offer, events: list(event) }),
+  activity: object({ ...namedOffer, events: list(event) }),
   'history list': list(
     { ...activity, title: textOrNull, other: textOrNull, moved: object({ how: text, coins }).nullable() },
     "`step` is a name such as `Ended.paid`, and `other` is the other party's address. If the chain does not answer, the command lists what it read last, with a warning.",
@@ -433,15 +469,15 @@ export const jsonFields = {
     '`--preview` adds `preview`, as in `offer preview`, and `together`, which is null without earlier previews of these readings. Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number.',
   ),
   'offer make': object(
-    { holds: flag, trial, deposit: coins, ...offer, block },
+    { holds: flag, trial, deposit: coins, ...namedOffer, block },
     `The fields after \`trial\` appear if the data meets the request. With \`--only-asked\`, \`datasetId\` is the part. ${offerStates} Only a trade of version 1 has \`block\`.`,
   ),
   'offer preview': object(
     { offerId, ...preview.shape, checked: flag, judges: object({ outdated: texts, silent: texts }) },
     'A run has `time`, `count`, `least`, `mean` and `greatest`. `sample` is a list of rows. Values are decimal strings in the unit of their column, or null.',
   ),
-  'offer continue': object({ ...offer, block }, 'Only a trade of version 1 has `block`.'),
-  'offer list': list(offer, offerStates),
+  'offer continue': object({ ...namedOffer, block }, 'Only a trade of version 1 has `block`.'),
+  'offer list': list(namedOffer, offerStates),
   'offer earnings': payments,
   'offer revoke': object({ ...offer, block, revoked: flag }),
   'offer claim': endedOffer,
@@ -457,7 +493,7 @@ export const jsonFields = {
   'request open': list({ ...request, match: object(match) }, '`--can-meet` adds `match`, the best dataset.'),
   'request export': object({ ...exported, rows, purchases, leftOut: list({ offerId, reason: z.enum(leftOutReasons), text }) }),
   'request offers': list(
-    { ...offer, ...stated, sales: object({ paid: int, atFault: int }).nullable(), checkOnDelivery: flag },
+    { ...namedOffer, ...stated, sales: object({ paid: int, atFault: int }).nullable(), checkOnDelivery: flag },
     "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer.",
   ),
   'request show': object({ ...request, ...pick(requirementView, 'state', 'mine', 'offers', 'marketClosed'), deposit: coins }),
@@ -493,7 +529,17 @@ export const jsonFields = {
     { holds: flag, checks: list({ what: text, found: text, recorded: text, holds: flag }) },
     'The exit status is 1 if the data differs from its record.',
   ),
-  'purchase origin': object({ offerId, requirement, price: coins, extent: stated.extent, terms, ...notes, warnings: texts }),
+  'purchase origin': object({
+    offerId,
+    owner,
+    ownerName,
+    requirement,
+    price: coins,
+    extent: stated.extent,
+    terms,
+    ...notes,
+    warnings: texts,
+  }),
   'purchase spending': payments,
   'purchase acknowledge': object({ needed: flag, ...purchase, block }, onlyVersion1),
   'purchase not-delivered': object({ needed: flag, ...purchase, block }, onlyVersion1),
@@ -513,7 +559,7 @@ export const jsonFields = {
   ),
   'catalogue sales': object({ owner, ...pastTradesView.shape }),
   'catalogue buy': object(
-    { ...purchase, offerId: offerId.nullable(), listingId, price: coins, order: order.state },
+    { ...purchase, offerId: offerId.nullable(), listingId, price: coins, order: order.state, ownerName },
     'The first six fields are those of `purchase confirm`. Until an offer is bought, `state` is `waiting` and `offerId` is null. `order` is the state in `catalogue orders`.',
   ),
   'catalogue orders': list(order),

@@ -10,6 +10,7 @@ import type { VerificationView } from '../operations/network.ts';
 import type { OfferView } from '../operations/offers.ts';
 import type { ErrorView } from '../operations/shapes.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
+import type { PartyNames } from './party-names.ts';
 
 /** The latest time that a Date can represent, in Unix seconds. */
 const secondsMax = 8_640_000_000_000;
@@ -45,6 +46,10 @@ export function offerView({ offerId, requestId, datasetId, owner, consumer, sale
   if (sale === undefined) return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: null };
   const { state, atSeconds } = sale;
   return { offerId, state, requestId, datasetId, owner, buyer: consumer, dueAt: atSeconds === 0 ? null : isoTime(atSeconds) };
+}
+
+export function partiesJson({ owner, consumer }: OfferView, names: PartyNames) {
+  return { ownerName: names.of(owner), buyerName: names.of(consumer) };
 }
 
 export function purchaseView({ offerId, workState, requestId, datasetId, record }: OfferView) {

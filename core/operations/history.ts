@@ -1,6 +1,7 @@
 /** A member's operations on its history, and on the people that it has traded with. */
 
 import { z } from 'zod';
+import { confirmedNameView } from './confirmed-names.ts';
 import { noWindow, vault } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
 import { requirementWordsView } from './requests.ts';
@@ -40,7 +41,9 @@ export const activityView = eventView.extend({
 export type ActivityView = z.infer<typeof activityView>;
 export const personView = z.strictObject({
   address,
+  /** The private name that the user has given. */
   name: line(80).nullable(),
+  confirmedName: confirmedNameView.shape.name.nullable(),
   mine: z.boolean(),
   roles: z.array(line(20)),
   trades: z.int(),
@@ -72,6 +75,11 @@ export const historyOperations = {
   'person.list': vault.query(searchRequest.extend({ first: z.string().optional(), labels }), pageView(personView)),
   /** The own pseudonyms, and the addresses that the user has named. This query needs no network. */
   'person.names': vault.query(nothing, z.array(personView.pick({ address: true, name: true, mine: true }))),
+  /** The confirmed names of `addresses`, or all. The storage nodes are asked every ten minutes, or with `refresh`. Works offline. */
+  'person.confirmed': vault.query(
+    z.strictObject({ addresses: z.array(address).optional(), refresh: z.boolean().optional() }),
+    z.array(confirmedNameView),
+  ),
   'person.name': vault.action(z.strictObject({ address, name: line(80).trim() }), done),
   'outbox.list': vault.query(nothing, z.array(outboxView)),
 } as const;

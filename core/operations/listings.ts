@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { takes } from '../dataset/table/cut-choice.ts';
 import { previewLevel } from '../dataset/table/preview-shape.ts';
 import { listingView } from './catalogue.ts';
+import { demandedName } from './confirmed-names.ts';
 import { vault } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
 import { offerContentsView } from './parts.ts';
@@ -201,6 +202,7 @@ export const acceptedListing = z.strictObject({
   terms: id32.optional(),
   /** An owner could sign two listings with one version, so the price that the buyer saw is checked too. */
   price: wei.optional(),
+  ownerName: demandedName,
   pseudonymIndex: z.int().min(0),
 });
 

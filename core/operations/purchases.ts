@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { exportFormats } from '../dataset/table/exported.ts';
 import { extentShape } from '../dataset/table/extent.ts';
 import { termsOfUseView } from './catalogue.ts';
+import { confirmedNameView, demandedName } from './confirmed-names.ts';
 import { columnView } from './datasets.ts';
 import { offerView, statedView } from './offers.ts';
 import { noWindow, vault } from './operation.ts';
@@ -35,6 +36,9 @@ export const checksView = z.strictObject({
 /** The origin of received data (core/services/member/trade/origin.ts). */
 export const originView = z
   .strictObject({
+    owner: address,
+    /** The name that the owner had at payment, or otherwise has now. */
+    confirmed: confirmedNameView.nullable(),
     words: requirementWordsView,
     price: wei,
     extent: extentShape,
@@ -76,7 +80,12 @@ export const purchaseOperations = {
    * The purchase is confirmed once the data passes its checks, unless `confirms` is false.
    */
   'purchase.accept': vault.task(
-    offerRef.extend({ terms: id32.exactOptional(), described: id32.exactOptional(), confirms: z.boolean().exactOptional() }),
+    offerRef.extend({
+      terms: id32.exactOptional(),
+      described: id32.exactOptional(),
+      ownerName: demandedName,
+      confirms: z.boolean().exactOptional(),
+    }),
     offerView,
   ),
   'purchase.receive': vault.task(offerRef, offerView),
@@ -105,7 +114,11 @@ export const purchaseOperations = {
   'requirement.export': vault.task(
     saving.omit({ offerId: true }).extend({ requestId: id32, format: z.enum(exportFormats) }),
     exported.extend({
-      purchases: z.array(offerRef.extend({ owner: address, seller: z.string(), rows: z.int(), terms: id32.nullable() })).exactOptional(),
+      purchases: z
+        .array(
+          offerRef.extend({ owner: address, ownerName: z.string().nullable(), seller: z.string(), rows: z.int(), terms: id32.nullable() }),
+        )
+        .exactOptional(),
       leftOut: z.array(offerRef.extend({ reason: z.enum(leftOutReasons), text: localizedText })).exactOptional(),
     }),
     { saveAs: 'purchases', windowRequest: (request) => request.omit({ path: true }) },

@@ -1,6 +1,6 @@
 /**
  * Lays out monthly statements as tables, for the app and for commands.
- * Invariant: a statement for one member shows the other side of a trade only as a pseudonym.
+ * Invariant: a statement for one member shows the other side of a trade only as a pseudonym, or by its confirmed name.
  */
 import { type Sentence, say } from '../base/sentence.ts';
 import { isZeroMoney, negatedMoney } from '../sharing/rates.ts';
@@ -102,7 +102,9 @@ interface KnownNames {
 export function ownSheet(statement: OwnStatement, translate: Translate, nowMs: number, names: KnownNames = {}): Sheet {
   const { month, network, currency, entries, isSettled } = statement;
   const member = statement.member ?? names.own ?? null;
-  const nameOf: NameOf = (entry) => names.of?.(entry.other, otherRole(entry)) ?? translate(pseudonymOf(entry));
+  const confirmed = new Map(statement.confirmed.map(({ address, name }) => [address, translate(say`${name} (confirmed name)`)]));
+  const nameOf: NameOf = (entry) =>
+    confirmed.get(entry.other) ?? names.of?.(entry.other, otherRole(entry)) ?? translate(pseudonymOf(entry));
   const parts = {
     issuer: network,
     recipient: member,

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { currencyCode, moneyText, ratesSchema, rateText } from '../sharing/rates.ts';
 import { monthPattern } from '../sharing/settlement.ts';
+import { confirmedNameView } from './confirmed-names.ts';
 import { periodText } from './offers.ts';
 import { vault } from './operation.ts';
 import { address, applicationIdText, id32, line, nothing, offerIdText, roleName, seconds, wei } from './shapes.ts';
@@ -91,6 +92,8 @@ const ownStatement = ownMonth.extend({
   member: line(1000).nullable(),
   isSettled: z.boolean(),
   entries: z.array(entryView),
+  /** The names that the other parties have now. */
+  confirmed: z.array(confirmedNameView),
 });
 export type OwnStatement = z.infer<typeof ownStatement>;
 

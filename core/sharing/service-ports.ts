@@ -20,7 +20,12 @@ const temporaryServiceErrors: readonly string[] = [
 ];
 
 /** Codes of all temporary errors. A step that fails with one of them is retried automatically. */
-export const transientErrors: readonly string[] = [...temporaryServiceErrors, 'CHAIN_UNREACHABLE', 'CHAIN_LIMIT_REACHED'];
+export const transientErrors: readonly string[] = [
+  ...temporaryServiceErrors,
+  'CHAIN_UNREACHABLE',
+  'CHAIN_LIMIT_REACHED',
+  'NAMES_UNREACHABLE',
+];
 
 /**
  * Chooses the error to report when too few proxies succeed. Prefers a temporary error, because a step is retried only after such an error.

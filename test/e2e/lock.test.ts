@@ -446,6 +446,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'subscription.found': {},
   'person.list': {},
   'person.names': {},
+  'person.confirmed': {},
   'person.name': { address: `0x${'11'.repeat(20)}`, name: 'Eve' },
   'outbox.list': {},
   'identity.get': {},

@@ -54,6 +54,17 @@ describe('on a network that the released program made', () => {
   test('a released owner answers a request that checks on delivery', async () =>
     sell(rita, nina, await draft(rita), { asking: ['--check-on-delivery'] }));
 
+  test('a released owner answers a request for named owners, is not paid, and takes the offer back', async () => {
+    const { datasetId } = await draft(rita);
+    await rita.types('dataset', 'publish', datasetId);
+    const conditions = ['--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40'];
+    const { requestId } = await nina.types('request', 'publish', ...conditions, '--price', '1', '--named-owners');
+    const { offerId } = await rita.types('offer', 'make', requestId, datasetId, '--columns', '2');
+    expect((await vouchsafe(['purchase', 'accept', offerId, '--home', nina.home], current)).errors).toContain('OWNER_NOT_NAMED');
+    await rita.types('offer', 'revoke', offerId);
+    expect(await nina.types('request', 'offers', requestId)).toMatchObject([{ state: 'unsold', ownerName: null }]);
+  });
+
   test('a new owner records without proofs, and sells to a released buyer who needs them', async () => {
     sold = await draft(nina);
     await sell(nina, rita, sold, { recording: ['--no-proofs'] });

@@ -90,5 +90,5 @@ export async function copyScene() {
   }
 
   const logged = (name: string) => world.events.filter(({ event }) => event === name).map(({ data }) => data);
-  return { world, owner, trade, market, dataset: record(), record, addNode, logged };
+  return { world, network, owner, trade, market, dataset: record(), record, addNode, logged };
 }

@@ -124,7 +124,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'request prices': ['market.prices'],
   'catalogue sales': ['market.pastTrades'],
   'history list': ['activity.list'],
-  'people list': ['person.list', 'person.names'],
+  'people list': ['person.list', 'person.names', 'person.confirmed'],
   'people name': ['person.name'],
   outbox: ['outbox.list'],
   'identity show': ['identity.get'],

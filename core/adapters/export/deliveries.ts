@@ -14,6 +14,8 @@ export interface FeedStretch {
   readonly columns: readonly Series[];
   readonly fromMs: number;
   readonly untilMs: number;
+  /** A sentence about the owner, for the description beside the file. */
+  readonly recordedBy?: string | undefined;
 }
 
 /** `offerIds` must not be empty. @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE` */
@@ -38,7 +40,8 @@ export async function exportDeliveries(
       }
     }
   }
-  return exportPieces(pieces, target, `Feed ${stretch.listingId}, received with Vouchsafe`, options);
+  const source = `Feed ${stretch.listingId}, received with Vouchsafe`;
+  return exportPieces(pieces, target, stretch.recordedBy === undefined ? source : `${source}. ${stretch.recordedBy}`, options);
 }
 
 function within(block: readonly Cells[], { fromMs, untilMs }: FeedStretch): Cells[] {

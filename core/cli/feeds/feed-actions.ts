@@ -4,11 +4,13 @@ import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FeedChoice, FeedPeriodView, FeedPlanView, FeedView } from '../../operations/feeds.ts';
+import type { Call } from '../../services/member/member.ts';
 import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../arguments.ts';
 import { everyOf } from '../datasets/cut-action.ts';
 import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
+import { type PartyNames, partyNames } from '../party-names.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
 import { claimWords, slotName } from '../trades/trade-words.ts';
 import { command } from '../turns.ts';
@@ -24,7 +26,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
     (options.dryRun ? print : printMessage)(...planLines(plan, chosen.between.length === 0));
     for (const line of adviceLines(plan, choice)) warn(line);
     if (options.dryRun) return addResult<'feed add'>(planJson(plan));
-    report(await call('feed.add', choice), options);
+    await report(call, await call('feed.add', choice), options);
   });
 }
 
@@ -36,7 +38,7 @@ export async function change(name: string, options: ChangeOptions): Promise<void
     const { source, keepDays } = await call('feed.get', { name: nameOf(name) });
     const addColumns = await columnsOf(call, source, options.addColumns ?? [], options.unit);
     const feed = await call('feed.change', { name, ...changes, addColumns });
-    report(feed, options);
+    await report(call, feed, options);
     const closed = feed.recent.filter(({ state }) => state !== 'open' && state !== 'no-data');
     const good = closed.filter(({ reason }) => reason === null).length;
     print(...conditionLines(feed));
@@ -50,8 +52,11 @@ export async function change(name: string, options: ChangeOptions): Promise<void
 }
 
 export async function list(options: HomeOptions): Promise<void> {
-  const feeds = await withMember(options, (call) => call('feed.list', {}));
-  addEntries<'feed list'>(feeds.map(feedJson));
+  const { feeds, names } = await withMember(options, async (call) => {
+    const all = await call('feed.list', {});
+    return { feeds: all, names: await partyNames(call, all.flatMap(buyersOf)) };
+  });
+  addEntries<'feed list'>(feeds.map((feed) => feedJson(feed, names)));
   if (feeds.length === 0) print('You have no feeds.');
   for (const feed of feeds) {
     const active = feed.subscribers.filter(({ isActive, state }) => isActive && state === 'admitted').length;
@@ -65,19 +70,19 @@ export async function show(name: string, options: HomeOptions & { readonly all?:
     const feed = await call('feed.get', { name: nameOf(name) });
     const page = { name, withColumns: options.coverage, ...(!options.all && { limit: Math.max(1, feed.recent.length) }) };
     const periods = options.all || options.coverage ? (await call('feed.periods', page)).items.toReversed() : feed.recent;
-    report(feed, options);
+    const names = await report(call, feed, options);
     addResult<'feed show'>({ periods: periods.map(periodJson) });
     print(termsWords((feed.terms?.hash ?? null) as Hex | null, options.home), ...conditionLines(feed));
     for (const { buyer, state, isActive, paid, earned, version } of feed.subscribers)
       print(
-        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${coins(earned)} coins  version: ${version}`,
+        `Subscriber ${buyer}  ${isActive ? state : 'inactive'}  paid periods: ${paid}  earned: ${coins(earned)} coins  version: ${version}  ${names.words(buyer)}`,
       );
     for (const period of periods) print(periodLine(period), ...coverageLines(period.columns ?? []));
   });
 }
 
 export async function steer(step: 'pause' | 'resume' | 'end', name: string, options: HomeOptions): Promise<void> {
-  report(await withMember(options, (call) => call(`feed.${step}`, { name: nameOf(name) })), options);
+  await withMember(options, async (call) => report(call, await call(`feed.${step}`, { name: nameOf(name) }), options));
 }
 
 export async function approve(name: string, buyer: string, options: HomeOptions & { readonly refuse?: boolean }): Promise<void> {
@@ -114,8 +119,12 @@ export async function importStretch(
   print(`Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
-function report(feed: FeedView, options: HomeOptions): void {
-  addResult<'feed change'>(feedJson(feed));
+const buyersOf = ({ subscribers }: FeedView) => subscribers.map(({ buyer }) => buyer);
+
+/** Prints a feed, and returns the names of its subscribers. */
+async function report(call: Call, feed: FeedView, options: HomeOptions): Promise<PartyNames> {
+  const names = await partyNames(call, buyersOf(feed), { refresh: feed.subscribers.some(({ state }) => state === 'asking') });
+  addResult<'feed change'>(feedJson(feed, names));
   printFields({
     Feed: `${feed.name} (${feed.state})`,
     Health: healthWords(feed.health),
@@ -131,6 +140,7 @@ function report(feed: FeedView, options: HomeOptions): void {
   });
   if (feed.obstacle !== null) warn(`${english(feed.obstacle.what)} ${english(feed.obstacle.remedy)}`);
   warnIfIdle(feed, options);
+  return names;
 }
 
 function warnIfIdle({ state, isKeptGoing }: FeedView, { home }: HomeOptions): void {
@@ -214,7 +224,7 @@ function periodJson({ startMs, endMs, reason, columns, ...period }: FeedPeriodVi
   };
 }
 
-function feedJson({ everyReading, cadence: { firstMs, ...cadence }, recent: _, isKeptGoing: __, ...feed }: FeedView) {
+function feedJson({ everyReading, cadence: { firstMs, ...cadence }, recent: _, isKeptGoing: __, ...feed }: FeedView, names: PartyNames) {
   return {
     ...feed,
     ...cadence,
@@ -223,7 +233,12 @@ function feedJson({ everyReading, cadence: { firstMs, ...cadence }, recent: _, i
     checkOnDelivery: !everyReading,
     terms: feed.terms?.hash ?? null,
     earned: coins(feed.earned),
-    subscribers: feed.subscribers.map(({ isActive, earned, ...buyer }) => ({ ...buyer, active: isActive, earned: coins(earned) })),
+    subscribers: feed.subscribers.map(({ isActive, earned, ...buyer }) => ({
+      ...buyer,
+      buyerName: names.of(buyer.buyer),
+      active: isActive,
+      earned: coins(earned),
+    })),
     obstacle: blockingErrorJson(feed.obstacle),
     health: healthJson(feed.health),
   };

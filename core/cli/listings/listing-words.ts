@@ -5,6 +5,7 @@ import type { OwnListingView, PricedView, TrackRecordView } from '../../operatio
 import { timeInWords } from '../arguments.ts';
 import { coins } from '../json-views.ts';
 import { print, warn } from '../output.ts';
+import type { PartyNames } from '../party-names.ts';
 import { checkWords } from '../requests/check-words.ts';
 import { claimWords, slotName } from '../trades/trade-words.ts';
 
@@ -17,10 +18,11 @@ export function entryJson({ priced, ...entry }: ListingView & { readonly priced?
   };
 }
 
-export function ownListingJson({ obstacle: _, buyers, earned, ...entry }: OwnListingView) {
+export function ownListingJson({ obstacle: _, buyers, earned, ...entry }: OwnListingView, names: PartyNames) {
   return {
     ...entryJson(entry),
-    buyers: buyers.map((buyer) => ({ ...buyer, earnedCoins: coins(buyer.earned) })),
+    ownerName: names.of(entry.owner),
+    buyers: buyers.map((buyer) => ({ ...buyer, buyerName: names.of(buyer.buyer), earnedCoins: coins(buyer.earned) })),
     earned,
     earnedCoins: coins(earned),
   };
@@ -53,8 +55,8 @@ export function printTrackRecord({ periods, delivered, failed, deliveredUntilMs 
   print(`  Last 30 days: ${delivered} of ${periods} periods delivered, ${failed} failed. Only bought periods count as delivered.`);
 }
 
-export function printBuyers({ buyers, obstacle }: OwnListingView): void {
+export function printBuyers({ buyers, obstacle }: OwnListingView, names: PartyNames): void {
   for (const { buyer, state, openOffers, paid, earned } of buyers)
-    print(`  Buyer ${buyer}: ${state}, open offers ${openOffers}, paid ${paid} (${coins(earned)} coins)`);
+    print(`  Buyer ${buyer}: ${state}, open offers ${openOffers}, paid ${paid} (${coins(earned)} coins), ${names.words(buyer)}`);
   if (obstacle !== null) warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`);
 }

@@ -3,9 +3,10 @@ import { resolve } from 'node:path';
 import { visibleLine } from '../../base/visible-text.ts';
 import { activityKind } from '../../operations/history.ts';
 import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNumber } from '../arguments.ts';
-import { isoTime, offerView } from '../json-views.ts';
+import { isoTime, offerView, partiesJson } from '../json-views.ts';
 import { warnIfOld } from '../old-data.ts';
 import { addEntries, addResult, formatSeconds, print } from '../output.ts';
+import { partiesOf, partyNames } from '../party-names.ts';
 import { printTimeline } from '../trades/timeline-words.ts';
 import { stateWord, turnWords } from '../trades/trade-words.ts';
 import { command } from '../turns.ts';
@@ -35,6 +36,7 @@ export async function showActivity(typed: string, options: HomeOptions): Promise
     if (events === null) throw argumentInvalid(`there is no offer ${typed} on the chain`);
     const offer = await call('offer.get', { offerId, everybody: true });
     addResult<'activity'>(offerView(offer));
+    addResult<'activity'>(partiesJson(offer, await partyNames(call, partiesOf(offer))));
     printTimeline(events);
     const { pseudonyms } = await call('identity.stored', {});
     const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
@@ -88,9 +90,11 @@ export async function listPeople(options: ListOptions): Promise<void> {
   await withMember(options, async (call) => {
     const { items } = await call('person.list', asked);
     addEntries<'people list'>(items);
-    for (const { address, name, mine, roles, trades } of items) {
+    for (const { address, name, confirmedName, mine, roles, trades } of items) {
       const parts = [address, (roles.join('+') || 'no role').padEnd(14), `${trades} ${trades === 1 ? 'trade' : 'trades'}`];
-      print([...parts, name && `"${name}"`, mine && '(yours)'].filter(Boolean).join('  '));
+      print(
+        [...parts, confirmedName && `${confirmedName} (confirmed name)`, name && `"${name}"`, mine && '(yours)'].filter(Boolean).join('  '),
+      );
     }
     if (items.length === 0) print('Nobody.');
     await warnIfOld(call);

@@ -6,6 +6,7 @@ import { monthPattern } from '../../sharing/settlement.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { coins, isoTime } from '../json-views.ts';
 import { addEntries, formatSeconds, print } from '../output.ts';
+import { PartyNames } from '../party-names.ts';
 import { amountWords, checkOut, saveSheet } from '../statement-output.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
@@ -15,11 +16,20 @@ export async function statement(month: string | undefined, options: HomeOptions 
   if (month === undefined) return printMonths(await withMember(options, (call) => call('statement.list', {})));
   const found = await withMember(options, (call) => call('statement.get', { month }));
   const { currency, entries } = found;
+  const names = new PartyNames(found.confirmed);
   addEntries<'statement'>(
-    entries.map(({ atSeconds, wei, ...entry }) => ({ endedAt: isoTime(atSeconds), ...entry, coins: coins(wei), currency })),
+    entries.map(({ atSeconds, wei, ...entry }) => ({
+      endedAt: isoTime(atSeconds),
+      ...entry,
+      otherName: names.of(entry.other),
+      coins: coins(wei),
+      currency,
+    })),
   );
-  for (const { atSeconds, kind, wei, money, subject } of entries)
+  for (const { atSeconds, kind, wei, money, subject, other } of entries) {
     print(`${formatSeconds(BigInt(atSeconds))}  ${kind}  ${amountWords(wei, money, currency)}  ${subject}`.trimEnd());
+    if (names.of(other) !== null) print(`  With ${names.words(other)}`);
+  }
   print(resultLine(found));
   if (options.out !== undefined) await saveSheet(options.out, ownSheet(found, english, Date.now()));
 }

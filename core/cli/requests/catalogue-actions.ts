@@ -10,7 +10,7 @@ import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { Extent } from '../../dataset/table/extent.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import { type ListingView, listingTexts, type TermsOfUseView } from '../../operations/catalogue.ts';
-import type { PricedView } from '../../operations/listings.ts';
+import type { ListingBuyerView, PricedView } from '../../operations/listings.ts';
 import type { Call } from '../../services/member/member.ts';
 import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
@@ -18,6 +18,7 @@ import { whileOnline } from '../../sharing/while-online.ts';
 import { addressArgument, argumentInvalid, formatCoins, hexArgument, id32, parseCoins } from '../arguments.ts';
 import { entryJson, ownListingJson, priceLine, printBuyers, printPromises, printTrackRecord } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
+import { type PartyNames, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
 import { previewLines } from '../trades/preview-actions.ts';
 import { command } from '../turns.ts';
@@ -42,18 +43,22 @@ export async function list(words: readonly string[], options: ListOptions): Prom
   const { quantity, kind, maxPrice } = options;
   const priceMax = maxPrice === undefined ? undefined : String(parseCoins(maxPrice, '--max-price'));
   const filters = { quantity, kind, priceMax, from: dayArgument(options.from, '--from'), to: dayArgument(options.to, '--to') };
-  const { items, quantities } = await withMember(options, (call) => call('listing.search', filters));
+  const { items, quantities, names } = await withMember(options, async (call) => {
+    const page = await call('listing.search', filters);
+    const owners = page.items.map(({ owner }) => owner);
+    return { ...page, names: await partyNames(call, owners) };
+  });
   // Unlike the app's search, an argument that contains a space must occur as a whole.
   const found = items.filter((entry) => {
-    const text = [...listingTexts(entry), entry.priced?.description ?? ''].join(' ').toLowerCase();
+    const text = [...listingTexts(entry), entry.priced?.description ?? '', names.of(entry.owner) ?? ''].join(' ').toLowerCase();
     return words.every((word) => text.includes(word.toLowerCase()));
   });
-  addEntries<'catalogue list'>(found.map(entryJson));
+  addEntries<'catalogue list'>(found.map((entry) => ({ ...entryJson(entry), ownerName: names.of(entry.owner) })));
   const hint = quantity === undefined ? '' : ` The catalogue has these quantities: ${quantities.join(', ') || 'none'}.`;
   if (found.length === 0 && Object.values(filters).some((filter) => filter !== undefined)) print(`No entry passes these filters.${hint}`);
   else if (found.length === 0) print(words.length === 0 ? 'The catalogue is empty.' : 'No entry has these words.');
   for (const listed of found) {
-    print(`${listed.priced?.listingId ?? listed.datasetId}  by ${listed.owner}`);
+    print(`${listed.priced?.listingId ?? listed.datasetId}  by ${listed.owner}`, names.recordedBy(listed.owner));
     printListing(listed, options.home);
   }
 }
@@ -76,23 +81,30 @@ async function named(call: Call, typed: string) {
   }
 }
 
+function namesIn(call: Call, { owner, buyers = [] }: { owner: string; buyers?: ListingBuyerView[] }): Promise<PartyNames> {
+  return partyNames(call, [owner, ...buyers.map(({ buyer }) => buyer)], { refresh: true });
+}
+
 /** Shows a listing, the entry of one of the user's datasets, or the entry that `catalogue add` would make. */
 export async function show(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
     const { own, other, datasetId, entry } = await named(call, typed);
     const listed = own ?? other;
     if (listed !== undefined) {
+      const names = await namesIn(call, listed);
       const trackRecord =
         listed.priced.feed && (await whileOnline(() => call('listing.trackRecord', { listing: listed.priced.link }), null));
       addResult<'catalogue show'>({
-        ...(own === undefined ? entryJson(listed) : ownListingJson(own)),
+        ...(own === undefined ? entryJson(listed) : ownListingJson(own, names)),
+        ownerName: names.of(listed.owner),
         listed: !listed.priced.ended,
         trackRecord,
       });
+      print(names.recordedBy(listed.owner));
       printListing(listed, options.home);
       printPromises(listed.priced);
       if (trackRecord !== null) printTrackRecord(trackRecord);
-      if (own !== undefined) printBuyers(own);
+      if (own !== undefined) printBuyers(own, names);
       const chart = listed.priced.preview && (await call('listing.preview', { listing: listed.priced.link }));
       if (chart) print('', ...previewLines(chart));
       return;
@@ -147,7 +159,7 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
   const { conditions: file, keyword, askMe, unlisted, home } = options;
   const { requirementAsked } = await import('./requirement-options.ts');
   const promised = file === undefined ? undefined : await requirementAsked({ file, unit: '', minRows: '1', minDays: '0', keyword: [] });
-  const listed = await withMember(options, async (call) => {
+  const { listed, names } = await withMember(options, async (call) => {
     const [earlier] = (await call('listing.mine', { datasetId })).items;
     const preview = options.preview ?? earlier?.priced.preview ?? 'none';
     const asked = {
@@ -164,13 +176,14 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
     } as const;
     const added = await call('listing.add', asked, { onProgress: printProgress });
     await warnOfOriginal(call, datasetId);
-    return added;
+    return { listed: added, names: await namesIn(call, added) };
   });
-  addResult<'catalogue add'>(ownListingJson(listed));
+  addResult<'catalogue add'>(ownListingJson(listed, names));
   print(listed.priced.admits === 'link' ? 'Those who have the link now see:' : 'All members now see:');
+  print(names.recordedBy(listed.owner));
   printListing(listed, home);
   printPromises(listed.priced);
-  printBuyers(listed);
+  printBuyers(listed, names);
   printMessage(`Buyers get their offers while this runs: ${command('run', home)}`);
 }
 

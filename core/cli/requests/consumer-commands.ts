@@ -24,6 +24,7 @@ function requirementCommand(): Command {
     .option('--days <number>', 'days until the deadline', String(requestDefaults.days))
     .option('--exclusive-until <date>', 'require that the data is sold to no other buyer until the end of this date')
     .option('--check-on-delivery', 'for large data: owners need not prove every reading; false data is refunded after delivery')
+    .option('--named-owners', 'buy only from owners with a confirmed name')
     .addOption(ignoredOption('--grant-hours <number>'))
     .addOption(ignoredOption('--deliver-hours <number>'))
     .addOption(ignoredOption('--confirm-hours <number>'))

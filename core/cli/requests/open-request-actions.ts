@@ -8,6 +8,7 @@ import { coins, errorView, isoTime } from '../json-views.ts';
 import { askingOthers } from '../offline.ts';
 import { warnIfOld } from '../old-data.ts';
 import { addEntries, addResult, formatSeconds, print, printMessage } from '../output.ts';
+import { type PartyNames, partyNames } from '../party-names.ts';
 import { printMisread, requirementLine } from '../trades/trade-words.ts';
 import { printBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
@@ -31,11 +32,12 @@ const verdictWords: Readonly<Record<MatchView['verdict'], string>> = {
   unreadable: 'cannot be read',
 };
 
-function requestJson({ requestId, publisher, terms, words }: RequirementView) {
+function requestJson({ requestId, publisher, terms, words }: RequirementView, names: PartyNames) {
   const { price, deadline, exclusiveUntil, checkOnDelivery = false } = terms;
   return {
     requestId,
     buyer: publisher,
+    buyerName: names.of(publisher),
     price: coins(price),
     deadline: isoTime(deadline),
     exclusiveUntil: exclusiveUntil === 0 ? null : isoTime(exclusiveUntil),
@@ -44,9 +46,11 @@ function requestJson({ requestId, publisher, terms, words }: RequirementView) {
   };
 }
 
-function printRequest({ requestId, terms: { price, deadline, exclusiveUntil, checkOnDelivery }, words }: RequirementView): void {
+function printRequest({ requestId, publisher, terms, words }: RequirementView, names: PartyNames): void {
+  const { price, deadline, exclusiveUntil, checkOnDelivery } = terms;
   const exclusive = exclusiveUntil === 0 ? '' : `, exclusive until ${formatSeconds(BigInt(exclusiveUntil))}`;
   print(`${requestId}  ${coins(price)} coins, until ${formatSeconds(BigInt(deadline))}${exclusive}`);
+  print(`Requested by ${names.words(publisher)}`);
   print(`  ${words === null ? 'Its conditions are unknown.' : requirementLine(words)}`);
   if (words !== null) printMisread(words);
   if (checkOnDelivery) print(`  ${checkWords(true)}`);
@@ -68,6 +72,8 @@ export async function listOpen(options: HomeOptions & { readonly canMeet?: boole
   const { home, canMeet } = options;
   await withMember(options, async (call) => {
     const { items } = await call('requirement.open', canMeet ? { filter: 'can-meet' } : { unranked: true });
+    const buyers = items.map(({ requirement }) => requirement.publisher);
+    const names = await partyNames(call, buyers);
     const entries: Json<'request open'>[] = [];
     await askingOthers(async (ask) => {
       for (const { requirement, best } of items) {
@@ -79,8 +85,8 @@ export async function listOpen(options: HomeOptions & { readonly canMeet?: boole
           print(`${requestId}  Its conditions are unknown. ${view.text.what}`);
           continue;
         }
-        entries.push({ ...requestJson(view), ...(best && { match: matchJson(best) }) });
-        printRequest(view);
+        entries.push({ ...requestJson(view, names), ...(best && { match: matchJson(best) }) });
+        printRequest(view, names);
         if (best !== null) print(`  ${matchLine(best)}`);
         else if (view.mine) print(`  This is your request. See its offers with: ${command(`request offers ${requestId}`, home)}`);
         else print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
@@ -96,15 +102,16 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
     const view = await call('requirement.get', { requestId: id32(typed, 'request') });
     const { state, mine, offers, terms, marketClosed } = view;
+    const names = await partyNames(call, [view.publisher], { refresh: true });
     addResult<'request show'>({
-      ...requestJson(view),
+      ...requestJson(view, names),
       state,
       mine,
       offers,
       deposit: coins(terms.deposit),
       ...(marketClosed && { marketClosed }),
     });
-    printRequest(view);
+    printRequest(view, names);
     print(`  State: ${state}. Offers: ${offers}. Deposit: ${coins(terms.deposit)} coins. Buyer: ${mine ? 'you' : view.publisher}`);
     if (marketClosed) print(`  ${closedWords}`);
     await warnIfOld(call);

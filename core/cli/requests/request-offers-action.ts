@@ -4,8 +4,9 @@ import type { Hex } from '../../base/bytes.ts';
 import type { TradeTrustView } from '../../operations/offers.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import { id32 } from '../arguments.ts';
-import { offerView } from '../json-views.ts';
+import { offerView, partiesJson } from '../json-views.ts';
 import { addEntries, print, printMessage } from '../output.ts';
+import { type PartyNames, partiesOf, partyNames } from '../party-names.ts';
 import { notesView, offerLines } from '../trades/offer-words.ts';
 import { previewLine } from '../trades/preview-actions.ts';
 import { printMisread, stateWord, turnWords } from '../trades/trade-words.ts';
@@ -31,15 +32,19 @@ export function listOffers(request: string, options: HomeOptions): Promise<void>
     if (marketClosed) printMessage(closedWords);
     else if (offers.length === 0) print('No offer yet: waiting for owners.');
     const trust = await call('offer.trust', {});
-    addEntries<'request offers'>(offers.map((offer) => showOffer(offer, trust, options.home)));
+    const names = await partyNames(call, offers.flatMap(partiesOf), { refresh: true });
+    addEntries<'request offers'>(
+      offers.map((offer) => ({ ...showOffer(offer, names, trust, options.home), ...partiesJson(offer, names) })),
+    );
     if (offers.length > 0) await printBeforeFirstTrade(call);
   });
 }
 
 /** Prints an offer, and returns its JSON form. */
-function showOffer(offer: ResponseOf<'requirement.offers'>[number], trust: TradeTrustView, home: string) {
+function showOffer(offer: ResponseOf<'requirement.offers'>[number], names: PartyNames, trust: TradeTrustView, home: string) {
   const { offerId, owner, words, sale, stated, sales, checkOnDelivery = false } = offer;
   print(`${offerId}  ${stateWord(sale?.state ?? 'none', 'buyer')}, ${stated?.extent?.rows ?? 0} rows stated by ${owner}`);
+  print(names.recordedBy(owner));
   if (!stated?.columns || !words || !sale || !sales) {
     print('  Do not buy this offer. Its description does not match the proved columns.');
     return {
@@ -64,6 +69,8 @@ function showOffer(offer: ResponseOf<'requirement.offers'>[number], trust: Trade
   const side = sale.sides.includes('consumer') ? 'buyer' : sale.sides.includes('owner') ? 'owner' : null;
   if (side !== null && preview !== null) print(`  ${previewLine(offerId, preview, home)}`);
   if (side === 'buyer' && terms !== null && sale.state === 'open') print(`  To agree to them, buy with: --terms ${terms}`);
-  if (side !== null) print(`  ${turnWords(offer, side, trust, home)}`);
+  if (words.named && sale.state === 'open' && names.of(owner) === null)
+    print('  This offer cannot be bought, because the request is only for owners with a confirmed name.');
+  else if (side !== null) print(`  ${turnWords(offer, side, trust, home)}`);
   return { ...offerView(offer), columns, extent, terms, sales, preview, checkOnDelivery, ...notesView(notes) };
 }

@@ -46,6 +46,7 @@ export interface PublishOptions extends HomeOptions, ConditionOptions {
   readonly days: string;
   readonly exclusiveUntil?: string;
   readonly checkOnDelivery?: boolean;
+  readonly namedOwners?: boolean;
   readonly grantHours?: string;
   readonly deliverHours?: string;
   readonly confirmHours?: string;
@@ -62,13 +63,14 @@ export function termsAsked(options: PublishOptions) {
 }
 
 /** Says how the options were understood. A published request cannot be changed. */
-export function printConditions({ title, slots, keywords }: Requirement): void {
+export function printConditions({ title, slots, keywords, named }: Requirement): void {
   printMessage(`You ask for${title ? ` "${title}"` : ''}:`);
   for (const slot of slots) {
     printMessage(`  ${slotName(slot)}${slot.kind === 'number' && slot.unit === '' ? ', without a unit' : ''}`);
     for (const claim of slot.claims) printMessage(`    ${claimWords(slot, claim)}`);
   }
   if (keywords.length > 0) printMessage(`  Keywords: ${keywords.join(', ')}`);
+  if (named) printMessage('  Only from owners with a confirmed name');
 }
 
 export function printTerms({ price, deadline, exclusiveUntil, checkOnDelivery }: Omit<TermsView, 'deposit'>, words: Requirement): void {
@@ -96,7 +98,7 @@ export async function requirementAsked(options: ConditionOptions & Partial<Publi
   const asked = await conditionsAsked(options);
   const requirement = checked({ ...asked, slots: asked.slots.map(understood), ...(options.title ? { title: options.title } : {}) });
   if (requirement.keywords.length > 0) warn('Keywords only help owners find the request. Offered data is not checked against them.');
-  return requirement;
+  return options.namedOwners ? { ...requirement, named: true } : requirement;
 }
 
 /** Reads the unit and the times of a slot as the app's form does. */

@@ -7,26 +7,31 @@ import { hexArgument, parseCoins } from '../arguments.ts';
 import { coins } from '../json-views.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { printMessage } from '../output.ts';
+import { partyNames } from '../party-names.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
 import type { HomeOptions } from '../unlock.ts';
 
 export interface AcceptingOptions extends HomeOptions {
   readonly terms?: string;
   readonly price?: string;
+  readonly ownerName?: string;
   readonly pseudonym: string;
 }
 
 /** Shows the listing's price, and returns what the buyer accepts: that price, or the one that the buyer has typed. */
-export async function accepted(call: Call, listing: string, { terms, price, pseudonym }: AcceptingOptions) {
+export async function accepted(call: Call, listing: string, { terms, price, ownerName, pseudonym }: AcceptingOptions) {
   const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), pseudonym);
-  const { title, priced } = await call('listing.get', { listing });
+  const { title, owner, priced } = await call('listing.get', { listing });
+  const names = await partyNames(call, [owner], { refresh: true });
   printMessage(
-    `${title}: ${priced.price === '0' ? 'free' : `${coins(priced.price)} coins${priced.feed === null ? '' : ' for each period'}`}`,
+    names.recordedBy(owner),
+    `  ${title}: ${priced.price === '0' ? 'free' : `${coins(priced.price)} coins${priced.feed === null ? '' : ' for each period'}`}`,
     ...priced.outliers.map((note) => `WARNING  ${english(note)}`),
   );
   return {
     listing,
     pseudonymIndex,
+    ownerName,
     version: priced.version,
     ...(terms !== undefined && { terms: hexArgument(terms, 32, 'the hash of terms of use') }),
     price: price === undefined ? priced.price : String(parseCoins(price, '--price')),

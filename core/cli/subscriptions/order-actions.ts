@@ -5,15 +5,17 @@ import type { OrderView } from '../../operations/listings.ts';
 import { id32, wholeNumber } from '../arguments.ts';
 import { blockingErrorJson, coins, isoTime, purchaseView } from '../json-views.ts';
 import { addEntries, addResult, print, warn } from '../output.ts';
+import { type PartyNames, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
 import { printBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { type AcceptingOptions, accepted, explainTerms } from './accepting.ts';
 
-function orderJson({ price, deadline, reason, obstacle, ...order }: OrderView) {
+function orderJson({ price, deadline, reason, obstacle, ...order }: OrderView, names: PartyNames) {
   return {
     ...order,
+    ownerName: names.of(order.owner),
     price: coins(price),
     deadline: isoTime(deadline),
     reason: reason && english(reason),
@@ -21,8 +23,12 @@ function orderJson({ price, deadline, reason, obstacle, ...order }: OrderView) {
   };
 }
 
-function printOrder({ requestId, state, title, price, offerId, reason, obstacle }: OrderView, home: string): void {
-  print(`${requestId}  ${state}  ${price === '0' ? 'free' : `${coins(price)} coins`}  ${title}`);
+function printOrder(
+  { requestId, state, title, owner, price, offerId, reason, obstacle }: OrderView,
+  names: PartyNames,
+  home: string,
+): void {
+  print(`${requestId}  ${state}  ${price === '0' ? 'free' : `${coins(price)} coins`}  ${title}`, names.recordedBy(owner));
   for (const message of [reason, obstacle?.what]) if (message) print(`  ${english(message)}`);
   if (state === 'paid') print(`  Write the data into a file with: ${command(`purchase export ${offerId} FILE.csv`, home)}`);
 }
@@ -34,11 +40,12 @@ export function buy(listing: string, options: AcceptingOptions & { readonly wait
     const asked = { ...(await accepted(call, listing, options)), waitSeconds };
     await printBeforeFirstTrade(call);
     const order = await call('order.place', asked, { onProgress: printProgress }).catch((error: unknown) => explainTerms(error, home));
-    const { offerId, requestId, listingId, price, state, reason } = orderJson(order);
+    const names = await partyNames(call, [order.owner]);
+    const { offerId, requestId, listingId, price, state, reason, ownerName } = orderJson(order, names);
     const purchase = offerId === null ? null : await call('offer.get', { offerId, side: 'consumer' });
     const waiting = { offerId, state, requestId, datasetId: null, outcome: null, reason };
-    addResult<'catalogue buy'>({ ...(purchase === null ? waiting : purchaseView(purchase)), listingId, price, order: state });
-    printOrder(order, home);
+    addResult<'catalogue buy'>({ ...(purchase === null ? waiting : purchaseView(purchase)), listingId, price, order: state, ownerName });
+    printOrder(order, names, home);
     if (state === 'refunded' || (state === 'buying' && reason !== null))
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: 'The data failed its check, or was not checked in time.',
@@ -57,8 +64,10 @@ export function list(options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const { items } = await call('order.list', {});
     if (items.length === 0) print(`No order yet. See what is on sale with: ${command('catalogue list', options.home)}`);
-    for (const order of items) printOrder(order, options.home);
-    addEntries<'catalogue orders'>(items.map(orderJson));
+    const owners = items.map(({ owner }) => owner);
+    const names = await partyNames(call, owners);
+    for (const order of items) printOrder(order, names, options.home);
+    addEntries<'catalogue orders'>(items.map((order) => orderJson(order, names)));
   });
 }
 
@@ -66,8 +75,9 @@ export function cancel(request: string, options: HomeOptions): Promise<void> {
   const requestId = id32(request, 'request');
   return withMember(options, async (call) => {
     const order = await call('order.cancel', { requestId });
-    addResult<'catalogue cancel'>(orderJson(order));
-    printOrder(order, options.home);
+    const names = await partyNames(call, [order.owner]);
+    addResult<'catalogue cancel'>(orderJson(order, names));
+    printOrder(order, names, options.home);
     if (order.offerId !== null) warn('The offer was bought before the order could be cancelled.');
   });
 }

@@ -11,6 +11,7 @@ import { coverageJson, coverageLines } from '../feeds/coverage-output.ts';
 import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
+import { type PartyNames, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
 import { printBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
@@ -53,13 +54,15 @@ export function list(options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const views = await call('subscription.list', {});
     if (views.length === 0) print(`No subscription yet. See the feeds with: ${command('catalogue list', options.home)}`);
+    const owners = views.map(({ owner }) => owner);
+    const names = await partyNames(call, owners);
     for (const view of views) {
-      print(`${view.subscriptionId}  ${view.state}  ${costWords(view)}  ${view.title}`);
+      print(`${view.subscriptionId}  ${view.state}  ${costWords(view)}  ${view.title}`, names.recordedBy(view.owner));
       if (view.health.cause !== 'ended') print(`  ${healthWords(view.health)}`);
       if (view.newVersion !== null) print(`  See its new version: ${command(`subscription show ${view.subscriptionId}`, options.home)}`);
       for (const message of [...view.warnings, ...(view.obstacle === null ? [] : [view.obstacle.what])]) print(`  ${english(message)}`);
     }
-    addEntries<'subscription list'>(views.map(summaryJson));
+    addEntries<'subscription list'>(views.map((view) => summaryJson(view, names)));
   });
 }
 
@@ -168,12 +171,14 @@ async function report(
   detail: { atMs?: number | undefined; withColumns?: boolean } = {},
 ): Promise<DeliveryView[]> {
   const { subscriptionId, title, state, price, paid, fromMs, untilMs, into, warnings, obstacle } = view;
-  addResult<'subscription show'>(summaryJson(view));
+  const names = await partyNames(call, [view.owner]);
+  addResult<'subscription show'>(summaryJson(view, names));
   const periods = (await call('subscription.periods', { subscriptionId, ...detail })).items.reverse();
   addResult<'subscription show'>({ periods: periods.map(periodJson) });
   printFields({
     subscription: subscriptionId,
     feed: title,
+    'recorded by': names.words(view.owner),
     state,
     health: healthWords(view.health),
     price: priceWords(price),
@@ -191,7 +196,7 @@ async function report(
   return periods;
 }
 
-function summaryJson(view: SubscriptionView) {
+function summaryJson(view: SubscriptionView, names: PartyNames) {
   const { subscriptionId, listingId, version, title, owner, state, paid, into, newVersion: next } = view;
   return {
     subscriptionId,
@@ -199,6 +204,7 @@ function summaryJson(view: SubscriptionView) {
     version,
     title,
     owner,
+    ownerName: names.of(owner),
     state,
     price: coins(view.price),
     budget: coins(view.budget),

@@ -17,6 +17,7 @@ function accepting(command: Command): Command {
     .argument('<listing>', 'id or link of the listing')
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the listing has any')
     .option('--price <coins>', 'the price that you have seen; nothing is bought if the listing has another')
+    .option('--owner-name <name>', 'buy only if the owner has exactly this confirmed name')
     .option('--pseudonym <index>', 'index of the pseudonym that buys', '0');
 }
 

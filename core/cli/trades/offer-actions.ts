@@ -12,8 +12,9 @@ import type { Call } from '../../services/member/member.ts';
 import type { Progress } from '../../services/member/progress.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from '../arguments.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
-import { errorView, offerView, trialView } from '../json-views.ts';
+import { errorView, offerView, partiesJson, trialView } from '../json-views.ts';
 import { addEntries, addResult, print, printMessage, setExitCode, warnIgnored } from '../output.ts';
+import { partiesOf, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -125,6 +126,7 @@ export function resume(offer: string, options: HomeOptions): Promise<void> {
 
 async function printOffer(call: Call, offer: OfferView, home: string): Promise<void> {
   addResult<'offer make'>(offerView(offer));
+  addResult<'offer make'>(partiesJson(offer, await partyNames(call, partiesOf(offer))));
   print(turnWords(offer, 'owner', await call('offer.trust', {}), home));
 }
 
@@ -139,7 +141,8 @@ async function listOffers(call: Call, home: string): Promise<void> {
     call,
     'owner',
     () => true,
-    (offers, failure) => {
+    async (offers, failure) => {
+      const names = await partyNames(call, failure === null ? offers.flatMap(partiesOf) : []);
       if (offers.length === 0) print('No offer yet.');
       const entries = offers.map((offer) => {
         const { offerId, workState, datasetId, sale } = offer;
@@ -151,7 +154,8 @@ async function listOffers(call: Call, home: string): Promise<void> {
           `${offerId}  ${stateWord(sale?.state ?? 'none', 'owner')}  dataset ${datasetId}`,
           `  ${turnWords(offer, 'owner', trust, home)}`,
         );
-        return { ...offerView(offer), datasetId };
+        if (sale !== undefined) print(`  Requested by ${names.words(offer.consumer)}`);
+        return { ...offerView(offer), ...partiesJson(offer, names), datasetId };
       });
       addEntries<'offer list'>(entries);
     },

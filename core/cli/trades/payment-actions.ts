@@ -4,8 +4,9 @@ import { periodText } from '../../operations/offers.ts';
 import type { RoleName } from '../../operations/shapes.ts';
 import type { Call } from '../../services/member/member.ts';
 import { argumentInvalid } from '../arguments.ts';
-import { coins, isoTime } from '../json-views.ts';
+import { coins, isoTime, partiesJson } from '../json-views.ts';
 import { addEntries, formatSeconds, print } from '../output.ts';
+import { partiesOf, partyNames } from '../party-names.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 const inWords = (amount: string) => `${amount} ${amount === '1' ? 'coin' : 'coins'}`;
@@ -26,15 +27,17 @@ async function printSums(call: Call, side: RoleName): Promise<void> {
 
 async function printStatement(call: Call, side: RoleName, period: string): Promise<void> {
   const { items, total, wei } = await call('offer.payments', { side, period });
+  const parties = items.flatMap(({ offer }) => partiesOf(offer));
+  const names = await partyNames(call, parties);
   const entries = items.toReversed().map(({ atSeconds, offer }) => {
     const { offerId, requestId, datasetId, owner, consumer: buyer, datasetName, words } = offer;
     const price = coins(offer.price);
     const subject = datasetName ?? words?.title ?? `dataset ${datasetId}`;
     print(
       `${formatSeconds(BigInt(atSeconds))}  ${inWords(price)}  ${subject}`,
-      `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}`,
+      `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}, ${names.words(side === 'owner' ? buyer : owner)}`,
     );
-    return { offerId, requestId, datasetId, owner, buyer, price, paidAt: isoTime(atSeconds) };
+    return { offerId, requestId, datasetId, owner, buyer, ...partiesJson(offer, names), price, paidAt: isoTime(atSeconds) };
   });
   addEntries<'offer earnings'>(entries);
   print(`${period}: ${inWords(coins(wei))}, ${trades(total)}`);

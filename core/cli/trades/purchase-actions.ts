@@ -9,6 +9,7 @@ import type { Call } from '../../services/member/member.ts';
 import { hexArgument, offerIdArgument } from '../arguments.ts';
 import { errorView, purchaseView } from '../json-views.ts';
 import { addEntries, addResult, print, printMessage } from '../output.ts';
+import { partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
 import { checkWords } from '../requests/check-words.ts';
@@ -25,11 +26,11 @@ import { checkClause, judgesClause, printBeforeFirstTrade } from './trust-words.
 export function resume(
   step: 'fetch' | 'accept' | 'receive' | 'confirm',
   offer: string,
-  options: HomeOptions & { readonly terms?: string },
+  options: HomeOptions & { readonly terms?: string; readonly ownerName?: string },
 ): Promise<void> {
-  const { home } = options;
+  const { home, ownerName } = options;
   return withMember(options, async (call) => {
-    if (await version1.continuePurchase(call, offer, { accept: step === 'accept', confirm: step === 'confirm' }, home)) return;
+    if (await version1.continuePurchase(call, offer, { accept: step === 'accept', confirm: step === 'confirm', ownerName }, home)) return;
     const offerId = String(offerIdArgument(offer));
     await printBeforeFirstTrade(call);
     const agreed = options.terms === undefined ? {} : { terms: hexArgument(options.terms, 32, 'the hash of terms of use') };
@@ -37,7 +38,7 @@ export function resume(
     const watch = { onProgress: printProgress };
     const running =
       step === 'accept'
-        ? call('purchase.accept', { offerId, ...agreed, confirms: false }, watch)
+        ? call('purchase.accept', { offerId, ...agreed, ownerName, confirms: false }, watch)
         : call(`purchase.${step}`, { offerId }, watch);
     const purchase = await running.catch((error: unknown) => {
       if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
@@ -72,8 +73,9 @@ async function printOffer(call: Call, offerId: string, home: string): Promise<vo
   });
   if (offer?.chainState !== 'open' || offer.words === null) return;
   const stated = await call('market.stated', { offerId });
-  addResult<'purchase fetch'>(notesView(stated.notes));
-  printMessage(...offerLines(offer.words, stated));
+  const names = await partyNames(call, [offer.owner], { refresh: true });
+  addResult<'purchase fetch'>({ ownerName: names.of(offer.owner), ...notesView(stated.notes) });
+  printMessage(names.recordedBy(offer.owner), ...offerLines(offer.words, stated).map((line) => `  ${line}`));
   if (offer.checkOnDelivery) printMessage(checkWords(true));
   if (stated.preview !== undefined) printMessage(previewLine(offerId, stated.preview, home));
 }
@@ -83,7 +85,7 @@ async function printDifferences(call: Call, offerId: string): Promise<void> {
   const origin = await call('market.origin', { offerId });
   if (origin === null) return;
   const warnings = differences(origin);
-  addResult<'purchase receive'>({ warnings });
+  addResult<'purchase receive'>({ ownerName: origin.confirmed?.name ?? null, warnings });
   printMessage(...warnings.map((warning) => `WARNING  ${warning}`));
 }
 

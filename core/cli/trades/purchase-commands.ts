@@ -13,10 +13,9 @@ export function purchaseCommand(): Command {
       .argument('<offer>', 'id of the offer')
       .action(async (offerId, options) => (await purchaseActions()).resume(name, offerId, options));
   step('fetch', 'download and check the encrypted file; nothing is paid');
-  step('accept', 'download the encrypted file, then lock the price for this offer').option(
-    '--terms <hash>',
-    'agree to the terms of use with this hash; needed if the offer has any',
-  );
+  step('accept', 'download the encrypted file, then lock the price for this offer')
+    .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the offer has any')
+    .option('--owner-name <name>', 'buy only if the owner has exactly this confirmed name');
   step('receive', 'decrypt the data of a bought offer, and check it against its record');
   step('confirm', 'receive the data, then release the price to the owner');
   homeCommand(purchase, 'save', 'copy the received original file')
@@ -38,7 +37,7 @@ export function purchaseCommand(): Command {
   homeCommand(purchase, 'check', 'check again that received data is what the owner recorded')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await receivedActions()).check(offerId, options));
-  homeCommand(purchase, 'origin', 'show the request, price, terms of use and rounding of received data')
+  homeCommand(purchase, 'origin', 'show the owner, request, price, terms of use and rounding of received data')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await receivedActions()).origin(offerId, options));
   homeCommand(purchase, 'delete', 'delete received data from this home for good; files that you saved stay')

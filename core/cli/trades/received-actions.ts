@@ -8,6 +8,7 @@ import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
+import { recordedBy } from '../../operations/confirmed-names.ts';
 import { notePathOf } from '../../operations/purchases.ts';
 import type { RequirementWordsView } from '../../operations/requests.ts';
 import type { ResponseOf } from '../../operations/table.ts';
@@ -66,14 +67,17 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
         consequence: 'Nothing was changed.',
         remedy: 'Receive the data first. A trade of version 1 records no origin.',
       });
-    const { words, extent } = found;
+    const { owner, confirmed, words, extent } = found;
+    const ownerName = confirmed?.name ?? null;
     const price = formatCoins(BigInt(found.price));
     const terms = (found.terms?.hash ?? null) as Hex | null;
     const doubts = doubtLines(found);
     const rounding = found.rounding.map(english);
     const warnings = differences(found);
-    addResult<'purchase origin'>({ offerId, requirement: words, price, extent, terms, doubts, rounding, warnings });
+    addResult<'purchase origin'>({ offerId, owner, ownerName, requirement: words, price, extent, terms, doubts, rounding, warnings });
     print(
+      english(recordedBy(confirmed)),
+      `Owner: ${owner}`,
       `Request: ${requirementLine(words)}`,
       `Price: ${price} coins`,
       `Received: ${extentWords(extent)}`,

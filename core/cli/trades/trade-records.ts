@@ -10,13 +10,13 @@ export async function showRecords(
   call: Call,
   side: RoleName,
   needsChain: (record: OfferView) => boolean,
-  show: (records: readonly OfferView[], failure: AppError | null) => void,
+  show: (records: readonly OfferView[], failure: AppError | null) => Promise<void> | void,
 ): Promise<void> {
   const stored = (await call('offer.list', { side, records: 'alone' })).items;
   if (!stored.some(needsChain)) return show(stored, null);
   await askingOthers(async (ask) => {
     const read = await ask(() => call('offer.list', { side, records: 'with-chain' }));
-    if (read instanceof AppError) show(stored, read);
-    else show(read.items, null);
+    if (read instanceof AppError) await show(stored, read);
+    else await show(read.items, null);
   });
 }

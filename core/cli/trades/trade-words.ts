@@ -118,8 +118,9 @@ export function slotName(slot: RequirementSlot): string {
 }
 
 /** Describes a requirement in one line. */
-export function requirementLine({ title, slots, keywords }: Requirement): string {
+export function requirementLine({ title, slots, keywords, named }: Requirement): string {
   const lines = slots.map((slot) => `${slotName(slot)}: ${slot.claims.map((claim) => claimWords(slot, claim)).join(', ') || 'any'}`);
+  if (named) lines.push('only from owners with a confirmed name');
   return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])]
     .map(visibleLine)
     .join('; ');

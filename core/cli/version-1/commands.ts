@@ -40,11 +40,12 @@ export function takeStep(call: Call, step: RequestOf<'offer.step'>['step'], offe
 export function continuePurchase(
   call: Call,
   offer: string,
-  { accept, confirm }: { readonly accept: boolean; readonly confirm: boolean },
+  { accept, confirm, ownerName }: { readonly accept: boolean; readonly confirm: boolean; readonly ownerName: string | undefined },
   home: string,
 ): Promise<boolean> {
   return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
-    await call(accept ? 'purchase.accept' : confirm ? 'purchase.confirm' : 'purchase.receive', { offerId }, watch);
+    if (accept) await call('purchase.accept', { offerId, ownerName }, watch);
+    else await call(confirm ? 'purchase.confirm' : 'purchase.receive', { offerId }, watch);
     const purchase = (await call('version1.purchases', {})).find((each) => each.offerId === offerId) as PurchaseView;
     for (const index of purchase.faultyProxies) reportFaultyProxy(index);
     addResult<'purchase accept'>(purchaseJson(purchase));

@@ -46,6 +46,8 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
       .min(1)
       .max(SLOTS_MAX),
     keywords: z.array(text(KEYWORD_LENGTH_MAX).min(1)).max(KEYWORDS_MAX),
+    /** Whether the buyer buys only from owners with a confirmed name. The hash does not cover it. */
+    named: z.boolean().exactOptional(),
   });
 }
 

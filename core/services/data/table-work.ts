@@ -60,7 +60,9 @@ const exportFile = z.object({ path, format: z.enum(exportFormats), replaces: z.b
 /** An argument with this schema names the folder of each offer. */
 const joinedOffers = z.array(z.object({ offerId: offerIdText, seller: z.string().max(200), positions: z.array(position).max(8) })).min(1);
 const offerIds = z.array(offerIdText).min(1);
-const feedStretch = growingTarget.pick({ listingId: true, columns: true }).extend({ fromMs: z.int(), untilMs: z.int() });
+const feedStretch = growingTarget
+  .pick({ listingId: true, columns: true })
+  .extend({ fromMs: z.int(), untilMs: z.int(), recordedBy: z.string().max(400).optional() });
 
 type Methods = {
   [Name in keyof TableDatasets as ReturnType<TableDatasets[Name]> extends Promise<unknown> ? Name : never]: TableDatasets[Name];

@@ -17,6 +17,7 @@ import { Copier, type Peer } from './copier.ts';
 import { CopyQueue } from './copy-queue.ts';
 import { DatasetCopies, type DatasetCopyOptions } from './dataset-copies.ts';
 import { checkNextFiles, type FileCheckOptions } from './file-checks.ts';
+import { nameCopies } from './names.ts';
 import type { SaleMarket } from './sales.ts';
 import type { ProxyKeys } from './state.ts';
 
@@ -60,6 +61,7 @@ export class ProxyCopies {
       ['entry', entryCopies(options, signal)],
       ['listing', listingCopies(options, signal)],
       ['preview', previewCopies(options, signal)],
+      ['name', nameCopies(options, signal)],
     ]);
     this.#copier = new Copier({ kinds, queue: this.#queue, index: options.index, log: options.log, signal });
     this.#status = this.#statusOf(0, this.#peers());

@@ -50,6 +50,7 @@ import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { ProxyHeaders } from './headers.ts';
 import { addInventoryRoute, inventorySchema } from './inventory.ts';
 import { addListingRoutes, listingRoom, listingTables } from './listings.ts';
+import { addNameRoutes, nameTables } from './names.ts';
 import { peerAuthentication } from './peer-authentication.ts';
 import { type PreviewLimits, previewSchema } from './previews.ts';
 import { quotaWatch } from './quota-watch.ts';
@@ -100,7 +101,7 @@ export interface ProxyConfig {
   readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
   /** Set if the network has a market of version 2. */
   readonly sales?: SaleMarket;
-  /** With this and `sales`, the proxy copies from the other proxies, and checks its files. */
+  /** With this and `sales`, the proxy keeps names, copies from the other proxies, and checks its files. */
   readonly copying?: Copying;
   readonly clock: Clock;
   readonly timers?: Timers | undefined;
@@ -151,6 +152,7 @@ const statuses = {
   PROXY_MARKET_UNKNOWN: 503,
   OFFER_EXCLUSIVE: 409,
   PROXY_ENTRY_OUTDATED: 409,
+  PROXY_NAME_INVALID: 403,
   PROXY_TERMS_UNKNOWN: 404,
   PROXY_LISTING_UNKNOWN: 404,
   PROXY_PREVIEW_UNKNOWN: 404,
@@ -175,6 +177,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
     deletionSchema,
     listingTables,
     `${inventorySchema}; ${copyQueueSchema}; ${damagedFileSchema}; ${fileCheckSchema}`,
+    nameTables,
   ]);
   try {
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
@@ -317,6 +320,11 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   grants.addRoutes(app);
   addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
   addListingRoutes(app, { ...common, network, authenticateParty });
+  if (config.copying !== undefined) {
+    const authenticateMember = authenticated({ roles: 0, expiredAllowed: true });
+    const readers = peerAuthentication(authentication, config.copying, authenticateMember);
+    addNameRoutes(app, { database, followed: config.copying.followed, authenticateMember, ...readers });
+  }
   addInventoryRoute(app, { database, random, authenticatePeer });
   if (config.artifactsFolder !== undefined) addArtifactRoutes(app, new DiskBlobStore(config.artifactsFolder));
   const quotaUse = await followQuotas(app, config, limits, uploads);

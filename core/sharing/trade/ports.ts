@@ -2,7 +2,9 @@
 import type { Hex } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
+import type { NameEntry } from '../confirmed-name.ts';
 import type { ListingPage, SignedListing } from '../listings/listing.ts';
+import type { NamePage } from '../name-pages.ts';
 import type { SignedFragment } from '../proxy-messages.ts';
 import type { PkgPort, ProxyPort } from '../service-ports.ts';
 import type { CataloguePage, Entry } from './catalogue.ts';
@@ -32,7 +34,7 @@ export interface TradePkg extends PkgPort {
   datasetKey(keys: PseudonymKeys, identity: string, offerId: bigint): Promise<IdentityKey>;
 }
 
-/** A proxy's routes for the catalogue and terms of use. The caller checks signatures and hashes. */
+/** A proxy's routes for the catalogue, terms of use and confirmed names. The caller checks signatures and hashes. */
 export interface CatalogueProxy {
   putEntry(entry: Entry): Promise<void>;
   cataloguePage(from: Hex): Promise<CataloguePage>;
@@ -45,4 +47,7 @@ export interface CatalogueProxy {
   listingPage(whose: 'all' | 'own', from: Hex, signal?: AbortSignal): Promise<ListingPage>;
   putListingPreview(listingId: Hex, hash: Hex, box: Uint8Array): Promise<void>;
   listingPreview(listingId: Hex, signal?: AbortSignal): Promise<Uint8Array>;
+  putName(entry: NameEntry): Promise<void>;
+  /** A proxy that keeps no names has an empty page. */
+  namePage(from: Hex, signal?: AbortSignal): Promise<NamePage>;
 }

@@ -79,8 +79,9 @@ export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
   /**
    * Returns the hash of the offer's description (`describedHash`).
    * Throws if the offer has changed since the buyer read it, or if the buyer has not agreed to the offer's terms of use.
+   * Also throws if the owner lacks a name that the buyer demands.
    */
-  requireAgreed(): Promise<Hex>;
+  requireAgreed(offer: TradeOffer): Promise<Hex>;
   /** The user's choices: whether to buy, and whether to confirm the purchase once the data is checked. */
   readonly decided: { readonly buy: boolean; readonly confirm: boolean };
 }
@@ -110,7 +111,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           const end = await ended(tools, work, false);
           if (end !== undefined) return end;
           if (!decided.buy) return undefined;
-          const described = await ports.requireAgreed();
+          const described = await ports.requireAgreed(offer);
           await requireStillKept(tools, work);
           await buy(tools, work, offer, described);
           return { ...work, state: 'bought' };

@@ -7,9 +7,11 @@ import { tradeMessagesVersion } from './messages.ts';
 export const PREVIEW_RULE = 'preview:1';
 /** A storage node keeps listings. */
 export const LISTING_RULE = 'listing:1';
+/** A storage node keeps confirmed names. */
+export const NAME_RULE = 'name:1';
 
 export const rulesSchema = z.object({ version: z.literal(tradeMessagesVersion), rules: z.array(z.string().max(100)).max(1000) });
 type Rules = z.infer<typeof rulesSchema>;
 
-export const nodeRules: Rules = { version: tradeMessagesVersion, rules: [PREVIEW_RULE, LISTING_RULE] };
+export const nodeRules: Rules = { version: tradeMessagesVersion, rules: [PREVIEW_RULE, LISTING_RULE, NAME_RULE] };
 export const judgeRules: Rules = { version: tradeMessagesVersion, rules: [PREVIEW_RULE, DELIVERY_RULE] };

@@ -99,7 +99,7 @@ export class DeltaTable implements GrowingTable {
     if (sources.length > 0 && this.#filesToMerge().length === 0) await this.#checkpoint();
   }
 
-  async #append({ offerId: offer, period, root, terms }: PaidDelivery, table: Table): Promise<void> {
+  async #append({ offerId: offer, period, root, terms, ownerName }: PaidDelivery, table: Table): Promise<void> {
     const { store, target, log } = this.#found;
     this.#columns = await widened(this.#columns, target.columns, table);
     if (!acceptsFiles(log, this.#columns)) throw changedByOthers(store.location);
@@ -107,7 +107,16 @@ export class DeltaTable implements GrowingTable {
     if (this.#columns.length !== this.#savedNote?.columns.length) await this.#saveNote();
     const blocks = valuesOf({ ...fitted(table, this.#columns), long: [] }, { doubles: true });
     const file = await writeDataFile(store, { name: periodFileName(period), periods: [period] }, this.#columns, blocks);
-    const info = { operation: 'WRITE', operationParameters: { mode: 'Append' }, isBlindAppend: true, period, offer, root, terms };
+    const info = {
+      operation: 'WRITE',
+      operationParameters: { mode: 'Append' },
+      isBlindAppend: true,
+      period,
+      offer,
+      root,
+      terms,
+      ownerName,
+    };
     await this.#commit(info, [], [file]);
   }
 

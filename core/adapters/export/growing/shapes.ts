@@ -1,5 +1,6 @@
 /** What the writers of a subscription's growing table are given (docs/spec/deliveries.md). It is plain data for the data process. */
 import { z } from 'zod';
+import { NAME_LENGTH_MAX } from '../../../base/company-name.ts';
 import { COLUMNS_MAX, KINDS } from '../../../dataset/table/constants.ts';
 import type { Table } from '../../../dataset/table/table.ts';
 import { bucketAccess, destinationFields } from '../../../operations/destination.ts';
@@ -31,7 +32,13 @@ export const periodFileName = (period: number) => `period-${String(period).padSt
 export const periodList = z.array(z.int().min(0));
 
 export const paidDeliveries = z.array(
-  z.object({ offerId: offerIdText, period: z.int().min(0), root: hexOfLength(32), terms: hexOfLength(32).nullable() }),
+  z.object({
+    offerId: offerIdText,
+    period: z.int().min(0),
+    root: hexOfLength(32),
+    terms: hexOfLength(32).nullable(),
+    ownerName: z.string().max(NAME_LENGTH_MAX).optional(),
+  }),
 );
 export type PaidDelivery = z.infer<typeof paidDeliveries>[number];
 

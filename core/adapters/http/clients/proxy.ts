@@ -7,6 +7,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
+import type { NameEntry } from '../../../sharing/confirmed-name.ts';
 import {
   type CopyStatus,
   copyStatusSchema,
@@ -15,6 +16,7 @@ import {
   inventoryPageSchema,
 } from '../../../sharing/copies.ts';
 import type { ListingPage, SignedListing } from '../../../sharing/listings/listing.ts';
+import { type NamePage, namePageSchema } from '../../../sharing/name-pages.ts';
 import {
   type DeletionReceipt,
   deletionReceiptSchema,
@@ -70,7 +72,7 @@ interface FileRequest {
 /** Few commands read listings, and their format would slow the start of all. */
 const listingFormat = () => import('../../../sharing/listings/listing.ts');
 
-/** A released proxy lacks the routes of listings, limits and copies. */
+/** A released proxy lacks the routes of listings, limits, copies and names. */
 function nullIfAbsent(error: unknown): null {
   if (error instanceof AppError && (error.code === 'NOT_FOUND' || error.code === 'PROXY_LISTING_UNKNOWN')) return null;
   throw error;
@@ -372,6 +374,15 @@ export class ProxyClient {
   async listingPreview(listingId: Hex, signal?: AbortSignal): Promise<Uint8Array> {
     const request = { method: 'GET', path: `/v2/listing-previews/${listingId}`, signer: this.#signer(), signal };
     return fromHex((await this.#connection.requestJson(request, previewBoxSchema)).box);
+  }
+
+  async putName(entry: NameEntry): Promise<void> {
+    await this.#connection.sendJson({ method: 'PUT', path: '/v2/names', value: entry, signer: this.#signer() });
+  }
+
+  async namePage(from: Hex, signal?: AbortSignal): Promise<NamePage> {
+    const request = { method: 'GET', path: `/v2/names/${from}`, signer: this.#signer(), signal };
+    return (await this.#connection.requestJson(request, namePageSchema).catch(nullIfAbsent)) ?? { version: 2, entries: [], next: null };
   }
 
   async putTerms(text: string): Promise<void> {

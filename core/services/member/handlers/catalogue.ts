@@ -14,7 +14,7 @@ import { requireUpgraded } from '../home/trade-tools.ts';
 import type { Handlers, Member } from '../member.ts';
 import { pastTrades } from '../trade/past-trades.ts';
 import { pastPrices, pastRequests } from './past-requests.ts';
-import { namesOf } from './people.ts';
+import { searchedNames } from './people.ts';
 
 /**
  * Storage nodes do not announce changes, and send a long catalogue page by page.
@@ -45,7 +45,7 @@ export function catalogueHandlers(
   };
   return {
     'catalogue.list': async ({ search, datasetId, owner, ...page }, context) => {
-      const names = search ? await namesOf(member) : undefined;
+      const names = search ? await searchedNames(member) : undefined;
       const found = (await catalogue(context)).filter(
         (entry) =>
           (datasetId === undefined || entry.datasetId === datasetId) &&

@@ -20,7 +20,7 @@ import { activityCsv } from './activity-csv.ts';
 import { coinMovement, movingEvents, stepName } from './coin-movements.ts';
 import { clipped } from './column-view.ts';
 import { outboxList } from './outbox.ts';
-import { namesOf, peopleHandlers } from './people.ts';
+import { peopleHandlers, searchedNames } from './people.ts';
 import { knownRequest } from './requests.ts';
 
 /** Every other event is of the kind `trade`. */
@@ -51,7 +51,7 @@ async function activityList(member: Member, asked: RequestOf<'activity.list'>): 
   const older = (hasOlder && (await (await member.participant.version1)?.views.trades())) || [];
   const views = await mapConcurrently(items, 1, (event) => activityView(member, eventView(event), older));
   if (!needsAll) return { items: views, total };
-  const names = await namesOf(member);
+  const names = await searchedNames(member);
   const isAsked = ({ step, order, transactionHash, blockNumber, fields, words, datasetName, other, moved }: ActivityView) =>
     (kind !== 'money' || moved !== null || step === 'Withdrawn') &&
     matches(

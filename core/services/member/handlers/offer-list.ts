@@ -10,7 +10,7 @@ import { type Member, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import { type OwnTrade, ownTrades } from '../trade/own-trades.ts';
 import { briefView, isReceived, listedView } from './offer-views.ts';
-import { namesOf } from './people.ts';
+import { searchedNames } from './people.ts';
 
 /** An entry of a list. */
 export interface Listed {
@@ -80,7 +80,7 @@ export async function searched<Entry extends Listed>(
 ): Promise<readonly Entry[]> {
   if (!search) return entries;
   const views = await completeViews(member, entries);
-  const names = await namesOf(member);
+  const names = await searchedNames(member);
   return entries.filter((_, place) => {
     const { side, owner, consumer, datasetName, words, offerId } = views[place] as OfferView;
     const other = (side === 'owner' ? consumer : owner) as Hex;

@@ -8,6 +8,7 @@ import type { RoleName } from '../../../operations/shapes.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { ownAddresses } from '../delegates/records.ts';
 import { type Handlers, type Member, whileOnline } from '../member.ts';
+import { confirmedNames } from '../names/directory.ts';
 import { orStored } from '../trade/requests-seen.ts';
 import { roleNames } from './identity.ts';
 
@@ -22,7 +23,14 @@ export async function namesOf({ participant }: Member): Promise<Map<Hex, string>
   return new Map((await participant.documents.load(peopleDocument, peopleSchema))?.names ?? []);
 }
 
-async function everybody(member: Member): Promise<PersonView[]> {
+/** Returns the text by which a search finds each person: the private name and the confirmed one. */
+export async function searchedNames(member: Member): Promise<Map<string, string>> {
+  const names: Map<string, string> = await namesOf(member);
+  for (const { address, name } of await confirmedNames(member.participant)) names.set(address, `${names.get(address) ?? ''} ${name}`);
+  return names;
+}
+
+async function everybody(member: Member, refresh: boolean): Promise<PersonView[]> {
   const { participant } = member;
   const names = await namesOf(member);
   const own = await ownAddresses(participant);
@@ -31,9 +39,11 @@ async function everybody(member: Member): Promise<PersonView[]> {
     ...[...names.keys()].map((address): Meeting => [address, null, 0]),
     ...(await whileOnline(() => orStored(participant, () => meetingsOnChain(member)), [])),
   ];
+  const confirmed = new Map((await confirmedNames(participant, { refresh })).map(({ address, name }) => [address, name]));
   const people = [...Map.groupBy(meetings, ([address]) => address as Hex)].map(([address, met]) => ({
     address,
     name: names.get(address) ?? null,
+    confirmedName: confirmed.get(address) ?? null,
     mine: own.includes(address),
     roles: [...new Set(met.flatMap(([, role]) => role ?? []))].sort(),
     trades: met.reduce((sum, [, , trades]) => sum + trades, 0),
@@ -75,9 +85,9 @@ export function peopleHandlers(member: Member): Handlers<'person.'> {
   const { participant, changed } = member;
   const mutex = createQueue();
   return {
-    'person.list': async ({ search, first, labels = {}, ...page }) => {
-      const found = (await everybody(member)).filter(({ name, address, roles }) =>
-        matches(search, name, address, ...roles.map((role) => labels[role] ?? role)),
+    'person.list': async ({ search, first, labels = {}, ...page }, { isCommand = false }) => {
+      const found = (await everybody(member, isCommand)).filter(({ name, confirmedName, address, roles }) =>
+        matches(search, name, confirmedName, address, ...roles.map((role) => labels[role] ?? role)),
       );
       const rank = ({ address, mine }: PersonView) => (address === first ? 0 : mine ? 2 : 1);
       return pageOf(
@@ -91,6 +101,7 @@ export function peopleHandlers(member: Member): Handlers<'person.'> {
       const addresses = new Set([...own, ...names.keys()]);
       return [...addresses].map((address) => ({ address, name: names.get(address) ?? null, mine: own.includes(address) }));
     },
+    'person.confirmed': (asked) => confirmedNames(participant, asked),
     'person.name': ({ address, name }) =>
       mutex(async () => {
         const names = await namesOf(member);

@@ -4,6 +4,7 @@ import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { agreeToTerms } from '../catalogue/terms-of-use.ts';
 import type { Handlers, Member } from '../member.ts';
+import { demandName } from '../names/purchases.ts';
 import type { Caller } from '../progress.ts';
 import { noteOfferRead } from '../trade/offers-read.ts';
 import { offerGet } from './offer-views.ts';
@@ -26,7 +27,8 @@ export function purchaseHandlers(member: Member): Handlers<'purchase.'> {
       return {};
     },
     'purchase.fetch': ({ offerId }, caller) => resume(offerId, {}, caller),
-    'purchase.accept': async ({ offerId, terms, described, confirms = true }, caller) => {
+    'purchase.accept': async ({ offerId, terms, described, ownerName, confirms = true }, caller) => {
+      await demandName(participant, offerId, ownerName);
       if (described !== undefined) await noteOfferRead(participant, offerId, described as Hex);
       if (terms !== undefined) await agreeToTerms(participant, offerId, terms as Hex);
       return resume(offerId, { accept: true, confirm: confirms }, caller);

@@ -17,7 +17,7 @@ import { termsView } from './catalogue.ts';
 import { clipped, tableColumnView } from './column-view.ts';
 import { listedTrades } from './offer-list.ts';
 import { isReceived, listedView } from './offer-views.ts';
-import { namesOf } from './people.ts';
+import { searchedNames } from './people.ts';
 
 export function receivedHandlers(member: Member): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
   const { participant } = member;
@@ -46,6 +46,8 @@ export function receivedHandlers(member: Member): Omit<Handlers<'received.' | 'm
       if (origin === null) return null;
       const { requirement, request, extent, isAsStated, stated, positions, columns } = origin;
       return {
+        owner: origin.owner,
+        confirmed: origin.confirmed,
         words: requirement,
         price: String(request.price),
         extent,
@@ -79,7 +81,7 @@ export async function listReceived(
     return views;
   };
   if (!search) return { items: await viewsOf(pageOf(all, asked).items), total: all.length };
-  const names = await namesOf(member);
+  const names = await searchedNames(member);
   const found = (await viewsOf(all)).filter(({ listingTitle, fileName, owner, words, datasetId, columns }) =>
     matches(
       search,

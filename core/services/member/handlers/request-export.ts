@@ -56,9 +56,10 @@ export async function exportPurchases(
     const words = { spoken: (message: LocalizedText) => host.translate(message, note.language), conditions: note.conditions };
     await writeJoinedNote(participant, purchases, { path, notes: [...missing, ...notes] }, words);
   }
-  const views = purchases.map(({ offerId, seller, origin: { owner, extent, stated } }) => ({
+  const views = purchases.map(({ offerId, seller, origin: { owner, confirmed, extent, stated } }) => ({
     offerId,
     owner,
+    ownerName: confirmed?.name ?? null,
     seller,
     rows: extent.rows,
     terms: stated.terms,

@@ -10,6 +10,7 @@ import { ownAddresses } from '../delegates/records.ts';
 import { joinedName } from '../home/member-authorities.ts';
 import type { ReadingHome } from '../home/ports.ts';
 import type { Handlers, Member } from '../member.ts';
+import { confirmedNames } from '../names/directory.ts';
 import { totalWorth } from './total-worth.ts';
 
 export function statementHandlers({ participant }: Member): Handlers<'statement.'> {
@@ -40,6 +41,7 @@ export function statementHandlers({ participant }: Member): Handlers<'statement.
           isSettled: network.chain.genesisHash !== null,
           number: statementNumberOf(month, rates?.currency ?? null, views),
           entries: views,
+          confirmed: await confirmedNames(participant, { addresses: views.map(({ other }) => other) }),
         };
       }),
   };

@@ -12,6 +12,7 @@ import type { Version1 } from '../../../version-1/index.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { requireUpgraded } from '../home/trade-tools.ts';
 import { blockingErrorOf, type Handlers, type Member } from '../member.ts';
+import { requireOwnerName } from '../names/demands.ts';
 import { watchFor } from '../progress.ts';
 import { askFor } from '../trade/buying.ts';
 import { listOffers } from './offer-list.ts';
@@ -66,6 +67,14 @@ function changedHandlers(member: Member, first: Version1, own: Own, newer: Newer
   return {
     'received.save': async (asked, context) =>
       withNote(member, asked, { ...(await own['received.save'](asked, context)), path: asked.path }),
+    'purchase.accept': async (asked, context) => {
+      if (asked.ownerName !== undefined) {
+        const trade = await first.views.trade(asked.offerId);
+        if (trade === undefined) throw unknownOffer(asked.offerId);
+        await requireOwnerName(participant, trade.owner as Hex, asked);
+      }
+      return own['purchase.accept'](asked, context);
+    },
     'requirement.discard': discard,
     // A draft of version 1 is published as a request of version 2.
     'requirement.continue': async (asked, context) => {

@@ -11,7 +11,7 @@ import { PAGE_ENTRIES } from '../../../sharing/trade/catalogue.ts';
 import { ofLiveOwners, readCatalogue } from '../catalogue/catalogue.ts';
 import { catalogueSources } from '../catalogue/sources.ts';
 import { termsView } from '../handlers/catalogue.ts';
-import { namesOf } from '../handlers/people.ts';
+import { searchedNames } from '../handlers/people.ts';
 import type { TradingHome } from '../home/ports.ts';
 import type { Handlers, Member } from '../member.ts';
 import { keptListings } from './own.ts';
@@ -31,7 +31,7 @@ export function catalogueSearch(member: Member): Handlers['listing.search'] {
       kept = { entries, own, untilMs: entries.length > PAGE_ENTRIES ? nowMs + KEPT_MS : 0 };
     }
     const { entries } = kept;
-    const names = asked.search ? await namesOf(member) : undefined;
+    const names = asked.search ? await searchedNames(member) : undefined;
     const translated = new Map(asked.quantityNames);
     const textsOf = (entry: EntryView) => [
       ...listingTexts(entry),

@@ -13,6 +13,7 @@ import { requireUpgraded } from '../home/trade-tools.ts';
 import { type KnownListing, readListing } from '../listings/reading.ts';
 import type { Member } from '../member.ts';
 import { renewFirst } from '../membership-upkeep.ts';
+import { requireOwnerName } from '../names/demands.ts';
 
 function otherPrice(listedWei: string, acceptedWei: string): AppError {
   const listed = { decimal: formatCoins(BigInt(listedWei)) };
@@ -24,7 +25,7 @@ function otherPrice(listedWei: string, acceptedWei: string): AppError {
   });
 }
 
-/** @throws AppError `LISTING_*`, `TERMS_OF_USE_NOT_AGREED`, `IDENTITY_NOT_LIVE` */
+/** @throws AppError `LISTING_*`, `TERMS_OF_USE_NOT_AGREED`, `IDENTITY_NOT_LIVE`, `OWNER_NAME_DIFFERS` */
 export async function readAccepted(member: Member, asked: z.infer<typeof acceptedListing>, signal: AbortSignal): Promise<KnownListing> {
   const { participant } = member;
   requireUpgraded(participant);
@@ -58,6 +59,7 @@ export async function readAccepted(member: Member, asked: z.infer<typeof accepte
       },
       { data: { terms } },
     );
+  if (asked.ownerName !== undefined) await requireOwnerName(participant, known.owner, asked);
   return known;
 }
 

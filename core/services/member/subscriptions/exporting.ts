@@ -1,10 +1,12 @@
 /** Writes a stretch of a subscription's paid deliveries to one file. It reads the home, and leaves the subscription's table alone. */
 import { resolve, sep } from 'node:path';
 import { english, type LocalizedText, say, sentenceOf } from '../../../base/sentence.ts';
+import { recordedBy } from '../../../operations/confirmed-names.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { paymentsCovered } from '../../../sharing/listings/buyer-rules.ts';
 import { periodRange } from '../../../sharing/listings/periods.ts';
 import { type Member, progressOf } from '../member.ts';
+import { nameOfPurchase } from '../names/purchases.ts';
 import { cannotBuy } from '../orders/accepted.ts';
 import type { Caller } from '../progress.ts';
 import type { Subscription } from './subscription.ts';
@@ -41,7 +43,8 @@ export async function exportStretch(
   if (offerIds.length === 0)
     throw cannotBuy('EXPORT_NOT_POSSIBLE', lacking[0] ?? say`No paid period lies in this time.`, say`Choose another time.`);
   const { listingId, columns } = record.listing;
-  const stretch = { listingId, columns, fromMs, untilMs };
+  const confirmed = await nameOfPurchase(participant, offerIds.at(-1) as string, record.owner);
+  const stretch = { listingId, columns, fromMs, untilMs, recordedBy: english(recordedBy(confirmed)) };
   const options = { signal, onProgress: progressOf('copy', onProgress) };
   const { rows, notes } = await (await participant.tables).exportDeliveries(offerIds, stretch, { path, format, replaces }, options);
   return { path, periods: offerIds.length, rows, warnings: [...lacking, ...notes] };

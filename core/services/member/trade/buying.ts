@@ -15,6 +15,7 @@ import { tradeBinding } from '../../../proofs/conditions/identifiers.ts';
 import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
 import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
+import { namesUnsupported } from '../../../sharing/confirmed-name.ts';
 import { FALSE_DELIVERY } from '../../../sharing/listings/delivery.ts';
 import type { Guard } from '../../../sharing/outbox.ts';
 import type { Offered } from '../../../sharing/trade/as-requested.ts';
@@ -49,6 +50,7 @@ import { requireAgreed } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../home/trade-tools.ts';
+import { checkNameAtPayment } from '../names/purchases.ts';
 import { isAsDelivered } from './deliveries.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { keepOrigin, provedPositions } from './origin.ts';
@@ -77,6 +79,7 @@ export async function askFor(
   terms: StoredTerms,
   pseudonymIndex: number,
 ): Promise<RequestWork> {
+  if (requirement.named && participant.network.authorities === undefined) throw namesUnsupported();
   const work = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), requirement, terms);
   const problem = await requirementProblem(participant, requirement);
   if (problem !== null) throw problem;
@@ -216,7 +219,8 @@ export async function advanceBuying(
   const machine = boughtMachine(guarded(tradeTools(participant, watch, request.market), 'buy', rule && (() => rule(described))), {
     decided: { ...decided, buy: decided.buy || rule !== undefined },
     onFaultyProxy: watch.onFaultyProxy,
-    requireAgreed: async () => {
+    requireAgreed: async ({ owner }) => {
+      await checkNameAtPayment(participant, work.offerId, owner, requirement.named);
       await requireFreeElsewhere(participant.trade, request, work.datasetId);
       // A rule compares the description with the terms that the user has accepted.
       if (rule !== undefined) return described;

@@ -7,6 +7,7 @@ import { createKeyedQueue } from '../../../base/task-queue.ts';
 import type { TransferOptions } from '../../../sharing/service-ports.ts';
 import { statedIn } from '../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome, ReadingHome } from '../home/ports.ts';
+import { keptName } from '../names/purchases.ts';
 
 /** A CSV file is copied once for each batch. */
 const BATCH = 200;
@@ -40,10 +41,12 @@ export async function writeDeliveries(
   }
 }
 
-async function described({ trade, chain }: ReadingHome, offerId: string, period: number): Promise<PaidDelivery> {
+async function described(participant: ReadingHome, offerId: string, period: number): Promise<PaidDelivery> {
+  const { trade, chain } = participant;
   const offer = await trade.offer(BigInt(offerId));
   const record = offer && (await chain.dataRecord(offer.datasetId));
   assert(record !== null, 'a paid delivery must be recorded');
   const { terms } = statedIn((await trade.offerWords(BigInt(offerId))).words);
-  return { offerId, period, root: toHex(toBigEndian(record.datasetRoot, 32)), terms };
+  const ownerName = (await keptName(participant, offerId))?.name;
+  return { offerId, period, root: toHex(toBigEndian(record.datasetRoot, 32)), terms, ownerName };
 }

@@ -15,6 +15,7 @@ import { visibleLine, visibleText } from '../../../base/visible-text.ts';
 import { type Extent, isSameExtent } from '../../../dataset/table/extent.ts';
 import { roundingNote } from '../../../dataset/table/rounding.ts';
 import type { Column } from '../../../dataset/table/table.ts';
+import { type ConfirmedNameView, recordedBy } from '../../../operations/confirmed-names.ts';
 import { notePathOf } from '../../../operations/purchases.ts';
 import { readPublishedMapping } from '../../../proofs/conditions/column-mapping.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
@@ -26,6 +27,7 @@ import { statedShape } from '../../../sharing/trade/terms-of-use.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
 import { termsText } from '../catalogue/terms-of-use.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../home/ports.ts';
+import { nameOfPurchase } from '../names/purchases.ts';
 import { type KnownRequest, requestNamed } from './requests-seen.ts';
 
 const originDocument = (offerId: string) => `origin-${offerId}`;
@@ -42,6 +44,8 @@ const originSchema = z.strictObject({
 type KeptOrigin = z.infer<typeof originSchema>;
 
 export interface Origin extends KeptOrigin, KnownRequest {
+  /** The name that the owner had at payment, or otherwise has now. */
+  readonly confirmed: ConfirmedNameView | null;
   /** The row count and time period of the received data. */
   readonly extent: Extent;
   /** Whether the row count and the period of the received data match what the offer stated. Null if the offer did not state them. */
@@ -82,7 +86,7 @@ export function keepOrigin(
 }
 
 /** Returns the origin of received data, or null for a version 1 trade. */
-export async function originOf(participant: ReadingHome, offerId: string): Promise<Origin | null> {
+export async function originOf(participant: TradingHome, offerId: string): Promise<Origin | null> {
   const kept = await participant.documents.load(originDocument(offerId), originSchema);
   if (kept === undefined) return null;
   const { stated } = kept;
@@ -91,7 +95,8 @@ export async function originOf(participant: ReadingHome, offerId: string): Promi
   const isAsStated = stated.extent && isSameExtent(stated.extent, extent);
   const known = await requestNamed(participant, kept.requestId);
   const positions = await whileOnline(() => provedPositions(participant, offerId, known.requirement), null);
-  return { ...kept, ...known, extent, isAsStated, columns: (await tables.received(offerId)).columns, positions };
+  const confirmed = await nameOfPurchase(participant, offerId, kept.owner);
+  return { ...kept, ...known, confirmed, extent, isAsStated, columns: (await tables.received(offerId)).columns, positions };
 }
 
 /** What a buyer must know about the columns of received data. */
@@ -176,7 +181,8 @@ export function roundingLines(origin: Origin): LocalizedText[] {
   ];
 }
 
-export function tradeLines({ owner, requirement, request, datasetId, receivedAtMs, extent: { rows, period } }: Origin): LocalizedText[] {
+export function tradeLines({ owner, confirmed, requirement, request, datasetId, receivedAtMs, extent }: Origin): LocalizedText[] {
+  const { rows, period } = extent;
   return [
     say`Request: ${requirement.title ?? request.requestId}`,
     say`Received: ${new Date(receivedAtMs)}`,
@@ -184,6 +190,7 @@ export function tradeLines({ owner, requirement, request, datasetId, receivedAtM
     say`Rows: ${rows}`,
     ...(period === null ? [] : [say`Time range: ${period[0]} to ${period[1]} (UTC)`]),
     say`Owner: ${owner}`,
+    recordedBy(confirmed),
     say`Dataset: ${datasetId}`,
   ];
 }

@@ -35,6 +35,7 @@ import { proveReadings, readyTable } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../home/trade-tools.ts';
+import { requireOwnName } from '../names/demands.ts';
 import { askedFacts } from './asked-part.ts';
 import { acceptOverlapOf, guardedOutbox, requireFree } from './exclusive-offers.ts';
 import { claimOf, keepsDraft, leavePreview, requirePreviewNodes } from './previews.ts';
@@ -88,18 +89,20 @@ export interface OfferChoices {
 
 /**
  * Checks that a dataset, or its part, can be offered, and returns the positions of the columns that answer the request.
- * @throws AppError `OFFER_NOT_MET`, `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`
+ * @throws AppError `OFFER_NOT_MET`, `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `OWNER_NOT_NAMED`
  */
 export async function requireOfferable(
   participant: Participant,
   requestId: Hex,
-  { datasetId, pseudonymIndex }: DatasetWork,
+  { datasetId, owner, pseudonymIndex }: DatasetWork,
   choices: OfferChoices & { readonly part?: PartChoice | undefined },
   offered: Parameters<typeof requireFree>[2],
 ): Promise<number[]> {
   const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
-  const { request } = await requestNamed(participant, requestId);
+  const { request, requirement } = await requestNamed(participant, requestId);
   requireCurrentJudges(participant.network, request.market);
+  // An order has chosen its owner, and must not put an error on that owner's listing.
+  if (requirement.named && choices.listed === undefined) await requireOwnName(participant, owner);
   // If the chain is unreachable, skip two checks: whether the owner's enrolment is valid, and whether an exclusive offer conflicts.
   // Both are checked again when the offer is sent.
   await whileOnline(() => participant.membership.requireLive(pseudonymIndex, 'owner'), undefined);

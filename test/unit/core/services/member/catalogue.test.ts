@@ -117,6 +117,8 @@ describe('a reader of the catalogue', () => {
     listingPage: async () => ({ version: 2, listings: [], next: null }),
     putListingPreview: async () => undefined,
     listingPreview: async () => new Uint8Array(),
+    putName: async () => undefined,
+    namePage: async () => ({ version: 2, entries: [], next: null }),
   });
 
   test('gets every page', async () => {

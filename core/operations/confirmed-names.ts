@@ -1,0 +1,20 @@
+/** A confirmed name as other members see it, and the words in which commands and saved files show it. */
+import { z } from 'zod';
+import { NAME_LENGTH_MAX } from '../base/company-name.ts';
+import { type Sentence, say } from '../base/sentence.ts';
+import { address, line } from './shapes.ts';
+
+export const confirmedNameView = z.strictObject({ address, name: line(NAME_LENGTH_MAX), confirmedBy: z.int(), authorities: z.int() });
+export type ConfirmedNameView = z.infer<typeof confirmedNameView>;
+
+/** Nothing is bought unless the owner has exactly this confirmed name. */
+export const demandedName = z.string().optional();
+
+export function confirmedWords({ name, confirmedBy, authorities }: ConfirmedNameView): Sentence {
+  if (authorities === 1) return say`${name} (name confirmed by the operator)`;
+  return say`${name} (name confirmed by ${confirmedBy} of ${authorities} authorities)`;
+}
+
+export function recordedBy(confirmed: ConfirmedNameView | null): Sentence {
+  return confirmed === null ? say`Recorded by an unnamed member` : say`Recorded by ${confirmedWords(confirmed)}`;
+}
