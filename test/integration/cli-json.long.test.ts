@@ -107,6 +107,7 @@ test('buys the data, and does not print the purchase’s secret keys', async () 
   const { offerId } = ids;
   const [{ terms }] = await carl(`requirement offers ${ids.requestId}`);
   expect(await carl(`purchase accept ${offerId} --terms ${terms}`)).toEqual({
+    ownerName: null,
     ...ids,
     state: 'received',
     outcome: null,

@@ -92,10 +92,10 @@ test('exports every event', async () => {
 
 test('lists partners by their trades, and counts again only after an event of the member', async () => {
   expect((await people({})).items).toEqual([
-    { address: buyer, name: 'Waterworks North', mine: false, roles: ['consumer'], trades: 2 },
-    { address: other, name: null, mine: false, roles: ['consumer'], trades: 1 },
-    { address: stranger, name: null, mine: false, roles: ['consumer'], trades: 0 },
-    { address: owner, name: null, mine: true, roles: ['owner'], trades: 3 },
+    { address: buyer, name: 'Waterworks North', confirmedName: null, mine: false, roles: ['consumer'], trades: 2 },
+    { address: other, name: null, confirmedName: null, mine: false, roles: ['consumer'], trades: 1 },
+    { address: stranger, name: null, confirmedName: null, mine: false, roles: ['consumer'], trades: 0 },
+    { address: owner, name: null, confirmedName: null, mine: true, roles: ['owner'], trades: 3 },
   ]);
   const counted = vi.spyOn(index, 'offers');
   await chain.publish(3, 10);

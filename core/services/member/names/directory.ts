@@ -72,8 +72,9 @@ export function readDirectory(participant: TradingHome, refresh: boolean): Promi
   const { network, clock } = participant;
   return mutex(participant, async () => {
     const stored = await load(participant);
+    if (network.authorities === undefined || participant.pseudonyms.length === 0) return stored;
     const isFresh = Math.abs(clock.nowMs() - stored.readAtMs) < (stored.isComplete ? FRESH_MS : RETRY_MS);
-    if ((isFresh && !refresh) || network.authorities === undefined || participant.pseudonyms.length === 0) return stored;
+    if (isFresh && !refresh) return stored;
     const entries = [...stored.entries];
     const checkedBefore = new Set(stored.checked);
     const checked = new Set<string>();

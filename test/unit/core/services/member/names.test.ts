@@ -1,4 +1,6 @@
 /** Tests how storage nodes keep and copy confirmed names, and what a member reads from them. Five authorities sign. */
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { expect, test, vi } from 'vitest';
 import type { z } from 'zod';
 import type { Hex } from '../../../../../core/base/bytes.ts';
@@ -10,7 +12,6 @@ import { publishedEntries } from '../../../../../core/services/member/names/node
 import { checkNameAtPayment, demandName, keptName } from '../../../../../core/services/member/names/purchases.ts';
 import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
 import type { NameEntry } from '../../../../../core/sharing/confirmed-name.ts';
-import { PAGE_NAMES } from '../../../../../core/sharing/name-pages.ts';
 import type { CatalogueProxy } from '../../../../../core/sharing/trade/ports.ts';
 import { copyScene } from '../../../../kit/copy-scene.ts';
 import { signedEntry } from '../../../../kit/names.ts';
@@ -117,15 +118,20 @@ test('a pseudonym with two valid names has none', async () => {
 });
 
 test('a reader gets every page, and a node keeps one name for at most 100 pseudonyms', async () => {
-  const { world, node, appoint, entry, reader } = await scene();
-  appoint([0]);
-  for (let count = 0; count < 2 * PAGE_NAMES; count++) {
-    const holder = freshPseudonym();
-    world.enrolOnChain(holder, entityRoles.consumer);
-    await (await world.proxyClient(node.listed.url, holder)).putName(entry([0], name, holder));
+  const { world, address, node, entry, reader } = await scene();
+  const unsigned = entry([]);
+  using database = new DatabaseSync(join(node.home, 'proxy.sqlite'));
+  const insert = database.prepare('INSERT INTO confirmed_name VALUES (?, ?, 0, ?)');
+  for (let count = 1; count < 100; count++) {
+    const pseudonym = `0x${String(count).padStart(40, '0')}`;
+    insert.run(pseudonym, name, JSON.stringify({ ...unsigned, pseudonym }));
   }
-  expect(await codeOf(node.client().putName(entry([0])))).toBe('PROXY_QUOTA_EXCEEDED');
-  expect(await confirmedNames(reader([node.client()]))).toHaveLength(100);
+  await node.client().putName(entry());
+  expect(await confirmedNames(reader([node.client()]))).toMatchObject([{ address }]);
+  const other = freshPseudonym();
+  world.enrolOnChain(other, entityRoles.consumer);
+  const client = await world.proxyClient(node.listed.url, other);
+  expect(await codeOf(client.putName(entry([0, 1, 2], name, other)))).toBe('PROXY_QUOTA_EXCEEDED');
 });
 
 test('a reader asks the nodes every ten minutes, and before it refuses', async () => {
