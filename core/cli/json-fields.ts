@@ -3,6 +3,7 @@
  * Help and docs/commands.md follow from it. After a change, run `npm test -- test/unit/core/cli/command-line.test.ts -u`.
  * Commands import only its types, so it adds nothing to their start.
  */
+
 import { z } from 'zod';
 import { pastTradesView } from '../operations/catalogue.ts';
 import { datasetView, importReport, presetView, watchedFolderView } from '../operations/datasets.ts';
@@ -22,6 +23,7 @@ import {
   trackRecordView,
 } from '../operations/listings.ts';
 import { certificateView, machineItemView, machineView, rule } from '../operations/machines.ts';
+import { namingView } from '../operations/naming.ts';
 import { ceremonyView, freshnessView, networkStatusView, verificationView } from '../operations/network.ts';
 import { nodeStatusView } from '../operations/node-status.ts';
 import { statedView } from '../operations/offers.ts';
@@ -354,6 +356,7 @@ export const jsonFields = {
   ),
   'pkg refuse': decision,
   'pkg revoke': decision,
+  'pkg name': object(operator.decidedNameView.shape),
   'pkg compare': object({ sameFile: flag, ...omit(operator.comparisonView, 'isSameFile') }),
   proxy: service,
   'proxy init': object({ url: text, signingKey: text, networkSigner: text, file }),
@@ -377,7 +380,14 @@ export const jsonFields = {
   'identity apply': object(application, withApprovers),
   'identity phrase': object({ phrase: text }, '`phrase` is **secret**.'),
   'identity show': object(
-    { ...application, roles: texts, reason, expires, pseudonyms: accounts },
+    {
+      ...application,
+      roles: texts,
+      reason,
+      expires,
+      pseudonyms: accounts,
+      names: list({ ...pick(namingView, 'address', 'name', 'state'), reason }),
+    },
     `\`expires\` is the earliest date of all pseudonyms. ${withApprovers}`,
   ),
   'identity enrol': object(
@@ -385,6 +395,7 @@ export const jsonFields = {
     'If the command fails for lack of coins, `needCoins` lists the addresses that need some.',
   ),
   'identity renew': object({ pseudonyms: list({ ...pseudonym, expires, revoked: flag, renewed: flag }) }),
+  'identity name': object({ ...pick(namingView, 'address', 'name', 'state', 'needed', 'companies'), reason, becomesPublic: texts }),
   'identity withdraw': object({ to: text, coins, block }),
   'identity restore': object({ restored, missing: list({ kind: text, id: text, what: text, why: text }) }),
   statement: list(

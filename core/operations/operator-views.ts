@@ -1,7 +1,9 @@
 /** What an operator sees of a network's members, validators, blocks, storage nodes and authorities. */
 
 import { z } from 'zod';
+import { NAME_LENGTH_MAX } from '../base/company-name.ts';
 import { localizedTextShape } from '../base/localized-text-shape.ts';
+import { nameStates } from '../sharing/enrolment.ts';
 import { address, applicationIdText, errorView, id32, line, localizedText, offerIdText, seconds, sentenceDepth, wei } from './shapes.ts';
 
 export const applicationView = z.strictObject({
@@ -14,8 +16,12 @@ export const applicationView = z.strictObject({
   pseudonyms: z.int(),
   /** The address at which the member receives coins. Null until the member has enrolled. */
   address: address.nullable(),
+  /** The name that waits for the operator's decision, or otherwise the member's latest name. */
+  publicName: line(NAME_LENGTH_MAX).nullable(),
+  publicNameState: z.enum(nameStates).nullable(),
 });
 export type ApplicationView = z.infer<typeof applicationView>;
+export const decidedNameView = z.strictObject({ applicationId: applicationIdText, name: line(NAME_LENGTH_MAX), state: z.enum(nameStates) });
 export const blockView = z.strictObject({
   number: z.int(),
   hash: id32,

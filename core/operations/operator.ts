@@ -66,6 +66,11 @@ const storageNodes = z.array(z.int().min(1).max(99)).min(1).max(99);
 export const operatorOperations = {
   'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView)),
   'ownNetwork.decide': operator.task(decision, views.applicationView, { cancellable: false }),
+  /** The request repeats the name, because the member may have replaced it during the operator's check. */
+  'ownNetwork.decideName': operator.action(
+    applicationRef.extend({ name: z.string(), outcome: z.enum(['confirm', 'refuse']), reason: z.string().max(500) }),
+    views.decidedNameView,
+  ),
   /** Returns the amount that applies. `needsRepeat` means that a sole operator's coins wait for the member's enrolment. */
   'ownNetwork.grantStartingCoins': noWindow.task(
     applicationRef.extend({ amount: wei }),

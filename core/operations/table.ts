@@ -16,6 +16,7 @@ import { historyOperations } from './history.ts';
 import { identityOperations } from './identity.ts';
 import { listingOperations, orderOperations } from './listings.ts';
 import { machineOperations } from './machines.ts';
+import { namingOperations } from './naming.ts';
 import { networkOperations } from './network.ts';
 import { offerOperations } from './offers.ts';
 import { partOperations } from './parts.ts';
@@ -46,6 +47,7 @@ export const operations = {
   ...healthOperations,
   ...historyOperations,
   ...identityOperations,
+  ...namingOperations,
   ...networkOperations,
   ...feeOperations,
   ...statementOperations,

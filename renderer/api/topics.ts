@@ -26,7 +26,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   delegates: ['delegate.'],
   health: ['health.'],
   people: ['person.'],
-  identity: ['identity.'],
+  identity: ['identity.', 'naming.'],
   network: ['network.', 'statement.rates'],
   outbox: ['outbox.'],
   ceremony: ['ceremony.'],

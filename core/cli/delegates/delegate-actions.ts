@@ -90,7 +90,7 @@ export async function end(which: string, options: HomeOptions): Promise<void> {
 }
 
 /** A name means the delegate that has not been ended, or otherwise the newest one. */
-async function numberOf(call: Call, which: string): Promise<number> {
+export async function numberOf(call: Call, which: string): Promise<number> {
   if (/^\d{1,9}$/.test(which)) return Number(which);
   const named = (await call('delegate.list', {})).filter(({ name, address }) => name === which || address === which.toLowerCase());
   const found = named.find(isLive) ?? named.at(-1);

@@ -3,10 +3,12 @@
 import { join } from 'node:path';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { formatCoins } from '../../base/coins.ts';
+import { mixesScripts } from '../../base/company-name.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { readServiceDescription } from '../../services/hosting/service-description.ts';
 import { type Running, startService } from '../../services/hosting/service-home.ts';
 import { chainAt, createValidator } from '../../services/validator/creation.ts';
+import { reasonSchema } from '../../sharing/pkg-messages.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, print, printEvent, printFields, printLog, printMessage } from '../output.ts';
@@ -141,8 +143,16 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
     const applications = await call('ownNetwork.applications', {});
     addEntries<'pkg list'>(applications.map(({ address: _, submittedAtMs: __, ...application }) => application));
     if (applications.length === 0) print('Nobody has applied yet.');
-    for (const { applicationId, state, roles, name, contact, pseudonyms } of applications)
+    for (const { applicationId, state, roles, name, contact, pseudonyms, publicName, publicNameState } of applications) {
       print(`${applicationId}  ${state.padEnd(8)}  ${roles.join('+') || 'no role'}  ${name} <${contact}>  ${pseudonyms} pseudonyms`);
+      if (publicName === null) continue;
+      print(`  public name ${JSON.stringify(publicName)} is ${publicNameState}`);
+      if (publicNameState === 'pending') warnOfMixedScripts(applicationId, publicName);
+    }
+    if (applications.some(({ publicNameState }) => publicNameState === 'pending'))
+      printMessage(
+        "Members type their own names. Check the company's register entry, and call a number from an independent source. Then decide with `vouchsafe pkg name`.",
+      );
   });
 }
 
@@ -170,6 +180,28 @@ export async function decide(
     addResult<'pkg approve'>({ needsRepeat: !isSent });
     print(isSent ? 'The starting coins were sent.' : 'No coins were sent. If the member is still approved, repeat this command.');
   });
+}
+
+/** Confirms or refuses a member's public name. */
+export async function decideName(
+  text: string,
+  name: string,
+  options: OperatorOptions & { readonly refuse?: boolean; readonly reason: string },
+): Promise<void> {
+  const applicationId = hexArgument(text, 16, 'the id of an application');
+  const { refuse, reason } = options;
+  if (!reasonSchema.safeParse(reason).success) throw argumentInvalid('--reason must be one line of at most 500 visible characters');
+  await withOperator({ ...options, home: options.networkHome }, async (call) => {
+    const decided = await call('ownNetwork.decideName', { applicationId, name, outcome: refuse ? 'refuse' : 'confirm', reason });
+    addResult<'pkg name'>(decided);
+    print(`The name ${JSON.stringify(decided.name)} of ${applicationId} is ${decided.state}.`);
+    if (!refuse) warnOfMixedScripts(applicationId, decided.name);
+  });
+}
+
+function warnOfMixedScripts(applicationId: string, name: string): void {
+  if (mixesScripts(name))
+    printMessage(`Warning: the name of ${applicationId} mixes scripts, such as Latin and Cyrillic. It may imitate another company's name.`);
 }
 
 const judgedSteps = { 1: 'the header', 2: 'the file', 3: 'the table', 4: 'the root' } as const;

@@ -56,6 +56,12 @@ export function serviceCommands(): Command[] {
     .option('--no-wait', "do not wait for the member's enrolment; a sole operator then repeats the command to pay");
   decision('refuse');
   decision('revoke');
+  operator('name', "confirm a member's public name, after checking its register entry and calling a number from an independent source")
+    .argument('<application>', 'id of the application')
+    .argument('<name>', 'exactly the name that you have checked')
+    .option('--refuse', 'refuse the name')
+    .option('--reason <text>', 'the reason that the member sees', '')
+    .action(async (text, name, options) => (await actions()).decideName(text, name, options));
   operator('compare', 'compare the readings of two recorded datasets, to check whether exclusive data was sold again')
     .argument('<dataset>', 'id of a dataset')
     .argument('<other>', 'id of the other dataset')

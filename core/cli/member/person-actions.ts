@@ -6,6 +6,7 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { english, say } from '../../base/sentence.ts';
 import type { AdmissionView, IdentityView } from '../../operations/identity.ts';
+import type { NamingView } from '../../operations/naming.ts';
 import { type RoleName, roleName } from '../../operations/shapes.ts';
 import type { RequestOf, ResponseOf } from '../../operations/table.ts';
 import { delegateCannot } from '../../services/member/home/delegation.ts';
@@ -80,7 +81,12 @@ export async function showPhrase(options: HomeOptions): Promise<void> {
 
 /** Shows the application, the pseudonyms, their coins and their dates. */
 export async function show(options: HomeOptions): Promise<void> {
-  await withMember(options, (call) => askingOthers((ask) => showIdentity(call, ask, options.home)));
+  await withMember(options, (call) =>
+    askingOthers(async (ask) => {
+      await showIdentity(call, ask, options.home);
+      printNames(await call('naming.list', {}));
+    }),
+  );
 }
 
 /** Enrols pseudonyms. */
@@ -187,6 +193,16 @@ function printPseudonyms({ pseudonyms, isRenewalDue, problem }: IdentityView, ho
     print(`${date}  (${group.length === 1 ? 'pseudonym' : 'pseudonyms'} ${group.map(({ index }) => index).join(', ')})`);
   if (problem !== null) print(...[problem.what, problem.consequence, problem.remedy].map(english));
   if (isRenewalDue) print(`The membership is due for renewal. To renew it now, run: ${commandLine('identity renew', home)}`);
+}
+
+function printNames(names: readonly NamingView[]): void {
+  addResult<'identity show'>({
+    names: names.map(({ address, name, state, reason }) => ({ address, name, state, reason: reason || null })),
+  });
+  for (const { pseudonymIndex, delegate, name, state, reason } of names) {
+    const holder = delegate === null ? `pseudonym ${pseudonymIndex}` : `delegate ${delegate}`;
+    print(`name of ${holder}  ${JSON.stringify(name)}  ${state}${reason && `: ${reason}`}`);
+  }
 }
 
 /** Prints each company's decision on the application, if the network has several authorities. */

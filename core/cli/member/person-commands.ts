@@ -42,6 +42,14 @@ export function personCommands(): Command[] {
   home(identity.command('renew').description('renew your pseudonyms now; trading commands and `run` also do this when it is due'))
     .option('--pseudonym <index>', 'index of one pseudonym (default: all)')
     .action(async (options) => (await actions()).renew(options));
+  home(
+    identity.command('name').description("put your company's name on a pseudonym, once the authorities confirm it; this cannot be undone"),
+  )
+    .argument('<name>', 'the name that all members will see, such as "Metering Ltd, Hamburg, HRB 12345"')
+    .option('--pseudonym <index>', 'index of the pseudonym that gets the name')
+    .option('--delegate <delegate>', 'name or number of the delegate that gets the name')
+    .option('--dry-run', 'only say what becomes public')
+    .action(async (name, options) => (await import('./name-action.ts')).requestName(name, options));
   home(identity.command('withdraw').description('pay out the balance of a pseudonym to any address'))
     .requiredOption('--to <address>', 'the address that receives the coins')
     .option('--pseudonym <index>', 'index of the pseudonym', '0')

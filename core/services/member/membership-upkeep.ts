@@ -31,7 +31,7 @@ export function keepMembership(member: Member): void {
 
 /** Whether an operation may need a live pseudonym. Work on datasets needs one only in its jobs. */
 export function needsLivePseudonym(name: OperationName): boolean {
-  return operations[name].kind === 'action' && /^(?:catalogue|ceremony|offer|purchase|requirement|terms)\./.test(name);
+  return operations[name].kind === 'action' && /^(?:catalogue|ceremony|naming|offer|purchase|requirement|terms)\./.test(name);
 }
 
 /** Renews what is due before other work begins. `signal` ends the wait, but not the renewal. */

@@ -1,11 +1,13 @@
 /**
- * The standing rules of a member: listings, orders, sources, feeds, subscriptions and delegates.
+ * The standing rules of a member: listings, orders, sources, feeds, subscriptions, delegates and names.
  * Each part is loaded at its first use, so that other commands start no slower.
  */
+
 import { delegateOperations } from '../../operations/delegates.ts';
 import { feedOperations } from '../../operations/feeds.ts';
 import { listingOperations, orderOperations } from '../../operations/listings.ts';
 import { machineOperations } from '../../operations/machines.ts';
+import { namingOperations } from '../../operations/naming.ts';
 import { sourceOperations } from '../../operations/sources.ts';
 import { subscriptionOperations } from '../../operations/subscriptions.ts';
 import { viewerOperations } from '../../operations/viewer.ts';
@@ -18,7 +20,7 @@ type Running = Pick<Part<never>, 'begin' | 'close'>;
 export function openStanding(
   member: Member,
   onFault: OnFault,
-): Required<Part<'listing.' | 'order.' | 'source.' | 'feed.' | 'subscription.' | 'delegate.' | 'health.' | 'viewer.'>> &
+): Required<Part<'listing.' | 'order.' | 'source.' | 'feed.' | 'subscription.' | 'delegate.' | 'naming.' | 'health.' | 'viewer.'>> &
   Pick<Sources, 'journalOf'> {
   const all: (() => Promise<Running>)[] = [];
   const opened: Promise<Running>[] = [];
@@ -40,6 +42,7 @@ export function openStanding(
   const feeds = lazily(async () => (await import('./feeds/feeds.ts')).openFeeds(member, await sources(), await selling()));
   const subscriptions = lazily(async () => (await import('./subscriptions/subscriptions.ts')).openSubscriptions(member));
   const delegates = lazily(async () => (await import('./delegates/delegates.ts')).openDelegates(member));
+  const naming = lazily(async () => (await import('./naming/naming.ts')).openNaming(member));
   const viewer = lazily(async () => (await import('./viewer/handlers.ts')).openViewer(member, { sources, feeds, subscriptions }));
   return {
     handlers: {
@@ -50,6 +53,7 @@ export function openStanding(
       ...handledBy(feedOperations, feeds),
       ...handledBy(subscriptionOperations, subscriptions),
       ...handledBy(delegateOperations, delegates),
+      ...handledBy(namingOperations, naming),
       ...handledBy(viewerOperations, viewer),
       'health.list': async () => {
         await Promise.all([sources, feeds, subscriptions].map((open) => open().catch(onFault)));

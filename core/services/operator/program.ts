@@ -7,6 +7,7 @@ import { retry } from '../../adapters/system/polling.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { companyName } from '../../base/company-name.ts';
 import { SharedResource } from '../../base/shared-resource.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { clockComplaint } from '../../ledger/block-time.ts';
@@ -16,6 +17,7 @@ import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../..
 import type { ApplicationView } from '../../operations/operator-views.ts';
 import type { DeepReadonly } from '../../operations/shapes.ts';
 import { entityRoles } from '../../sharing/chain-reader.ts';
+import type { RequestedName } from '../../sharing/name-messages.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { ownDestination } from '../authority/cards.ts';
 import { ceremonyWatch } from '../ceremony/call-watch.ts';
@@ -90,15 +92,21 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
   const handlers: OperatorHandlers = {
     // Commands print no addresses, and a PKG of version 1 does not list them.
     'ownNetwork.applications': (_, { isCommand }) =>
-      operator.use(async (open) => (await (isCommand ? open.applications() : open.members())).map(viewOfApplication)),
+      operator.use(async (open) => {
+        const applications = await (isCommand ? open.applications() : open.members());
+        const names = await open.authority.names();
+        return applications.map((application) => viewOfApplication(application, names));
+      }),
     'ownNetwork.decide': ({ applicationId, outcome, reason, startingCoins }, { isCommand }) =>
       operator.use(async (open) => {
         const id = applicationId as Hex;
         if (outcome === 'approve' && startingCoins !== undefined) await open.startingCoins.promise(id, BigInt(startingCoins));
         const decided = await withReason(open.authority, reason, open.decide(id, outcome, reason));
         const members = isCommand ? [] : await open.members();
-        return viewOfApplication(members.find((member) => member.applicationId === id) ?? decided);
+        return viewOfApplication(members.find((member) => member.applicationId === id) ?? decided, await open.authority.names());
       }),
+    'ownNetwork.decideName': ({ applicationId, name, outcome, reason }) =>
+      operator.use((open) => open.authority.decideName({ applicationId: applicationId as Hex, name: companyName(name), outcome, reason })),
     'ownNetwork.grantStartingCoins': ({ applicationId, amount }) =>
       operator.use(async ({ startingCoins }) => {
         const id = applicationId as Hex;
@@ -229,10 +237,26 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
   return { handlers, operator };
 }
 
-function viewOfApplication(application: OperatedApplication & { readonly addresses?: readonly Hex[] }): ApplicationView {
+function viewOfApplication(
+  application: OperatedApplication & { readonly addresses?: readonly Hex[] },
+  names: readonly RequestedName[],
+): ApplicationView {
   const { applicationId, state, name, contact, submittedAtMs, pseudonyms, addresses } = application;
   const roles = Object.entries(entityRoles).flatMap(([role, bit]) => ((application.roles & bit) === 0 ? [] : [role]));
-  return { applicationId, state, roles, name, contact, submittedAtMs, pseudonyms, address: addresses?.[0] ?? null };
+  const own = names.filter((requested) => requested.applicationId === applicationId);
+  const shown = own.find((requested) => requested.state === 'pending') ?? own.at(-1);
+  return {
+    applicationId,
+    state,
+    roles,
+    name,
+    contact,
+    submittedAtMs,
+    pseudonyms,
+    address: addresses?.[0] ?? null,
+    publicName: shown?.name ?? null,
+    publicNameState: shown?.state ?? null,
+  };
 }
 
 async function viewOfEpoch(operator: NetworkOperator): Promise<OperatorResponse<'ownNetwork.epoch'>> {

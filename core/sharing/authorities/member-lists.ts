@@ -1,9 +1,11 @@
 /** Compares the other authorities' lists of members, to find those that this authority should keep (docs/spec/authorities.md). */
+
 import { z } from 'zod';
 import { nameSkeleton, withoutJoiners } from '../../base/names.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { entityRoles } from '../chain-reader.ts';
 import { hexOfLength } from '../enrolment.ts';
+import { companyNameSchema } from '../name-messages.ts';
 import { applicantSchema } from '../pkg-messages.ts';
 import { largestGroup } from './panel.ts';
 
@@ -13,8 +15,15 @@ export type Member = z.infer<typeof memberSchema>;
 /** `approved` is only the company's own decision. `admitted` adds that a majority has admitted the member. */
 const entrySchema = memberSchema.extend({ state: z.enum(['approved', 'admitted', 'revoked']) });
 export type MemberEntry = z.infer<typeof entrySchema>;
+const memberName = z.object({ applicantKey: hexOfLength(32), name: companyNameSchema });
+/** A name that a company has confirmed for a member. */
+export type MemberName = z.infer<typeof memberName>;
 /** The response to `GET /v3/members`, for another authority. */
-export const memberListSchema = z.object({ version: z.literal(3), members: z.array(entrySchema).max(100_000) });
+export const memberListSchema = z.object({
+  version: z.literal(3),
+  members: z.array(entrySchema).max(100_000),
+  names: z.array(memberName).max(100_000).default([]),
+});
 
 /** An admitted member, and the companies that approve of exactly this name, contact and roles. */
 export interface Endorsement {
@@ -37,6 +46,13 @@ export function endorsementsIn(lists: readonly { readonly company: string; reado
       return [{ member, companies: agreeing.map(({ company }) => company) }];
     })
     .sort((left, right) => (left.member.applicantKey < right.member.applicantKey ? -1 : 1));
+}
+
+/** Returns each name with the number of companies that list it. */
+export function countNames(lists: readonly (readonly MemberName[])[]): { name: MemberName; companies: number }[] {
+  const keyOf = ({ applicantKey, name }: MemberName) => applicantKey + name;
+  const distinct = lists.flatMap((names) => [...new Map(names.map((name) => [keyOf(name), name])).values()]);
+  return [...Map.groupBy(distinct, keyOf).values()].map((same) => ({ name: same[0] as MemberName, companies: same.length }));
 }
 
 /** `known` holds the authority's own applications. They help to spot a company that lists its own key under a member's name. */

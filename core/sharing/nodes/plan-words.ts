@@ -1,10 +1,12 @@
 /** Describes a plan for the operators. The text compares the start with the end, and must name every effect. */
+
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { majorityOf } from '../../crypto/key-parts.ts';
 import type { ListedValidator } from '../../ledger/validators.ts';
 import { missingFrom, shownUrl } from '../authorities/call-words.ts';
+import { lostNamesWords } from '../authorities/changes/list.ts';
 import { isSameIssuer } from '../network-certificates.ts';
 import type { AuthorityCard, TradeMarket } from '../network-file.ts';
 import { proxiesOfAll } from '../network-proxies.ts';
@@ -26,6 +28,7 @@ export function planWords(effects: PlanEffects): Sentence {
     const names = authorities.map(({ name, url }) => `${name} (${new URL(url).host})`).join(', ');
     words.push(say`These authorities get new shares: ${names}.`);
     words.push(say`The majority will be ${majorityOf(authorities.length)} of ${authorities.length}.`);
+    words.push(...lostNamesWords(start.authorities.members, authorities));
   }
   words.push(...validatorWords(effects), ...storageWords(effects), ...chainWords(effects));
   if (payees.length > 0) words.push(say`The treasury pays ${payees.length} coins to the joining companies, for their transactions.`);

@@ -30,6 +30,7 @@ export const checks: readonly Check[] = [
   { name: 'paid periods are in the table', when: 'calm', violations: wrongTables },
   { name: 'all work finishes', when: 'calm', violations: unfinishedWork },
   { name: 'the health says when data flows again', when: 'calm', violations: falseAlarms },
+  { name: 'members see the confirmed names', when: 'calm', violations: wrongNames },
   { name: 'growth stops', when: 'end', violations: growth },
 ];
 
@@ -141,6 +142,17 @@ async function* unfinishedWork({ members, buyers, trades, balanceOf, network }: 
       for (const day of owner.owedDays)
         if (day > today() - KEEP_DAYS && !paid.includes(day)) yield `${buyer.name} has not bought day ${day} of ${owner.name}`;
     }
+  }
+}
+
+async function* wrongNames({ members, story }: Observed) {
+  const expected = members.flatMap(({ address, confirmedName }) => (confirmedName === undefined ? [] : `${address} ${confirmedName}`));
+  for (const { name, call, confirmedName } of members) {
+    const seen = (await call('person.confirmed', { refresh: true })).map((view) => `${view.address} ${view.name}`);
+    if (!isDeepStrictEqual(seen.sort(), expected.sort())) yield `${name} sees these names: ${seen.join(', ')}`;
+    const own = (await call('naming.list', {})).find(({ state }) => state === 'confirmed');
+    if (own?.name !== confirmedName) yield `${name} takes its own name for ${own?.name}`;
+    if (confirmedName !== undefined) yield* story.lines.filter((line) => line.includes(confirmedName));
   }
 }
 

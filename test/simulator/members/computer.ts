@@ -43,6 +43,7 @@ export class Computer {
   /** Whether the home has lost purchases that may have left the storage nodes since. */
   hasLostData = false;
   isFromBackup = false;
+  confirmedName: string | undefined;
   /** The health that this home has last announced, by kind and id. */
   readonly announced = new Map<string, HealthView>();
   readonly #environment: Environment;

@@ -240,6 +240,17 @@ export const events: Readonly<Record<string, Event>> = {
     }
   }),
 
+  /** The background work publishes the name. */
+  name: event(members, async function* (computer, context) {
+    const name = `${computer.name} Ltd`;
+    context.note('asks for a confirmed name');
+    yield* command(context, () => computer.call('naming.request', { name, pseudonyms: [0], delegates: [] }));
+    const { applicationId } = await computer.call('identity.stored', {});
+    yield* command(context, () => context.world.network.confirmName(applicationId as Hex, name));
+    computer.confirmedName = name;
+    for (let days = 0; days < ATTEMPTS_MAX && (await computer.call('naming.list', {}))[0]?.state !== 'confirmed'; days++) yield 1;
+  }),
+
   'new-market': event(
     () => operator,
     async function* (_, context) {

@@ -5,9 +5,11 @@ import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
 import { ChainIndex } from '../../../core/adapters/chain/index/chain-index.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
+import type { Hex } from '../../../core/base/bytes.ts';
 import type { Timers } from '../../../core/base/ports.ts';
 import { startOpened } from '../../../core/services/hosting/service-home.ts';
 import { changeProxies } from '../../../core/services/operator/changes/proxies.ts';
+import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
 import { createCertifiedNetwork } from '../../kit/certified-network.ts';
 import { cheapCost } from '../../kit/cheap-passphrase.ts';
 import type { Story } from './story.ts';
@@ -88,6 +90,9 @@ export async function startNetwork(home: string, timers: Timers, story: Story) {
     services,
     /** The checks read the chain through this index, which no fault touches. */
     index,
+    async confirmName(applicationId: Hex, name: string): Promise<void> {
+      await (await openOwnAuthority(home, lock)).decideName({ applicationId, name, outcome: 'confirm', reason: '' });
+    },
     /** Changes the threshold of the storage nodes, which needs a new market. */
     async addMarket(): Promise<void> {
       const threshold = held.network.threshold === 2 ? 1 : 2;

@@ -3,6 +3,7 @@
  * docs/spec/formats-authorities.md describes the routes.
  */
 
+import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import {
@@ -14,6 +15,8 @@ import {
   startingCoinsSchema,
 } from '../../../sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
+import { namesUnsupported } from '../../../sharing/confirmed-name.ts';
+import { type NameDecision, nameListSchema, nameStatusSchema, type RequestedName } from '../../../sharing/name-messages.ts';
 import type { AuthorityCard, Network } from '../../../sharing/network-file.ts';
 import { poll } from '../../system/polling.ts';
 import { systemClock } from '../../system/system-clock.ts';
@@ -60,6 +63,26 @@ export class AuthorityOperatorClient {
   #list() {
     const request = { method: 'GET', path: '/v3/approvals', signer: this.signer, responseBytesMax: 32 << 20 };
     return this.connection.requestJson(request, approvalListSchema);
+  }
+
+  /** Returns the names that members have asked for. An older authority has none. */
+  async names(): Promise<RequestedName[]> {
+    const request = { method: 'GET', path: '/v3/names', signer: this.signer, responseBytesMax: 32 << 20 };
+    try {
+      return (await this.connection.requestJson(request, nameListSchema)).names;
+    } catch (error) {
+      if (isAppError(error, 'NOT_FOUND')) return [];
+      throw error;
+    }
+  }
+
+  /** @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*` */
+  async decideName(decision: NameDecision): Promise<RequestedName> {
+    const request = { method: 'POST', path: '/v3/name-decisions', signer: this.signer, value: { version: 3, ...decision } };
+    const { state } = await this.connection.requestJson(request, nameStatusSchema.pick({ state: true })).catch((error: unknown) => {
+      throw isAppError(error, 'NOT_FOUND') ? namesUnsupported() : error;
+    });
+    return { applicationId: decision.applicationId, name: decision.name, state };
   }
 
   /** Lets the authority propose a member's starting coins. Returns the amount that applies, which is fixed once the member has enrolled. */

@@ -16,6 +16,7 @@ import { decodeIdentityKey } from '../../../crypto/scheme-encodings.ts';
 import { signerOf } from '../../../sharing/authorities/calls.ts';
 import { type KeyPartRequest, type KeyPartResponse, keyPartResponseSchema } from '../../../sharing/authorities/key-part-messages.ts';
 import { entityRolesAll } from '../../../sharing/chain-reader.ts';
+import { namesUnsupported } from '../../../sharing/confirmed-name.ts';
 import {
   contractDomain,
   enrolmentTypes,
@@ -24,6 +25,7 @@ import {
   revocationTypes,
   type SignedEnrolment,
 } from '../../../sharing/enrolment.ts';
+import { type NameRequest, type NameStatus, nameStatusSchema } from '../../../sharing/name-messages.ts';
 import {
   type Applicant,
   type ApplicationList,
@@ -224,6 +226,22 @@ export class PkgClient {
     throw new AppError('PKG_REVOCATION_INVALID', {
       what: 'The PKG sent a revocation with an invalid signature.',
       consequence: 'It was not used and not sent to the chain.',
+      remedy: 'Check that the network file belongs to this PKG. If it does, tell the operator of the network.',
+    });
+  }
+
+  /** Asks for a confirmed name. A signature must be this authority's, of `digest`. @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*` */
+  async name(applicant: RequestSigner, wanted: NameRequest, digest: Hex, signal?: AbortSignal): Promise<NameStatus> {
+    const request = { method: 'POST', path: '/v3/names', value: { version: 3, ...wanted }, signer: applicant, signal };
+    const status = await this.#connection.requestJson(request, nameStatusSchema).catch((error: unknown) => {
+      throw isAppError(error, 'NOT_FOUND') ? namesUnsupported() : error;
+    });
+    // An unwanted signature would let one authority fix the name in the member's home.
+    if (wanted.step !== 'sign' || status.signature === null) return { ...status, signature: null };
+    if (signerOf(digest, status.signature) === this.#network.enrolmentAddress) return status;
+    throw new AppError('PKG_NAME_INVALID', {
+      what: 'The PKG sent an invalid signature for the name.',
+      consequence: 'Nothing was published.',
       remedy: 'Check that the network file belongs to this PKG. If it does, tell the operator of the network.',
     });
   }

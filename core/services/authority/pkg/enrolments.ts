@@ -80,10 +80,10 @@ export class PkgEnrolments {
     type ApplicationRoute = { Params: { id: string } };
     app.post('/v1/applications', async (request) => this.#apply(request));
     app.get<ApplicationRoute>('/v1/applications/:id', async (request) =>
-      statusOf(this.#ownApplication(request.params.id, await this.#applicant(request))),
+      statusOf(this.#ownApplication(request.params.id, await applicantOf(this.#options, request))),
     );
     app.get('/v3/applicant', async (request): Promise<Applicant> => {
-      const id = this.#options.applications.byApplicant(await this.#applicant(request))?.applicationId;
+      const id = this.#options.applications.byApplicant(await applicantOf(this.#options, request))?.applicationId;
       const { name, contact, roles } = this.#applicationNamed(id ?? '');
       return { name, contact, roles };
     });
@@ -108,14 +108,6 @@ export class PkgEnrolments {
     });
   }
 
-  async #applicant(request: FastifyRequest): Promise<Hex> {
-    const { authentication } = this.#options;
-    return authentication.signer(request, (keyId) => {
-      if (keyId.length !== 66) throw unknownKey(say`an applicant must sign with the key of the application`);
-      return keyId;
-    });
-  }
-
   #list() {
     return {
       version: pkgMessagesVersion,
@@ -136,7 +128,7 @@ export class PkgEnrolments {
 
   async #apply(request: FastifyRequest): Promise<ApplicationStatus> {
     const { applications, applicationLimiter, limits, clock, log } = this.#options;
-    const applicantKey = await this.#applicant(request);
+    const applicantKey = await applicantOf(this.#options, request);
     const { name, contact, roles } = readJsonBody(bodyBytes(request), applicationRequestSchema);
     return applications.exclusively(async () => {
       const existing = applications.byApplicant(applicantKey);
@@ -215,7 +207,7 @@ export class PkgEnrolments {
 
   async #enrol(request: FastifyRequest): Promise<{ version: 1; enrolments: SignedEnrolment[] }> {
     const { applications, limits, clock, log } = this.#options;
-    const applicantKey = await this.#applicant(request);
+    const applicantKey = await applicantOf(this.#options, request);
     const { applicationId, pseudonyms, expiry: proposed } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
     // Each pseudonym comes with a signature by its own key (a proof of possession), and each signature takes a millisecond to verify.
     // So first check that the application is approved. Otherwise anybody could keep the PKG busy with verifying signatures.
@@ -256,7 +248,7 @@ export class PkgEnrolments {
    */
   async #revokeOwn(request: FastifyRequest): Promise<{ version: 1; signature: Hex }> {
     const { applications, account, domain, log } = this.#options;
-    const applicantKey = await this.#applicant(request);
+    const applicantKey = await applicantOf(this.#options, request);
     const { applicationId, pseudonym: proven } = readJsonBody(bodyBytes(request), ownRevocationRequestSchema);
     const { possession, ...pseudonym } = proven;
     const application = this.#ownApplication(applicationId, applicantKey);
@@ -335,6 +327,14 @@ export class PkgEnrolments {
     );
     return { version: pkgMessagesVersion, revocations: await Promise.all(revocations) };
   }
+}
+
+/** Returns the key of the applicant who signed the request. */
+export function applicantOf({ authentication }: AuthorityContext, request: FastifyRequest): Promise<Hex> {
+  return authentication.signer(request, (keyId) => {
+    if (keyId.length !== 66) throw unknownKey(say`an applicant must sign with the key of the application`);
+    return keyId;
+  });
 }
 
 function statusOf(application: Application): ApplicationStatus {

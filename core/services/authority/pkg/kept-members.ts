@@ -3,6 +3,7 @@
  * The authority approves a member whom a majority of the current companies approves. About all others, it asks its operator in one proposal.
  * Invariant: this module never overrides the operator's own decision about a member.
  */
+
 import { id as hashOf } from 'ethers';
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
@@ -10,6 +11,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
 import {
+  countNames,
   type Endorsement,
   endorsementsIn,
   keepingWords,
@@ -25,6 +27,7 @@ import { repeat } from '../changes/routes.ts';
 import type { AuthorityContext } from '../context.ts';
 import { askPeers } from '../peers.ts';
 import type { Signatures } from '../signatures.ts';
+import type { PkgNames } from './names.ts';
 import { type Application, newApplication } from './state.ts';
 
 const POLL_MS = 1000;
@@ -46,6 +49,7 @@ export class KeptMembers {
   readonly #context: AuthorityContext;
   readonly #approvals: Approvals;
   readonly #signatures: Signatures;
+  readonly #names: PkgNames;
   /** The applications that were found on the chain since the list of authorities changed. */
   readonly #enrolled = new Set<Hex>();
   #accounts = '';
@@ -53,10 +57,11 @@ export class KeptMembers {
   #retryMs = POLL_MS;
   #loop: Promise<void> | undefined;
 
-  constructor(context: AuthorityContext, approvals: Approvals, signatures: Signatures) {
+  constructor(context: AuthorityContext, approvals: Approvals, signatures: Signatures, names: PkgNames) {
     this.#context = context;
     this.#approvals = approvals;
     this.#signatures = signatures;
+    this.#names = names;
     // The decision may be about this module's proposal, or about a revocation.
     approvals.onDecided(() => {
       this.#dueAtMs = 0;
@@ -73,7 +78,7 @@ export class KeptMembers {
         const isAdmitted = state === 'approved' && (await this.#isAdmitted(application));
         members.push({ applicantKey, name, contact, roles, state: isAdmitted ? 'admitted' : state });
       }
-      return { version: 3, members };
+      return { version: 3, members, names: this.#names.confirmed() };
     });
   }
 
@@ -129,6 +134,8 @@ export class KeptMembers {
       if (endorsement.companies.length >= threshold) await this.#keep(endorsement.member);
       else lacking.push(endorsement);
     }
+    for (const { name, companies } of countNames(responses.map(({ response }) => response.names)))
+      await this.#names.keep(name, companies >= threshold);
     // A silent company may hold the missing approvals, so only a long silence leads to a proposal.
     if (!hasFailures || (this.#retryMs === COMPARE_MS && lacking.length > 0)) await this.#askOperator(lacking.slice(0, PROPOSED_MAX));
     return !hasFailures;

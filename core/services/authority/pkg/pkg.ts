@@ -30,6 +30,7 @@ import { type BackgroundTask, type ServerConfig, startAuthorityServer } from '..
 import { Signatures } from '../signatures.ts';
 import { type EnrolmentLimits, PkgEnrolments } from './enrolments.ts';
 import { KeptMembers } from './kept-members.ts';
+import { PkgNames } from './names.ts';
 import { StartingPayments } from './starting-payments.ts';
 import { Applications } from './state.ts';
 
@@ -63,8 +64,9 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   const signatures = new Signatures(context, approvals);
   const proposals = new Proposals(context, approvals, signatures);
   const startingPayments = new StartingPayments(context, approvals, proposals);
-  const keptMembers = new KeptMembers(context, approvals, signatures);
-  for (const module of [approvals, signatures, proposals, startingPayments, keptMembers]) module.addRoutes(app);
+  const names = await PkgNames.open(context);
+  const keptMembers = new KeptMembers(context, approvals, signatures, names);
+  for (const module of [approvals, signatures, proposals, startingPayments, names, keptMembers]) module.addRoutes(app);
   const plans = await PlanStore.open(context, approvals);
   signatures.addPolicy(planPolicy(context, plans));
   signatures.addPolicy(paymentPolicy(context, startingPayments));

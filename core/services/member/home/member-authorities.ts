@@ -21,8 +21,10 @@ import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algeb
 import { type Admission, jointStatus } from '../../../sharing/authorities/admission.ts';
 import { largestGroup, noMajority, type PanelMember, panelOf } from '../../../sharing/authorities/panel.ts';
 import type { AuthoritiesReader } from '../../../sharing/authorities/reader.ts';
+import { nameDigest } from '../../../sharing/confirmed-name.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { enrolmentBatchMax, type SignedEnrolment } from '../../../sharing/enrolment.ts';
+import type { NameRequest, NameStatus } from '../../../sharing/name-messages.ts';
 import type { Network } from '../../../sharing/network-file.ts';
 import { type Applicant, type ApplicationStatus, applicantSchema } from '../../../sharing/pkg-messages.ts';
 import type { TradePkg } from '../../../sharing/trade/ports.ts';
@@ -143,6 +145,33 @@ export class MemberAuthorities implements TradePkg {
     const statusAt = this.#statusRequest(applicationId);
     const idAt = async (client: PkgClient, signal: AbortSignal) => (await statusAt(client, signal)).applicationId;
     return this.#withCurrent((authorities) => collectRevocation(authorities, this.#options.applicant, idAt, keys));
+  }
+
+  /** Asks for a name for one of the member's pseudonyms. An authority whose account is in `signatures` is not asked again. */
+  async askName(
+    applicationId: Hex,
+    keys: PseudonymKeys,
+    { name, signatures }: { readonly name: string; readonly signatures: Readonly<Record<string, Hex>> },
+    step: NameRequest['step'],
+  ) {
+    const { applicant } = this.#options;
+    const authorities = this.listed();
+    const statusAt = this.#statusRequest(applicationId);
+    const claim = { pseudonym: keys.account.address, name };
+    const digest = nameDigest(this.#network, claim);
+    const askOne = async (client: PkgClient, { account }: PanelMember, signal: AbortSignal): Promise<NameStatus> => {
+      if (account in signatures) return { state: 'confirmed', reason: '', signature: null };
+      const { applicationId: id, state, roles } = await statusAt(client, signal);
+      if (state !== 'approved') return { state: state === 'pending' ? state : 'refused', reason: '', signature: null };
+      const ask = () => client.name(applicant, { ...claim, applicationId: id, step }, digest, signal);
+      return ask().catch(async (error: unknown) => {
+        if (!isAppError(error, 'PKG_PSEUDONYM_NOT_YOURS')) throw error;
+        await client.enrol(applicant, id, [{ keys, roles }], { signal });
+        return ask();
+      });
+    };
+    // A majority is not enough, because spare signatures keep the name valid when an authority leaves.
+    return { panel: authorities.panel, ...(await authorities.ask(askOne, () => false)) };
   }
 
   /**

@@ -29,6 +29,7 @@ import { deletionFinder } from '../deletion/nodes.ts';
 import type { Participant, ParticipantConfig } from '../home/participant.ts';
 import { openParticipant } from '../home/participant-home.ts';
 import { restoreListings } from '../listings/own.ts';
+import { restoreNames } from '../naming/records.ts';
 import { foundViews } from '../subscriptions/found.ts';
 import { restoreTerms } from './terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
@@ -109,6 +110,10 @@ export async function restoreParticipant(participant: Participant, options: Rest
       if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
       report.missing.push({ kind: 'dataset', id: 'listings', what: 'Your listings', why: error.text.what });
     });
+  await restoreNames(participant).catch((error: unknown) => {
+    if (!isAppError(error, 'NAMES_UNREACHABLE')) throw error;
+    report.missing.push({ kind: 'pseudonym', id: 'names', what: 'Your confirmed names', why: error.text.what });
+  });
   await index.reading(() => restoreTerms(participant, (kind, id, what, why) => report.missing.push({ kind, id, what, why })));
   for (const { subscriptionId } of await foundViews(participant))
     report.restored.push({ kind: 'subscription', id: subscriptionId, state: 'found', known: false });

@@ -86,10 +86,18 @@ export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | '
     [
       present === null ? invitation : differenceWords(proposer.name, present, next),
       say`The majority will be ${majorityOf(next.length)} of ${next.length}.`,
+      ...(present === null ? [] : lostNamesWords(present, next)),
       say`Before you approve, call these companies: ${[...witnesses].join(', ')}. Check that each of them sees the code ${proposalCode(proposal)}.`,
     ],
     ' ',
   );
+}
+
+/** Warns if the authorities that stay are no majority. Their signatures alone then keep no confirmed name valid. */
+export function lostNamesWords(present: Cards, next: Cards): Sentence[] {
+  const staying = next.filter(({ account }) => present.some((card) => card.account === account));
+  if (staying.length >= majorityOf(next.length)) return [];
+  return [say`Members with a confirmed name appear unnamed until the joining companies confirm it too.`];
 }
 
 function differenceWords(proposer: string, present: Cards, next: Cards): Sentence {

@@ -1,0 +1,42 @@
+/** Implements `vouchsafe identity name`. */
+import { english } from '../../base/sentence.ts';
+import type { NamingView } from '../../operations/naming.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { numberOf } from '../delegates/delegate-actions.ts';
+import { addResult, print, printFields, printMessage } from '../output.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { ownPseudonym } from './person-actions.ts';
+
+interface NameOptions extends HomeOptions {
+  readonly pseudonym?: string;
+  readonly delegate?: string;
+  readonly dryRun?: boolean;
+}
+
+export async function requestName(typed: string, options: NameOptions): Promise<void> {
+  const { pseudonym, delegate, dryRun } = options;
+  if ((pseudonym === undefined) === (delegate === undefined))
+    throw argumentInvalid('say what gets the name, with either --pseudonym or --delegate');
+  await withMember(options, async (call) => {
+    const request = {
+      name: typed,
+      pseudonyms: pseudonym === undefined ? [] : [ownPseudonym(await call('identity.stored', {}), pseudonym)],
+      delegates: delegate === undefined ? [] : [await numberOf(call, delegate)],
+    };
+    const [plan] = (await call('naming.plan', request)) as [NamingView];
+    const becomesPublic = plan.becomesPublic.map(english);
+    print('A confirmed name cannot be changed or removed. Every member can then link these to your company:');
+    print(...becomesPublic.map((line) => `  ${line}`), '');
+    const [view = plan] = dryRun ? [] : await call('naming.request', request);
+    const { address, name, state, reason, needed, companies } = view;
+    addResult<'identity name'>({ address, name, state, reason: reason || null, needed, companies, becomesPublic });
+    if (dryRun) return print('Nothing was sent. To ask for the name, repeat the command without --dry-run.');
+    printFields({ name, pseudonym: address, state, ...(reason ? { reason } : {}) });
+    if (needed > 1) {
+      print(`${needed} of these companies must confirm:`);
+      for (const company of companies) print(`  ${(company.state ?? 'no answer').padEnd(9)}  ${company.name}`);
+    }
+    if (state === 'pending')
+      printMessage('Ask the operators to confirm the name (vouchsafe pkg name). Then repeat this command, or keep `vouchsafe run` going.');
+  });
+}
