@@ -63,6 +63,8 @@ export const feedChoice = feedRef.extend({
   chartLater: z.boolean().optional(),
   graceSeconds: z.int().min(0).max(WAIT_SECONDS_MAX).optional(),
   waitSeconds: z.int().min(0).max(WAIT_SECONDS_MAX).optional(),
+  /** Promises to record each period within this time after its end. The first period then defaults to the current one. */
+  recordWithinSeconds: z.int().optional(),
   ...feedSettings.partial().shape,
   admits: admitted,
   pseudonymIndex: z.int().min(0),
@@ -81,8 +83,11 @@ const feedChange = feedRef.extend({
 export const feedPeriodView = z.strictObject({
   startMs: z.int(),
   endMs: z.int(),
-  /** `open`: not closed yet. `waiting`: closed, and not paid by anybody. `outside`: it misses the newest conditions. */
-  state: z.enum(['open', 'no-data', 'outside', 'waiting', 'sold']),
+  /**
+   * `open`: not closed yet. `waiting`: closed, and not paid by anybody. `outside`: it misses the newest conditions.
+   * `overdue`: it was not recorded by its deadline.
+   */
+  state: z.enum(['open', 'no-data', 'outside', 'waiting', 'sold', 'overdue']),
   rows: z.int(),
   sales: z.int(),
   /** Readings that arrived after the period had closed. */
@@ -111,6 +116,7 @@ export const feedView = z.strictObject({
   conditions: requirementWordsView,
   promise: promiseView,
   cadence: cadenceView,
+  recordWithinSeconds: z.int().nullable(),
   columns: z.array(z.strictObject({ series: line(300), title: line(300), unit: line(100), kind: z.enum(['number', 'text']) })),
   ...feedSettings.shape,
   subscribers: z.array(listingBuyerView),

@@ -66,6 +66,8 @@ export const pricedView = z.strictObject({
   outliers: z.array(localizedText),
   preview: previewLevel.nullable(),
   feed: cadenceView.nullable(),
+  /** A feed sells only the periods that it has recorded within this time after their end. */
+  recordWithinSeconds: z.int().nullable(),
   /** The usual time between a feed's rows, by its owner's word. */
   sampleMs: z.number().nullable(),
   ended: z.boolean(),

@@ -68,6 +68,7 @@ export const subscriptionView = z.strictObject({
   fromMs: z.int(),
   untilMs: z.int(),
   cadence: cadenceView,
+  recordWithinSeconds: z.int().nullable(),
   /** The folder or CSV file that the deliveries go into. */
   into: line(4096).nullable(),
   ...destinationView,
@@ -115,6 +116,8 @@ export const subscriptionOperations = {
       /** The answer to `subscription.buyers`, for a delegate. A period that one of them has bought is refused without `payAgain`. */
       otherBuyers: z.array(address).max(10_000).optional(),
       payAgain: z.boolean().optional(),
+      /** Refuses a feed that promises a later deadline, or none. */
+      recordWithinSeconds: z.int().min(0).optional(),
     }),
     subscriptionView,
     {

@@ -68,7 +68,9 @@ describe.each([
     source = { port, token: (await owner.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
     const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--between', 'heat=0..100'];
     const periods = ['--period', '1h', '--from', from, '--grace', '1s'];
-    const { link } = await owner.types('feed', 'add', 'Press', ...columns, ...periods, '--price', '0.5');
+    // Released buyers and storage nodes must ignore the deadline.
+    const deadline = ownerProgram === 'current' ? ['--record-within', '1d'] : [];
+    const { link } = await owner.types('feed', 'add', 'Press', ...columns, ...periods, ...deadline, '--price', '0.5');
     ({ subscriptionId } = await buyer.types(
       'subscription',
       'add',

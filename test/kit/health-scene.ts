@@ -45,7 +45,16 @@ export class HealthScene {
   }
 
   addFeed(name: string, series: readonly string[], facts: Partial<FeedFacts> = {}): void {
-    const usual = { series, createdMs: this.nowMs, isOffline: false, error: null, offerError: null, hasOldReadings: false, unsold: [] };
+    const usual = {
+      series,
+      createdMs: this.nowMs,
+      isOffline: false,
+      error: null,
+      offerError: null,
+      hasOldReadings: false,
+      unsold: [],
+      isOverdue: false,
+    };
     this.#add('feed', name, () => feedHealth({ ...usual, source: this.#report(), ...facts }, this.nowMs));
   }
 

@@ -7,7 +7,7 @@ import { type Invariant, invariants } from './subscriptions/scene.ts';
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 
-/** B9, B10, O4, O5 and O9 are no entries of a table of rules. The players leave them out themselves. */
+/** B9, B10, O4, O5, O9 and O11 are no entries of a table of rules. The players leave them out themselves. */
 const needed: readonly [rule: string, invariant: Invariant][] = [
   ['B1', 'outside'],
   ['B2', 'outside'],
@@ -23,6 +23,7 @@ const needed: readonly [rule: string, invariant: Invariant][] = [
   ['B11', 'outside'],
   ['B13', 'stopped'],
   ['B15', 'version'],
+  ['B16', 'late'],
   ['O1', 'deposits'],
   ['O2', 'leak'],
   ['O3', 'leak'],
@@ -31,6 +32,7 @@ const needed: readonly [rule: string, invariant: Invariant][] = [
   ['O6', 'leak'],
   ['O7', 'pinned'],
   ['O9', 'unprovable'],
+  ['O11', 'stuck'],
 ];
 
 test('no invariant breaks with all rules', { timeout: 120_000 }, () => {

@@ -9,6 +9,7 @@ import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../
 import { everyOf } from '../datasets/cut-action.ts';
 import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
+import { deadlineWords } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
 import { termsWords } from '../requests/catalogue-actions.ts';
@@ -40,7 +41,7 @@ export async function change(name: string, options: ChangeOptions): Promise<void
     const feed = await call('feed.change', { name, ...changes, addColumns });
     await report(call, feed, options);
     const closed = feed.recent.filter(({ state }) => state !== 'open' && state !== 'no-data');
-    const good = closed.filter(({ reason }) => reason === null).length;
+    const good = closed.filter(({ state, reason }) => reason === null || state === 'overdue').length;
     print(...conditionLines(feed));
     if (closed.length > 0) print(`Closed periods that meet them: ${good} of the latest ${closed.length}.`);
     const behind = feed.subscribers.filter(({ isActive, version }) => isActive && version < feed.version).length;
@@ -132,6 +133,7 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
     Columns: feed.columns.map(({ title, unit }) => (unit === '' ? title : `${title} [${unitForPeople(unit)}]`)).join(', '),
     Price: priceWords(feed),
     Completeness: completenessWords(feed),
+    Deadline: deadlineWords(feed.recordWithinSeconds),
     'First period': iso(feed.cadence.firstMs),
     Listing: `${feed.listingId}, version ${feed.version}`,
     Link: feed.link,

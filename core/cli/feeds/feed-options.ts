@@ -41,7 +41,7 @@ export interface AddOptions extends PromiseOptions, Partial<Record<TextOption, s
   readonly pseudonym: string;
   readonly dryRun?: boolean;
 }
-type TextOption = 'zone' | 'every' | 'take' | 'from' | 'grace' | 'wait';
+type TextOption = 'zone' | 'every' | 'take' | 'from' | 'grace' | 'wait' | 'recordWithin';
 
 const given = <Value>(text: string | undefined, read: (text: string) => Value) => (text === undefined ? undefined : read(text));
 
@@ -64,6 +64,7 @@ export async function choiceOf(name: string, options: AddOptions): Promise<Omit<
     chartLater: options.chartLater,
     graceSeconds: given(options.grace, (text) => secondsOf(text, '--grace')),
     waitSeconds: given(options.wait, (text) => secondsOf(text, '--wait')),
+    recordWithinSeconds: recordWithinOf(options),
     ...settingsOf(options),
     admits: options.unlisted ? 'link' : options.askMe ? 'approved' : 'all',
     pseudonymIndex: wholeNumber(options.pseudonym, '--pseudonym'),
@@ -80,6 +81,10 @@ export async function changeOf(options: ChangeOptions) {
     newName: given(options.name, nameOf),
     keepDays: given(options.keepDays, (text) => wholeNumber(text, '--keep-days', 1)),
   };
+}
+
+export function recordWithinOf({ recordWithin }: { readonly recordWithin?: string }): number | undefined {
+  return given(recordWithin, (text) => secondsOf(text, '--record-within'));
 }
 
 export function nameOf(text: string): string {

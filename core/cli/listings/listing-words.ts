@@ -1,5 +1,6 @@
 /** Prints the price and the promises of a listing. */
 import { english } from '../../base/sentence.ts';
+import { intervalText } from '../../dataset/table/intervals.ts';
 import type { ListingView } from '../../operations/catalogue.ts';
 import type { OwnListingView, PricedView, TrackRecordView } from '../../operations/listings.ts';
 import { timeInWords } from '../arguments.ts';
@@ -59,4 +60,9 @@ export function printBuyers({ buyers, obstacle }: OwnListingView, names: PartyNa
   for (const { buyer, state, openOffers, paid, earned } of buyers)
     print(`  Buyer ${buyer}: ${state}, open offers ${openOffers}, paid ${paid} (${coins(earned)} coins), ${names.words(buyer)}`);
   if (obstacle !== null) warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`);
+}
+
+export function deadlineWords(recordWithinSeconds: number | null): string {
+  if (recordWithinSeconds === null) return 'none';
+  return `each period is recorded within ${intervalText(1000 * recordWithinSeconds)} of its end, or is not sold`;
 }

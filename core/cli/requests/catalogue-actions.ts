@@ -16,7 +16,15 @@ import { listingNameIn } from '../../sharing/listings/link.ts';
 import { licenceOf } from '../../sharing/trade/terms-of-use.ts';
 import { whileOnline } from '../../sharing/while-online.ts';
 import { addressArgument, argumentInvalid, formatCoins, hexArgument, id32, parseCoins } from '../arguments.ts';
-import { entryJson, ownListingJson, priceLine, printBuyers, printPromises, printTrackRecord } from '../listings/listing-words.ts';
+import {
+  deadlineWords,
+  entryJson,
+  ownListingJson,
+  priceLine,
+  printBuyers,
+  printPromises,
+  printTrackRecord,
+} from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
@@ -283,6 +291,7 @@ function printListing(listing: ListingView & { readonly priced?: PricedView | nu
     `${title}: ${priced?.feed ? 'a feed' : extentWords(listing)}`,
     ...(priced ? [priceLine(priced)] : []),
     ...(priced?.sampleMs ? [`Sampling: about one row every ${Number((priced.sampleMs / 1000).toPrecision(3))} s`] : []),
+    ...(priced?.feed ? [`Deadline: ${deadlineWords(priced.recordWithinSeconds)}`] : []),
     ...(priced?.description ? priced.description.split('\n') : []),
     `Columns: ${names.join(', ')}${moreColumns === 0 ? '' : ` and ${moreColumns} more`}`,
     ...(keywords.length === 0 ? [] : [`Keywords: ${keywords.join(', ')}`]),

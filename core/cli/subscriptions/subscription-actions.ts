@@ -8,8 +8,10 @@ import type { DeliveryView, SubscriptionView } from '../../operations/subscripti
 import type { Call } from '../../services/member/member.ts';
 import { argumentInvalid, endArgument, hexArgument, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
 import { coverageJson, coverageLines } from '../feeds/coverage-output.ts';
+import { recordWithinOf } from '../feeds/feed-options.ts';
 import { healthJson, healthWords } from '../health-words.ts';
 import { blockingErrorJson, coins, iso } from '../json-views.ts';
+import { deadlineWords } from '../listings/listing-words.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { type PartyNames, partyNames } from '../party-names.ts';
 import { printProgress } from '../progress.ts';
@@ -30,7 +32,7 @@ const untilMsOf = (until: string) => timeArgument(until, '--until', 'end').atMs;
 
 export function add(
   listing: string,
-  options: AcceptingOptions & LimitOptions & { until: string; from?: string; payAgain?: boolean },
+  options: AcceptingOptions & LimitOptions & { until: string; from?: string; payAgain?: boolean; recordWithin?: string },
 ): Promise<void> {
   const { from, payAgain, home } = options;
   const chosen = {
@@ -38,6 +40,7 @@ export function add(
     untilMs: untilMsOf(options.until),
     ...(from !== undefined && { fromMs: timeArgument(from, '--from', 'start').atMs }),
     payAgain,
+    recordWithinSeconds: recordWithinOf(options),
   };
   return withMember(options, async (call) => {
     const asked = { ...(await destinationIn(options)), ...(await accepted(call, listing, options)), ...chosen };
@@ -183,6 +186,7 @@ async function report(
     health: healthWords(view.health),
     price: priceWords(price),
     version: view.version,
+    deadline: deadlineWords(view.recordWithinSeconds),
     spent: costWords(view),
     'paid periods': paid,
     from: timeInWords(fromMs),
@@ -216,6 +220,7 @@ function summaryJson(view: SubscriptionView, names: PartyNames) {
     compact: view.compact,
     bucket: view.bucket,
     promise: view.promise,
+    recordWithinSeconds: view.recordWithinSeconds,
     everyReading: view.everyReading,
     newVersion: next && { ...next, price: coins(next.price), terms: next.terms?.hash ?? null },
     notInTable: view.notInTable,

@@ -29,6 +29,7 @@ export function subscriptionCommand(): Command {
     .option('--budget <coins>', 'the most that all periods together may cost; a free feed needs none')
     .requiredOption('--until <time>', 'buy the periods that have ended by this date or time')
     .option('--from <time>', 'begin with the period that holds this time (default: the current period)')
+    .option('--record-within <length>', 'subscribe only if the feed promises to record each period this soon after its end, such as 2h')
     .option('--pay-again', 'also buy the periods that another delegate of yours has bought')
     .option(...into)
     .action(async (listing, options) => (await actions()).add(listing, options));

@@ -1,5 +1,5 @@
 /**
- * The rules B1 to B15, by which a buyer's program buys without asking (docs/spec/subscriptions.md). Times are in Unix seconds.
+ * The rules B1 to B16, by which a buyer's program buys without asking (docs/spec/subscriptions.md). Times are in Unix seconds.
  * B9 is the outbox's guard, B10 is feed-books.ts, and B14 is the check in delivery.ts.
  * The functions take the rules as a parameter, so that a test can show what happens without one of them.
  */
@@ -9,6 +9,7 @@ import { isSameExtent } from '../../dataset/table/extent.ts';
 import { claimIn } from '../trade/preview-claim.ts';
 import { statedIn } from '../trade/terms-of-use.ts';
 import { isProvedAsListed, type Promised, provedIn } from './as-listed.ts';
+import { type DeadlinePromise, isInTime } from './deadline.ts';
 import { columnsHash } from './delivery.ts';
 import { type FeedBooks, type FeedOffer, type FeedRequest, FREE_WEI, type Limits, type PaidPeriod } from './feed-books.ts';
 import type { ListedFeed, Listing } from './listing.ts';
@@ -16,7 +17,7 @@ import { ORDER_SECONDS_MAX } from './order.ts';
 import { periodRange } from './periods.ts';
 
 /** A subscription as the buyer's home has it. */
-export interface Subscribed extends Pick<ListedFeed, 'cadence' | 'columns'> {
+export interface Subscribed extends DeadlinePromise, Pick<ListedFeed, 'columns'> {
   readonly subscriptionId: Hex;
   readonly listingId: Hex;
   readonly owner: Hex;
@@ -122,6 +123,8 @@ export const purchaseRules = {
     );
   },
   B5: ({ offer }, { subscribed }) => unless(offer.terms === subscribed.terms, otherTerms),
+  B16: ({ offer }, { subscribed }) =>
+    unless(isInTime(subscribed, offer.delivery?.period ?? -1, offer.recordedSeconds), say`This period was recorded after its deadline.`),
   B2: ({ offer }, standing) => {
     const { subscribed, blockSeconds } = standing;
     const period = offer.delivery?.period ?? -1;

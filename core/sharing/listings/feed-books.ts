@@ -50,6 +50,8 @@ export interface FeedOffer {
   readonly terms: Hex | null;
   readonly delivery: Delivery | null;
   readonly proved: Proved;
+  /** The time of the block that recorded the dataset. */
+  readonly recordedSeconds: number | null;
 }
 
 export interface PaidPeriod extends Pick<FeedRequest, 'version' | 'price'> {

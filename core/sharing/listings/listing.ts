@@ -23,6 +23,7 @@ import type { CataloguePlace } from '../trade/catalogue.ts';
 import { listingWords } from '../trade/listing.ts';
 import { isDigestSignedBy } from '../trade/messages.ts';
 import { outliersField } from '../trade/stated-outliers.ts';
+import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from './deadline.ts';
 import { columnsHash } from './delivery.ts';
 import type { ListingName } from './link.ts';
 import { cadenceSchema } from './periods.ts';
@@ -61,7 +62,14 @@ export const listingSchema = z
     datasetId: hexOfLength(32).nullable(),
     outliers: outliersField,
     /** `columns` is the `columnsHash` of the listing's columns, which a feed names in full. */
-    feed: z.object({ cadence: cadenceSchema, firstPeriod: periodNumber, columns: hexOfLength(32) }).nullable(),
+    feed: z
+      .object({
+        cadence: cadenceSchema,
+        firstPeriod: periodNumber,
+        columns: hexOfLength(32),
+        recordWithinSeconds: z.int().min(RECORDING_SECONDS).max(RECORD_WITHIN_SECONDS_MAX).exactOptional(),
+      })
+      .nullable(),
   })
   .refine(({ datasetId, feed, moreColumns }) => (feed === null ? datasetId !== null : datasetId === null && moreColumns === 0))
   // A buyer sees `columns`, but deliveries are checked against the hash. The hash leaves out time columns, so only the first may be one.

@@ -20,7 +20,7 @@ export function useOwnerFacts(owner: string): KeyValue[] {
 
 interface BodyProps {
   readonly listing: ListingView;
-  readonly priced: Pick<PricedView, 'description' | 'conditions' | 'everyReading' | 'outliers' | 'feed'>;
+  readonly priced: Pick<PricedView, 'description' | 'conditions' | 'everyReading' | 'outliers' | 'feed' | 'recordWithinSeconds'>;
   readonly owner: string;
   /** The preview, and a feed's track record. */
   readonly children: ReactNode;
@@ -40,7 +40,7 @@ export function ListingBody({ listing, priced, owner, children }: BodyProps) {
         <Text tone="quiet">{promises.label}</Text>
         {promises.value}
       </Stack>
-      <KeyValueList items={[facts.check(priced), ...ownerFacts]} />
+      <KeyValueList items={[facts.check(priced), ...facts.deadline(priced), ...ownerFacts]} />
     </>
   );
 }

@@ -96,7 +96,7 @@ function Actions({ feed }: Shown) {
   const pause = {
     id: 'pause',
     label: t('pause'),
-    detail: t('pause.help'),
+    detail: t(feed.recordWithinSeconds === null ? 'pause.help' : 'pause.deadline'),
     onAction: () => void call('feed.pause', { name }).catch(toastError),
   };
   return (
@@ -179,6 +179,7 @@ function Overview({ feed }: Shown) {
           { label: t('source'), value: state === 'ended' ? source : <Link to={sourceRoute(source)}>{source}</Link> },
           { label: ofCatalogue('columns'), value: columns.map(columnName).join(', ') },
           ...facts.cadence(cadence),
+          ...facts.deadline(feed),
           { label: t('coverage'), value: coverage === null ? t('completeness.none') : percentText(coverage, language) },
           facts.promises(feed.conditions),
           facts.check(feed),

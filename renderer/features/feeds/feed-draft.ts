@@ -34,6 +34,8 @@ export interface FeedDraft {
   readonly take: Take;
   /** Null sells all that the source still holds. */
   readonly fromMs: number | null;
+  /** A feed with a deadline begins with the current period. */
+  readonly recordWithinSeconds: number | null;
   /** Only those that the user has chosen. */
   readonly settings: Partial<FeedSettings>;
   /** Only what the user has chosen. The rest follows the plan's suggestion. */
@@ -55,6 +57,7 @@ export function emptyFeed(source: string): FeedDraft {
     everyMs: 0,
     take: 'mean',
     fromMs: null,
+    recordWithinSeconds: null,
     settings: {},
     completeness: {},
     minRows: '',
@@ -108,7 +111,7 @@ export function completenessChoice({ coverage, maxGapSeconds }: Completeness): P
 
 /** Returns what the plan depends on. Returns null while the form is incomplete, or if a range is half filled or unclear. */
 export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoice, 'pseudonymIndex'> | null {
-  const { source, columns, periodSeconds, everyMs, take, fromMs, admits, checkOnDelivery, chart } = draft;
+  const { source, columns, periodSeconds, everyMs, take, fromMs, recordWithinSeconds, admits, checkOnDelivery, chart } = draft;
   const name = draft.name.trim();
   const minRows = readCount(draft.minRows, decimalMarkOf(language));
   if (name === '' || columns.length === 0 || (!minRows.ok && minRows.problem !== 'empty')) return null;
@@ -129,7 +132,8 @@ export function plannedChoice(draft: FeedDraft, language: string): Omit<FeedChoi
     ...(minRows.ok && { minRows: minRows.value }),
     ...(periodSeconds === 86_400 && { zone: localZone() }),
     ...(everyMs > 0 && { every: { ms: everyMs, take } }),
-    ...(fromMs !== null && { fromMs }),
+    ...(fromMs !== null && recordWithinSeconds === null && { fromMs }),
+    ...(recordWithinSeconds !== null && { recordWithinSeconds }),
   };
 }
 

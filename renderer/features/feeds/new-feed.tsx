@@ -48,6 +48,7 @@ import { type SuggestedPlan, useSuggestedPlan } from './use-plan.ts';
 const periodsSeconds = [900, 1800, 3600, 21_600, 86_400];
 /** Each of these divides every period above. */
 const rowsMs = [1000, 10_000, 60_000, 300_000];
+const deadlinesSeconds = [7200, 21_600, 86_400, 259_200, 604_800];
 /** Each ticked series has four fields. With more series than this, the form begins without ticks. */
 const TICKED_MAX = 100;
 
@@ -136,7 +137,8 @@ function Waiting({ name, awaited }: { readonly name: string; readonly awaited: r
 }
 
 function Rhythm({ draft, change }: Editing) {
-  const { periodSeconds, fromMs } = draft;
+  const { periodSeconds, fromMs, recordWithinSeconds } = draft;
+  const hasDeadline = recordWithinSeconds !== null;
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const language = useLanguage();
@@ -152,12 +154,26 @@ function Rhythm({ draft, change }: Editing) {
         />
         <Select
           label={t('from')}
-          value={fromMs === null ? 'stored' : 'now'}
+          value={fromMs === null && !hasDeadline ? 'stored' : 'now'}
+          isDisabled={hasDeadline}
           onChange={(id) => change({ fromMs: id === 'now' ? Date.now() : null })}
           options={['stored', 'now'].map((id) => ({ id, label: t(`from.${id}`) }))}
         />
         <RowFields rows={draft} rowsMs={rowsMs} onChange={change} />
         <SettingFields settings={settingsOf(draft)} onChange={(changed) => change({ settings: { ...draft.settings, ...changed } })} />
+        <Select
+          label={ofListings('deadline')}
+          value={String(recordWithinSeconds ?? 'none')}
+          onChange={(id) => change({ recordWithinSeconds: id === 'none' ? null : Number(id) })}
+          options={[
+            { id: 'none', label: t('completeness.none') },
+            ...deadlinesSeconds.map((seconds) => ({
+              id: String(seconds),
+              label: ofListings('deadline.after', { time: localDuration(1000 * seconds, language) }),
+            })),
+          ]}
+          help={t('deadline.help')}
+        />
       </Fields>
     </Section>
   );

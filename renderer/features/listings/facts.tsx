@@ -54,6 +54,11 @@ export function useFacts() {
       label: ofRequests('check'),
       value: t(everyReading ? 'check.proofs' : 'check.delivery'),
     }),
+    deadline: ({ recordWithinSeconds }: Pick<PricedView, 'recordWithinSeconds'>): KeyValue[] => {
+      if (recordWithinSeconds === null) return [];
+      const time = localDuration(1000 * recordWithinSeconds, language, Infinity);
+      return [{ label: t('deadline'), value: t('deadline.after', { time }), help: t('deadline.help') }];
+    },
     cadence: ({ periodSeconds, zone, every }: CadenceView): KeyValue[] => [
       { label: t('period'), value: localDuration(periodSeconds * 1000, language), ...(zone !== null && { help: t('zone', { zone }) }) },
       {

@@ -16,6 +16,7 @@ export const appearances = {
   unsold: 'waiting',
   waiting: 'waiting',
   outside: 'failed',
+  overdue: 'failed',
   refused: 'failed',
   'not-in-table': 'failed',
   'no-data': 'absent',

@@ -149,6 +149,7 @@ function BuyersView({ dataset, suggested: { entry, outliers }, listed, draft }: 
     everyReading: !draft.checkOnDelivery,
     outliers: listed?.priced.outliers ?? outliers,
     feed: null,
+    recordWithinSeconds: null,
   };
   return (
     <section aria-label={t('sell.seen')} className={styles.listing}>

@@ -94,11 +94,12 @@ export function SubscribeDialog(props: SubscribeProps) {
   const [isAgreed, setAgreed] = useState(entry.terms === null);
   const [payAgain, setPayAgain] = useState(false);
   const asksAgain = payAgain || (adding.error !== null && errorViewOf(adding.error).code === 'PERIODS_BOUGHT_BEFORE');
-  const { price, conditions, admits } = entry.priced;
+  const { price, conditions, admits, recordWithinSeconds } = entry.priced;
   const isFree = price === '0';
   const oldPrice = earlier !== undefined && earlier.price !== price && { help: t('before', { value: priceOf(earlier.price, cadence) }) };
   const subscribe = async (end: number, most: string) => {
-    const added = await adding.run({ ...acceptedOf(entry), fromMs, untilMs: end, payAgain, ...(!isFree && { budget: most }) });
+    const accepted = { ...acceptedOf(entry), ...(recordWithinSeconds !== null && { recordWithinSeconds }) };
+    const added = await adding.run({ ...accepted, fromMs, untilMs: end, payAgain, ...(!isFree && { budget: most }) });
     if (added === null) return;
     keep.save();
     openNext(`/subscriptions/${added.subscriptionId}`);
@@ -141,7 +142,7 @@ export function SubscribeDialog(props: SubscribeProps) {
       </div>
       {admits === 'approved' && <Notice>{ofListings('needsApproval')}</Notice>}
       {keep.field}
-      <KeyValueList items={[facts.promises(conditions)]} />
+      <KeyValueList items={[...facts.deadline(entry.priced), facts.promises(conditions)]} />
       <BeforeTrade />
       <Agreement terms={entry.terms} isAgreed={isAgreed} onChange={setAgreed} />
     </DecisionDialog>

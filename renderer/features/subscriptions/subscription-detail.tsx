@@ -225,6 +225,7 @@ function Overview({ subscription, saving }: Saving) {
           { label: ofCatalogue('owner'), value: <PersonName address={subscription.owner} side="owner" /> },
           facts.promises(subscription.conditions),
           facts.check(subscription),
+          ...facts.deadline(subscription),
           { label: ofCatalogue('terms.title'), value: <TermsName terms={subscription.terms} /> },
         ]}
       />

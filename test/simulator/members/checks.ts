@@ -4,6 +4,7 @@ import { formatCoins } from '../../../core/base/coins.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { depositOf, KEPT_SECONDS } from '../../../core/sharing/trade/market.ts';
 import { STARTING_WEI } from './computer.ts';
+import { lateOffers, missedDeadlines, overdueDays } from './deadlines.ts';
 import { growthOf, type Sample } from './growth.ts';
 import { falseAlarms, hiddenStalls } from './health.ts';
 import { type Buyer, KEEP_DAYS, type Owner, readingTimes, SERIES } from './people.ts';
@@ -24,9 +25,11 @@ export interface Check {
 export const checks: readonly Check[] = [
   { name: 'nothing is paid twice', when: 'daily', violations: doublePayments },
   { name: 'no budget is passed', when: 'daily', violations: passedBudgets },
+  { name: 'no late record is offered', when: 'daily', violations: lateOffers },
   { name: 'coins add up', when: 'daily', violations: wrongBalances },
   { name: 'no program has a fault', when: 'daily', violations: ({ story }) => story.faults },
   { name: 'the health says when data does not flow', when: 'daily', violations: hiddenStalls },
+  { name: 'only a fault makes a period overdue', when: 'calm', violations: missedDeadlines },
   { name: 'paid periods are in the table', when: 'calm', violations: wrongTables },
   { name: 'all work finishes', when: 'calm', violations: unfinishedWork },
   { name: 'the health says when data flows again', when: 'calm', violations: falseAlarms },
@@ -139,7 +142,8 @@ async function* unfinishedWork({ members, buyers, trades, balanceOf, network }: 
         yield `an order of ${buyer.name} is ${state}: ${reason && english(reason)}`;
     for (const owner of buyer.subscriptions.keys()) {
       const paid = paidPeriods(trades, buyer, owner).map(({ day }) => day);
-      for (const day of owner.owedDays)
+      const overdue = await overdueDays(owner);
+      for (const day of owner.owedDays.filter((owed) => !overdue.includes(owed)))
         if (day > today() - KEEP_DAYS && !paid.includes(day)) yield `${buyer.name} has not bought day ${day} of ${owner.name}`;
     }
   }

@@ -197,6 +197,11 @@ export const events: Readonly<Record<string, Event>> = {
     note('has repaired its machine');
   }),
 
+  'missed-deadline': event(
+    (world) => world.owners.filter(({ recordWithinSeconds }) => recordWithinSeconds !== undefined),
+    (owner, context) => switchOff(owner, 7, context),
+  ),
+
   'new-column': event(owners, async function* (owner, context) {
     context.note('adds a column to its feed');
     yield* command(context, () => owner.addColumn());

@@ -1,6 +1,7 @@
 /** Compares the health that the programs show and announce with what the machines have sent, and with the payments on the chain. */
 import type { HealthEntryView } from '../../../core/operations/health.ts';
 import type { Computer } from './computer.ts';
+import { overdueDays } from './deadlines.ts';
 import type { Buyer, Owner } from './people.ts';
 import type { Snapshot, Trade } from './snapshot.ts';
 import { DAY_MS, HOUR_MS } from './time.ts';
@@ -59,6 +60,7 @@ export async function* falseAlarms({ owners, buyers, trades }: World & Snapshot)
     for (const { health } of await owner.call('health.list', {})) {
       // With two clocks, the period seems to have closed before its readings arrived.
       if (health.cause === 'old-readings' && owner.wasClockBehind) continue;
+      if (health.cause === 'overdue' && (await overdueDays(owner)).length > 0) continue;
       const mayBeSilent = owner.isFromBackup || Date.now() - owner.sentMs > HOUR_MS;
       const isExcused = mayBeSilent && ['silent', 'source', 'waiting'].includes(health.cause);
       if (health.state !== 'working' && !isExcused) yield `${owner.name} sees ${JSON.stringify(health)}`;

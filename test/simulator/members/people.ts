@@ -21,6 +21,9 @@ export class Owner extends Computer {
   readonly backlog: number[] = [];
   /** The sent days that every subscriber must get. A wider feed or a lost journal ends that duty for earlier days. */
   owedDays: number[] = [];
+  /** The feed's deadline. */
+  recordWithinSeconds: number | undefined;
+  readonly daysAtRisk = new Set<number>();
   isMachineDead = false;
   /** Whether the computer's clock was behind that of its source's process when the machine last sent readings. */
   wasClockBehind = false;
@@ -50,6 +53,7 @@ export class Owner extends Computer {
       periodSeconds: DAY_MS / 1000,
       fromMs: startOfDay(0),
       graceSeconds: 0,
+      recordWithinSeconds: this.recordWithinSeconds,
       keepDays: KEEP_DAYS,
       pseudonymIndex: 0,
     });

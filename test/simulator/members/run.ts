@@ -1,6 +1,7 @@
 /** Plays one seed, day by day (docs/spec/subscriptions.md, "A simulated year"). */
 import { Seeded } from '../seeded.ts';
 import { type Check, checks, type Observed } from './checks.ts';
+import { noteDaysAtRisk } from './deadlines.ts';
 import { type Actor, type Event, events, type Steps } from './events.ts';
 import { costSoFar, growthOf, type Sample, sampleOfDay } from './growth.ts';
 import { awaitAnnouncements } from './health.ts';
@@ -59,11 +60,15 @@ async function playEvents(world: World, plan: Set<Planned>, day: number): Promis
 }
 
 /** Returns whether a machine has sent readings. */
-async function runMachines({ owners }: World, day: number): Promise<boolean> {
+async function runMachines(world: World, day: number): Promise<boolean> {
+  const { owners } = world;
   for (const [place, owner] of owners.entries())
     if ((day - 1) % MACHINE_DAYS === 2 * place && !owner.isMachineDead) owner.backlog.push(day - 1);
   const receiving = owners.filter(({ isRunning, backlog }) => isRunning && backlog.length > 0);
-  for (const owner of receiving) await owner.sendBacklog();
+  for (const owner of receiving) {
+    noteDaysAtRisk(world, owner);
+    await owner.sendBacklog();
+  }
   return receiving.length > 0;
 }
 

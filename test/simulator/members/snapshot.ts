@@ -26,6 +26,7 @@ export async function takeSnapshot({ network: { index, held }, members }: World)
           subscriptionId: order?.subscription?.id,
           /** Null for the purchase of a listed dataset. */
           day: delivery && dayAt(delivery.from),
+          recordedSeconds: tables.recordedSeconds(offer.datasetId),
           columns: delivery?.units.length ?? 0,
         };
       }),

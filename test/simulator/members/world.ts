@@ -21,6 +21,8 @@ export async function createWorld(seed: number, folder: string, story: Story): P
   const network = await startNetwork(join(folder, 'network'), time, story);
   const environment = { seed, folder, time, story, network };
   const owners = [new Owner('owner-1', environment), new Owner('owner-2', environment)] as const;
+  // A day's readings arrive two hours after its end, so this deadline allows a fault of one day.
+  owners[1].recordWithinSeconds = 30 * 3600;
   const buyers = [new Buyer('buyer-1', environment), new Buyer('buyer-2', environment), new Buyer('buyer-3', environment)] as const;
   for (const buyer of buyers) await buyer.join(entityRoles.consumer);
   for (const owner of owners) {

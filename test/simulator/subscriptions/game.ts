@@ -36,7 +36,7 @@ export function play(seed: number, without?: string): { readonly broken: Invaria
     inspectRunning(scene, subscriber.attempts);
   }
   const paid = [...market.offers.values()].filter(({ request, state }) => request.buyer === CARL && state === 'paid');
-  inspectPaid(scene, paid, subscriber);
+  inspectPaid(scene, paid, subscriber, owner);
   return { broken: [...scene.broken], paid: paid.length };
 }
 
@@ -61,7 +61,7 @@ function inspectRunning({ market, broken, isHonest }: Scene, attempts: number): 
   if ([...deposits.values()].some((sum) => sum > (BigInt(OPEN_MAX) * PRICE_MAX) / 10n)) broken.add('deposits');
 }
 
-function inspectPaid(scene: Scene, paid: readonly Offer[], { wantsAll, version }: Subscriber): void {
+function inspectPaid(scene: Scene, paid: readonly Offer[], { wantsAll, version }: Subscriber, honest: HonestOwner): void {
   const { broken, isHonest } = scene;
   const periods = new Set(paid.map(({ table }) => table.period));
   if (periods.size < paid.length) broken.add('twice');
@@ -72,8 +72,9 @@ function inspectPaid(scene: Scene, paid: readonly Offer[], { wantsAll, version }
     const { terms } = scene.listed(offer.request.order.version);
     const isListed = owner === ADA && words.delivery?.listing === LISTING && words.terms === terms && columns === COLUMNS;
     if (!isInTime || !isListed || words.hasDecoy || !passes(offer)) broken.add('outside');
+    if (scene.isLate(table)) broken.add('late');
   }
   const wanted = Array.from({ length: LAST - FIRST + 1 }, (_, place) => FIRST + place);
-  const isMissed = wanted.some((period) => scene.meets(version, period) && !periods.has(period));
+  const isMissed = wanted.some((period) => scene.meets(version, period) && !honest.hasMissed(period) && !periods.has(period));
   if (isHonest && wantsAll && isMissed) broken.add('stuck');
 }

@@ -69,13 +69,21 @@ export class Market {
   now = 0;
   address = hex('first');
   readonly records = new Map<string, Table>();
+  readonly recordedAt = new Map<Table, number>();
   readonly requests: Request[] = [];
   readonly offers = new Map<string, Offer>();
   /** What each event concerns. */
   readonly events: (Request | Offer)[] = [];
 
   record(table: Table): void {
-    if (!this.records.has(table.id)) this.records.set(table.id, table);
+    if (this.records.has(table.id)) return;
+    this.records.set(table.id, table);
+    this.recordedAt.set(table, this.now);
+  }
+
+  recordedSeconds(table: Table): number | null {
+    const tick = this.recordedAt.get(table);
+    return tick === undefined ? null : tick * TICK_SECONDS;
   }
 
   publish(asked: Asked): Request {

@@ -1,5 +1,6 @@
 /** The owners in the games: an honest one that follows owner-rules.ts, and those that cheat. Strangers probe the honest one. */
 import type { Hex } from '../../../core/base/bytes.ts';
+import { isInTime } from '../../../core/sharing/listings/deadline.ts';
 import {
   answeredRequest,
   brokenRule,
@@ -9,7 +10,21 @@ import {
   staleOffers,
 } from '../../../core/sharing/listings/owner-rules.ts';
 import { hex, type Offer, PERIOD, type Request, type Table, TICK_SECONDS, type Words, wasBought } from './market.ts';
-import { ADA, CARL, deliveryFor, FIRST, firstVersion, LAST, LIFE, OPEN_MAX, OTHER_TERMS, PERIODS, type Scene, SECRET } from './scene.ts';
+import {
+  ADA,
+  CARL,
+  cadence,
+  deliveryFor,
+  FIRST,
+  firstVersion,
+  LAST,
+  LIFE,
+  OPEN_MAX,
+  OTHER_TERMS,
+  PERIODS,
+  type Scene,
+  SECRET,
+} from './scene.ts';
 
 const limits = { requestSeconds: LIFE * TICK_SECONDS, open: OPEN_MAX, openUnpaid: 1 };
 const SLEEPER = hex('51');
@@ -46,6 +61,11 @@ export class HonestOwner {
     this.#pending = this.#pending.filter((call) => this.#scene.fault(0.4) || void call());
   }
 
+  hasMissed(period: number): boolean {
+    const table = this.#closed.get(period);
+    return table !== undefined && this.#scene.isLate(table);
+  }
+
   #closePeriods(): void {
     const { market } = this.#scene;
     for (let period = 0; period < PERIODS && (period + 1) * PERIOD <= market.now; period++) {
@@ -78,7 +98,7 @@ export class HonestOwner {
 
   #respond(buyer: Hex, requests: readonly Request[]): void {
     const scene = this.#scene;
-    const { market, without, broken } = scene;
+    const { market, without, broken, recordWithinSeconds } = scene;
     const keepsRules = (one: { request: Request }) => this.#keepsRules(one.request, requests[0]?.publishedAt ?? 0);
     const timed = requests.map((request) => ({ request, deadline: BigInt(request.deadline) }));
     const request = answeredRequest(timed, BigInt(market.now), keepsRules)?.request;
@@ -98,6 +118,7 @@ export class HonestOwner {
     const judgedBy = without === 'O9' && market.now >= scene.changeAt ? 2 : version;
     const due = [...this.#closed.values()]
       .filter(({ period }) => scene.meets(judgedBy, period) && isPeriodDue(period, { first: FIRST, last: LAST }, offered, bought))
+      .filter((table) => without === 'O11' || isInTime({ cadence, recordWithinSeconds }, table.period, market.recordedSeconds(table)))
       .sort((left, right) => left.period - right.period);
     for (const table of without === 'O4' ? due : due.slice(0, roomForOffers(open.length, hasPaid, limits))) {
       if ([COPIER, PROBER, LATECOMER].includes(buyer)) broken.add('leak');

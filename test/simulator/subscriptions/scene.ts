@@ -12,6 +12,8 @@ export const LAST = 15;
 export const CALM = 110;
 export const LIFE = 45;
 export const OPEN_MAX = 3;
+/** The ticks from a period's end to its deadline, if the feed has one. */
+const RECORD_WITHIN = 2;
 export const ADA = hex('ada');
 export const CARL = hex('ca');
 export const EVE = hex('eve');
@@ -30,6 +32,7 @@ export const invariants = {
   twice: 'a period is paid twice',
   budget: 'spending passes the budget',
   outside: 'data outside the rule is paid',
+  late: 'a period that was recorded after its deadline is paid',
   version: 'a period is bought at a price or under conditions that the buyer has replaced, or never accepted',
   unprovable: "the owner tries to prove a period that misses the subscriber's conditions",
   stuck: 'an honest pair never trades a good period',
@@ -55,6 +58,7 @@ export class Scene {
   /** The listing's second version has other conditions, and perhaps another price and other terms. */
   readonly secondVersion: Version;
   readonly changeAt: number;
+  readonly recordWithinSeconds: number | undefined;
   /** Whether each judge checks deliveries. */
   readonly judges: boolean[];
   /** For each version, whether each period meets its conditions. */
@@ -71,6 +75,12 @@ export class Scene {
     this.secondVersion = { version: 2, price, terms: this.chance(0.5) ? OTHER_TERMS : firstVersion.terms, requirementHash: 3n };
     this.changeAt = this.sometime(0.6);
     this.judges = [0, 1, 2].map(() => this.chance(0.75));
+    this.recordWithinSeconds = this.chance(0.3) ? RECORD_WITHIN * TICK_SECONDS : undefined;
+  }
+
+  isLate(table: Table): boolean {
+    const recordedAt = this.market.recordedAt.get(table) ?? 0;
+    return this.recordWithinSeconds !== undefined && recordedAt > (table.period + 1) * PERIOD + RECORD_WITHIN;
   }
 
   listed(version: number): Version {

@@ -155,6 +155,7 @@ export class Subscriber {
           described,
           proved: [{ position: words.hasDecoy ? 1 : 0, title: 'heat', unit: '' }],
           price: request.price,
+          recordedSeconds: market.recordedSeconds(subject.table),
           dueAt: market.dueAt(subject) * TICK_SECONDS,
         });
       } else {
@@ -170,6 +171,7 @@ export class Subscriber {
       ...this.#scene.listed(home.version),
       isFree: false,
       cadence,
+      recordWithinSeconds: this.#scene.recordWithinSeconds,
       columns: COLUMNS,
       promised,
     };

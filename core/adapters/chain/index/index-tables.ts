@@ -212,6 +212,11 @@ export class IndexTables {
     return this.#bodies(sql, this.#key(subject), this.#texts.find(name), positionOf(afterBlock + 1));
   }
 
+  /** Returns the block time of a dataset's record. After a split of the PKG, an id can have two records, and the first one counts. */
+  recordedSeconds(datasetId: Hex): number | null {
+    return this.named('DataRecorded', datasetId)[0]?.block.seconds ?? null;
+  }
+
   /** Returns a dataset's record, a request's publication and an offer's own events, oldest first. */
   timeline(
     market: 'sharingMarket' | 'tradeMarket',

@@ -9,9 +9,11 @@ import { createQueue } from '../../../base/task-queue.ts';
 import type { MadeTable } from '../../../dataset/readings/table-of-readings.ts';
 import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import { type PeriodPromise, summaryOf } from '../../../sharing/listings/coverage.ts';
+import { type DeadlinePromise, isInTime } from '../../../sharing/listings/deadline.ts';
 import { columnsHash, deliveryOf } from '../../../sharing/listings/delivery.ts';
 import type { PeriodCheck } from '../../../sharing/listings/period-check.ts';
 import { periodRange } from '../../../sharing/listings/periods.ts';
+import { whileOnline } from '../../../sharing/while-online.ts';
 import { deletionOf } from '../datasets/deletion-records.ts';
 import { newDataset } from '../datasets/tables.ts';
 import { deletePeriodDataset } from '../deletion/deleting.ts';
@@ -47,6 +49,9 @@ export function verdictKey({ conditions, sampling }: PeriodPromise): string {
 export function verdictOf({ miss, columns }: Pick<PeriodCheck, 'miss' | 'columns'>): Verdict {
   return { reason: miss, ...summaryOf(columns) };
 }
+
+/** A period is `pending` while it has no record, and no block is later than its deadline. */
+export type Timing = 'in-time' | 'pending' | 'overdue';
 
 export class ClosedPeriods extends PeriodDocuments {
   readonly #member: Member;
@@ -93,6 +98,27 @@ export class ClosedPeriods extends PeriodDocuments {
     return verdict;
   }
 
+  /** Compares the periods' records with their deadlines, as far as the index knows the chain. Is empty for a feed without a deadline. */
+  async timings(feed: DeadlinePromise, periods: readonly number[]): Promise<Map<number, Timing>> {
+    const timings = new Map<number, Timing>();
+    if (feed.recordWithinSeconds === undefined) return timings;
+    const { index } = this.#member.participant;
+    const readAll = async () => {
+      for (const period of periods) {
+        const datasetId = (await this.get(period))?.datasetId;
+        if (!datasetId) continue;
+        const read = () =>
+          index.read((tables, newest): Timing => {
+            if (isInTime(feed, period, tables.recordedSeconds(datasetId))) return 'in-time';
+            return isInTime(feed, period, newest.seconds) ? 'pending' : 'overdue';
+          });
+        timings.set(period, await whileOnline(read, 'pending' as const));
+      }
+    };
+    await index.reading(readAll, { orOld: true, freshMs: Infinity });
+    return timings;
+  }
+
   override save(closed: ClosedPeriod): Promise<void> {
     return this.#writing(async () => {
       const earlier = await this.get(closed.period);
@@ -101,14 +127,15 @@ export class ClosedPeriods extends PeriodDocuments {
     });
   }
 
-  /** Stores the table of a period as a dataset. The job of its first offer records it. */
+  /** Stores the table of a period as a dataset. It is not recorded yet. */
   addDataset(feed: StoredFeed, period: number, table: MadeTable): Promise<Hex> {
     const { participant } = this.#member;
     return addFeedDataset(participant, feed, periodName(feed, period), periodSalt(feed.listingId, period, participant.random), table);
   }
 
-  /** Returns the periods to offer to one subscriber, oldest first. They meet the conditions of its own version (O9). */
-  async onSale({ cadence, columns }: StoredFeed, { listing, first, last, bought, isDue, count }: Wanted): Promise<StockItem[]> {
+  /** Returns the periods to offer to one subscriber, oldest first. They meet the conditions of its own version (O9), and the deadline (O11). */
+  async onSale(feed: StoredFeed, { listing, first, last, bought, isDue, count }: Wanted): Promise<StockItem[]> {
+    const { cadence, columns } = feed;
     const series = listing.columns.filter(({ kind }) => kind !== 'time').length;
     // After a restored backup, the listing may name a column that this home does not know.
     if (columnsHash(columns.slice(0, series)) !== columnsHash(listing.columns)) return [];
@@ -128,6 +155,11 @@ export class ClosedPeriods extends PeriodDocuments {
       const { datasetId } = closed;
       if (datasetId === null || (await deletionOf(this.#member.participant.documents, datasetId)) !== undefined) continue;
       if ((await this.verdict(period, { ...listing, cadence })).reason !== null) continue;
+      const timing = (await this.timings(feed, [period])).get(period) ?? 'in-time';
+      if (timing === 'overdue') unfit.add(period);
+      // A subscriber gets its periods in order, also if a later record is quicker.
+      if (timing === 'pending' && this.#member.agenda.view({ kind: 'dataset', id: datasetId })?.error === null) break;
+      if (timing !== 'in-time') continue;
       items.push({ datasetId, delivery: deliveryOf(this.#listingId, period, periodRange(cadence, period), listing.columns) });
     }
     return items;

@@ -18,6 +18,7 @@ import { ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';
 import { addChart, givesChart } from './later-chart.ts';
 import { OpenPeriods } from './open-periods.ts';
 import { periodTable } from './period-table.ts';
+import { Recorder } from './recorder.ts';
 import { feedDocument, feedSchema, type StoredFeed } from './stored.ts';
 
 export interface FeedPorts {
@@ -30,12 +31,16 @@ export interface FeedPorts {
 const SLOW_MS = 10 * 60_000;
 /** The longest pause between two steps. */
 const POLL_MS = 10_000;
+/** The pause while a period is being recorded, because its offers wait for that. */
+const RECORDING_POLL_MS = 1000;
 const KEEP_ALL_MS = 7 * 86_400_000;
 
 export class Feed {
   readonly task: Task;
   readonly closed: ClosedPeriods;
   readonly open: OpenPeriods;
+  /** Only a feed with a deadline has one. */
+  readonly recorder: Recorder | undefined;
   readonly #ports: FeedPorts;
   #stored: StoredFeed;
   #listing: Listing;
@@ -49,12 +54,13 @@ export class Feed {
     this.#listing = listing;
     this.closed = closed;
     this.open = new OpenPeriods(closed);
+    this.recorder = stored.recordWithinSeconds === undefined ? undefined : new Recorder(ports.member, ports.selling, closed);
     const taskName = () => `feed ${this.#stored.name}`;
     this.task = ports.member.scheduler.add({
       get name() {
         return taskName();
       },
-      run: async () => Math.min(await this.#step(), POLL_MS),
+      run: async () => Math.min(await this.#step(), this.recorder?.isBusy ? RECORDING_POLL_MS : POLL_MS),
       topics: ['feeds'],
     });
   }
@@ -108,6 +114,7 @@ export class Feed {
     if (this.#stored.state !== 'ended') await this.#poll();
     if (this.#placeSavedAtMs === undefined || Math.abs(clock.nowMs() - this.#placeSavedAtMs) > SLOW_MS) await this.#savePlace();
     await this.#adopt();
+    await this.#recordInTime();
     const next = this.#stored.state === 'running' ? this.open.next(this.#stored, clock.nowMs()) : undefined;
     if (next === undefined || next.atMs > clock.nowMs()) return (next?.atMs ?? Infinity) - clock.nowMs();
     await this.#closePeriod(next.period);
@@ -165,15 +172,24 @@ export class Feed {
         this.#adoption = { atMs: 0, isComplete: false };
         throw error;
       }
+      this.recorder?.add(period);
       selling.wake(feed.listingId);
     }
     this.open.delete(period);
     member.changed('feeds');
     await this.#savePlace();
-    await this.#recordForAbsent(period);
+    if (this.recorder === undefined) await this.#recordForAbsent(period);
     if (!feed.chartLater || !made?.table || made.reason !== null || !givesChart(made.check)) return;
     const { chartLater: _, ...charted } = this.#stored;
     if (await addChart(member, selling, feed, made.table)) await this.#save(charted);
+  }
+
+  async #recordInTime(): Promise<void> {
+    const stored = this.#stored;
+    if (this.recorder === undefined || stored.state === 'ended') return;
+    const kept = await keptListing(this.#ports.member.participant, stored.listingId);
+    const recording = await this.recorder.reconcile(stored, kept?.versions.map(({ listing }) => listing) ?? []);
+    if (!isDeepStrictEqual(recording, stored.recording)) await this.#save({ ...stored, recording });
   }
 
   /**

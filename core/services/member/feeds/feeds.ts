@@ -162,7 +162,7 @@ class Feeds implements OpenFeeds {
   async #add(choice: FeedChoice): Promise<Feed> {
     const { member, sources, selling } = this.#ports;
     const { participant } = member;
-    const { name, source, pseudonymIndex, price, admits, description = '', keywords = [] } = choice;
+    const { name, source, pseudonymIndex, price, admits, description = '', keywords = [], recordWithinSeconds } = choice;
     requireUpgraded(participant);
     const owner = participant.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address;
     if (owner === undefined)
@@ -189,6 +189,7 @@ class Feeds implements OpenFeeds {
       graceMs: 1000 * (choice.graceSeconds ?? feedDefaults.graceSeconds),
       waitMs: 1000 * (choice.waitSeconds ?? feedDefaults.waitSeconds),
       ...feedSettings.parse(choice),
+      ...(recordWithinSeconds && { recordWithinSeconds }),
       ...(chartLater && { chartLater }),
       cursor: 0,
       goneBefore: 0,

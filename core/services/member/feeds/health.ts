@@ -37,10 +37,12 @@ async function factsOf(ports: FeedPorts, feed: Feed, nowMs: number): Promise<Fee
     offerError: await offerErrorOf(ports, feed),
     hasOldReadings: newest !== undefined && (await cameTooLate(feed, newest)),
     unsold: await unsoldReasons(feed),
+    isOverdue: feed.stored.recording?.isOverdue ?? false,
   };
 }
 
-async function offerErrorOf({ member, selling }: FeedPorts, { stored }: Feed): Promise<ErrorView | null> {
+async function offerErrorOf({ member, selling }: FeedPorts, { stored, recorder }: Feed): Promise<ErrorView | null> {
+  if (recorder?.error) return viewOfError(recorder.error);
   const own = await selling.own(stored.listingId);
   if (own?.obstacle) return own.obstacle;
   const lost = own && lostColumn(stored, own.listing);

@@ -30,7 +30,7 @@ export async function publishFeed(
   promised: Promised,
   example: MadeTable | null = null,
 ): Promise<void> {
-  const { salt, pseudonymIndex, name: title, cadence, firstPeriod } = feed;
+  const { salt, pseudonymIndex, name: title, cadence, firstPeriod, recordWithinSeconds } = feed;
   const { price, description, keywords, terms, admits, everyReading, rows, conditions, sampling } = promised;
   const columns = listedColumns(feed);
   try {
@@ -51,7 +51,7 @@ export async function publishFeed(
       rows,
       period: null,
       datasetId: null,
-      feed: { cadence, firstPeriod, columns: columnsHash(columns) },
+      feed: { cadence, firstPeriod, columns: columnsHash(columns), ...(recordWithinSeconds && { recordWithinSeconds }) },
       preview: datasetId === null ? undefined : { datasetId, level: 'chart' },
     });
   } finally {

@@ -14,7 +14,7 @@ import { fitsInOffers } from '../../../sharing/listings/delivery.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { roundRange } from '../../../sharing/listings/suggestion.ts';
 import { planWarnings, suggestedEvery, suggestedPromise } from './advice.ts';
-import { cadenceOf, columnsOf, firstPeriodOf, invalidChoice } from './choice.ts';
+import { cadenceOf, checkDeadline, columnsOf, firstPeriodOf, invalidChoice } from './choice.ts';
 import { conditionsOf } from './conditions.ts';
 import { givesChart } from './later-chart.ts';
 import { listedColumns } from './listing.ts';
@@ -25,6 +25,11 @@ import type { FeedColumn, StoredFeed } from './stored.ts';
 export const PERIODS_SHOWN = 48;
 /** The plan reads no further period after this many cells, so that it answers within seconds. */
 const CELLS_READ = 500_000;
+
+const deadlineWarnings = [
+  say`A period that misses its deadline is never sold. A pause, an outage, or an app that stops while it is locked can cause that.`,
+  say`For a warranty, promise no ranges, because periods outside them are never sold. Also keep the periods for enough days.`,
+];
 
 type Shape = Pick<StoredFeed, 'columns' | 'cadence' | 'firstPeriod'>;
 
@@ -45,7 +50,10 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
   const names = new Set(columns.map(({ series }) => series));
   const chosen = known.filter(({ name }) => names.has(name));
   const cadence = cadenceOf(choice);
-  const shape = { columns, cadence, firstPeriod: firstPeriodOf(cadence, choice.fromMs, chosen, nowMs) };
+  const hasDeadline = choice.recordWithinSeconds !== undefined;
+  const fromMs = choice.fromMs ?? (hasDeadline ? nowMs : undefined);
+  const shape = { columns, cadence, firstPeriod: firstPeriodOf(cadence, fromMs, chosen, nowMs) };
+  checkDeadline(choice, cadence, shape.firstPeriod, nowMs);
   const layout = { ...shape, rates: await measureRates(journal, columns, known) };
   const { between, minRows = 1, coverage = null, maxGapSeconds = null } = choice;
   const promise = { between, minRows, coverage, maxGapSeconds };
@@ -63,7 +71,7 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
     suggested: columns.flatMap(({ title }, place) => suggestedRange(title, facts, place + 1)),
     suggestedPromise: suggestedPromise(promise, layout, facts),
     suggestedEvery: suggestedEvery(layout),
-    warnings: planWarnings(promise, layout),
+    warnings: [...planWarnings(promise, layout), ...(hasDeadline ? deadlineWarnings : [])],
     proofs: Math.ceil(typicalRows / SEGMENT_CELLS) * proved,
     proofSeconds: provingSeconds(typicalRows, proved, 1),
     becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false, chartLater),
@@ -107,7 +115,7 @@ function suggestedRange(title: string, periods: readonly (readonly KnownColumn[]
   return [{ title, ...roundRange(decimalText(least, decimals), decimalText(greatest, decimals)) }];
 }
 
-function becomesPublic({ admits }: FeedChoice, hasChart: boolean, chartLater: boolean): LocalizedText[] {
+function becomesPublic({ admits, recordWithinSeconds }: FeedChoice, hasChart: boolean, chartLater: boolean): LocalizedText[] {
   return [
     admits === 'link'
       ? say`Only those who have the link see the listing.`
@@ -116,5 +124,6 @@ function becomesPublic({ admits }: FeedChoice, hasChart: boolean, chartLater: bo
     ...(chartLater ? [say`The listing gets a chart once a period meets the conditions and has at least ${RUN_VALUES_MIN} rows.`] : []),
     say`Every member sees the offers to subscribers, with their columns, conditions and price.`,
     say`These offers show when the machine ran, how many rows each period has, and which periods missed the conditions.`,
+    ...(recordWithinSeconds ? [say`Even without buyers, the records show when the machine ran and met the conditions.`] : []),
   ];
 }

@@ -23,6 +23,9 @@ export const feedSchema = z.strictObject({
   conditions: requirementWords((lengthMax) => z.string().max(lengthMax)),
   graceMs: z.int(),
   waitMs: z.int(),
+  recordWithinSeconds: z.int().optional(),
+  /** The deadlines of the periods before `dueFrom` have passed. `isOverdue` lasts from a missed deadline to the next record in time. */
+  recording: z.strictObject({ dueFrom: z.int(), isOverdue: z.boolean() }).optional(),
   ...feedSettings.shape,
   /** All readings of open periods lie at or after this position of the journal. */
   cursor: z.int(),

@@ -1,14 +1,17 @@
 /** Describes a feed and its periods for windows and commands. */
 
+import { say } from '../../../base/sentence.ts';
 import { mapConcurrently } from '../../../base/task-queue.ts';
 import { type FeedPeriodView, type FeedView, feedSettings } from '../../../operations/feeds.ts';
 import type { Page } from '../../../operations/page.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import { promiseOf } from '../../../sharing/listings/coverage.ts';
+import { deadlineMs } from '../../../sharing/listings/deadline.ts';
 import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { licenceOf } from '../../../sharing/trade/terms-of-use.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import { unknownListing } from '../listings/reading.ts';
+import type { Timing } from './closed-periods.ts';
 import type { Feed, FeedPorts } from './feed.ts';
 import { feedSubject } from './health.ts';
 import { lostColumn } from './listing.ts';
@@ -40,6 +43,7 @@ export async function feedViewOf(ports: FeedPorts, feed: Feed): Promise<FeedView
     ...feedSettings.parse(feed.stored),
     terms: terms && { hash: terms, licence: licenceOf(terms) },
     cadence: { ...cadence, firstMs: periodRange(cadence, firstPeriod).fromMs },
+    recordWithinSeconds: feed.stored.recordWithinSeconds ?? null,
     subscribers,
     earned: String(subscribers.reduce((sum, { earned }) => sum + BigInt(earned), 0n)),
     late: feed.closed.late,
@@ -64,14 +68,23 @@ export async function periodViews(
   const all = only === undefined ? kept : kept.filter((period) => period === only);
   const { offset = 0, limit = all.length } = page;
   const sold = await selling.salesOf(stored.listingId);
-  const items = await mapConcurrently(all.slice(offset, offset + limit), 1, async (period): Promise<FeedPeriodView> => {
+  const shown = all.slice(offset, offset + limit);
+  const timings = await closed.timings(stored, shown);
+  const items = await mapConcurrently(shown, 1, async (period): Promise<FeedPeriodView> => {
     const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
     const known = await closed.get(period);
     const sales = sold.get(period) ?? 0;
     const { rows, late } = known ?? { rows: 0, late: 0 };
-    const { reason, coverage, longestGapMs } = await closed.verdict(period, promised);
+    const { reason: miss, coverage, longestGapMs } = await closed.verdict(period, promised);
     const columns = page.withColumns ? (await closed.check(period, promised)).columns : [];
-    const state = periodState(feed, period, nowMs, { sales, isClosed: known !== undefined, isOutside: reason !== null });
+    const state = periodState(feed, period, nowMs, {
+      sales,
+      isClosed: known !== undefined,
+      isOutside: miss !== null,
+      timing: timings.get(period),
+    });
+    const reason =
+      state === 'overdue' ? say`This period was not recorded by ${new Date(deadlineMs(stored, period))}, so it is not for sale.` : miss;
     return { startMs, endMs, state, rows, sales, late, reason, coverage, longestGapMs, ...(columns.length > 0 && { columns }) };
   });
   return { items, total: all.length };
@@ -88,13 +101,21 @@ export function keptPeriods({ stored, closed, open }: Feed, nowMs: number): numb
   return [...recent, ...new Set(older.sort((left, right) => right - left))];
 }
 
+interface PeriodFacts {
+  readonly sales: number;
+  readonly isClosed: boolean;
+  readonly isOutside: boolean;
+  readonly timing: Timing | undefined;
+}
+
 export function periodState(
   { stored, open }: Feed,
   period: number,
   nowMs: number,
-  { sales, isClosed, isOutside }: { readonly sales: number; readonly isClosed: boolean; readonly isOutside: boolean },
+  { sales, isClosed, isOutside, timing }: PeriodFacts,
 ): FeedPeriodView['state'] {
   if (sales > 0) return 'sold';
-  if (isClosed) return isOutside ? 'outside' : 'waiting';
+  if (isOutside) return 'outside';
+  if (isClosed) return timing === 'overdue' ? 'overdue' : 'waiting';
   return open.has(period) || period >= periodAt(stored.cadence, nowMs) ? 'open' : 'no-data';
 }

@@ -35,8 +35,9 @@ export function patienceMs(before: Condition | undefined, now: Condition, isRepe
   return now.cause === 'error' || (now.cause === 'source' && now.state === 'stopped') ? MINUTE_MS / 2 : 0;
 }
 
-/** The notification of a source also speaks for its feeds. */
-export function isNews({ before, health }: Change): boolean {
+/** The notification of a source also speaks for its feeds. A missed deadline has a notification of its own. */
+export function isNews({ about, before, health }: Change): boolean {
+  if (about.kind === 'feed' && health.cause === 'overdue') return false;
   if (health.state === 'working') return severityOf(before) > 0 && before?.cause !== 'source';
   return severityOf(health) > 0 && health.cause !== 'source';
 }

@@ -88,12 +88,14 @@ export interface FeedFacts {
   readonly isOffline: boolean;
   /** Why no period closes. */
   readonly error: ErrorView | null;
-  /** Why the listing is not published, or why a subscriber gets no offer. */
+  /** Why the listing is not published, why a period is not recorded, or why a subscriber gets no offer. */
   readonly offerError: ErrorView | null;
   /** Whether the newest reading arrived too late for its period. */
   readonly hasOldReadings: boolean;
   /** Why the latest periods in a row are not for sale, newest first. */
   readonly unsold: readonly LocalizedText[];
+  /** Whether a period has missed its deadline, and none was recorded in time since. */
+  readonly isOverdue: boolean;
 }
 
 export const idleFeed: Readonly<Record<Exclude<FeedView['state'], 'running'>, Finding>> = {
@@ -114,6 +116,7 @@ export function feedHealth(facts: FeedFacts, nowMs: number): Finding {
     facts.hasOldReadings ? oldReadings : null,
     silentSeries(facts, firstDueMs, nowMs),
     unsoldPeriods(facts.unsold),
+    facts.isOverdue ? missedDeadline : null,
   ].filter((finding) => finding !== null);
   const worst = findings.find(({ state }) => state === 'stopped') ?? findings[0];
   return worst ?? { state: 'working', cause: 'flowing', why: say`Readings are arriving, and each period goes on sale when it closes.` };
@@ -129,6 +132,15 @@ const oldReadings: Finding = {
   cause: 'old-readings',
   why: say`The newest readings are too old for any open period, so they are not sold.`,
   remedy: say`Check the machine's clock and time zone. If it sends with a delay, add a feed with a longer wait.`,
+};
+
+export const deadlineRemedy = say`Keep the feed running and connected, and check that the machine sends its readings without delay.`;
+
+const missedDeadline: Finding = {
+  state: 'late',
+  cause: 'overdue',
+  why: say`A period has missed its deadline, and none was recorded in time since.`,
+  remedy: deadlineRemedy,
 };
 
 function silentSeries({ source, series }: FeedFacts, firstDueMs: number, nowMs: number): Finding | null {

@@ -175,6 +175,7 @@ export function entryViewOf({ listing, owner, secret }: KnownListing): EntryView
       link: linkOf({ listingId, secret }),
       preview: listing.preview?.level ?? null,
       sampleMs: sampleInterval(listing),
+      recordWithinSeconds: feed?.recordWithinSeconds ?? null,
       feed: feed && { ...feed.cadence, firstMs: periodRange(feed.cadence, feed.firstPeriod).fromMs },
     },
   };

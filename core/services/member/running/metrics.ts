@@ -77,7 +77,7 @@ const parts: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> =
   async feeds(call, put) {
     for (const { name: feed, state, recent, subscribers, earned, obstacle } of await call('feed.list', {})) {
       if (state === 'ended') continue;
-      for (const state of ['open', 'no-data', 'outside', 'waiting', 'sold'])
+      for (const state of ['open', 'no-data', 'outside', 'waiting', 'sold', 'overdue'])
         put('member_feed_periods', recent.filter((period) => period.state === state).length, { feed, state });
       put(
         'member_feed_deliveries',

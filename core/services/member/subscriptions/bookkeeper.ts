@@ -14,7 +14,7 @@ import { statedIn } from '../../../sharing/trade/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
 import type { ReadingHome } from '../home/ports.ts';
 
-export function feedOffer(offer: IndexedOffer, subscriptionId: Hex): FeedOffer {
+export function feedOffer(tables: IndexTables, offer: IndexedOffer, subscriptionId: Hex): FeedOffer {
   const { offerId, market, state, owner, price, dueAt, answer, words } = offer;
   return {
     offerId: String(offerId),
@@ -29,6 +29,7 @@ export function feedOffer(offer: IndexedOffer, subscriptionId: Hex): FeedOffer {
     terms: statedIn(words).terms,
     delivery: deliveryIn(words),
     proved: provedIn(words),
+    recordedSeconds: tables.recordedSeconds(offer.datasetId),
   };
 }
 
@@ -68,10 +69,10 @@ export class Bookkeeper {
         for (const request of tables.requests({ buyers: [this.#account.address] }).items.reverse())
           this.#noteRequest(books, tables, request);
         for (const requestId of books.requests.keys())
-          for (const offer of tables.offers({ requestId }).items.reverse()) noteOffer(books, offer);
+          for (const offer of tables.offers({ requestId }).items.reverse()) noteOffer(books, tables, offer);
       } else {
         for (const requestId of requests) this.#noteRequest(books, tables, tables.request(requestId));
-        for (const offerId of offers) noteOffer(books, tables.offer(offerId));
+        for (const offerId of offers) noteOffer(books, tables, tables.offer(offerId));
       }
       requests.clear();
       offers.clear();
@@ -98,7 +99,7 @@ export class Bookkeeper {
   }
 }
 
-function noteOffer(books: FeedBooks, offer: IndexedOffer | undefined): void {
+function noteOffer(books: FeedBooks, tables: IndexTables, offer: IndexedOffer | undefined): void {
   const request = offer && books.requests.get(offer.requestId);
-  if (offer !== undefined && request !== undefined) books.noteOffer(feedOffer(offer, request.subscriptionId));
+  if (offer !== undefined && request !== undefined) books.noteOffer(feedOffer(tables, offer, request.subscriptionId));
 }

@@ -39,7 +39,11 @@ export async function acceptVersion(member: Member, subscription: Subscription, 
   const terms = asked.terms ?? current.terms ?? undefined;
   const { listing } = await readAccepted(member, { ...asked, terms, pseudonymIndex, listing: subscription.versions.link }, caller.signal);
   if (!isSuccessor(current, listing))
-    throw cannotBuy('LISTING_CHANGED', say`This version has other periods, or lacks columns of yours.`, say`Keep your version.`);
+    throw cannotBuy(
+      'LISTING_CHANGED',
+      say`This version has other periods, weakens the deadline, or lacks columns of yours.`,
+      say`Keep your version.`,
+    );
   const problem = await requirementProblem(participant, listing.conditions);
   if (problem !== null) throw problem;
   // A feed that was free needs a budget now.

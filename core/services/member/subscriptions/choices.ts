@@ -1,6 +1,8 @@
-/** Checks the periods and the budget that a user chooses for a subscription. */
+/** Checks the periods, the deadline and the budget that a user chooses for a subscription. */
 import { formatCoins } from '../../../base/coins.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { intervalText } from '../../../dataset/table/intervals.ts';
+import { recordsWithin } from '../../../sharing/listings/deadline.ts';
 import { BUDGET_MAX } from '../../../sharing/listings/limits.ts';
 import type { ListedFeed, Listing } from '../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../sharing/listings/order.ts';
@@ -27,6 +29,15 @@ export function lastPeriodOf(cadence: Cadence, first: number, untilMs: number): 
   if (last >= first) return last;
   const end = new Date(Math.min(periodRange(cadence, first).toMs, TIME_MS_MAX));
   throw invalid(say`The subscription would end before its first period, which lasts until ${end}.`);
+}
+
+export function requireDeadline(feed: ListedFeed, withinSeconds: number | undefined): void {
+  if (recordsWithin(feed, withinSeconds)) return;
+  const what =
+    feed.recordWithinSeconds === undefined
+      ? say`This feed promises no deadline for recording its periods.`
+      : say`This feed records a period within ${intervalText(1000 * feed.recordWithinSeconds)} of its end, which is later than you ask for.`;
+  throw cannotBuy('LISTING_RECORDS_LATER', what, say`Ask the owner for a feed with your deadline, or accept what this one promises.`);
 }
 
 /** Returns the budget to store. A free feed has none. */

@@ -254,7 +254,7 @@ export class Collector {
       const indexed = tables.offer(BigInt(offerId));
       const order = indexed && orderIn(tables.request(indexed.requestId)?.words ?? '');
       assert(indexed !== undefined && !!order, 'a paid delivery must answer a subscription');
-      return { offer: feedOffer(indexed, subscriptionId), version: order.version };
+      return { offer: feedOffer(tables, indexed, subscriptionId), version: order.version };
     });
     // Most versions differ only in price or terms. Their deliveries need no answer from the storage nodes.
     const refusal = refusalOfPaid(offer, standing, record.listing);

@@ -50,6 +50,7 @@ export function subscribedIn({ subscriptionId, listing, owner, first, limits, is
     isFree: price === '0',
     version: listing.version,
     cadence: feed.cadence,
+    recordWithinSeconds: feed.recordWithinSeconds,
     columns: feed.columns,
     limits: { ...limits, budget: limits.budget === null ? null : BigInt(limits.budget) },
   };

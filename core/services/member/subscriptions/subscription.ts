@@ -135,10 +135,11 @@ export class Subscription {
   /** Like {@link snapshot}, but first adopts a version that the buyer has accepted on another computer, or after this home's backup. */
   async adoptVersion(): Promise<Snapshot> {
     const { participant } = this.#member;
+    const current = this.record.listing;
     const snapshot = await this.snapshot();
     const request = acceptedElsewhere(snapshot);
     if (request === undefined || this.record.isStopped || isStoppedOnChain(snapshot)) return snapshot;
-    const { listing } = await readRequested(participant, this.versions.link, request);
+    const { listing } = await readRequested(participant, this.versions.link, request, current);
     if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
     await this.save({ listing });
     return this.snapshot();

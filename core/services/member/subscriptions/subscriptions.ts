@@ -5,6 +5,7 @@ import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import { limitsOf } from '../../../sharing/listings/buyer-rules.ts';
+import { recordsWithin } from '../../../sharing/listings/deadline.ts';
 import { listingNameIn } from '../../../sharing/listings/link.ts';
 import { agreeToTerms } from '../catalogue/terms-of-use.ts';
 import { predecessorsIn } from '../delegates/records.ts';
@@ -14,7 +15,7 @@ import type { Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
 import { requirementProblem } from '../trade/buying.ts';
 import { acceptVersion, changeLimits, requireNotStopped } from './changes.ts';
-import { budgetOf, firstPeriodOf, lastPeriodOf } from './choices.ts';
+import { budgetOf, firstPeriodOf, lastPeriodOf, requireDeadline } from './choices.ts';
 import { chooseDestination } from './destination.ts';
 import { buyersOf, requireUnbought } from './earlier-buyers.ts';
 import { exportStretch, requireOutsideTables } from './exporting.ts';
@@ -116,6 +117,7 @@ async function add(member: Member, asked: RequestOf<'subscription.add'>, all: Su
     const isSameTime = last === record.limits.last && (asked.fromMs === undefined || known.record.first === record.first);
     if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || known.record.into !== record.into)
       throw subscribedAlready(known);
+    if (!recordsWithin(known.record.listing.feed, asked.recordWithinSeconds)) throw subscribedAlready(known);
     await known.save({ compact: record.compact, bucket: record.bucket });
     await known.task.mutex(() => known.reconcileRequests(caller));
     return known;
@@ -164,6 +166,7 @@ async function newRecord(member: Member, asked: RequestOf<'subscription.add'>, {
   const known = await readAccepted(member, asked, signal);
   const { listing } = known;
   if (listing.feed === null) throw cannotBuy('LISTING_IS_DATASET', say`This listing is a dataset, and not a feed.`, say`Buy it instead.`);
+  requireDeadline(listing.feed, asked.recordWithinSeconds);
   const sinceMs = participant.clock.nowMs();
   const first = firstPeriodOf(listing.feed, asked.fromMs ?? sinceMs);
   const limits = { revision: 1, last: lastPeriodOf(listing.feed.cadence, first, asked.untilMs), budget: budgetOf(listing, asked.budget) };

@@ -5,6 +5,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import { versionChanges } from '../../../operations/subscriptions.ts';
 import type { Standing } from '../../../sharing/listings/buyer-rules.ts';
+import { recordsWithin } from '../../../sharing/listings/deadline.ts';
 import type { FeedRequest } from '../../../sharing/listings/feed-books.ts';
 import { linkOf } from '../../../sharing/listings/link.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
@@ -48,10 +49,16 @@ export class Versions {
   }
 }
 
-/** Reads the version that the buyer has accepted with a request, perhaps on another computer. */
-export async function readRequested(participant: TradingHome, link: string, { version, price }: FeedRequest): Promise<KnownListing> {
+/** Reads the version that the buyer has accepted with a request, perhaps on another computer. It must follow `current`, if given. */
+export async function readRequested(
+  participant: TradingHome,
+  link: string,
+  { version, price }: FeedRequest,
+  current?: Listing,
+): Promise<KnownListing> {
   const known = await readListing(participant, link, version);
-  if (known.listing.feed !== null && chainPrice(known.listing.price) === price) return known;
+  const follows = current === undefined || isSuccessor(current, known.listing);
+  if (follows && known.listing.feed !== null && chainPrice(known.listing.price) === price) return known;
   throw new AppError('LISTING_CHANGED', {
     what: say`Version ${version} of the listing differs from the one that you accepted.`,
     consequence: 'Nothing was paid.',
@@ -62,7 +69,9 @@ export async function readRequested(participant: TradingHome, link: string, { ve
 /** Whether a subscription can go on under `next`. With other periods, the same readings could be paid again under other numbers. */
 export function isSuccessor(current: Listing, next: Listing): boolean {
   const keepsColumns = current.columns.every(({ title, unit }, at) => next.columns[at]?.title === title && next.columns[at].unit === unit);
-  return next.version > current.version && !next.ended && keepsColumns && isDeepStrictEqual(next.feed?.cadence, current.feed?.cadence);
+  const keepsPeriods = isDeepStrictEqual(next.feed?.cadence, current.feed?.cadence);
+  const keepsDeadline = recordsWithin(next.feed, current.feed?.recordWithinSeconds);
+  return next.version > current.version && !next.ended && keepsColumns && keepsPeriods && keepsDeadline;
 }
 
 export function changesBetween(current: Listing, next: Listing): (typeof versionChanges)[number][] {

@@ -81,6 +81,7 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
       fromMs: periodRange(cadence, first).fromMs,
       untilMs: periodRange(cadence, last).toMs,
       cadence: { ...cadence, firstMs: periodRange(cadence, feed?.firstPeriod ?? first).fromMs },
+      recordWithinSeconds: subscribed.recordWithinSeconds ?? null,
       paid: payments.length,
       notInTable: snapshot.gaps.size,
       months: [...months]
@@ -208,8 +209,8 @@ export function unpaidOutcome({ setAside }: Subscription, snapshot: Snapshot, of
   if (offer.state === 'no-verdict') return { state: 'refused', reason: say`Nobody checked the data in time. You have the price back.` };
   if (offer.state === 'sold')
     return snapshot.refused.has(offer.offerId) ? { state: 'refused', reason: failedCheck } : { state: 'waiting', reason: null };
-  const { B1, B15, B4, B5, B13 } = purchaseRules;
-  const lasting = refusalOf(offer, snapshot, { B1, B15, B4, B5, B13 }) ?? setAside.get(offer.offerId)?.reason ?? null;
+  const { B1, B15, B4, B5, B16, B13 } = purchaseRules;
+  const lasting = refusalOf(offer, snapshot, { B1, B15, B4, B5, B16, B13 }) ?? setAside.get(offer.offerId)?.reason ?? null;
   if (lasting !== null) return { state: 'missing', reason: lasting };
   // While another period is being bought, B7 objects without anything being wrong.
   const { B7: _, ...others } = purchaseRules;
@@ -220,10 +221,10 @@ async function factsOf({ participant }: Member, offerId: string | null, endMs: n
   if (offerId === null) return { rows: null, recordedAfterSeconds: null };
   return participant.index.read((tables) => {
     const offer = tables.offer(BigInt(offerId));
-    const recordedAt = offer && tables.named('DataRecorded', offer.datasetId)[0]?.block.seconds;
+    const recordedAt = offer === undefined ? null : tables.recordedSeconds(offer.datasetId);
     return {
       rows: (offer && statedIn(offer.words).extent?.rows) ?? null,
-      recordedAfterSeconds: recordedAt === undefined ? null : Math.round(recordedAt - endMs / 1000),
+      recordedAfterSeconds: recordedAt === null ? null : Math.round(recordedAt - endMs / 1000),
     };
   });
 }

@@ -51,6 +51,8 @@ export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, pa
   const sold = await ports.selling.salesOf(stored.listingId);
   const key = verdictKey(promised);
   const within = keptPeriods(feed, nowMs).filter((period) => overlaps(timeOfPeriod(stored.cadence, period), range));
+  const unsold = within.filter((period) => !sold.has(period));
+  const timings = await closed.timings(stored, unsold);
   const periods = [];
   let deadlineMs: number | undefined;
   for (const period of within) {
@@ -62,7 +64,8 @@ export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, pa
       if (performance.now() > deadlineMs) continue;
       reason = (await closed.verdict(period, promised)).reason;
     }
-    periods.push({ period, state: periodState(feed, period, nowMs, { sales, isClosed: known !== undefined, isOutside: Boolean(reason) }) });
+    const facts = { sales, isClosed: known !== undefined, isOutside: Boolean(reason), timing: timings.get(period) };
+    periods.push({ period, state: periodState(feed, period, nowMs, facts) });
   }
   return { items: joinPeriods(stored.cadence, periods.reverse()), isComplete: periods.length === within.length };
 }
@@ -76,6 +79,7 @@ export async function feedPeriod(ports: FeedPorts, feed: Feed, atMs: number): Pr
     'no-data': say`The source has sent no readings for this period.`,
     waiting: say`This period meets the conditions, but no subscriber has paid for it.`,
     outside: view.reason,
+    overdue: view.reason,
     sold: null,
   };
   const found = state === 'outside' ? (await feed.closed.check(periodAt(feed.stored.cadence, atMs), feed.promised)).cause : undefined;

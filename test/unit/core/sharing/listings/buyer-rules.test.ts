@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { holdsFeed, stateOf, warningsOf } from '../../../../../core/services/member/subscriptions/snapshot.ts';
+import { isSuccessor } from '../../../../../core/services/member/subscriptions/versions.ts';
 import { isPreviewAsListed, type Promised } from '../../../../../core/sharing/listings/as-listed.ts';
 import {
   isOver,
@@ -19,6 +20,7 @@ import {
 import { deliveryOf } from '../../../../../core/sharing/listings/delivery.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../core/sharing/listings/feed-books.ts';
 import { BUDGET_MAX, limitsField, limitsIn } from '../../../../../core/sharing/listings/limits.ts';
+import type { Listing } from '../../../../../core/sharing/listings/listing.ts';
 import { seededRandom } from '../../../../kit/seeded-random.ts';
 
 const DAY = 86_400;
@@ -159,6 +161,7 @@ const open: FeedOffer = {
   described: id('0b'),
   terms: null,
   proved: [heat],
+  recordedSeconds: DAY,
   delivery: { version: 1, listing: id('02'), period: 0, from: 0, to: 1000 * DAY, columns: id('04'), units: [] },
 };
 
@@ -166,6 +169,24 @@ test('orders and subscriptions buy no proof on a decoy column', () => {
   expect(refusalOf(open, on(1, [0, 28]))).toBeNull();
   expect(decoys.filter((proved) => refusalOf({ ...open, proved }, on(1, [0, 28])) === null)).toEqual([]);
   expect([...decoys, 'none'].filter((columns) => !objects({}, { columns }))).toEqual([]);
+});
+
+test('buys a period that was recorded at its deadline, but not one second later', () => {
+  const isBought = (recordWithinSeconds: number | undefined, recordedSeconds: number | null) =>
+    refusalOf({ ...open, recordedSeconds }, { ...on(2, [0, 28]), subscribed: { ...subscribed, recordWithinSeconds } }) === null;
+  expect([DAY + 7200, DAY + 7201, null].map((seconds) => isBought(7200, seconds))).toEqual([true, false, false]);
+  expect(isBought(undefined, 2 * DAY)).toBe(true);
+});
+
+test.for([
+  [7200, 7200, true],
+  [7200, 7201, false],
+  [7200, undefined, false],
+  [undefined, 7200, true],
+] as const)('after a deadline of %s seconds, a version with %s can be accepted: %s', ([current, next, isAccepted]) => {
+  const versionOf = (version: number, recordWithinSeconds: number | undefined) =>
+    ({ ...promised, version, feed: { cadence: subscribed.cadence, recordWithinSeconds } }) as Listing;
+  expect(isSuccessor(versionOf(1, current), versionOf(2, next))).toBe(isAccepted);
 });
 
 test('a column that the listing leaves out must have the title of its condition', () => {

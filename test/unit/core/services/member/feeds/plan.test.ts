@@ -49,6 +49,13 @@ test('all past periods meet the suggested ranges', async () => {
   expect((await plan({ between: suggested })).view.periods.filter(({ state }) => state === 'outside')).toEqual([]);
 });
 
+test('a feed with a deadline begins with the current period, or with a chosen one that still has time', async () => {
+  const { firstPeriod, view } = await plan({ recordWithinSeconds: 71 * 60 });
+  expect(firstPeriod).toBe(5);
+  expect([...view.warnings, ...view.becomesPublic].map(english).join()).toMatch(/misses its deadline.*warranty.*Even without buyers/);
+  expect((await plan({ recordWithinSeconds: 7200, fromMs: 3 * HOUR_MS })).firstPeriod).toBe(3);
+});
+
 test('a silent series misses its range', async () => {
   const { view } = await plan({ columns: [{ series: 'oven' }, { series: 'fan', unit: '' }], ...range('fan', '0', '1') });
   expect(english(view.periods[0]?.reason ?? '')).toBe('"fan" has no readings in this period.');
@@ -81,6 +88,10 @@ test.each<[string, Partial<FeedChoice>]>([
   ['the lower one first', range('oven', '2', '1')],
   ['the lower one first', range('oven', '0', '1e3')],
   ['between 1970', { fromMs: -1 }],
+  ['at least 71min', { recordWithinSeconds: 71 * 60 - 1 }],
+  ['at least 10min', { recordWithinSeconds: 0, graceSeconds: 0, waitSeconds: 0 }],
+  ['at most 7 days', { recordWithinSeconds: 7 * 86_400 + 1 }],
+  ['first period has passed', { recordWithinSeconds: 7200, fromMs: 2 * HOUR_MS }],
 ])('refuses a choice: %s', async (words, changes) => {
   await expect(plan(changes)).rejects.toThrow(words);
 });

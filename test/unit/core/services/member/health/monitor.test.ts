@@ -185,6 +185,13 @@ test.each<[string, Partial<FeedFacts>]>([
   expect(scene.notices).toHaveLength(1);
 });
 
+test('a missed deadline makes a feed late, and gets no second notification', async () => {
+  scene.machines.set('heat', 1000);
+  scene.addFeed('press', ['heat'], { isOverdue: true });
+  await scene.pass(10 * MINUTE_MS);
+  expect([await shown(), scene.notices]).toEqual([['late overdue'], []]);
+});
+
 test.each<[string[], number, Partial<SubscriptionFacts>]>([
   [['working flowing'], 0, {}],
   [['late waiting'], 0, { deliveredMs: null }],
