@@ -186,5 +186,6 @@ test("with a user's certificate, the readings reach a buyer who pays for them", 
   await vi.waitFor(() => expect(counts()).toEqual(Array.from({ length: 60 }, (_, index) => index)), patiently);
   await vi.waitFor(async () => expect((await owner.call('feed.get', { name })).earned).toBe(price), patiently);
   // The server keeps no history of the target.
-  expect(faults.filter((line) => !line.startsWith('The budget is used up.'))).toEqual(['source press: SOURCE_HISTORY_REFUSED']);
+  expect((await owner.call('source.get', { name })).obstacle?.code).toBe('SOURCE_HISTORY_REFUSED');
+  expect(faults.filter((line) => !line.startsWith('The budget is used up.'))).toEqual([]);
 });

@@ -123,7 +123,9 @@ describe('on a network that the released program made', () => {
   });
 
   test('updated storage nodes finish the deletions', async () => {
-    expect([await nodesAfterDeleting(sold), await nodesAfterDeleting(unsold)]).toEqual([['kept'], ['deleted']]);
+    expect(await nodesAfterDeleting(sold)).toEqual(['kept']);
+    // A node that gets no new block within eight seconds asks the owner to try again.
+    await expect.poll(() => nodesAfterDeleting(unsold), { timeout: 120_000 }).toEqual(['deleted']);
   });
 
   test('after an update, an owner is told of a unit that the released program misread', async () => {
