@@ -14,7 +14,8 @@ import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import { serve, vouchsafe } from '../kit/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../kit/nodes.ts';
 
-const patience = { timeout: 600_000, interval: 500 };
+/** Up to 24 validators share this process, which may get only a part of a core. */
+const patience = { timeout: 1_800_000, interval: 500 };
 const folder = mkdtempSync(join(tmpdir(), 'node-changes-'));
 const started: TestNode[] = [];
 afterAll(() => rmSync(folder, { recursive: true }));
