@@ -45,7 +45,7 @@ test('an owner starts a feed with a deadline', async () => {
   await hands.press('New feed');
   await window.getByText('oven.heat', { exact: true }).click();
   await hands.type({ Name: 'Oven heat', 'Price per period': '0.5' });
-  await hands.select('Recording deadline', PROMISE);
+  await hands.select('Recording deadline', '2 hours');
   await check('form', 'Shows buyers that the data existed');
   await check('plan', 'A period that misses its deadline');
   await hands.press('Start the feed');

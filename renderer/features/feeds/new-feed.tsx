@@ -167,10 +167,7 @@ function Rhythm({ draft, change }: Editing) {
           onChange={(id) => change({ recordWithinSeconds: id === 'none' ? null : Number(id) })}
           options={[
             { id: 'none', label: t('completeness.none') },
-            ...deadlinesSeconds.map((seconds) => ({
-              id: String(seconds),
-              label: ofListings('deadline.after', { time: localDuration(1000 * seconds, language) }),
-            })),
+            ...deadlinesSeconds.map((seconds) => ({ id: String(seconds), label: localDuration(1000 * seconds, language) })),
           ]}
           help={t('deadline.help')}
         />
