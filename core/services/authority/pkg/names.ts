@@ -32,6 +32,8 @@ const storedName = z.strictObject({
   state: z.enum(nameStates),
   reason: z.string(),
   pseudonyms: z.array(hexOfLength(20)),
+  /** Set if another company has reported that the name is in use. */
+  isKept: z.literal(true).optional(),
 });
 type StoredName = z.infer<typeof storedName>;
 /** A member has one pending name at most, so only decisions make this list grow. */
@@ -73,8 +75,11 @@ export class PkgNames {
     });
   }
 
+  /** Returns the confirmed names that are in use. A name that never had a majority must not trouble other operators. */
   confirmed(): MemberName[] {
-    return this.#all().flatMap(({ applicantKey, name, state }) => (state === 'confirmed' ? { applicantKey, name } : []));
+    return this.#all().flatMap(({ applicantKey, name, state, pseudonyms, isKept }) =>
+      state === 'confirmed' && (isKept || pseudonyms.length > 0) ? { applicantKey, name } : [],
+    );
   }
 
   /** Takes over a name that other companies have confirmed. Their majority decides only if the member's approval rests on them too. */
@@ -85,9 +90,10 @@ export class PkgNames {
       if (application?.state !== 'approved') return;
       const { applicationId, isKept } = application;
       if ((this.#find(applicationId, name)?.state ?? 'pending') !== 'pending') return;
+      const kept: StoredName = { ...pendingName(name), isKept: true };
       if (hasMajority && isKept && this.#rivals(applicationId, name).length === 0)
-        await this.#save(applicationId, { ...pendingName(name), state: 'confirmed' });
-      else if (!this.#namesOf(applicationId).some(isPending)) await this.#save(applicationId, pendingName(name));
+        await this.#save(applicationId, { ...kept, state: 'confirmed' });
+      else if (!this.#namesOf(applicationId).some(isPending)) await this.#save(applicationId, kept);
     });
   }
 
@@ -134,7 +140,7 @@ export class PkgNames {
     return [...this.#byApplication].flatMap(([applicationId, names]) => {
       const application = this.#context.applications.byId(applicationId);
       if (application?.state !== 'approved') return [];
-      return names.map(({ name, state }) => ({ applicationId, applicantKey: application.applicantKey, name, state }));
+      return names.map((stored) => ({ ...stored, applicationId, applicantKey: application.applicantKey }));
     });
   }
 
