@@ -1,0 +1,111 @@
+/**
+ * Measures what confirmed names add to a catalogue of 1,000 listings. All its owners have a name from five authorities.
+ * `--owners N` (default 20) is their number. The storage nodes run in processes of their own.
+ */
+import assert from 'node:assert/strict';
+import type { ChildProcess } from 'node:child_process';
+import { parseArgs } from 'node:util';
+import { retry } from '../../core/adapters/system/polling.ts';
+import { systemRandom } from '../../core/adapters/system/system-random.ts';
+import { isAppError } from '../../core/base/app-error.ts';
+import { toHex } from '../../core/base/bytes.ts';
+import { english } from '../../core/base/sentence.ts';
+import { ready, spawnService, stopService } from '../../core/demo/service-processes.ts';
+import { catalogueSources } from '../../core/services/member/catalogue/sources.ts';
+import { advanceName } from '../../core/services/member/naming/confirming.ts';
+import { newRecord } from '../../core/services/member/naming/records.ts';
+import { openProgram } from '../../core/services/member/program.ts';
+import { listingIdOf, signListing } from '../../core/sharing/listings/listing.ts';
+import { startAuthoritiesNetwork } from '../kit/authorities-network.ts';
+import { nameMember } from '../kit/names.ts';
+import { figure } from './figures.ts';
+
+const LISTINGS = 1000;
+const ROUNDS = 3;
+const owners = Number(parseArgs({ options: { owners: { type: 'string', default: '20' } } }).values.owners);
+assert(Number.isInteger(owners) && owners >= 4 && owners <= 100, '--owners takes a number from 4 to 100');
+
+const net = await startAuthoritiesNetwork(5);
+const services: ChildProcess[] = [];
+try {
+  await addOwners();
+  for (let count = 0; count < LISTINGS; count++) await addListing(count % owners, `Pump ${count}`);
+  await net.buyer.close();
+  for (const proxy of net.services.proxies) {
+    await net.stop(proxy);
+    const service = spawnService('proxy', [proxy], net.lock.passphrase);
+    services.push(service);
+    await ready(service, 'storage node');
+  }
+  const results = [await measure('at first'), await measure('every ten minutes'), await measure('otherwise')];
+  figure(`What the names of ${owners} owners add to a catalogue of 1,000 listings (goal: 10%)`, results.join('; '));
+} finally {
+  await Promise.all(services.map(stopService));
+  await net.end();
+}
+
+/** The owners are pseudonyms of one member. They cost a reader as much as separate members, and are quicker to make. */
+async function addOwners(): Promise<void> {
+  const { owner, companies } = net;
+  const name = 'Metering Ltd';
+  await nameMember({ withOperator: (work) => Promise.all(companies.map((company) => net.withOperator(work, company))) }, owner, name);
+  for (let number = 1; number < owners; number++) {
+    const { address } = owner.keysOf(number).account;
+    await owner.outbox.perform(`fund-${number}`, owner.keysOf(0).account, { method: 'transfer', to: address, value: 10n ** 17n });
+    await owner.membership.enrol(1);
+    await advanceName(owner, newRecord({ kind: 'pseudonym', number, address }, name), 'request');
+  }
+}
+
+async function addListing(index: number, title: string): Promise<void> {
+  const { account } = net.owner.keysOf(index);
+  const { proxies, place } = catalogueSources(net.owner, index);
+  const salt = toHex(systemRandom.bytes(32));
+  const signed = await signListing(systemRandom, account, place, salt, {
+    listingId: listingIdOf(account.address, salt),
+    datasetId: salt,
+    version: 1,
+    title,
+    description: '',
+    keywords: [],
+    columns: [{ kind: 'time', title: 'time', unit: '' }],
+    moreColumns: 0,
+    rows: 100,
+    period: null,
+    terms: null,
+    sinceSeconds: 0,
+    ended: false,
+    price: '50',
+    admits: 'all',
+    everyReading: true,
+    conditions: { version: 2, slots: [{ asks: 'time', kind: 'time', claims: [] }], keywords: [] },
+    preview: null,
+    feed: null,
+  });
+  const isLimited = (error: unknown) => isAppError(error, 'REQUEST_RATE_LIMITED');
+  await Promise.all(proxies.map((proxy) => retry(() => proxy.putListing(signed), isLimited, { everyMs: 500, forMs: 10_000 })));
+}
+
+/** Makes the two calls of `catalogue list`, each time in a newly opened home. */
+async function measure(when: 'at first' | 'every ten minutes' | 'otherwise'): Promise<string> {
+  let catalogueMs = 0;
+  let namesMs = 0;
+  for (let round = 0; round < ROUNDS; round++) {
+    const buyer = await net.reopen('buyer');
+    if (when === 'at first') await buyer.documents.remove('confirmed-names');
+    const { call, close } = await openProgram(buyer, { notify: () => undefined, log: () => undefined, translate: english });
+    const begunMs = performance.now();
+    const { items } = await call('listing.search', {}, { isCommand: true });
+    const listedMs = performance.now();
+    const addresses = items.map(({ owner }) => owner);
+    const names = await call('person.confirmed', { addresses, refresh: when === 'every ten minutes' }, { isCommand: true });
+    namesMs += (performance.now() - listedMs) / ROUNDS;
+    catalogueMs += (listedMs - begunMs) / ROUNDS;
+    await close();
+    assert.equal(items.length, LISTINGS);
+    assert.equal(names.filter(({ confirmedBy }) => confirmedBy === 5).length, owners);
+  }
+  const result = `${((100 * namesMs) / catalogueMs).toFixed(1)}% ${when}`;
+  process.stdout.write(`${result}: ${Math.round(namesMs)} ms for the names, ${Math.round(catalogueMs)} ms for the catalogue\n`);
+  return result;
+}
