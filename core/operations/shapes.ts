@@ -22,6 +22,8 @@ export const localId = z.string().regex(/^[a-z0-9]{8,32}$/);
 export const line = (lengthMax: number) => z.string().max(lengthMax).overwrite(visibleText);
 /** The maximum length of a sentence in an error. The limit also applies to each value that is inserted into the sentence. */
 export const sentenceLengthMax = 4000;
+/** The maximum length of a task's label. */
+export const subjectLengthMax = 300;
 /** The maximum depth to which sentences can be nested. For example, an error can quote a service's error, which quotes a third error. */
 export const sentenceDepth = 8;
 /** A sentence that the window translates into the user's language. */
@@ -86,7 +88,7 @@ export const taskView = z.strictObject({
   /** The name of the IPC channel whose call started the task. For a vault's background work, this is the kind of that work. */
   kind: line(80),
   /** The name or id of the item that the task works on. */
-  subject: line(300),
+  subject: line(subjectLengthMax),
   about: aboutView.nullable(),
   state: z.enum(['running', 'waiting-for-network', 'done', 'proposed', 'failed', 'cancelled']),
   progress: progressView.nullable(),

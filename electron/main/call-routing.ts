@@ -10,7 +10,7 @@ import { AppError } from '../../core/base/app-error.ts';
 import { type Sentence, say } from '../../core/base/sentence.ts';
 import { plainFileName } from '../../core/base/visible-text.ts';
 import { isNamedAsData } from '../../core/dataset/import/formats/file-names.ts';
-import type { AboutView, CallResponse } from '../../core/operations/shapes.ts';
+import { type AboutView, type CallResponse, subjectLengthMax } from '../../core/operations/shapes.ts';
 import { sideOfStep, type TradeStep } from '../../core/operations/trade-steps.ts';
 import { responseOf } from '../../core/services/hosting/link.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
@@ -194,7 +194,7 @@ export class CallRouting {
 
   /** Returns the task's label. The label is the `name` field of the call, the name of the call's file, or an empty string. */
   #subjectOf(request: Record<string, unknown>): string {
-    if (typeof request.name === 'string') return request.name;
+    if (typeof request.name === 'string') return request.name.slice(0, subjectLengthMax);
     return typeof request.file === 'string' ? this.#ports.fileOf(request.file).name : '';
   }
 }

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { renameDurably } from '../../core/adapters/system/atomic-file.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { createQueue } from '../../core/base/task-queue.ts';
+import type { DelegateView } from '../../core/operations/delegates.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../core/operations/table.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import { delegateHome, delegateId, delegateKey } from './delegate-key.ts';
@@ -66,11 +67,11 @@ export class Delegates {
    * @throws AppError `DELEGATE_NOT_ENDED`
    */
   replace(profile: string): Promise<void> {
-    const { installation, profiles, places } = this.#ports;
+    const { installation, places } = this.#ports;
     return this.#making(async () => {
       const { delegate } = installation.profile(profile);
       if (delegate === null) return;
-      const own = (await this.#ask(await profiles.startVault(profile), 'delegate.list', {})).find(({ address }) => address === delegate);
+      const own = await this.#viewOf(profile);
       if (own?.state !== 'ended') throw notEnded();
       installation.updateProfile(profile, { delegate: null });
       await this.stop(profile);
@@ -97,7 +98,10 @@ export class Delegates {
   funded<Result>(profile: string, entered: Entered | null, work: () => Promise<Result>): Promise<Result> {
     return this.#funding(async () => {
       try {
-        if (entered !== null) await this.#balance(profile, entered);
+        if (entered !== null) {
+          await this.#balance(profile, entered);
+          await this.#shareName(profile);
+        }
         return await work();
       } finally {
         // The caller needs the outcome of `work`. The delegate has at worst too many coins, and the next change corrects that.
@@ -107,10 +111,10 @@ export class Delegates {
   }
 
   async #balance(profile: string, entered: Entered | null): Promise<void> {
-    const { services, installation, profiles } = this.#ports;
+    const { services, profiles } = this.#ports;
     const delegate = await this.of(profile);
     const vault = await profiles.startVault(profile);
-    const own = (await this.#ask(vault, 'delegate.list', {})).find(({ address }) => address === installation.profile(profile).delegate);
+    const own = await this.#viewOf(profile);
     // An ended delegate gets no coins. Its own answer tells the user why it cannot trade.
     if (own?.state !== 'working') return;
     const now = { feeds: await this.#ask(delegate, 'feed.list', {}), subscriptions: await this.#ask(delegate, 'subscription.list', {}) };
@@ -134,6 +138,32 @@ export class Delegates {
     const grant = this.#hasHome(profile) ? undefined : await services.call(await profiles.startVault(profile), 'grantDelegate', request);
     const service = await this.#start(profile, grant);
     installation.updateProfile(profile, { delegate: await services.call<string>(service, 'address', {}) });
+    await this.#shareName(profile);
+  }
+
+  /**
+   * Gives the delegate the name of the first pseudonym, which funds it. A failure must not stop sources or feeds.
+   * The settings then show that the name is missing, and the next price or budget tries again.
+   */
+  async #shareName(profile: string): Promise<void> {
+    const { installation, profiles, log } = this.#ports;
+    const { delegate } = installation.profile(profile);
+    try {
+      const vault = await profiles.startVault(profile);
+      const names = await this.#ask(vault, 'naming.list', {});
+      const name = names.find(({ pseudonymIndex, state }) => pseudonymIndex === 0 && state !== 'refused')?.name;
+      if (name === undefined || names.some((named) => named.address === delegate && named.name === name)) return;
+      const own = await this.#viewOf(profile);
+      if (own?.state === 'working') await this.#ask(vault, 'naming.request', { name, pseudonyms: [], delegates: [own.number] });
+    } catch (error) {
+      log(`the delegate got no name: ${viewOfError(error).code}`);
+    }
+  }
+
+  async #viewOf(profile: string): Promise<DelegateView | undefined> {
+    const { installation, profiles } = this.#ports;
+    const all = await this.#ask(await profiles.startVault(profile), 'delegate.list', {});
+    return all.find(({ address }) => address === installation.profile(profile).delegate);
   }
 
   #isNoted(profile: string): boolean {

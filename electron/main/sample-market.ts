@@ -9,7 +9,7 @@ import type { CallContext } from './call-routing.ts';
 import type { Delegates } from './delegates.ts';
 import type { Installation } from './installation.ts';
 import type { Profiles } from './profiles.ts';
-import { sampleDatasetName } from './sample.ts';
+import { sampleDatasetName, showNamesOf } from './sample.ts';
 import type { Services } from './supervisor.ts';
 import type { Tasks } from './tasks.ts';
 import type { MainWindow } from './windows.ts';
@@ -49,11 +49,12 @@ export function sampleMarket(ports: SampleMarketPorts): (name: ChannelName) => v
 /** Safe to repeat. */
 async function fill(ports: SampleMarketPorts, owner: string, context: CallContext): Promise<void> {
   const { services, installation, delegates, window } = ports;
-  const notify = () => window.notify('data.changed', { topics: ['catalogue', 'listings', 'sources', 'feeds'] });
+  const notify = () => window.notify('data.changed', { topics: ['catalogue', 'listings', 'sources', 'feeds', 'people'] });
   const delegate = await delegates.of(owner);
   await delegates.funded(owner, { feed: 'sample', price: periodPrice }, () =>
     services.call(delegate, 'setUpSample', String(periodPrice), context),
   );
+  await showNamesOf(ports, owner);
   notify();
   await listDataset(ports, owner, context);
   installation.updateProfile(owner, { sampleMachine: 'made' });

@@ -21,6 +21,7 @@ import { markUnfinished } from './unfinished.ts';
 /** The number of sample rows that the owner gets. This many rows are enough to explore the app, and they can be proved in a minute. */
 const sampleRows = 2000;
 export const sampleDatasetName = 'Machine temperature';
+const sampleCompany = 'Ada Machines Ltd';
 
 export interface SamplePorts {
   readonly services: Services;
@@ -74,6 +75,7 @@ async function makePeople(ports: SamplePorts, network: string, context: CallCont
   const consumer = await profiles.make({ ...person, name: 'Carl', realName: 'Carl', roles: ['consumer'] }, scaled(context, 0.5, 0.7));
   const owner = await profiles.make({ ...person, name: 'Ada', realName: 'Ada', roles: ['owner'] }, scaled(context, 0.7, 0.9));
   context.onProgress({ step: 'import', fraction: 0.9 });
+  await nameOwner(ports, network, owner);
   const path = await firstRows(places.sample);
   await services.call(
     await profiles.startVault(owner),
@@ -90,6 +92,29 @@ async function makePeople(ports: SamplePorts, network: string, context: CallCont
   installation.updateProfile(owner, { sampleMachine: 'wanted' });
   installation.update({ activeProfile: owner });
   return { owner, consumer };
+}
+
+/** Asks for the owner's name, confirms it as the operator, and publishes it. */
+async function nameOwner(ports: SamplePorts, networkId: string, owner: string): Promise<void> {
+  const { services, networks, profiles } = ports;
+  const vault = await profiles.startVault(owner);
+  const request = { name: sampleCompany, pseudonyms: [0], delegates: [] };
+  await services.call(vault, 'naming.request', request);
+  const { applicationId } = await services.call<{ applicationId: string }>(vault, 'summary', {});
+  const decision = { networkId, applicationId, name: sampleCompany, outcome: 'confirm', reason: '' };
+  await services.call(await networks.operatorOf(networkId), 'ownNetwork.decideName', decision);
+  await services.call(vault, 'naming.request', request);
+  await showNamesOf(ports, owner);
+}
+
+/** Makes the sample's other profiles read the names now. They would otherwise show the owner as unnamed for ten minutes. */
+export async function showNamesOf(
+  { services, installation, profiles }: Pick<SamplePorts, 'services' | 'installation' | 'profiles'>,
+  owner: string,
+): Promise<void> {
+  for (const { id, networkId } of installation.state.profiles)
+    if (id !== owner && networkId === installation.profile(owner).networkId)
+      await services.call(await profiles.startVault(id), 'person.confirmed', { refresh: true });
 }
 
 /** Writes the sample's first rows to a new file, under titles that say what they hold. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */

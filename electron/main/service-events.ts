@@ -1,5 +1,7 @@
 /** Handles events from services: task progress, notifications and data changes. */
 import { z } from 'zod';
+import { RateLimiter } from '../../core/adapters/http/server/rate-limiter.ts';
+import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import { type LocalizedText, say } from '../../core/base/sentence.ts';
 import { type AboutView, aboutView, type Topic } from '../../core/operations/shapes.ts';
 import { events } from '../ipc-contract.ts';
@@ -30,7 +32,9 @@ interface Listeners {
 export function eventsOfServices(listeners: Listeners) {
   const { installation, services, tasks, window, words, openNotice, reopen } = listeners;
   const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
-  const notifyOperator = (pkg: string): void => {
+  // A company that joins gets the names of all members at once.
+  const nameNotices = new RateLimiter({ burst: 1, perSecond: 1 / 60 }, systemClock);
+  const notifyOperator = (pkg: string, title: LocalizedText): void => {
     const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
     // If the user is setting up a profile, a new membership application probably comes from that profile. So show no notification.
     const isOwn = tasks.views().some(({ kind, state }) => kind.startsWith('profile.') && state === 'running');
@@ -39,7 +43,7 @@ export function eventsOfServices(listeners: Listeners) {
     // The notification appears even if the window has the focus, because the current screen may not list applications.
     showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {
       about: { kind: 'application', id: network.id, side: 'owner' },
-      title: say`Somebody wants to join`,
+      title,
       body: say`An application to ${network.name} waits for your decision.`,
     });
   };
@@ -65,7 +69,8 @@ export function eventsOfServices(listeners: Listeners) {
     if (event === 'watching' && profile !== undefined && installation.profile(profile).watchesFolder !== value)
       installation.updateProfile(profile, { watchesFolder: value === true });
     if (event === 'notice' && profile !== undefined) showNotice(notices, profile, value);
-    if (event === 'application-received') notifyOperator(service);
+    if (event === 'application-received') notifyOperator(service, say`Somebody wants to join`);
+    if (event === 'name-pending' && nameNotices.take(service) === 0) notifyOperator(service, say`A member asks for a confirmed name`);
     if (event === 'approval-needed') announceProposal(service);
     if (event !== 'changed' && event !== 'data.changed') return;
     const parsed = topicsEvent.safeParse(value).data;

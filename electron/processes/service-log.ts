@@ -5,6 +5,7 @@ import type { Surroundings } from './service-process.ts';
 /** The main process and the operator's screens react to these events. */
 const operatorEvents = [
   'application-received',
+  'name-pending',
   'pseudonyms-enrolled',
   'approval-needed',
   'network-joined',

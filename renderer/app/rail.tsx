@@ -2,11 +2,13 @@
 
 import { useQueries } from '@tanstack/react-query';
 import { Link } from 'wouter';
+import type { RequestOf, ResponseOf } from '../../electron/ipc-contract.ts';
 import type { OwnNetworkView } from '../../electron/views.ts';
 import { call } from '../api/client.ts';
 import { useUnderWay } from '../features/home/under-way.ts';
 import { waitingItems } from '../features/home/waiting.ts';
 import { useDecisionsDue } from '../features/listings/attention.ts';
+import { isWaiting } from '../features/members/waiting.ts';
 import { classNames } from '../ui/index.ts';
 import { type RouteGroup, type Screen, screenOf } from './routes.tsx';
 import styles from './shell.module.css';
@@ -53,26 +55,31 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
   );
 }
 
-/** Counts the applications and proposals that wait for the operator, in all running networks. */
+/** Counts the applications, names and proposals that wait for the operator, in all running networks. */
 function usePendingDecisions() {
   const { networks } = useApp();
   const running = useTrader() === null ? networks.filter(({ state }) => state === 'running' || state === 'partly-running') : [];
   const ready = running.filter(({ stage }) => stage === 'ready');
   return {
-    applications: useCount('ownNetwork.applications', ready, 'pending'),
-    proposals: useCount('ownNetwork.proposals', running, 'waiting'),
+    applications: useLists('ownNetwork.applications', ready).flat().filter(isWaiting).length,
+    proposals: useLists('ownNetwork.proposals', running)
+      .flat()
+      .filter(({ state }) => state === 'waiting').length,
   };
 }
 
-function useCount(channel: 'ownNetwork.applications' | 'ownNetwork.proposals', networks: readonly OwnNetworkView[], state: string): number {
+function useLists<Name extends 'ownNetwork.applications' | 'ownNetwork.proposals'>(
+  channel: Name,
+  networks: readonly OwnNetworkView[],
+): ResponseOf<Name>[] {
   const responses = useQueries({
     queries: networks.map(({ id: networkId }) => ({
       queryKey: [channel, { networkId }],
-      queryFn: (): Promise<{ state: string }[]> => call(channel, { networkId }),
+      queryFn: () => call(channel, { networkId } as RequestOf<Name>),
       refetchInterval: 10_000,
     })),
   });
-  return responses.flatMap(({ data }) => data ?? []).filter((entry) => entry.state === state).length;
+  return responses.flatMap(({ data }) => (data === undefined ? [] : [data]));
 }
 
 function RailItem({ screen, count, isCurrent }: { readonly screen: Screen; readonly count: number; readonly isCurrent: boolean }) {

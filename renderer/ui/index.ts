@@ -18,6 +18,7 @@ export * from './list-header.tsx';
 export * from './overlays.tsx';
 export * from './paged-table.tsx';
 export * from './pager.tsx';
+export * from './people.tsx';
 export * from './save-statement.tsx';
 export * from './settled.ts';
 export * from './sparkline.tsx';

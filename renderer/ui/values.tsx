@@ -1,11 +1,10 @@
-/** Components that display amounts, times, sizes, counts, hashes and people. */
+/** Components that display amounts, times, sizes, counts and hashes. */
 
 import { toSvg } from 'jdenticon';
 import { Check, Copy } from 'lucide-react';
 import { type ReactNode, useEffect, useMemo, useState } from 'react';
 import { Button as AriaButton, VisuallyHidden } from 'react-aria-components';
-import type { RoleName } from '../../core/operations/shapes.ts';
-import { call, useCall } from '../api/client.ts';
+import { call } from '../api/client.ts';
 import { useLanguage, useTexts } from '../app/texts.ts';
 import { formatBytes, formatCoins, formatCount, formatDistance, formatTime, shortHex } from './format.ts';
 import { TextTooltip, Tooltip } from './tooltip.tsx';
@@ -151,44 +150,4 @@ export function Identicon({ value, size = 20 }: { readonly value: string; readon
   );
   // biome-ignore lint/security/noDangerouslySetInnerHtml: the SVG is generated from a hash and contains no user text.
   return <span aria-hidden="true" className={styles.identicon} dangerouslySetInnerHTML={{ __html: svg }} />;
-}
-
-/**
- * Returns a function that maps a pseudonym's address to the name that the user gave to the pseudonym.
- * If another member's pseudonym has no name, the function returns a role and four digits of the address, such as "Owner 46AF".
- */
-export function usePersonName(): (address: string, side?: RoleName) => string {
-  const t = useTexts('ui');
-  const people = useCall('person.names', {});
-  return (address, side) => {
-    const person = people.data?.find((candidate) => candidate.address === address);
-    const role = side ?? 'member';
-    return person?.name ?? (person?.mine === true ? t('person.me') : t(`person.${role}`, { code: address.slice(2, 6).toUpperCase() }));
-  };
-}
-
-/** Shows a pseudonym's name and identicon. Unless `plain` is set, a click copies the pseudonym's address. */
-export function PersonName({
-  address,
-  side,
-  plain = false,
-}: {
-  readonly address: string;
-  readonly side?: RoleName;
-  readonly plain?: boolean;
-}) {
-  const t = useTexts('ui');
-  const nameOf = usePersonName();
-  const content = (
-    <span className={styles.person}>
-      <Identicon value={address} />
-      <span>{nameOf(address, side)}</span>
-    </span>
-  );
-  if (plain) return content;
-  return (
-    <Copyable text={address} label={t('copy.address')}>
-      {content}
-    </Copyable>
-  );
 }

@@ -156,7 +156,7 @@ function Entries({ items, pager, isSearched, selected }: EntriesProps) {
     {
       id: 'owner',
       header: t('owner'),
-      width: '8rem',
+      width: '10rem',
       secondary: true,
       cell: ({ owner }) => <PersonName address={owner} side="owner" plain />,
     },

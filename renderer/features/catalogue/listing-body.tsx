@@ -3,17 +3,18 @@ import type { ReactNode } from 'react';
 import type { ListingView } from '../../../core/operations/catalogue.ts';
 import type { PricedView } from '../../../core/operations/listings.ts';
 import { useTexts } from '../../app/texts.ts';
-import { type KeyValue, KeyValueList, PersonName, Stack, Text } from '../../ui/index.ts';
+import { type KeyValue, KeyValueList, Stack, Text } from '../../ui/index.ts';
 import { useFacts } from '../listings/facts.tsx';
 import styles from '../listings/listings.module.css';
 import { Outliers } from '../my-requests/offer-notes.tsx';
+import { Party } from '../names/party.tsx';
 import { ListingFacts } from './listing-facts.tsx';
 import { PastTrades } from './past-trades.tsx';
 
-export function useOwnerFacts(owner: string): KeyValue[] {
+export function useOwnerFacts(owner: string): [KeyValue, KeyValue] {
   const t = useTexts('catalogue');
   return [
-    { label: t('owner'), value: <PersonName address={owner} side="owner" /> },
+    { label: t('recordedBy'), value: <Party address={owner} side="owner" /> },
     { label: t('past.title'), value: <PastTrades owner={owner} />, help: t('past.help') },
   ];
 }
@@ -28,10 +29,11 @@ interface BodyProps {
 
 export function ListingBody({ listing, priced, owner, children }: BodyProps) {
   const facts = useFacts();
-  const ownerFacts = useOwnerFacts(owner);
+  const [recordedBy, pastTrades] = useOwnerFacts(owner);
   const promises = facts.promises(priced.conditions);
   return (
     <>
+      <KeyValueList items={[recordedBy]} />
       <Outliers notes={priced.outliers} />
       {priced.description !== '' && <p className={styles.prose}>{priced.description}</p>}
       {children}
@@ -40,7 +42,7 @@ export function ListingBody({ listing, priced, owner, children }: BodyProps) {
         <Text tone="quiet">{promises.label}</Text>
         {promises.value}
       </Stack>
-      <KeyValueList items={[facts.check(priced), ...facts.deadline(priced), ...ownerFacts]} />
+      <KeyValueList items={[facts.check(priced), ...facts.deadline(priced), pastTrades]} />
     </>
   );
 }

@@ -24,7 +24,7 @@ export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
               ]),
           { label: t('rows'), value: <Count value={rows} /> },
           { label: t('fact.imported'), value: <Time ms={createdAtMs} /> },
-          { label: t('fact.owner'), value: <PersonName address={owner} />, help: t('fact.owner-help') },
+          { label: t('fact.owner'), value: <PersonName address={owner} showsOwnName />, help: t('fact.owner-help') },
           {
             label: t('fact.recorded'),
             value: recordedInBlock === null ? t('fact.not-recorded') : t('hash.block', { block: formatCount(recordedInBlock, language) }),

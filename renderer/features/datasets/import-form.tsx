@@ -10,6 +10,7 @@ import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, formatCount, Notice, Row, Section, Select, Stack, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
+import { useOwnLabel } from '../names/own-label.ts';
 import { type ColumnChoice, choicesAfter, choicesFor, isRowTime, nameProblems, withChoices } from './column-choices.ts';
 import { ColumnTable, type OnKind } from './column-table.tsx';
 import { FilePreview } from './file-preview.tsx';
@@ -163,9 +164,13 @@ function problemOf({ columns, layout }: InspectionView, choices: readonly Column
 function Pseudonym({ value, onChange }: { readonly value: string; readonly onChange: (index: string) => void }) {
   const t = useTexts('datasets');
   const ofSettings = useTexts('settings');
+  const ownLabel = useOwnLabel();
   const pseudonyms = useCall('identity.get', {}).data?.pseudonyms ?? [];
   if (pseudonyms.length < 2) return null;
-  const options = pseudonyms.map(({ index }) => ({ id: String(index), label: ofSettings('pseudonym', { number: index + 1 }) }));
+  const options = pseudonyms.map(({ index, address }) => ({
+    id: String(index),
+    label: ownLabel(address, ofSettings('pseudonym', { number: index + 1 })),
+  }));
   return <Select label={t('naming.pseudonym')} help={t('naming.pseudonym-help')} value={value} onChange={onChange} options={options} />;
 }
 

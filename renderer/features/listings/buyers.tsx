@@ -2,7 +2,8 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ListingBuyerView } from '../../../core/operations/listings.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Badge, Button, ErrorPanel, formatCoins, Notice, PersonName, Stack, Text } from '../../ui/index.ts';
+import { Badge, Button, ErrorPanel, formatCoins, Notice, Stack, Text } from '../../ui/index.ts';
+import { Party } from '../names/party.tsx';
 import styles from './listings.module.css';
 
 interface BuyersProps {
@@ -29,7 +30,7 @@ export function Buyers({ buyers, newest = 0, onDecide }: BuyersProps) {
         {askingFirst.map(({ buyer, state, isActive, version, paid, earned }) => (
           <li key={buyer}>
             <div>
-              <PersonName address={buyer} side="consumer" />
+              <Party address={buyer} side="consumer" />
               <Text size="small" tone="quiet">
                 {t('buyer.paid', { count: paid, earned: formatCoins(earned, language) })}
               </Text>

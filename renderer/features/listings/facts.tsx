@@ -48,7 +48,7 @@ export function useFacts() {
   return {
     promises: (conditions: RequirementWordsView): KeyValue => ({
       label: t('promises'),
-      value: <ConditionRows words={{ ...conditions, keywords: [] }} />,
+      value: <ConditionRows words={{ ...conditions, keywords: [], named: false }} />,
     }),
     check: ({ everyReading }: Pick<PricedView, 'everyReading'>): KeyValue => ({
       label: ofRequests('check'),

@@ -11,7 +11,6 @@ import {
   formatTime,
   KeyValueList,
   Notice,
-  PersonName,
   Query,
   Row,
   Select,
@@ -19,11 +18,12 @@ import {
   TaskProgress,
   Text,
   usePriceText as useAmountText,
-  usePersonName,
 } from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Outliers } from '../my-requests/offer-notes.tsx';
+import { useOwnLabel } from '../names/own-label.ts';
+import { Party, useShownOwner } from '../names/party.tsx';
 import { acceptedOf, type PricedEntry } from './accepted.ts';
 import { Agreement } from './agreement.tsx';
 import { useFacts, usePriceText } from './facts.tsx';
@@ -32,15 +32,16 @@ export function OrderDialog({ entry, onClose }: { readonly entry: PricedEntry; r
   const t = useTexts('listings');
   const ofRequests = useTexts('my-requests');
   const priceText = useAmountText();
-  const nameOf = usePersonName();
+  const { text: ownerText, ownerName } = useShownOwner(entry.owner);
   const facts = useFacts();
   const placing = useTask('order.place');
+  const ownLabel = useOwnLabel();
   const pseudonyms = useCall('identity.get', {}).data?.pseudonyms ?? [];
   const [pseudonym, setPseudonym] = useState('0');
   const [isAgreed, setAgreed] = useState(entry.terms === null);
   const { priced, title } = entry;
-  const paying = { price: priceText(priced.price), owner: nameOf(entry.owner, 'owner') };
-  const place = () => placing.run({ ...acceptedOf(entry), pseudonymIndex: Number(pseudonym), waitSeconds: 0 });
+  const paying = { price: priceText(priced.price), owner: ownerText };
+  const place = () => placing.run({ ...acceptedOf(entry), ownerName, pseudonymIndex: Number(pseudonym), waitSeconds: 0 });
   return (
     <DecisionDialog title={ofRequests('ask.buy.title')} confirmLabel={t('buy')} onConfirm={isAgreed ? place : null} onClose={onClose}>
       {placing.running && <TaskProgress task={placing} />}
@@ -56,7 +57,7 @@ export function OrderDialog({ entry, onClose }: { readonly entry: PricedEntry; r
           onChange={setPseudonym}
           options={pseudonyms.map(({ index, address }) => ({
             id: String(index),
-            label: ofRequests('pseudonymName', { code: address.slice(2, 6).toUpperCase() }),
+            label: ownLabel(address, ofRequests('pseudonymName', { code: address.slice(2, 6).toUpperCase() })),
           }))}
           help={ofRequests('pseudonymHelp')}
         />
@@ -120,7 +121,7 @@ export function OrderDetail({ requestId, onClose }: { readonly requestId: string
               <OrderState order={order} />
               <KeyValueList
                 items={[
-                  { label: t('owner'), value: <PersonName address={order.owner} side="owner" /> },
+                  { label: t('owner'), value: <Party address={order.owner} side="owner" /> },
                   { label: t('price'), value: priceOf(order.price) },
                 ]}
               />

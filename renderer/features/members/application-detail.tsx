@@ -10,7 +10,6 @@ import {
   Copyable,
   Count,
   DetailPane,
-  Dialog,
   formatCoins,
   KeyValueList,
   Menu,
@@ -24,6 +23,8 @@ import {
   toast,
 } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
+import { Decision } from './decision.tsx';
+import { RequestedName } from './requested-name.tsx';
 import { MemberState, Roles } from './roles.tsx';
 import { useTypedCoins } from './typed-coins.ts';
 
@@ -41,7 +42,7 @@ interface DetailProps {
 export function ApplicationDetail({ networkId, application, onClose }: DetailProps) {
   const t = useTexts('members');
   const language = useLanguage();
-  const { applicationId, name, contact, roles, state, submittedAtMs, pseudonyms, address } = application;
+  const { applicationId, name, contact, roles, state, submittedAtMs, pseudonyms, address, publicName, publicNameState } = application;
   const [asked, setAsked] = useState<'refuse' | 'revoke' | null>(null);
   const deciding = useTask('ownNetwork.decide');
   const funding = useTask('ownNetwork.fund');
@@ -80,6 +81,9 @@ export function ApplicationDetail({ networkId, application, onClose }: DetailPro
             { label: t('submitted'), value: <Time ms={submittedAtMs} /> },
           ]}
         />
+        {publicName !== null && publicNameState !== null && (
+          <RequestedName networkId={networkId} applicationId={applicationId} name={publicName} state={publicNameState} />
+        )}
         {(state === 'pending' || state === 'refused') && (
           <CoinsForm step="approve" busy={deciding.running} onSubmit={(wei) => decide('approve', '', wei)} />
         )}
@@ -142,41 +146,5 @@ function CoinsForm({
         </Row>
       </Stack>
     </form>
-  );
-}
-
-function Decision({
-  outcome,
-  name,
-  onClose,
-  onDecide,
-}: {
-  readonly outcome: 'refuse' | 'revoke';
-  readonly name: string;
-  readonly onClose: () => void;
-  readonly onDecide: (reason: string) => void;
-}) {
-  const t = useTexts('members');
-  const [reason, setReason] = useState('');
-  return (
-    <Dialog
-      isOpen
-      onClose={onClose}
-      size="small"
-      title={t(`ask.${outcome}`, { name })}
-      footer={
-        <>
-          <Button onPress={onClose}>{t('cancel')}</Button>
-          <Button kind="danger" onPress={() => onDecide(reason.trim())}>
-            {t(outcome)}
-          </Button>
-        </>
-      }
-    >
-      <Stack gap={4}>
-        <p>{t(`ask.${outcome}.text`)}</p>
-        <TextField label={t('reason')} value={reason} onChange={setReason} maxLength={500} help={t('reasonHelp')} />
-      </Stack>
-    </Dialog>
   );
 }

@@ -6,13 +6,15 @@ import { Redirect } from 'wouter';
 import type { ApplicationView } from '../../../core/operations/operator-views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { DataTable, EmptyState, ListHeader, ListPane, matches, Query, Row, SplitView, Time, TitleCell } from '../../ui/index.ts';
+import { Badge, DataTable, EmptyState, ListHeader, ListPane, matches, Query, Row, SplitView, Time, TitleCell } from '../../ui/index.ts';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { ApplicationDetail } from './application-detail.tsx';
 import { Invite } from './invite.tsx';
 import { MemberState, Roles } from './roles.tsx';
+import { isWaiting } from './waiting.ts';
 
 const stateOrder: Record<ApplicationView['state'], number> = { pending: 0, approved: 1, refused: 2, revoked: 3 };
+const rankOf = (member: ApplicationView) => stateOrder[isWaiting(member) ? 'pending' : member.state];
 const filters = ['all', 'pending', 'approved', 'refused', 'revoked'] as const;
 
 export default function Members() {
@@ -57,9 +59,9 @@ function MemberList({ all, selected, onOpen, action }: ListProps) {
   const [query, setQuery] = useState('');
   const [filter, setFilter] = useState<(typeof filters)[number]>('all');
   const found = all
-    .filter(({ state }) => filter === 'all' || state === filter)
-    .filter(({ name, contact, applicationId }) => matches(query, name, contact, applicationId))
-    .toSorted((left, right) => stateOrder[left.state] - stateOrder[right.state] || right.submittedAtMs - left.submittedAtMs);
+    .filter((member) => filter === 'all' || (filter === 'pending' ? isWaiting(member) : member.state === filter))
+    .filter(({ name, publicName, contact, applicationId }) => matches(query, name, publicName, contact, applicationId))
+    .toSorted((left, right) => rankOf(left) - rankOf(right) || right.submittedAtMs - left.submittedAtMs);
   return (
     <ListPane
       header={
@@ -108,7 +110,13 @@ function MemberList({ all, selected, onOpen, action }: ListProps) {
               secondary: true,
               cell: ({ submittedAtMs }: ApplicationView) => <Time ms={submittedAtMs} relative />,
             },
-            { id: 'state', header: t('state'), width: '8rem', cell: ({ state }: ApplicationView) => <MemberState state={state} /> },
+            {
+              id: 'state',
+              header: t('state'),
+              width: '8rem',
+              cell: ({ state, publicNameState }: ApplicationView) =>
+                publicNameState === 'pending' ? <Badge tone="warning">{t('name.asks')}</Badge> : <MemberState state={state} />,
+            },
           ]}
         />
       )}

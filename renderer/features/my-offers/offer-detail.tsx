@@ -18,7 +18,6 @@ import {
   LinkButton,
   Menu,
   Notice,
-  PersonName,
   ProgressList,
   Query,
   Row,
@@ -27,6 +26,7 @@ import {
   TaskProgress,
   toast,
 } from '../../ui/index.ts';
+import { Party } from '../names/party.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
 import { OfferBadge } from './offer-badge.tsx';
@@ -103,7 +103,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
         <Section title={words?.title || t('asked')}>
           <Stack gap={4}>
             {words === null ? null : <ConditionRows words={words} />}
-            <KeyValueList items={[{ label: t('consumer'), value: <PersonName address={consumer} side="consumer" /> }]} />
+            <KeyValueList items={[{ label: t('consumer'), value: <Party address={consumer} side="consumer" /> }]} />
             <Row gap={2} wrap>
               <LinkButton to={`/open-requirements/${offer.requestId}`} kind="secondary">
                 {t('open-requirement')}

@@ -4,10 +4,11 @@ import { useState } from 'react';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Checkbox, KeyValueList, Notice, Query, Text, usePersonName, usePriceText } from '../../ui/index.ts';
+import { Checkbox, KeyValueList, Notice, Query, Text, usePriceText } from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
+import { useShownOwner } from '../names/party.tsx';
 import { PreviewAssurance } from '../previews/offer-preview.tsx';
 import { checkName } from './check-choice.tsx';
 import { Doubts, LocalizedLines, Outliers, ProvedColumns } from './offer-notes.tsx';
@@ -15,6 +16,7 @@ import { Doubts, LocalizedLines, Outliers, ProvedColumns } from './offer-notes.t
 /** What the buyer agreed to. `described` is the hash of the offer's description. `terms` is the hash of the terms of use, if any. */
 export interface Agreement {
   readonly described: string;
+  readonly ownerName: string | undefined;
   readonly terms?: string;
 }
 
@@ -30,7 +32,7 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
   const ofOffer = useTexts('catalogue');
   const t = useTexts('my-requests');
   const priceText = usePriceText();
-  const nameOf = usePersonName();
+  const { text: ownerText, ownerName } = useShownOwner(owner);
   const stated = useCall('market.stated', { offerId });
   const notes = stated.data?.notes;
   const hash = stated.data?.terms?.hash;
@@ -47,10 +49,10 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
     <DecisionDialog
       title={t('ask.buy.title')}
       confirmLabel={t('action.buy')}
-      onConfirm={canBuy ? () => onBuy({ described, ...(hash === undefined ? {} : { terms: hash }) }) : null}
+      onConfirm={canBuy ? () => onBuy({ described, ownerName, ...(hash === undefined ? {} : { terms: hash }) }) : null}
       onClose={onClose}
     >
-      <Text strong>{t('ask.buy.text', { price: priceText(price), owner: nameOf(owner, 'owner') })}</Text>
+      <Text strong>{t('ask.buy.text', { price: priceText(price), owner: ownerText })}</Text>
       <Text>{t('ask.buy.consequence')}</Text>
       {described !== undefined && stated.data?.preview !== undefined && <PreviewAssurance offerId={offerId} described={described} />}
       <Doubts doubts={notes?.doubts ?? []} />

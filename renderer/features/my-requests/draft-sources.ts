@@ -45,6 +45,7 @@ export function startFromRequest(
     ...(others.length === 0 ? {} : { columns: others.slice(0, COLUMNS_MAX).map((slot, key) => columnOf(slot, key, mark)) }),
     ...(exclusiveUntil === 0 ? {} : { exclusive: true, exclusiveDays: String(Math.ceil((exclusiveUntil - deadline) / DAY_SECONDS)) }),
     checkOnDelivery,
+    named: words.named ?? false,
     title: words.title ?? '',
     minRows: bound(others[0], 'values', 'atLeast') || '1',
     timeUsed: time !== undefined,

@@ -14,7 +14,6 @@ import {
   formatTime,
   LinkButton,
   Menu,
-  PersonName,
   Row,
   Stack,
   TaskProgress,
@@ -23,6 +22,7 @@ import {
   usePriceText,
 } from '../../ui/index.ts';
 import { OfferBadge } from '../my-offers/offer-badge.tsx';
+import { Party } from '../names/party.tsx';
 import { OfferChart } from '../previews/offer-preview.tsx';
 import { type Agreement, BuyDialog } from './buy-dialog.tsx';
 import { type BuyerAction, buyerTurn, isAskedFirst, isDone } from './buyer-turn.ts';
@@ -63,7 +63,7 @@ export function OfferCard({ offer, isPrimary, isSought, comparesPreviews }: Offe
   return (
     <article className={styles.offer} aria-label={t('offerId')} ref={isSought ? bringIntoSight : null}>
       <Row justify="between" wrap>
-        <PersonName address={offer.owner} side="owner" />
+        <Party address={offer.owner} side="owner" />
         {next !== 'buy' && <OfferBadge offer={turn === 'openLate' ? { ...offer, chainState: 'unsold' } : offer} />}
       </Row>
       {comparesPreviews && (

@@ -18,7 +18,9 @@ import {
   Notice,
   Page,
   PageHeader,
+  Section,
   Stack,
+  Switch,
   TaskProgress,
   Text,
   TextField,
@@ -97,6 +99,11 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
           <Columns draft={draft} problemAt={problemAt} onChange={setDraft} />
           <RowsAndTime draft={draft} problemAt={problemAt} onChange={change} />
           <CheckChoice checkOnDelivery={draft.checkOnDelivery} words={reading.sketch} onChange={change} />
+          <Section title={t('named.title')}>
+            <Switch isSelected={draft.named} onChange={(named) => change({ named })} help={t('named.help')}>
+              {t('named')}
+            </Switch>
+          </Section>
           <Keywords draft={draft} problemAt={problemAt} onChange={change} />
           <Deadline draft={draft} problemAt={problemAt} onChange={change} />
         </Stack>

@@ -64,6 +64,7 @@ export interface RequestDraft {
   readonly exclusive: boolean;
   readonly exclusiveDays: string;
   readonly checkOnDelivery: boolean;
+  readonly named: boolean;
   readonly pseudonymIndex: number;
 }
 
@@ -132,6 +133,7 @@ export function emptyDraft(): RequestDraft {
     exclusive: false,
     exclusiveDays: String(requestDefaults.exclusiveDays),
     checkOnDelivery: false,
+    named: false,
     pseudonymIndex: 0,
   };
 }
@@ -215,6 +217,7 @@ function readWords(draft: RequestDraft, mark: DecimalMark, note: Note): Requirem
     ...(title === '' ? {} : { title }),
     slots: times.length === 0 ? slots : [...slots, { asks: 'time', kind: 'time', claims: times }],
     keywords,
+    ...(draft.named && { named: true }),
   };
 }
 

@@ -6,6 +6,7 @@ import { KEYWORDS_MAX, SLOTS_MAX } from '../../../core/proofs/conditions/words.t
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Card, IconButton, Section, Select, Stack, Switch, TextField } from '../../ui/index.ts';
+import { useOwnLabel } from '../names/own-label.ts';
 import styles from './request-builder.module.css';
 import { type ColumnDraft, emptyNumberColumn, type NumberColumnDraft, type RequestDraft, withColumn, withType } from './request-draft.ts';
 
@@ -232,6 +233,7 @@ export function Price({ draft, problemAt, onChange }: PartProps) {
 export function Deadline({ draft, problemAt, onChange }: PartProps) {
   const t = useTexts('my-requests');
   const identity = useCall('identity.get', {});
+  const ownLabel = useOwnLabel();
   const pseudonyms = identity.data?.pseudonyms ?? [];
   const field = (name: 'days' | 'exclusiveDays', help: string) => (
     <TextField
@@ -260,7 +262,7 @@ export function Deadline({ draft, problemAt, onChange }: PartProps) {
             onChange={(index) => onChange({ pseudonymIndex: Number(index) })}
             options={pseudonyms.map(({ index, address }) => ({
               id: String(index),
-              label: t('pseudonymName', { code: address.slice(2, 6).toUpperCase() }),
+              label: ownLabel(address, t('pseudonymName', { code: address.slice(2, 6).toUpperCase() })),
             }))}
             help={t('pseudonymHelp')}
           />

@@ -46,6 +46,12 @@ export function ConditionRows({ words, trial, isProved = false, belowName }: Con
           </div>
         </li>
       ))}
+      {words.named && (
+        <li className={styles.row}>
+          <div className={styles.column}>{t('row.owner')}</div>
+          <div className={styles.conditions}>{t('row.named')}</div>
+        </li>
+      )}
       {words.keywords.length > 0 && (
         <li className={styles.row}>
           <div className={styles.column}>{t('row.keywords')}</div>

@@ -11,7 +11,21 @@ import { useCall, useTask } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { roughDuration } from '../../model/rough-duration.ts';
-import { Button, Card, Checkbox, formatBytes, Notice, Query, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
+import {
+  Button,
+  Card,
+  Checkbox,
+  formatBytes,
+  LinkButton,
+  Notice,
+  Query,
+  Row,
+  Stack,
+  TaskProgress,
+  Text,
+  toast,
+  usePerson,
+} from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { PreviewChoice } from '../previews/preview-choice.tsx';
 import styles from './make-offer.module.css';
@@ -30,7 +44,7 @@ interface OfferProps {
 }
 
 /** The card appears once the part has passed the dry run, which checks the request's conditions on this computer. */
-export function MakeOffer({ requirement: { requestId, terms }, dataset, columns, cut, acceptUnits, change }: OfferProps) {
+export function MakeOffer({ requirement: { requestId, terms, words }, dataset, columns, cut, acceptUnits, change }: OfferProps) {
   const t = useTexts('open-requests');
   const language = useLanguage();
   const openNext = useNextScreen();
@@ -41,6 +55,8 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
   const offered = { requestId, datasetId: dataset.datasetId, columns, part: { ...cut, original } };
   const result = useCall('offer.contents', offered, { keepPrevious: true });
   const isOffline = useCall('network.status', {}).data?.online === false;
+  const owner = usePerson()(dataset.owner);
+  const lacksName = words?.named === true && owner.confirmed === null;
   const start = () =>
     make.run({ ...offered, acceptUnits, acceptOverlap, ...(preview && { preview }) }).then(
       (offer) => {
@@ -50,7 +66,7 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
       () => undefined, // TaskProgress shows the error
     );
   const isBlocked = ({ conflict }: OfferContentsView) =>
-    result.isPlaceholderData || (conflict === 'unknown' ? !acceptOverlap : conflict !== null);
+    lacksName || result.isPlaceholderData || (conflict === 'unknown' ? !acceptOverlap : conflict !== null);
   const workAhead = ({ isRecorded, provingSeconds }: OfferContentsView) =>
     provingSeconds > 0 ? t('make.proving', { time: roughDuration(provingSeconds, language) }) : !isRecorded && t('make.records');
   return (
@@ -75,6 +91,11 @@ export function MakeOffer({ requirement: { requestId, terms }, dataset, columns,
                 </Checkbox>
               ) : (
                 contents.conflict !== null && <Notice kind="warning">{t(`conflict.${contents.conflict}`)}</Notice>
+              )}
+              {lacksName && (
+                <Notice kind="warning" action={<LinkButton to="/settings/identity">{t('make.get-name')}</LinkButton>}>
+                  {t('make.needs-name')}
+                </Notice>
               )}
               {isOffline && <Notice kind="info">{t('make.offline')}</Notice>}
               <TaskProgress task={make} title={t('make.running')} />

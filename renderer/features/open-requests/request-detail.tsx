@@ -2,21 +2,10 @@
 import type { RequirementView } from '../../../core/operations/requests.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import {
-  Amount,
-  DetailPane,
-  Due,
-  KeyValueList,
-  Notice,
-  PersonName,
-  Query,
-  Section,
-  Time,
-  usePersonName,
-  usePriceText,
-} from '../../ui/index.ts';
+import { Amount, DetailPane, Due, KeyValueList, Notice, Query, Section, Time, usePersonName, usePriceText } from '../../ui/index.ts';
 import { checkName } from '../my-requests/check-choice.tsx';
 import { useRequestTitle } from '../my-requests/request-words.ts';
+import { Party } from '../names/party.tsx';
 import { DatasetMatch } from './dataset-match.tsx';
 import { UntriedConditions } from './dry-run.tsx';
 import { closedBecause } from './matching.ts';
@@ -85,7 +74,7 @@ function Terms({ requirement: { terms, publisher } }: { readonly requirement: Re
                   help: t(`check-help.${checkName(terms)}`),
                 },
               ]),
-          { label: t('publisher'), value: <PersonName address={publisher} side="consumer" /> },
+          { label: t('publisher'), value: <Party address={publisher} side="consumer" /> },
         ]}
       />
     </Section>

@@ -2,11 +2,13 @@
 
 import { Play } from 'lucide-react';
 import type { ReactNode } from 'react';
+import type { ApplicationView } from '../../../core/operations/operator-views.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, LinkButton, Notice, Page, PageHeader, Stack, TaskProgress, Text } from '../../ui/index.ts';
 import { Invite } from '../members/invite.tsx';
+import { isWaiting } from '../members/waiting.ts';
 import { Health } from '../network/health.tsx';
 import { isUp, useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { CompanyTable } from '../node/company-table.tsx';
@@ -55,9 +57,9 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
   // A change of the nodes publishes its checkpoint by itself.
   const isChanging = useNodeStatus(network).data?.changes.some(({ isApproved }) => isApproved);
   const failing = services.filter((service) => service.belongsTo === networkId && service.state === 'failing');
-  const pending = members?.filter((member) => member.state === 'pending').length ?? 0;
+  const pending = members?.filter(isWaiting) ?? [];
   const unsettled = months?.findLast(({ isOver, lines }) => isOver && lines.some(({ isSettled }) => !isSettled))?.month;
-  const due = { start: state !== 'running', review: pending > 0, settle: unsettled, invite: reach, backup: true };
+  const due = { start: state !== 'running', review: pending.length > 0, settle: unsettled, invite: reach, backup: true };
   const next = Object.entries(due).find(([, isDue]) => isDue)?.[0];
   const kindOf = (step: keyof typeof due) => (step === next ? 'primary' : 'secondary');
   return (
@@ -114,7 +116,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
 }
 
 interface DecisionsProps {
-  readonly pending: number;
+  readonly pending: readonly ApplicationView[];
   readonly unsettled: string | undefined;
   readonly kind: Readonly<Record<'review' | 'settle', 'primary' | 'secondary'>>;
 }
@@ -124,17 +126,17 @@ function Decisions({ pending, unsettled, kind }: DecisionsProps) {
   const language = useLanguage();
   return (
     <>
-      {pending > 0 && (
+      {pending.length > 0 && (
         <Notice
           kind="warning"
-          title={t('pending', { count: pending })}
+          title={t('pending', { count: pending.length })}
           action={
             <LinkButton to="/members" kind={kind.review}>
               {t('review')}
             </LinkButton>
           }
         >
-          {t('review.text')}
+          {t(pending.some(({ state }) => state === 'pending') ? 'review.text' : 'review.names')}
         </Notice>
       )}
       {unsettled !== undefined && (

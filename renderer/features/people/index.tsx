@@ -7,6 +7,7 @@ import { useAction, useCall } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
 import {
   Badge,
+  ConfirmedName,
   Copyable,
   EmptyState,
   ErrorPanel,
@@ -21,7 +22,7 @@ import {
   Text,
   TextField,
   usePage,
-  usePersonName,
+  usePerson,
 } from '../../ui/index.ts';
 import { onlyRole } from './only-role.ts';
 import styles from './people.module.css';
@@ -68,7 +69,7 @@ function roleText(t: ReturnType<typeof useTexts>, role: string): string {
 
 function Person({ person }: { readonly person: PersonView }) {
   const t = useTexts('people');
-  const who = usePersonName()(person.address, onlyRole(person));
+  const who = usePerson()(person.address, onlyRole(person)).label;
   const ofSettings = useTexts('settings');
   const own = useCall('identity.get', {}, { enabled: person.mine }).data?.pseudonyms.find(({ address }) => address === person.address);
   const me = own === undefined ? t('me') : ofSettings('pseudonym', { number: own.index + 1 });
@@ -78,6 +79,7 @@ function Person({ person }: { readonly person: PersonView }) {
     <li className={styles.person}>
       <Identicon value={person.address} size={32} />
       <div className={styles.who}>
+        {person.confirmedName !== null && <ConfirmedName name={person.confirmedName} />}
         {isNaming ? (
           <Naming person={person} onDone={() => setNaming(false)} />
         ) : (
@@ -106,7 +108,7 @@ function Person({ person }: { readonly person: PersonView }) {
 function Naming({ person, onDone }: { readonly person: PersonView; readonly onDone: () => void }) {
   const t = useTexts('people');
   const { address, name } = person;
-  const who = usePersonName()(address, onlyRole(person));
+  const who = usePerson()(address, onlyRole(person)).label;
   const [typed, setTyped] = useState(name ?? '');
   const naming = useAction('person.name');
   const save = async () => {

@@ -2,13 +2,26 @@
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Amount, Bytes, Copyable, ErrorPanel, KeyValueList, Notice, PersonName, Section, Stack, Text } from '../../ui/index.ts';
+import {
+  Amount,
+  Bytes,
+  ConfirmedName,
+  Copyable,
+  ErrorPanel,
+  KeyValueList,
+  Notice,
+  PersonName,
+  Section,
+  Stack,
+  Text,
+} from '../../ui/index.ts';
 import { Period } from '../catalogue/listing-facts.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
 import { rateDayOf } from '../my-offers/rate-day.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Doubts, LocalizedLines, Outliers } from '../my-requests/offer-notes.tsx';
 import { useRequestTitle } from '../my-requests/request-words.ts';
+import { useConfirmation } from '../names/party.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';
 
 /** A notice above the table has at most this many lines about columns. The tab of the origin and the saved note have all lines. */
@@ -38,15 +51,29 @@ export function OriginWarnings({ offerId }: { readonly offerId: string }) {
 
 export function ReceivedOrigin({ received }: { readonly received: ReceivedView }) {
   const t = useTexts('received');
+  const ofCatalogue = useTexts('catalogue');
+  const ofUi = useTexts('ui');
+  const confirmationOf = useConfirmation();
   const titleOf = useRequestTitle();
   const { data: origin, error } = useCall('market.origin', { offerId: received.offerId });
   // The offer only gives the day of the rate. If it cannot be read, the price is shown in coins alone.
   const { data: offer } = useCall('offer.get', { offerId: received.offerId, side: 'consumer' });
+  const owner = {
+    label: ofCatalogue('recordedBy'),
+    value: origin?.confirmed ? (
+      <Copyable text={received.owner} label={ofUi('copy.address')}>
+        <ConfirmedName name={origin.confirmed.name} />
+      </Copyable>
+    ) : (
+      <PersonName address={received.owner} side="owner" />
+    ),
+    ...(origin && { help: t('atPayment', { note: confirmationOf(origin.confirmed) }) }),
+  };
   const ofTrade = origin && [
     { label: t('requestId'), value: titleOf(origin.words) },
     { label: t('price'), value: <Amount wei={origin.price} at={offer && rateDayOf(offer)} /> },
     { label: t('period'), value: <Period period={origin.extent.period} />, ...(origin.isAsStated ? { help: t('asStated') } : {}) },
-    { label: t('proved'), value: <ConditionRows words={{ ...origin.words, keywords: [] }} />, help: t('notGenuine') },
+    { label: t('proved'), value: <ConditionRows words={{ ...origin.words, keywords: [], named: false }} />, help: t('notGenuine') },
     origin.rounding.length === 0
       ? { label: t('rounding'), value: t('notRounded') }
       : { label: t('rounding'), value: <LocalizedLines lines={origin.rounding} />, help: t('roundedHelp') },
@@ -54,7 +81,7 @@ export function ReceivedOrigin({ received }: { readonly received: ReceivedView }
   return (
     <Stack gap={5}>
       <ErrorPanel error={error} compact />
-      <KeyValueList items={[{ label: t('owner'), value: <PersonName address={received.owner} side="owner" /> }, ...(ofTrade ?? [])]} />
+      <KeyValueList items={[owner, ...(ofTrade ?? [])]} />
       {origin !== undefined && (
         <Section title={t('terms')}>
           {origin?.terms ? <TermsText terms={origin.terms} /> : <Text tone="quiet">{t('noTerms')}</Text>}

@@ -31,6 +31,7 @@ import {
 } from '../../ui/index.ts';
 import { balancePolling } from '../activity/coins.tsx';
 import { balanceOf } from '../earnings/money.ts';
+import { NameSettings } from '../names/name-settings.tsx';
 import { DelegateSettings } from './delegate-settings.tsx';
 import { FeeSettings } from './fee-settings.tsx';
 import { Rows, SettingRow } from './rows.tsx';
@@ -75,6 +76,7 @@ function Identity({ view }: { readonly view: IdentityView }) {
         </SettingRow>
       </Rows>
       <TaskProgress task={enrol} />
+      {view.state === 'enrolled' && <NameSettings pseudonyms={view.pseudonyms} />}
       {view.pseudonyms.length > 0 && (
         <>
           <Text tone="quiet">{t('identity.pseudonyms.lead')}</Text>

@@ -2,7 +2,7 @@
 export const settingsTopics = {
   general: ['theme', 'language', 'notifications', 'start-networks', 'prove-locked', 'updates'],
   profile: ['profile.name', 'phrase', 'rehearse'],
-  identity: ['identity.state', 'identity.expires', 'identity.enrol', 'withdraw.title'],
+  identity: ['identity.state', 'identity.expires', 'identity.enrol', 'confirmed-name', 'withdraw.title'],
   network: [],
   backup: ['restore'],
   lock: ['passphrase', 'auto-lock', 'keep-running', 'at-login', 'keeper'],

@@ -20,7 +20,6 @@ import {
   Text,
   TextField,
   usePriceText as useAmountText,
-  usePersonName,
 } from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
@@ -30,6 +29,7 @@ import { useFacts, usePriceText } from '../listings/facts.tsx';
 import { CoinsField, Fields, useProblem } from '../listings/fields.tsx';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { endOf, readEnd, typedCoins, typedDay, weiOf } from '../listings/typed.ts';
+import { useShownOwner } from '../names/party.tsx';
 import { periodsBetween, suggestedBudget } from './budget.ts';
 
 const DAY_MS = 86_400_000;
@@ -84,7 +84,7 @@ export function SubscribeDialog(props: SubscribeProps) {
   const language = useLanguage();
   const priceText = useAmountText();
   const openNext = useNextScreen();
-  const nameOf = usePersonName();
+  const { text: ownerText, ownerName } = useShownOwner(entry.owner);
   const priceOf = usePriceText();
   const facts = useFacts();
   const adding = useTask('subscription.add');
@@ -98,14 +98,14 @@ export function SubscribeDialog(props: SubscribeProps) {
   const isFree = price === '0';
   const oldPrice = earlier !== undefined && earlier.price !== price && { help: t('before', { value: priceOf(earlier.price, cadence) }) };
   const subscribe = async (end: number, most: string) => {
-    const accepted = { ...acceptedOf(entry), ...(recordWithinSeconds !== null && { recordWithinSeconds }) };
+    const accepted = { ...acceptedOf(entry), ownerName, ...(recordWithinSeconds !== null && { recordWithinSeconds }) };
     const added = await adding.run({ ...accepted, fromMs, untilMs: end, payAgain, ...(!isFree && { budget: most }) });
     if (added === null) return;
     keep.save();
     openNext(`/subscriptions/${added.subscriptionId}`);
   };
   const onConfirm = isAgreed && untilMs !== null && budget !== null && covered > 0 ? () => subscribe(untilMs, budget) : null;
-  const paying = { budget: priceText(budget ?? '0'), owner: nameOf(entry.owner, 'owner') };
+  const paying = { budget: priceText(budget ?? '0'), owner: ownerText };
   return (
     <DecisionDialog title={t('subscribe.title')} confirmLabel={t('subscribe')} onConfirm={onConfirm} onClose={onClose}>
       {adding.running && <TaskProgress task={adding} />}

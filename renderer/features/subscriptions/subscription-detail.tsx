@@ -19,7 +19,6 @@ import {
   KeyValueList,
   Menu,
   Notice,
-  PersonName,
   Query,
   Row,
   Section,
@@ -39,6 +38,7 @@ import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { PeriodList, type ShownPeriod } from '../listings/period-strip.tsx';
 import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { Party } from '../names/party.tsx';
 import { Viewer } from '../viewer/viewer.tsx';
 import { AcceptDialog } from './accept-dialog.tsx';
 import { Destination, DestinationDialog } from './destination.tsx';
@@ -222,7 +222,7 @@ function Overview({ subscription, saving }: Saving) {
           { label: ofListings('price'), value: priceOf(price, cadence) },
           { label: t('from'), value: <Time ms={subscription.fromMs} /> },
           { label: t('until'), value: <Time ms={subscription.untilMs - 1} /> },
-          { label: ofCatalogue('owner'), value: <PersonName address={subscription.owner} side="owner" /> },
+          { label: ofCatalogue('recordedBy'), value: <Party address={subscription.owner} side="owner" /> },
           facts.promises(subscription.conditions),
           facts.check(subscription),
           ...facts.deadline(subscription),

@@ -15,7 +15,7 @@ const sealingKey = new Uint8Array(32).fill(7);
 const subscription = (budget: bigint, spent = 0n) =>
   ({ subscriptionId: 'a', state: 'running', budget: String(budget * coin), spent: String(spent * coin) }) as const;
 
-function setUp({ chosen = '/chosen' as string | null, refuses = '' } = {}) {
+function setUp({ chosen = '/chosen' as string | null, refuses = '', names = [] as object[] } = {}) {
   const profile = { id: 'profile1', name: 'Ada', networkName: 'n', networkId: null, roles: [], createdAtMs: 0, phraseUnseen: false };
   const stored = { ...emptyInstallation, profiles: [{ ...profile, lastBackupAtMs: null }] };
   const installation = new Installation({ read: () => stored, write: () => undefined, setAside: () => '' }, () => undefined);
@@ -25,6 +25,7 @@ function setUp({ chosen = '/chosen' as string | null, refuses = '' } = {}) {
     if (method === refuses) throw new AppError('REFUSED', { what: 'No.', consequence: 'None.', remedy: 'None.' });
     if (method === 'delegate.change') seen.workingBalance = (value as { workingBalance: string }).workingBalance;
     if (method === 'delegate.list') return [{ number: 0, address, state: 'working', workingBalance: seen.workingBalance }];
+    if (method === 'naming.list') return names;
     if (method === 'subscription.buyers') return [address];
     return method === 'address' ? address : [];
   };
@@ -71,6 +72,28 @@ test('a list or a cancelled dialog makes no delegate', async () => {
   expect(await ask('source.certificate', {})).toBeNull();
   await expect(ask('feed.get', { name: 'a' })).rejects.toMatchObject({ code: 'NO_FEEDS_YET' });
   expect(seen).toMatchObject({ calls: [['save dialog', 'vouchsafe.der']], plans: [] });
+});
+
+const named = { name: 'Ada Ltd', pseudonymIndex: 0, state: 'confirmed' };
+
+test.each([
+  ['gets the name of the first pseudonym', [named], 1],
+  ['gets a name that is still pending', [{ ...named, state: 'pending' }], 1],
+  ['gets no refused name', [{ ...named, state: 'refused' }], 0],
+  ['gets no name of another pseudonym', [{ ...named, pseudonymIndex: 1 }], 0],
+  ['is named only once', [named, { ...named, pseudonymIndex: null, address }], 0],
+])('a new delegate %s', async (_, names, requests) => {
+  const { ask, valuesOf } = setUp({ names });
+  await ask('source.add', { name: 'a', url: null });
+  expect(valuesOf('naming.request')).toEqual(Array(requests).fill({ name: 'Ada Ltd', pseudonyms: [], delegates: [0] }));
+});
+
+test('a delegate that could not be named still works, and its next feed tries again', async () => {
+  const { ask, valuesOf } = setUp({ names: [named], refuses: 'naming.request' });
+  await ask('source.add', { name: 'a', url: null });
+  await ask('feed.add', { name: 'a', price: '1' });
+  expect(valuesOf('feed.add')).toHaveLength(1);
+  expect(valuesOf('naming.request')).toHaveLength(2);
 });
 
 test('two first calls make one delegate, and paths come only from dialogs', async () => {

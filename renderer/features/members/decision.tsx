@@ -1,0 +1,40 @@
+/** Asks the operator for the reason of a decision against a member. */
+import { useState } from 'react';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Dialog, Stack, TextField } from '../../ui/index.ts';
+
+export function Decision({
+  outcome,
+  name,
+  onClose,
+  onDecide,
+}: {
+  readonly outcome: 'refuse' | 'revoke' | 'refuseName';
+  readonly name: string;
+  readonly onClose: () => void;
+  readonly onDecide: (reason: string) => void;
+}) {
+  const t = useTexts('members');
+  const [reason, setReason] = useState('');
+  return (
+    <Dialog
+      isOpen
+      onClose={onClose}
+      size="small"
+      title={t(`ask.${outcome}`, { name })}
+      footer={
+        <>
+          <Button onPress={onClose}>{t('cancel')}</Button>
+          <Button kind="danger" onPress={() => onDecide(reason.trim())}>
+            {t(outcome)}
+          </Button>
+        </>
+      }
+    >
+      <Stack gap={4}>
+        <p>{t(`ask.${outcome}.text`, { name })}</p>
+        <TextField label={t('reason')} value={reason} onChange={setReason} maxLength={500} help={t('reasonHelp')} />
+      </Stack>
+    </Dialog>
+  );
+}

@@ -1,0 +1,4 @@
+/** Finds the members about whom the operator has something to decide. */
+import type { ApplicationView } from '../../../core/operations/operator-views.ts';
+
+export const isWaiting = ({ state, publicNameState }: ApplicationView) => state === 'pending' || publicNameState === 'pending';

@@ -1,0 +1,54 @@
+/** Shows the other party where the user decides about a trade, and says who has confirmed its name. */
+import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useState } from 'react';
+import type { ConfirmedNameView } from '../../../core/operations/confirmed-names.ts';
+import type { RoleName } from '../../../core/operations/shapes.ts';
+import { call } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { type Person, PersonName, Text, usePerson } from '../../ui/index.ts';
+
+/** The stored names can be ten minutes old, so this hook asks the storage nodes. Until they answer, the stored names apply. */
+function useParty(address: string, side: RoleName): Person {
+  const queries = useQueryClient();
+  useQuery({
+    queryKey: ['fresh names'],
+    queryFn: async () => {
+      const names = await call('person.confirmed', { refresh: true });
+      await queries.invalidateQueries({ queryKey: ['person.confirmed'] });
+      return names.length;
+    },
+  });
+  return usePerson()(address, side);
+}
+
+/** Returns a function that gives a text such as "name confirmed by 3 of 5 authorities". */
+export function useConfirmation(): (confirmed: ConfirmedNameView | null) => string {
+  const t = useTexts('names');
+  return (confirmed) => (confirmed === null ? t('unnamed') : t('by', { some: confirmed.confirmedBy, count: confirmed.authorities }));
+}
+
+export function Party({ address, side }: { readonly address: string; readonly side: RoleName }) {
+  const confirmationOf = useConfirmation();
+  const { confirmed, mine } = useParty(address, side);
+  return (
+    <div>
+      <PersonName address={address} side={side} showsOwnName />
+      {(confirmed || !mine) && (
+        <Text size="small" tone="quiet">
+          {confirmed === undefined ? '…' : confirmationOf(confirmed)}
+        </Text>
+      )}
+    </div>
+  );
+}
+
+/** Names the owner in a dialog. The purchase passes `ownerName`, so it fails if the owner loses the name that the buyer has read. */
+export function useShownOwner(address: string): { readonly text: string; readonly ownerName: string | undefined } {
+  const t = useTexts('names');
+  const confirmationOf = useConfirmation();
+  const { label, confirmed } = useParty(address, 'owner');
+  const [shown, setShown] = useState(confirmed);
+  if (!shown && shown !== confirmed) setShown(confirmed);
+  const text = shown === undefined ? label : t('withNote', { name: shown?.name ?? label, note: confirmationOf(shown) });
+  return { text, ownerName: shown?.name };
+}
