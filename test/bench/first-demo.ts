@@ -3,38 +3,30 @@ import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { releasedCheckout } from '../kit/released-program.ts';
 import { projectRoot } from '../tidy/project.ts';
-import { figure } from './figures.ts';
+import { report } from './figures.ts';
 import { type Measured, measure } from './trade/meter.ts';
 
 const run = promisify(execFile);
 const times = ({ wall, processor }: Measured) => `${wall.toFixed(1)} s (processor ${processor.toFixed(0)} s)`;
 
-async function compareDemos(what: string, checkout: string): Promise<void> {
-  // The copy is on the checkout's file system, so hard links can stand in for installing the packages.
-  const folder = mkdtempSync(join(projectRoot, 'build', 'first-demo-'));
-  try {
-    const { files } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { files: string[] };
-    for (const part of ['package.json', ...files]) cpSync(join(checkout, part), join(folder, part), { recursive: true });
-    await run('cp', ['-al', join(checkout, 'node_modules'), folder]);
-    const env = {
-      ...process.env,
-      ELECTRON_OVERRIDE_DIST_PATH: dirname(process.execPath),
-      NODE_COMPILE_CACHE: undefined,
-      XDG_CACHE_HOME: join(folder, 'cache'),
-    };
-    const demo = () => run('npm', ['run', 'demo'], { cwd: folder, env });
-    const first = await measure(demo);
-    const second = await measure(demo);
-    const result = `first ${times(first)}, second ${times(second)}; ${(first.wall / second.wall).toFixed(2)} times`;
-    console.log(`${what}: ${result}`);
-    figure(what, result);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+// The copy is on the checkout's file system, so hard links can stand in for installing the packages.
+const folder = mkdtempSync(join(projectRoot, 'build', 'first-demo-'));
+try {
+  const { files } = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as { files: string[] };
+  for (const part of ['package.json', ...files]) cpSync(join(projectRoot, part), join(folder, part), { recursive: true });
+  await run('cp', ['-al', join(projectRoot, 'node_modules'), folder]);
+  const env = {
+    ...process.env,
+    ELECTRON_OVERRIDE_DIST_PATH: dirname(process.execPath),
+    NODE_COMPILE_CACHE: undefined,
+    XDG_CACHE_HOME: join(folder, 'cache'),
+  };
+  const demo = () => run('npm', ['run', 'demo'], { cwd: folder, env });
+  const first = await measure(demo);
+  const second = await measure(demo);
+  const result = `first ${times(first)}, second ${times(second)}; ${(first.wall / second.wall).toFixed(2)} times`;
+  report('The demo in a fresh checkout', result);
+} finally {
+  rmSync(folder, { recursive: true });
 }
-
-const released = await releasedCheckout('c9ea441');
-await compareDemos('The demo in a fresh checkout', projectRoot);
-await compareDemos('The demo in a fresh checkout of the released program', released);

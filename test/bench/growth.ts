@@ -2,17 +2,16 @@
  * Measures what a member's screens and commands cost in a small network and in one that is ten times as large.
  * Exits with 1 if a count of calls or bytes misses its goal. Processor time is noisy, so a missed time is only printed.
  * `--requests N` (default 500) is the small size. `--folder F` keeps the filled networks, and a later run measures them again.
- * `--index` only compares the index with that of c9ea441.
+ * `--index` measures only the index.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { releasedCheckout } from '../kit/released-program.ts';
 import { fill, REQUESTS_PER_OPEN_ONE } from './growth/fill.ts';
 import { type Figures, report } from './growth/goals.ts';
-import { compareIndexes } from './growth/index-comparison.ts';
+import { measureIndex } from './growth/index-costs.ts';
 import { withLedger, withServices } from './growth/network.ts';
 
 const { values } = parseArgs({
@@ -30,7 +29,7 @@ const folderOf = (requests: number) => join(root, String(requests));
 try {
   await grow(0, small);
   await grow(small, large);
-  const isIndexMet = await compareIndexes(folderOf(large), await releasedCheckout('c9ea441'));
+  const isIndexMet = await measureIndex(folderOf(large));
   const isRestMet = values.index || report([small, large], measure(small), measure(large));
   process.exitCode = isIndexMet && isRestMet ? 0 : 1;
 } finally {

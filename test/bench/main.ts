@@ -1,6 +1,6 @@
 /**
  * `npm run bench [NAME ...] [OPTIONS]` runs the benchmarks one at a time, each in its own process.
- * It shows their output, and writes the figures that they report to docs/benchmarks.md, with the command and the machine.
+ * It shows their output, and writes the figures that they report to docs/benchmarks.md, with the command and the date.
  * The figures depend on the machine, so only compare figures that come from the same run.
  */
 import { spawn } from 'node:child_process';
@@ -34,13 +34,14 @@ const benches: Readonly<Record<string, Bench>> = {
   'consensus-recovery': { title: 'Recovery after a leader or a group fails', arguments: ['recovery'], file: 'consensus' },
   authorities: { title: 'A key from 3 of 5 authorities', arguments: [] },
   demo: { title: 'The demo on twelve validators, compared with anvil, a single-node chain', arguments: [] },
-  'first-demo': { title: 'The first and second demo of a fresh checkout, compared with the released program', arguments: [] },
-  'command-start': { title: 'The processor time of a command, compared with the released program', arguments: [] },
-  rest: { title: 'A network at rest, compared with the released program', arguments: [] },
-  'silent-company': { title: 'Commands while the founder is silent, compared with the released program', arguments: [] },
-  trade: { title: 'Trades at the size of a plant, compared with the released program and DuckDB', arguments: [] },
+  'first-demo': { title: 'The first and second demo of a fresh checkout', arguments: [] },
+  'command-start': { title: 'The processor time of a command', arguments: [] },
+  rest: { title: 'A network and a node at rest', arguments: [] },
+  'silent-company': { title: 'Commands while the founder is silent', arguments: [] },
+  trade: { title: 'Trades at the size of a plant, compared with DuckDB', arguments: [] },
   feeds: { title: 'Sources, feeds and subscriptions, compared with InfluxDB', arguments: [] },
   sources: { title: 'MQTT and OPC UA sources, compared with mosquitto_sub', arguments: [] },
+  names: { title: 'A catalogue of 1,000 listings, with and without names', arguments: [] },
   growth: { title: 'Screens and commands as a network grows tenfold', arguments: [] },
   app: { title: 'The app, compared with an empty Electron app', arguments: [], window: true },
   'app-data-file': {
@@ -68,14 +69,17 @@ if (unknown !== undefined) {
 }
 for (const name of asked.length > 0 ? asked.flatMap(namesOf) : Object.keys(benches)) {
   const processor = cpus()[0]?.model.trim() ?? 'unknown processor';
-  const machine = `${cpus().length} x ${processor}, load ${(loadavg()[0] ?? 0).toFixed(1)}, ${new Date().toISOString().slice(0, 10)}`;
+  const machine = `${cpus().length} x ${processor}`;
+  const conditions = [new Date().toISOString().slice(0, 10), `load ${(loadavg()[0] ?? 0).toFixed(1)}`];
   const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-figures-'));
   const rows = join(folder, 'rows');
   try {
     writeFileSync(rows, '');
     await run(name, rows);
     const command = ['npm run bench --', name, ...shownOptions].join(' ');
-    writeFileSync(documentPath, withFigures(readFileSync(documentPath, 'utf8'), readFileSync(rows, 'utf8'), command, machine));
+    const page = readFileSync(documentPath, 'utf8');
+    if (!page.includes(`**${machine}**`)) conditions.push(machine);
+    writeFileSync(documentPath, withFigures(page, readFileSync(rows, 'utf8'), command, conditions.join(', ')));
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -1,43 +1,75 @@
-/** Measures what a network costs while nobody trades. This program and the released one run side by side, on their own networks. */
+/** Measures what a sole operator's network and a company's node cost while nobody trades. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { begin, vouchsafe } from '../kit/command-line.ts';
-import { releasedCheckout } from '../kit/released-program.ts';
-import { projectRoot } from '../tidy/project.ts';
-import { figure } from './figures.ts';
-import { usedSeconds } from './trade/meter.ts';
+import { createNode } from '../../core/services/node/creation.ts';
+import { begin } from '../kit/command-line.ts';
+import { typist } from '../kit/typing-member.ts';
+import { usageOf } from './feeds/usage.ts';
+import { report } from './figures.ts';
 
 const SERVICES = 17;
 /** The compiler is still optimizing in the first minute. */
 const WARM_UP_SECONDS = 90;
 const SECONDS = 120;
 
+const passphrase = 'the passphrase of a benchmark';
+const types = typist({ passphrase });
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-rest-'));
-const networks: ReturnType<typeof begin>[] = [];
-try {
-  for (const checkout of [projectRoot, await releasedCheckout('c9ea441')]) {
-    const run = { checkout, passphrase: 'the passphrase of a benchmark' };
-    const home = join(folder, String(networks.length));
-    const created = await vouchsafe(['network', 'create', '--home', home, '--first-port', '0'], run);
-    if (created.code !== 0) throw new Error(created.errors);
-    const network = begin(['network', 'start', '--home', home], run);
-    networks.push(network);
-    await network.says('ready: ', SERVICES);
-  }
+const programs: ReturnType<typeof begin>[] = [];
+
+function start(...words: string[]) {
+  const program = begin(words, { passphrase });
+  programs.push(program);
+  return program;
+}
+
+async function startNetwork() {
+  const home = join(folder, 'net');
+  await types('network', 'create', '--home', home, '--first-port', '0');
+  const program = start('network', 'start', '--home', home);
+  await program.says('ready: ', SERVICES);
+  return program;
+}
+
+async function startNode(name: string) {
+  const home = join(folder, name);
+  const { address } = await createNode({ lock: { passphrase }, host: '127.0.0.1', port: 0, validatorPort: 0, home, name });
+  const program = start('node', 'up', '--home', home);
+  await program.says(address);
+  await program.says('"service":"pkg"');
+  return { home, address, program };
+}
+
+/** Two companies have the largest nodes. */
+async function foundNodes() {
+  const alder = await startNode('Alder');
+  const birch = await startNode('Birch');
+  const { id } = await types('node', 'found', birch.address, '--no-wait', '--home', alder.home);
+  while ((await types('authorities', 'approve', '--home', birch.home)).length === 0) await delay(1000);
+  await types('authorities', 'approve', id, '--home', birch.home);
+  await types('node', 'found', birch.address, '--home', alder.home);
+  return alder.program;
+}
+
+async function measure(what: string, program: { readonly pid: number }): Promise<void> {
   await delay(WARM_UP_SECONDS * 1000);
-  const [own = 0, released = 0] = await Promise.all(
-    networks.map(async ({ pid }) => {
-      const before = usedSeconds(String(pid));
-      await delay(SECONDS * 1000);
-      return (100 * (usedSeconds(String(pid)) - before)) / SECONDS;
-    }),
-  );
-  const result = `${own.toFixed(1)} % of a core; c9ea441 ${released.toFixed(1)} %; ratio ${(own / released).toFixed(2)}`;
-  console.log(result);
-  figure('A network at rest: 12 validators, an authority and 4 storage nodes', result);
+  const before = usageOf(program);
+  await delay(SECONDS * 1000);
+  const { seconds, megabytes } = usageOf(program);
+  const percent = (100 * (seconds - before.seconds)) / SECONDS;
+  report(what, `${percent.toFixed(1)} % of a core, ${megabytes.reduce((sum, each) => sum + each)} MB`);
+}
+
+try {
+  const network = await startNetwork();
+  const node = await foundNodes();
+  await Promise.all([
+    measure('A network at rest: 12 validators, an authority and 4 storage nodes', network),
+    measure('A node at rest: 6 validators, an authority and 2 storage nodes', node),
+  ]);
 } finally {
-  for (const network of networks) await network.end('SIGTERM');
+  for (const program of programs) await program.end('SIGTERM');
   rmSync(folder, { recursive: true });
 }

@@ -13,7 +13,6 @@ import { readServiceDescription, writeServiceDescription } from '../../core/serv
 import { networkFolders, smallestGroups } from '../../core/services/network/folders.ts';
 import { FOLLOW_MS } from '../../core/services/network/following.ts';
 import { begin, vouchsafe } from '../kit/command-line.ts';
-import { releasedCheckout } from '../kit/released-program.ts';
 import { projectRoot } from '../tidy/project.ts';
 import { figure } from './figures.ts';
 
@@ -24,9 +23,12 @@ const founder = networkFolders(at('Alder'), { proxies: 4, groups: smallestGroups
 const services: ReturnType<typeof begin>[] = [];
 
 /** Runs a command, and returns its JSON. A proposal that waits for approvals counts as a success. */
-async function run(line: string, home: string, checkout = projectRoot) {
+async function run(line: string, home: string) {
   const words = [...line.split(' '), line.startsWith('pkg ') ? '--network-home' : '--home', at(home), '--json'];
-  const { code, output, errors } = await vouchsafe(words, { checkout, ...(!/^authorities (list|node)/.test(line) && { passphrase }) });
+  const { code, output, errors } = await vouchsafe(words, {
+    checkout: projectRoot,
+    ...(!/^authorities (list|node)/.test(line) && { passphrase }),
+  });
   if (code !== 0 && !output.includes('AUTHORITIES_WAITING')) throw new Error(`${line}: ${errors}`);
   return JSON.parse(output);
 }
@@ -83,11 +85,11 @@ async function silenceChainNodes(): Promise<void> {
   await start('validator', ...founder.validators.flat());
 }
 
-async function secondsOf(line: string, home: string, checkout?: string): Promise<number> {
+async function secondsOf(line: string, home: string): Promise<number> {
   // Each command must find out by itself that the founder is silent.
   rmSync(at(`${home}/chain-failover.sealed`), { force: true });
   const begunMs = performance.now();
-  await run(line, home, checkout);
+  await run(line, home);
   return (performance.now() - begunMs) / 1000;
 }
 
@@ -98,11 +100,10 @@ try {
   for (const home of founder.proxies.slice(1)) await start('proxy', home);
   await addChainNode();
   const address = await addMember();
-  const commands: readonly (readonly [name: string, line: string, home: string, checkout?: string])[] = [
+  const commands: readonly (readonly [name: string, line: string, home: string])[] = [
     ...['identity show', 'status', 'catalogue list'].map((line) => [line, line, 'Ada'] as const),
     ...['network members list', 'authorities list'].map((line) => [line, line, 'Birch'] as const),
     ['network fund', `network fund ${address} 1`, 'Birch'],
-    ['identity show of c9ea441', 'identity show', 'Ada', await releasedCheckout('c9ea441')],
   ];
   const usual = new Map<string, number>();
   for (const [name, ...command] of commands) usual.set(name, Math.min(await secondsOf(...command), await secondsOf(...command)));

@@ -1,5 +1,5 @@
 /**
- * Times trades at the size of a real plant, and compares them with the released program and with DuckDB. Needs Linux's /proc.
+ * Times trades at the size of a real plant, and compares the import with DuckDB. Needs Linux's /proc.
  * Members type commands, so the times include starting the program and unlocking the home. A buyer's request is not counted.
  * `--only ROW,ROW` chooses rows, and `--scale 0.1` multiplies the number of rows in each file.
  */
@@ -8,7 +8,6 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { createProver } from '../../core/adapters/proving/prover.ts';
@@ -17,15 +16,14 @@ import { mapConcurrently } from '../../core/base/task-queue.ts';
 import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
 import { calculateWitness } from '../circuits/witness.ts';
 import { vouchsafeProcess } from '../kit/command-line.ts';
-import { releasedCheckout } from '../kit/released-program.ts';
 import { duckdb } from './duckdb.ts';
 import { figure } from './figures.ts';
-import { type Market, type Member, passphrase, startMarket } from './trade/market.ts';
+import { type Market, type Member, startMarket } from './trade/market.ts';
 import { type Measured, measure, together } from './trade/meter.ts';
 import { timeOfRow, writePlantFile } from './trade/plant-file.ts';
 
 /** The rows that need no running network come last, so idle services do not disturb them. */
-const rows = { large, part, import: importing, cells, tenfold, proof, demo };
+const rows = { large, part, import: importing, tenfold, proof, demo };
 const { values } = parseArgs({
   options: { only: { type: 'string', default: Object.keys(rows).join() }, scale: { type: 'string', default: '1' } },
 });
@@ -41,8 +39,7 @@ const LARGE_ROWS = scaled(1_500_000);
 const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-trade-'));
 let network: Promise<Market> | undefined;
-/** The owner and the buyer who use this program, and those who use the released one. */
-const pairs = new Map<string | undefined, { readonly owner: Member; readonly buyer: Member }>();
+let pair: { readonly owner: Member; readonly buyer: Member } | undefined;
 let largeImport: Measured<{ datasetId: string }> | undefined;
 
 try {
@@ -106,46 +103,16 @@ async function importing(): Promise<void> {
   const what = `Importing ${count(LARGE_ROWS)} rows of 15 columns, over DuckDB's reading`;
   const file = plantFile(LARGE_ROWS, 15);
   const database = await duckdb();
-  const { owner } = await members(await releasedCheckout('ffa6960'));
   heading(what);
   const ours = await step('dataset import', importLarge());
-  const released = await step('dataset import, released', importFile(owner, file));
   if ('missing' in database) return result(what, `not measured; the import takes ${seconds(ours.wall)}`, `4 times. ${database.missing}`);
   const read = () => run(...database.command(`CREATE TABLE plant AS FROM read_csv('${file}'); SELECT count(*) FROM plant`));
   const theirs = await step('DuckDB', measure(read));
   assert.match(theirs.result.stdout, new RegExp(`${LARGE_ROWS} rows`));
-  result(what, `${times(ours.wall / theirs.wall)}; released ${times(released.wall / theirs.wall)}`, '4 times');
+  result(what, times(ours.wall / theirs.wall), '4 times');
 }
 
-async function cells(): Promise<void> {
-  const what = `Recording and receiving ${count(20 * scaled(200_000))} cells, without proofs`;
-  const file = plantFile(scaled(200_000), 20);
-  const checkout = await releasedCheckout('ffa6960');
-  const current = await members();
-  const released = await members(checkout);
-  const script = fileURLToPath(new URL('./trade/released-step.ts', import.meta.url));
-  const releasedStep = ({ home }: Member, ...words: string[]) => run(process.execPath, [script, checkout, home, passphrase, ...words]);
-  const trade = async ({ owner, buyer }: typeof current, requestId: string, record: (datasetId: string) => Promise<unknown>) => {
-    const imported = await step('dataset import', importFile(owner, file));
-    const { datasetId } = imported.result;
-    const recorded = await step(
-      'record',
-      measure(() => record(datasetId)),
-    );
-    const { offerId } = await owner.types('offer', 'make', requestId, datasetId, '--columns', '2');
-    return together([imported, recorded, ...(await buy(buyer, offerId))]).wall;
-  };
-  heading(what);
-  const requestId = await ask(current.buyer, '--check-on-delivery');
-  const ours = await trade(current, requestId, (id) => current.owner.types('dataset', 'publish', id, '--no-proofs'));
-  print('  with the released program:');
-  const theirs = await trade(released, (await releasedStep(released.buyer, 'ask')).stdout, (id) =>
-    releasedStep(released.owner, 'record', id),
-  );
-  result(what, `${seconds(ours)}; released ${seconds(theirs)}; ${times(ours / theirs)}`, '0.2 times');
-}
-
-/** The programs take turns, so that a change in the machine's speed affects all of them. */
+/** The candidates take turns, so that a change in the machine's speed affects all of them. */
 async function proof(): Promise<void> {
   await stopNetwork();
   const what = 'A proof from inputs to verified, over the prover alone';
@@ -153,13 +120,11 @@ async function proof(): Promise<void> {
   const files = await provingFiles('readings');
   const witness = await calculateWitness('readings', statement.inputs);
   const engine = createWasmProver() ?? assert.fail('the fast prover does not work on this machine');
-  const { createProver: createReleased } = await import(`${await releasedCheckout('ffa6960')}/core/adapters/proving/prover.ts`);
-  const products = [createProver, createReleased as typeof createProver].map((create) => create(async () => files));
+  const product = createProver(async () => files);
   const candidates = [
     { name: 'the prover alone', atOnce: 1, prove: () => engine.prove(witness, new AbortController().signal) },
     // An owner's program has two proofs under way at a time.
-    { name: 'from inputs to verified', atOnce: 2, prove: async () => products[0]?.prove('readings', statement) },
-    { name: 'from inputs to verified, released', atOnce: 2, prove: async () => products[1]?.prove('readings', statement) },
+    { name: 'from inputs to verified', atOnce: 2, prove: () => product.prove('readings', statement) },
   ].map((candidate) => ({ ...candidate, seconds: 0 }));
   const turns = 2;
   const proofs = Math.min(8, scaled(8));
@@ -173,34 +138,25 @@ async function proof(): Promise<void> {
         each.seconds += (performance.now() - begun) / 1000 / proofs / turns;
       }
   } finally {
-    for (const prover of [engine, ...products]) await prover.close();
+    for (const prover of [engine, product]) await prover.close();
   }
   heading(`${what} (mean of ${turns * proofs})`);
   for (const each of candidates) print(`  ${each.name}`, `${each.seconds.toFixed(2)} s`);
-  const [alone, ours, theirs] = candidates.map((each) => each.seconds) as [number, number, number];
-  result(what, `${times(ours / alone)}; released ${times(theirs / alone)}`, '1.1 times');
+  const [alone, ours] = candidates.map((each) => each.seconds) as [number, number];
+  result(what, times(ours / alone), '1.1 times');
 }
 
 async function demo(): Promise<void> {
   await stopNetwork();
   const what = 'The demo, with keys at hand';
-  const checkout = await releasedCheckout('ffa6960');
-  // Makes the keys if they are missing. Both programs take them from the same cache.
+  // Makes the keys if they are missing.
   for (const circuit of ['requirement', 'readings']) await provingFiles(circuit);
-  const show = async (program: { checkout?: string }) => {
-    const { code, errors } = await vouchsafeProcess(['demo', ...(scale < 1 ? ['--rows', String(scaled(22_695))] : [])], program);
+  const show = async () => {
+    const { code, errors } = await vouchsafeProcess(['demo', ...(scale < 1 ? ['--rows', String(scaled(22_695))] : [])]);
     assert.equal(code, 0, errors);
   };
   heading(what);
-  const ours = await step(
-    'demo',
-    measure(() => show({})),
-  );
-  const theirs = await step(
-    'demo, released',
-    measure(() => show({ checkout })),
-  );
-  result(what, `${seconds(ours.wall)}; released ${seconds(theirs.wall)}; ${times(ours.wall / theirs.wall)}`, '0.67 times');
+  figure(what, seconds((await step('demo', measure(show))).wall));
 }
 
 function market(): Promise<Market> {
@@ -214,10 +170,9 @@ async function stopNetwork(): Promise<void> {
   await (await running)?.stop();
 }
 
-async function members(checkout?: string) {
+async function members() {
   const { admit } = await market();
-  const pair = pairs.get(checkout) ?? { owner: await admit(checkout), buyer: await admit(checkout) };
-  pairs.set(checkout, pair);
+  pair ??= { owner: await admit(), buyer: await admit() };
   return pair;
 }
 

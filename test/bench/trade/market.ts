@@ -1,4 +1,4 @@
-/** A network of twelve validators whose members type commands, each with this program or with the released one. */
+/** A network of twelve validators whose members type commands. */
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { rmSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { vouchsafe } from '../../kit/command-line.ts';
 import { createStoryNetwork } from '../../kit/story-network.ts';
 import { projectRoot } from '../../tidy/project.ts';
 
-export const passphrase = 'a passphrase of a benchmark';
+const passphrase = 'a passphrase of a benchmark';
 
 export type Market = Awaited<ReturnType<typeof startMarket>>;
 export type Member = Awaited<ReturnType<Market['admit']>>;
@@ -27,10 +27,10 @@ export async function startMarket(folder: string) {
   await Promise.all(services.filter(({ kind }) => kind !== 'validator').map(start));
   let members = 0;
   return {
-    /** Adds a member who uses the program in `checkout`. The home has the real passphrase hash, so each command pays for unlocking. */
-    async admit(checkout?: string) {
+    /** Adds a member. The home has the real passphrase hash, so each command pays for unlocking. */
+    async admit() {
       const home = join(folder, `member-${++members}`);
-      const types = (...words: string[]) => responseOf([...words, '--home', home], checkout);
+      const types = (...words: string[]) => responseOf([...words, '--home', home]);
       const { applicationId } = await types('join', '--network', join(network, 'network.json'), '--name', 'Ada');
       await responseOf(['pkg', 'approve', applicationId, '--network-home', network]);
       const { pseudonyms } = await types('identity', 'enrol', '--count', '1');
@@ -44,8 +44,8 @@ export async function startMarket(folder: string) {
   };
 }
 
-async function responseOf(words: readonly string[], checkout = projectRoot) {
-  const { code, output, errors } = await vouchsafe([...words, '--json'], { passphrase, msMax: 3_600_000, checkout });
+async function responseOf(words: readonly string[]) {
+  const { code, output, errors } = await vouchsafe([...words, '--json'], { passphrase, msMax: 3_600_000, checkout: projectRoot });
   assert.equal(code, 0, `${words.join(' ')}: ${errors}`);
   return JSON.parse(output);
 }
