@@ -48,7 +48,7 @@ export function processorSeconds(): number {
 }
 
 /** Returns the processor time that a running process and its descendants have used, in seconds. */
-export function usedSeconds(id: string): number {
+function usedSeconds(id: string): number {
   const ticks = [id, ...descendants(id)].flatMap((each) => procFile(`${each}/stat`).split(') ')[1]?.split(' ').slice(11, 13) ?? []);
   return ticks.reduce((sum, each) => sum + Number(each), 0) / TICKS_A_SECOND;
 }
