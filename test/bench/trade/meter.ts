@@ -47,12 +47,6 @@ export function processorSeconds(): number {
   return (Number(user) + Number(system)) / TICKS_A_SECOND;
 }
 
-/** Returns the processor time that a running process and its descendants have used, in seconds. */
-function usedSeconds(id: string): number {
-  const ticks = [id, ...descendants(id)].flatMap((each) => procFile(`${each}/stat`).split(') ')[1]?.split(' ').slice(11, 13) ?? []);
-  return ticks.reduce((sum, each) => sum + Number(each), 0) / TICKS_A_SECOND;
-}
-
 export function descendants(id: string): string[] {
   const children = procFile(`${id}/task/${id === 'self' ? process.pid : id}/children`).match(/\d+/g) ?? [];
   return children.flatMap((child) => [child, ...descendants(child)]);
