@@ -8,7 +8,7 @@ import { vouchsafe } from '../../kit/command-line.ts';
 import { createStoryNetwork } from '../../kit/story-network.ts';
 import { projectRoot } from '../../tidy/project.ts';
 
-const passphrase = 'a passphrase of a benchmark';
+export const passphrase = 'a passphrase of a benchmark';
 
 export type Market = Awaited<ReturnType<typeof startMarket>>;
 export type Member = Awaited<ReturnType<Market['admit']>>;
