@@ -27,10 +27,13 @@ export function companyName(typed: string): string {
   });
 }
 
-/** Whether Latin, Cyrillic or Greek letters stand beside letters or digits of another script. */
+/** Matches all but the usual Latin letters, accents and punctuation. No table of look-alikes is complete. */
+const rareBesideLatin = /[^ -\u017f\u2010-\u201fƏəẞ€\p{sc=Inherited}]/u;
+
+/** Whether Latin, Cyrillic or Greek letters stand beside another script. Beside Latin, phonetic letters and symbols count as one. */
 export function mixesScripts(name: string): boolean {
+  const decomposed = name.normalize('NFKD');
+  if (/\p{sc=Latin}/u.test(decomposed)) return rareBesideLatin.test(decomposed);
   const letters = name.normalize('NFKC').match(/(?!\p{sc=Common})[\p{L}\p{N}]/gu) ?? [];
-  return [/\p{sc=Latin}/u, /\p{sc=Cyrillic}/u, /\p{sc=Greek}/u].some(
-    (script) => new Set(letters.map((letter) => script.test(letter))).size > 1,
-  );
+  return [/\p{sc=Cyrillic}/u, /\p{sc=Greek}/u].some((script) => new Set(letters.map((letter) => script.test(letter))).size > 1);
 }

@@ -77,6 +77,7 @@ function appearance(name: string): string {
   return plain(plain(name).normalize('NFKD'))
     .toLowerCase()
     .replace(/[^\p{L}\p{M}\p{N}]|[\p{Lm}\p{Default_Ignorable_Code_Point}\p{sc=Inherited}]/gu, '')
+    .replace(/(?<=^|[\d\p{sc=Latin}\p{sc=Cyrillic}\p{sc=Greek}])\p{M}+/gu, '')
     .replaceAll('m', 'rn')
     .replaceAll('w', 'vv');
 }

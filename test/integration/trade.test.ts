@@ -497,7 +497,7 @@ describe('terms of use', () => {
     expect((await run('buyer', 'terms', 'show', termsHash(text))).output).toBe(`${text}\n`);
     expect((await run('buyer', 'purchase', 'accept', offerId, '--terms', termsHash(text))).code).toBe(0);
     expect((await run('buyer', 'purchase', 'export', offerId, at('oven.csv'))).code).toBe(0);
-    expect(readFileSync(at('oven.csv.about.txt'), 'utf8')).toContain(text);
+    expect(readFileSync(at('oven.csv.about.txt'), 'utf8')).toContain('\n    For your company only.\n    Do not pass it on.');
     buyer = await net.reopen('buyer');
     await advanceBuying(buyer, BigInt(offerId), all);
 

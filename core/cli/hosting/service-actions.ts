@@ -201,7 +201,7 @@ export async function decideName(
 
 function warnOfMixedScripts(applicationId: string, name: string): void {
   if (mixesScripts(name))
-    printMessage(`Warning: the name of ${applicationId} mixes scripts, such as Latin and Cyrillic. It may imitate another company's name.`);
+    printMessage(`Warning: the name of ${applicationId} mixes scripts or has rare characters. It may imitate another company's name.`);
 }
 
 const judgedSteps = { 1: 'the header', 2: 'the file', 3: 'the table', 4: 'the root' } as const;

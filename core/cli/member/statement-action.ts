@@ -28,7 +28,7 @@ export async function statement(month: string | undefined, options: HomeOptions 
   );
   for (const { atSeconds, kind, wei, money, subject, other } of entries) {
     print(`${formatSeconds(BigInt(atSeconds))}  ${kind}  ${amountWords(wei, money, currency)}  ${subject}`.trimEnd());
-    if (names.of(other) !== null) print(`  With ${names.words(other)}`);
+    print(`  With ${names.words(other)}`);
   }
   print(resultLine(found));
   if (options.out !== undefined) await saveSheet(options.out, ownSheet(found, english, Date.now()));

@@ -292,7 +292,7 @@ function printListing(listing: ListingView & { readonly priced?: PricedView | nu
     ...(priced ? [priceLine(priced)] : []),
     ...(priced?.sampleMs ? [`Sampling: about one row every ${Number((priced.sampleMs / 1000).toPrecision(3))} s`] : []),
     ...(priced?.feed ? [`Deadline: ${deadlineWords(priced.recordWithinSeconds)}`] : []),
-    ...(priced?.description ? priced.description.split('\n') : []),
+    ...(priced?.description ? priced.description.split('\n').map((line) => `> ${line}`) : []),
     `Columns: ${names.join(', ')}${moreColumns === 0 ? '' : ` and ${moreColumns} more`}`,
     ...(keywords.length === 0 ? [] : [`Keywords: ${keywords.join(', ')}`]),
     termsWords(hashOf(terms), home),

@@ -80,7 +80,7 @@ function readingLines({ width, columns, sample, shown }: PreviewView): string[] 
   const lines: string[] = [];
   for (const [position, { kind, step, runs }] of columns.entries())
     lines.push(
-      `${names[position]}: ${kind}${kind === 'number' && step !== null ? ` ${precisionWords(step)}` : ''}`,
+      `Column ${JSON.stringify(names[position])}: ${kind}${kind === 'number' && step !== null ? ` ${precisionWords(step)}` : ''}`,
       ...chartLines(runs ?? []),
     );
   if (shown < width) lines.push(`The preview has room for the content of the first ${shown} columns.`);

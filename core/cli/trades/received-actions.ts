@@ -96,7 +96,7 @@ export function save(offer: string, file: string, options: HomeOptions): Promise
     const bytes = saved.bytes;
     const sha256 = saved.sha256?.slice(2);
     addResult<'purchase save'>({ file, name, bytes, sha256 });
-    print(`${name}: ${bytes} bytes, SHA-256 ${sha256}, saved as ${file}`);
+    print(`File ${JSON.stringify(name)}: ${bytes} bytes, SHA-256 ${sha256}, saved as ${file}`);
     printNotePath(file);
   });
 }

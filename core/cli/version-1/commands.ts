@@ -58,7 +58,7 @@ export function savePurchase(call: Call, offer: string, file: string): Promise<b
   return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
     const { sha256, bytes, name } = await call('received.save', { offerId, path: resolve(file), keepsExisting: true });
     addResult<'purchase save'>({ file, name, bytes, sha256: sha256?.slice(2) });
-    print(`${name}: ${bytes} bytes, SHA-256 ${sha256?.slice(2)}, saved as ${file}`);
+    print(`File ${JSON.stringify(name)}: ${bytes} bytes, SHA-256 ${sha256?.slice(2)}, saved as ${file}`);
   });
 }
 

@@ -4,10 +4,9 @@ import { basename } from 'node:path';
 import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
 import { utf8 } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { visibleText } from '../../../base/visible-text.ts';
 import { notePathOf } from '../../../operations/purchases.ts';
 import type { TradingHome } from '../home/ports.ts';
-import { checkLines, type NoteWords, noteText, type Origin, roundingLines, type SavedFile, termsOrReason, tradeLines } from './origin.ts';
+import { checkLines, indentedTerms, type NoteWords, noteText, type Origin, roundingLines, type SavedFile, tradeLines } from './origin.ts';
 
 export interface JoinedPurchase {
   readonly offerId: string;
@@ -43,9 +42,8 @@ export async function writeJoinedNote(
   ];
   const parts = [noteText(paragraphs, words)];
   for (const terms of new Set(purchases.flatMap(({ origin }) => origin.stated.terms ?? []))) {
-    const text = visibleText(words.spoken(await termsOrReason(participant, terms)));
-    // The indent keeps one owner's terms from passing as those of another owner.
-    parts.push(`${words.spoken(say`Terms of use (SHA-256 ${terms.slice(2)}):`)}\n${text.replaceAll(/^/gm, '    ')}`);
+    const text = await indentedTerms(participant, terms, words);
+    parts.push(`${words.spoken(say`Terms of use (SHA-256 ${terms.slice(2)}):`)}\n${text}`);
   }
   await writeFileAtomically(notePathOf(file.path), utf8(`${parts.join('\n\n')}\n`));
 }

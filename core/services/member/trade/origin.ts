@@ -147,11 +147,11 @@ export async function writeOriginNote(participant: TradingHome, offerId: string,
     file.notes ?? [],
     [terms === null ? say`The owner attached no terms of use.` : say`Terms of use (SHA-256 ${terms.slice(2)}):`],
   ];
-  // Only the terms may have line breaks, and they come last. A title with a line break could otherwise forge a line of the note.
-  const ending = terms === null ? '' : `${visibleText(words.spoken(await termsOrReason(participant, terms)))}\n`;
+  const ending = terms === null ? '' : `${await indentedTerms(participant, terms, words)}\n`;
   await writeFileAtomically(notePathOf(file.path), utf8(`${noteText(paragraphs, words)}\n${ending}`));
 }
 
+/** Removes line breaks within a line, because a title could otherwise forge a line of the note. */
 export function noteText(paragraphs: readonly (readonly LocalizedText[])[], { spoken }: NoteWords): string {
   return paragraphs
     .filter((lines) => lines.length > 0)
@@ -195,7 +195,12 @@ export function tradeLines({ owner, confirmed, requirement, request, datasetId, 
   ];
 }
 
-export function termsOrReason(participant: TradingHome, terms: Hex): Promise<LocalizedText> {
+/** The indent keeps an owner's terms from passing for a line of the note, such as a confirmed name. */
+export async function indentedTerms(participant: TradingHome, terms: Hex, { spoken }: NoteWords): Promise<string> {
+  return visibleText(spoken(await termsOrReason(participant, terms))).replaceAll(/^/gm, '    ');
+}
+
+function termsOrReason(participant: TradingHome, terms: Hex): Promise<LocalizedText> {
   return termsText(participant, terms).then(verbatim, (error: unknown) => {
     // After a restore, the home must fetch the text of the terms again. If that fetch fails, the buyer still gets the data.
     // The note then contains the hash of the terms, but not their text.

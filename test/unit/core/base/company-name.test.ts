@@ -21,6 +21,7 @@ test.each([
   ['Metering Ltd', 'Ｍｅｔｅｒｉｎｇ Ltd'],
   ['Metering Ltd', 'rneter1ng Itd'],
   ['Metering Ltd', 'Métering\u02bc Ltd'],
+  ['Metering Ltd', 'Mete\u0e3aring Ltd\u05c4'],
   ['Apex', '\u0410\u0420\u0415\u0425'],
   ['Nova', '\u039d0\u03bda'],
   ['Straße AG', 'STRASSE AG'],
@@ -32,9 +33,15 @@ test.each([
 test('tells other names apart', () => {
   expect(looksAlike('Metering Ltd', 'Metering Ltd, Bremen')).toBe(false);
   expect(looksAlike('HRB 12345', 'HRB 12346')).toBe(false);
+  expect(looksAlike('मीटर', 'मोटर')).toBe(false);
   expect(looksAlike('計測', '計量')).toBe(false);
 });
 
 test('finds mixed scripts', () => {
   expect(['M\u0435tering', 'Müller & Co. 2', 'Завод 7', 'メーター株式会社'].map(mixesScripts)).toEqual([true, false, false, false]);
+});
+
+test('warns of rare letters and symbols in a Latin name, but not of usual accents', () => {
+  for (const name of ['Met\uab32ring Ltd', 'Metering Ltd\ua78f', 'METERING L\u22a4D']) expect(mixesScripts(name), name).toBe(true);
+  for (const name of ['Łódź – „Straße“', 'Điện lực Việt', 'Ørsted A/S', 'L’Oréal®', 'Țiriac']) expect(mixesScripts(name), name).toBe(false);
 });

@@ -2,10 +2,22 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { AuthorityOperatorClient } from '../../../../../core/adapters/http/clients/authority.ts';
 import type { PkgClient } from '../../../../../core/adapters/http/clients/pkg.ts';
+import type { AuthorityContext } from '../../../../../core/services/authority/context.ts';
+import { PkgNames } from '../../../../../core/services/authority/pkg/names.ts';
+import { Applications, newApplication } from '../../../../../core/services/authority/pkg/state.ts';
+import { countNames } from '../../../../../core/sharing/authorities/member-lists.ts';
 import { nameDigest } from '../../../../../core/sharing/confirmed-name.ts';
 import type { NameDecision, NameRequest } from '../../../../../core/sharing/name-messages.ts';
 import { pkgNetwork } from '../../../../kit/pkg-network.ts';
-import { codeOf, createWorld, freshKeySigner, freshPseudonym, network, type World } from '../../../../kit/services-scene.ts';
+import {
+  codeOf,
+  createWorld,
+  freshKeySigner,
+  freshPseudonym,
+  MemoryDocuments,
+  network,
+  type World,
+} from '../../../../kit/services-scene.ts';
 
 const NAME = 'Metering Ltd';
 const LOOK_ALIKE = 'METERING  Ltd.';
@@ -94,4 +106,23 @@ test('only a revocation frees the name', async () => {
 
 test('logs no name', () => {
   expect(JSON.stringify(world.events)).not.toMatch(/metering/i);
+});
+
+test('takes over a name only from a majority, for a kept member, and without a look-alike', async () => {
+  const documents = new MemoryDocuments();
+  const applications = await Applications.open(documents);
+  const names = await PkgNames.open({ documents, applications, log: () => undefined } as unknown as AuthorityContext);
+  const member = async (name: string, isKept?: true) => {
+    const applicantKey = freshKeySigner().keyId;
+    await applications.save({ ...newApplication(applicantKey, { name, contact: 'phone', roles: 1 }, 0), state: 'approved', isKept });
+    return { applicantKey, name };
+  };
+  const kept = await member(NAME, true);
+  expect(countNames([[kept, kept], []])).toEqual([{ name: kept, companies: 1 }]);
+  await names.keep(kept, false);
+  await names.keep(await member('Other Ltd'), true);
+  expect(names.confirmed()).toEqual([]);
+  await names.keep(kept, true);
+  await names.keep(await member(LOOK_ALIKE, true), true);
+  expect(names.confirmed()).toEqual([kept]);
 });

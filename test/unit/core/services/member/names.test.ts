@@ -4,12 +4,15 @@ import { DatabaseSync } from 'node:sqlite';
 import { expect, test, vi } from 'vitest';
 import type { z } from 'zod';
 import type { Hex } from '../../../../../core/base/bytes.ts';
+import { saveDelegate } from '../../../../../core/services/member/delegates/records.ts';
+import type { Participant } from '../../../../../core/services/member/home/participant.ts';
 import { recordsIn } from '../../../../../core/services/member/home/person-home.ts';
 import type { TradingHome } from '../../../../../core/services/member/home/ports.ts';
 import { requireOwnerName } from '../../../../../core/services/member/names/demands.ts';
 import { confirmedNames } from '../../../../../core/services/member/names/directory.ts';
 import { publishedEntries } from '../../../../../core/services/member/names/nodes.ts';
 import { checkNameAtPayment, demandName, keptName } from '../../../../../core/services/member/names/purchases.ts';
+import { nameRecords, restoreNames } from '../../../../../core/services/member/naming/records.ts';
 import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
 import type { NameEntry } from '../../../../../core/sharing/confirmed-name.ts';
 import type { CatalogueProxy } from '../../../../../core/sharing/trade/ports.ts';
@@ -174,4 +177,17 @@ test('a purchase needs exactly the demanded name, and keeps it after a revocatio
   expect(await confirmedNames(home)).toEqual([]);
   expect(await codeOf(checkNameAtPayment(home, '2', address, true))).toBe('OWNER_NOT_NAMED');
   expect(await codeOf(node.client().namePage('0x'))).toMatch(/REVOKED/);
+});
+
+test("a delegate's key, a node and a minority cannot make the member's home ask for a name", async () => {
+  const { address, entry, reader } = await scene();
+  const entries = [entry([0, 1])];
+  const home = reader([serving(entries)]) as Participant;
+  const funding = { pseudonymIndex: 0, payout: address, workingBalance: '1', topUpsMax: '1' };
+  await saveDelegate(home.documents, { number: 0, name: 'gateway', address, state: 'working', ...funding });
+  await restoreNames(home);
+  expect(await nameRecords(home)).toEqual([]);
+  entries.push(entry());
+  await restoreNames(home);
+  expect(await nameRecords(home)).toMatchObject([{ name, holder: { kind: 'delegate' } }]);
 });
