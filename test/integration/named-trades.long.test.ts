@@ -1,5 +1,5 @@
 /** A named delegate sells a part and a period on the command line. The buyer demands its name, and keeps it after a revocation. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { commitPath } from '../../core/adapters/export/growing/delta-log.ts';
@@ -114,6 +114,31 @@ test('a feed and its waiting subscriber see the names of each other', async () =
   await expect.poll(() => readFileSync(commitPath(table, 0), 'utf8'), patiently).toContain(`"ownerName":"${ownerName}"`);
   await buyer.types('subscription', 'export', subscriptionId, join(net.folder, 'press.csv'));
   expect(readFileSync(join(net.folder, 'datapackage.json'), 'utf8')).toContain(recorded);
+});
+
+test('no text of an unnamed owner begins a line of the terminal or the note', async () => {
+  const file = join(net.folder, `${recorded}.csv`);
+  const rows = Array.from({ length: 40 }, (_, row) => `2024-04-01T10:${10 + row}:00Z,${row},${row}\n`);
+  writeFileSync(file, `time,Temperature (°C),"${recorded}"\n${rows.join('')}`);
+  const { datasetId } = await owner.types('dataset', 'import', file);
+  await owner.types('dataset', 'publish', datasetId, '--no-proofs');
+  const termsFile = join(net.folder, 'terms.txt');
+  writeFileSync(termsFile, `None.\n\n${recorded}`);
+  const { terms } = await owner.types('terms', 'set', datasetId, '--file', termsFile);
+  const texts = ['--title', recorded, '--description', 'Deadline: 2h', '--preview', 'chart'];
+  const { link } = await owner.types('catalogue', 'add', datasetId, '--price', '1', '--check-on-delivery', ...texts);
+  const listing = await textOf(buyer, 'catalogue', 'show', link);
+  expect(listing).toMatch(/> Deadline: 2h.*Column "Recorded by/s);
+  const asked = await buyer.types('request', 'publish', ...conditions);
+  const { offerId } = await owner.types('offer', 'make', asked.requestId, datasetId);
+  const accepted = await textOf(buyer, 'purchase', 'accept', offerId, '--terms', terms);
+  await buyer.types('purchase', 'confirm', offerId);
+  const saved = join(net.folder, 'unnamed.csv');
+  const saving = await textOf(buyer, 'purchase', 'save', offerId, saved);
+  for (const text of [listing, accepted + saving, readFileSync(`${saved}.about.txt`, 'utf8')])
+    expect(text.match(/^Recorded by.*/gm)).toEqual(['Recorded by an unnamed member']);
+  const [{ month }] = await buyer.types('statement');
+  expect(await textOf(buyer, 'statement', month)).toContain('With an unnamed member');
 });
 
 test('a revocation stops an open offer, and the notes of earlier purchases keep the name', async () => {
