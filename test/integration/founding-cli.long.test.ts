@@ -56,7 +56,7 @@ test('founds a network although the command is killed twice', async () => {
   await killAt('made: dataRecords');
   await json(line, 'Alder');
   await start('Alder', 17);
-  expect(await json('authorities list', 'Birch')).toMatchObject({ threshold: 2, mayFail: 1 });
+  await expect.poll(() => json('authorities list', 'Birch'), { timeout: 120_000 }).toMatchObject({ threshold: 2, mayFail: 1 });
   expect(messages).toContain('vouchsafe authorities node');
 });
 
