@@ -33,7 +33,7 @@ describe('text', () => {
   );
 
   test('gets visible markers in both directions: when it is sent to a window, and when a window sends it', () => {
-    const person = { address: `0x${'11'.repeat(20)}`, mine: false, roles: [], trades: 0 };
+    const person = { address: `0x${'11'.repeat(20)}`, confirmedName: null, mine: false, roles: [], trades: 0 };
     expect(personView.parse({ ...person, name: 'Ada\u202e' }).name).toBe('Ada\ufffd');
     expect(contract['person.name'].request.parse({ address: person.address, name: ' Ada\u200b ' }).name).toBe('Ada\ufffd');
   });
