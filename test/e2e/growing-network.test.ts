@@ -46,6 +46,7 @@ test('an invited company restores its backup, approves a payment, and is removed
   await open('Authorities');
   await says(alder, /^These earlier backups contain the network’s whole secret/);
 
+  await approveProposal(birch, 'Keep the following members');
   await handsAt(birch.window).open('Members');
   await birch.window.getByRole('row', { name: /Ada/ }).waitFor();
   birch = await moved(birch);

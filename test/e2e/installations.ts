@@ -51,9 +51,9 @@ export async function runAuthority({ window }: RunningApp, company: string, host
 
 /** Checks that the waiting proposal contains the text `words`, and approves it. Exactly one proposal must be waiting. */
 export async function approveProposal({ window }: RunningApp, words: string | RegExp): Promise<void> {
-  const { open, press, agree } = handsAt(window);
+  const { open, agree } = handsAt(window);
   await open('Authorities');
-  await press('Approve');
+  await window.locator('section', { hasText: words }).getByRole('button', { name: 'Approve', exact: true }).click();
   await window.getByRole('dialog').getByText(words).waitFor();
   await agree('Approve');
   await window.getByRole('dialog').waitFor({ state: 'detached' });

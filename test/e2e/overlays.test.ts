@@ -117,9 +117,10 @@ describe('accessibility and layout of overlays', () => {
       const { app, window, userData } = running;
       await window.getByRole('button', { name: 'Lock now' }).click();
       await window.getByRole('heading', { name: 'Vouchsafe is locked' }).waitFor();
-      await check('locked');
+      // The prompt also opens by itself. During the check, it could do so in German.
       await window.getByRole('button', { name: 'Unlock' }).click();
       const page = await secretPage(app);
+      await check('locked');
       faults.push(...(await checkSecret(running, 'secret-unlock', page)));
       await typePassphrase(page, 'not this one');
       await page.getByRole('alert').filter({ hasText: 'This is not the passphrase.' }).waitFor();
