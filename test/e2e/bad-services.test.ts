@@ -2,7 +2,7 @@
  * Tests services that keep crashing, have damaged files or have a wrong clock. The window must report the problem while the rest of the
  * app keeps working. Once the cause is fixed, the service must recover with all its data.
  */
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { start as startValidator, type Validator } from '../../core/services/validator/validator.ts';
@@ -101,23 +101,23 @@ describe('damaged files', () => {
     writeFileSync(path, bad);
     return () => writeFileSync(path, good);
   }
-  /** Returns the largest file in `folder` whose name ends with `end`. */
-  const largest = (folder: string, end: string) =>
-    readdirSync(folder)
-      .filter((name) => name.endsWith(end))
-      .map((name) => join(folder, name))
-      .toSorted((one, other) => statSync(other).size - statSync(one).size)[0] as string;
 
   test('if a ledger is damaged a second time, only its validator group stops, and restoring the files repairs that group', async () => {
     const { window, app } = running;
     const group = `validator-${network}-1`;
     const damaged = 'validator-1-1';
+    // At a restart, LevelDB turns its log into a table.
+    await ask(window, 'ownNetwork.stopGroup', { networkId: network, group: 0 });
+    await ask(window, 'ownNetwork.startGroup', { networkId: network, group: 0 });
     await ask(window, 'ownNetwork.stop', { networkId: network });
     const ledger = join(running.userData, 'networks', network, damaged, 'ledger');
     // A validator replaces a damaged ledger automatically, but only once. It keeps the old ledger in the folder `ledger-damaged`. Create
     // that folder, so the validator treats the following damage as the second one.
     mkdirSync(`${ledger}-damaged`);
-    const heal = damage(largest(ledger, '.ldb') ?? largest(ledger, '.log'));
+    // Damage every table, because the folder may hold tables that LevelDB no longer reads.
+    const tables = readdirSync(ledger).filter((name) => name.endsWith('.ldb'));
+    expect(tables).not.toEqual([]);
+    const repairs = tables.map((name) => damage(join(ledger, name)));
     await handsAt(window).become('Operator');
     await window.getByRole('button', { name: 'Start', exact: true }).click();
     // A group's process starts slowly on a busy machine.
@@ -133,7 +133,7 @@ describe('damaged files', () => {
     await ask(window, 'ownNetwork.fund', { networkId: network, address: pseudonyms[0]?.address ?? '', amount: '5' });
     const { online, blockNumber } = await ask(window, 'network.status', {});
     expect(online).toBe(true);
-    heal();
+    for (const repair of repairs) repair();
     await window.getByRole('button', { name: 'Start all parts' }).click();
     await until(
       'the group',

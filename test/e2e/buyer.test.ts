@@ -151,7 +151,8 @@ test('the buyer saves the data with a note on its origin, and opens the folder o
   await check('saved');
   expect(readFileSync(path, 'utf8').trim().split('\n')).toHaveLength(601);
   const note = readFileSync(`${path}.about.txt`, 'utf8');
-  for (const part of [TERMS, 'Price in coins: 5', 'Every value between 50 and 110', 'as the offer stated']) expect(note).toContain(part);
+  expect(note).toContain(TERMS.replace(/^/gm, '    '));
+  for (const part of ['Price in coins: 5', 'Every value between 50 and 110', 'as the offer stated']) expect(note).toContain(part);
   // A test cannot drive the system's file manager, so record the call instead.
   const shown = await app.evaluateHandle(({ shell }) => {
     const paths: string[] = [];
