@@ -6,7 +6,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { cachedKnownPowers } from '../kit/ceremony-files.ts';
 import type { RunningApp } from './app.ts';
-import { ask, until } from './bridge.ts';
+import { restarted } from './app-processes.ts';
+import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { approveProposal, backedUp, expectGoodLayout, moved, runAuthority, says, start } from './installations.ts';
 import { launchSample } from './sample-app.ts';
@@ -56,11 +57,7 @@ test('an invited company restores its backup, approves a payment, and is removed
   await approveProposal(birch, payment.address);
   await handsAt(birch.window).press('Run a validator here');
   await says(birch, /^Your authority reads the chain only from http:\/\/127\.0\.0\.1:/);
-  await until(
-    "the restart of Birch's authority",
-    () => ask(birch.window, 'app.services', {}),
-    (services) => services.some(({ kind, state }) => kind === 'pkg' && state === 'running'),
-  );
+  await restarted(birch, 'pkg', 0); // a planned restart is not counted
 
   await pick('Actions for Birch', 'Remove');
   await agree('Propose the change');
