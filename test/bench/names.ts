@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
+import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { retry } from '../../core/adapters/system/polling.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
@@ -54,6 +55,8 @@ async function addOwners(): Promise<void> {
     await owner.outbox.perform(`fund-${number}`, owner.keysOf(0).account, { method: 'transfer', to: address, value: 10n ** 17n });
     await owner.membership.enrol(1);
     await advanceName(owner, newRecord({ kind: 'pseudonym', number, address }, name), 'request');
+    // An authority answers five requests a second for one member.
+    await delay(1000);
   }
 }
 
