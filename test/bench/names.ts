@@ -4,11 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
-import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { retry } from '../../core/adapters/system/polling.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
-import { isAppError } from '../../core/base/app-error.ts';
 import { toHex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import { ready, spawnService, stopService } from '../../core/demo/service-processes.ts';
@@ -55,8 +52,6 @@ async function addOwners(): Promise<void> {
     await owner.outbox.perform(`fund-${number}`, owner.keysOf(0).account, { method: 'transfer', to: address, value: 10n ** 17n });
     await owner.membership.enrol(1);
     await advanceName(owner, newRecord({ kind: 'pseudonym', number, address }, name), 'request');
-    // An authority answers five requests a second for one member.
-    await delay(1000);
   }
 }
 
@@ -85,8 +80,7 @@ async function addListing(index: number, title: string): Promise<void> {
     preview: null,
     feed: null,
   });
-  const isLimited = (error: unknown) => isAppError(error, 'REQUEST_RATE_LIMITED');
-  await Promise.all(proxies.map((proxy) => retry(() => proxy.putListing(signed), isLimited, { everyMs: 500, forMs: 10_000 })));
+  await Promise.all(proxies.map((proxy) => proxy.putListing(signed)));
 }
 
 /** Makes the two calls of `catalogue list`, each time in a newly opened home. */

@@ -15,7 +15,7 @@ export interface Pace {
 }
 
 /** Resolves after `ms`, or as soon as the signal aborts. */
-function sleep(ms: number, { signal, timers = systemTimers }: Pace): Promise<void> {
+export function sleep(ms: number, { signal, timers = systemTimers }: Pick<Pace, 'signal' | 'timers'>): Promise<void> {
   return new Promise((resolve) => {
     const end = () => {
       cancel();

@@ -5,7 +5,6 @@
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import type { ProxyClient } from '../../adapters/http/clients/proxy.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
-import { retry } from '../../adapters/system/polling.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type InventoryCursor, type InventoryItem, PAGE_ITEMS } from '../../sharing/copies.ts';
@@ -85,7 +84,7 @@ export class Copier {
     const untilMs = performance.now() + TURN_MS;
     if (queue.takeOverflow(signingKey)) this.#cursors.delete(signingKey);
     do {
-      const { items, next } = await this.#paced(() => client.inventory(this.#cursors.get(signingKey), signal));
+      const { items, next } = await client.inventory(this.#cursors.get(signingKey), signal);
       if (!queue.hasRoom(signingKey)) return false;
       queue.add(signingKey, await index.reading(() => this.#unsettled(items)));
       this.#cursors.set(signingKey, next);
@@ -142,15 +141,10 @@ export class Copier {
     // A deletion carries its mark, so it needs nothing from the peer.
     if (item.kind !== 'deletion' && this.#failedRounds.has(peer.signingKey)) return 'away';
     try {
-      return await this.#paced(() => kind.copy(item, peer));
+      return await kind.copy(item, peer);
     } catch (error) {
       if (isAppError(error) && absentCodes.includes(error.code)) return 'absent';
       throw error;
     }
-  }
-
-  #paced<Result>(step: () => Promise<Result>): Promise<Result> {
-    const isLimited = (error: unknown) => isAppError(error, 'REQUEST_RATE_LIMITED');
-    return retry(step, isLimited, { everyMs: 500, forMs: 5000, signal: this.#options.signal });
   }
 }

@@ -63,7 +63,7 @@ export function noMajority({ members, size, threshold }: Panel, { values, failur
       ? say`Your network file lists too few of the current authorities.`
       : say`This step needs ${threshold} of the ${size} authorities. No usable answer came from: ${names.join(', ')}.`;
   // A busy authority says why, for example that the chain has halted.
-  const busy = [...failures.values()].find(({ code }) => code === 'SERVICE_BUSY');
+  const busy = [...failures.values()].find(({ code }) => code === 'SERVICE_BUSY' || code === 'REQUEST_RATE_LIMITED');
   return new AppError(
     'SERVICE_UNREACHABLE',
     {

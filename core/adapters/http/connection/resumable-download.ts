@@ -10,20 +10,18 @@ import { createReadStream, existsSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { english, say } from '../../../base/sentence.ts';
 import { type HomeLock, isHeldByAnother, lockFile } from '../../home/home-lock.ts';
 import { renameDurably, writeFailure, writing } from '../../system/atomic-file.ts';
-import { poll, retry } from '../../system/polling.ts';
+import { poll } from '../../system/polling.ts';
 import type { RequestSigner } from '../request-signature.ts';
 import type { ServiceConnection } from './service-connection.ts';
 
 /** The number of bytes in one range request. The whole range is buffered in memory. */
 const rangeBytes = 4 * 2 ** 20;
 const lockRetryMs = 100;
-/** On a fast line, a large file needs more requests per second than a service allows. The download then waits. */
-const limitedPace = { everyMs: 100, mostMs: 1000, forMs: 10_000 };
 
 interface FileDownload {
   /** The URL path of the file. It begins with the API version, such as `/v1/`. */
@@ -108,8 +106,7 @@ async function sha256Of(path: string): Promise<Hex> {
 async function readRange(connection: ServiceConnection, download: FileDownload, start: number, end: number): Promise<Uint8Array> {
   const { path, signer, signal } = download;
   const request = { method: 'GET', path, headers: { range: `bytes=${start}-${end}` }, responseBytesMax: rangeBytes, signer, signal };
-  const isLimited = (error: unknown) => isAppError(error, 'REQUEST_RATE_LIMITED');
-  const response = await retry(() => connection.request(request), isLimited, { ...limitedPace, signal });
+  const response = await connection.request(request);
   if (response.status !== 206 || response.body.length !== end - start + 1)
     throw connection.malformed(say`it is not the requested part of the file`);
   return response.body;

@@ -13,6 +13,7 @@ import { localizedTextShape } from '../../../base/localized-text-shape.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { english, type Sentence, say, sentenceOf, verbatim } from '../../../base/sentence.ts';
 import { isAllowedUrl } from '../../../sharing/network-file.ts';
+import { sleep } from '../../system/polling.ts';
 import { type RequestSigner, signRequest } from '../request-signature.ts';
 import { connectionFault } from './connection-reason.ts';
 import { type Destination, send } from './outgoing.ts';
@@ -95,10 +96,22 @@ export class ServiceConnection {
 
   /**
    * Sends a request and returns the response, even if the response has an error status.
-   * If the service has closed a pooled connection, we sign the request again and retry once. This is safe: all our requests are idempotent.
+   * At the service's rate limit, we pause as long as it asks and send the request again, unless that would exceed `timeoutMsMax` in all.
    * @throws AppError `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`
    */
   async exchange(request: ServiceRequest): Promise<ServiceResponse> {
+    const untilMs = performance.now() + Math.min(timeoutMsMax, this.#options.timeoutMs ?? timeoutMsMax);
+    for (;;) {
+      const response = await this.#exchangeWithoutPause(request);
+      const pauseMs = 1000 * Number(response.headers.get('retry-after'));
+      const isWorthWaiting = response.status === 429 && pauseMs >= 1000 && performance.now() + pauseMs <= untilMs;
+      if (!isWorthWaiting) return response;
+      await sleep(pauseMs, { signal: request.signal });
+    }
+  }
+
+  /** If the service has closed a pooled connection, we sign the request again and retry once. All our requests are idempotent. */
+  async #exchangeWithoutPause(request: ServiceRequest): Promise<ServiceResponse> {
     try {
       return await this.#exchangeOnce(request);
     } catch (error) {
@@ -127,7 +140,7 @@ export class ServiceConnection {
     let waitedMs = 0;
     const isKnown = performance.now() < (silentSince.get(this.#base) ?? Number.NEGATIVE_INFINITY) + silenceMs.remembered;
     const timer = setInterval(() => {
-      if (waitedMs === 0) this.exchange({ method: 'GET', path: '/v1/info', signal: ended.signal }).then(end, end);
+      if (waitedMs === 0) this.#exchangeWithoutPause({ method: 'GET', path: '/v1/info', signal: ended.signal }).then(end, end);
       waitedMs += silenceMs.step;
       if (waitedMs < (isKnown ? silenceMs.again : silenceMs.first)) return;
       if (!isKnown) silentSince.set(this.#base, performance.now());

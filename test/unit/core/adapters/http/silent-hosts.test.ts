@@ -1,4 +1,4 @@
-/** Tests requests to several hosts, of which one accepts connections and never answers. */
+/** Tests requests to hosts that never answer, or that ask for a pause. */
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -11,12 +11,12 @@ import { say } from '../../../../../core/base/sentence.ts';
 import { resultsOf } from '../../../../../core/sharing/service-ports.ts';
 
 /** The connection's own timeout is longer than the test's, so a test fails if it waits for a silent host. */
-async function hostThat(listener: RequestListener): Promise<ServiceConnection> {
+async function hostThat(listener: RequestListener, timeoutMs = 3_600_000): Promise<ServiceConnection> {
   const server = createServer(listener);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return new ServiceConnection({ url, serviceName: say`network`, clock: systemClock, random: systemRandom, timeoutMs: 3_600_000 });
+  return new ServiceConnection({ url, serviceName: say`network`, clock: systemClock, random: systemRandom, timeoutMs });
 }
 
 const silent = () => hostThat(() => undefined);
@@ -45,4 +45,30 @@ test('asks no other host if the first one answers', async () => {
   const asked: string[] = [];
   await askFirst(['first', 'second'], async (host) => asked.push(host));
   expect(asked).toEqual(['first']);
+});
+
+test.each(['3600', '0', '-1', '0.001', 'soon', ''])('does not repeat a request if the host asks for the pause "%s"', async (pause) => {
+  let requests = 0;
+  const host = await hostThat((_, response) => {
+    requests++;
+    response.writeHead(429, { 'retry-after': pause }).end();
+  });
+  expect(await host.exchange({ method: 'GET', path: '/v1/work' })).toMatchObject({ status: 429 });
+  expect(requests).toBe(1);
+});
+
+test('gives up on a host that asks for one pause after another', async () => {
+  const host = await hostThat((_, response) => response.writeHead(429, { 'retry-after': '1' }).end(), 3_000);
+  expect(await host.exchange({ method: 'GET', path: '/v1/work' })).toMatchObject({ status: 429 });
+});
+
+test('sends nothing more after a cancelled pause', async () => {
+  const cancelled = new AbortController();
+  let requests = 0;
+  const host = await hostThat((_, response) => {
+    requests++;
+    response.writeHead(429, { 'retry-after': '5' }).end(() => setTimeout(() => cancelled.abort('cancelled'), 100));
+  });
+  await expect(ask(host, cancelled.signal)).rejects.toBe('cancelled');
+  expect(requests).toBe(1);
 });

@@ -267,6 +267,11 @@ describe('the PKG', () => {
     expect(await codeOf(client.apply(freshKeySigner(), person))).toBe('PKG_APPLICATIONS_FULL');
   });
 
+  it('its client waits at the rate limit, so a long series of requests succeeds', async () => {
+    const { client, applicant, applicationId } = await approved();
+    for (let count = 0; count < 70; count++) expect((await client.application(applicant, applicationId)).state).toBe('approved');
+  });
+
   it('limits new applications per IP address', async () => {
     world.chain.failure = offline();
     const { url } = await world.startPkg({ limits: { applicationRate: { burst: 1, perSecond: 0.01 } } });
