@@ -34,11 +34,11 @@ export function eventsOfServices(listeners: Listeners) {
   const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
   // A company that joins gets the names of all members at once.
   const nameNotices = new RateLimiter({ burst: 1, perSecond: 1 / 60 }, systemClock);
-  const notifyOperator = (pkg: string, title: LocalizedText): void => {
+  const notifyOperator = (pkg: string, title: LocalizedText, limiter?: RateLimiter): void => {
     const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
     // If the user is setting up a profile, a new membership application probably comes from that profile. So show no notification.
     const isOwn = tasks.views().some(({ kind, state }) => kind.startsWith('profile.') && state === 'running');
-    if (network === undefined || isOwn) return;
+    if (network === undefined || isOwn || (limiter?.take(pkg) ?? 0) > 0) return;
     // A notification can appear on a locked screen, so this notification omits the applicant's name.
     // The notification appears even if the window has the focus, because the current screen may not list applications.
     showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {
@@ -70,7 +70,7 @@ export function eventsOfServices(listeners: Listeners) {
       installation.updateProfile(profile, { watchesFolder: value === true });
     if (event === 'notice' && profile !== undefined) showNotice(notices, profile, value);
     if (event === 'application-received') notifyOperator(service, say`Somebody wants to join`);
-    if (event === 'name-pending' && nameNotices.take(service) === 0) notifyOperator(service, say`A member asks for a confirmed name`);
+    if (event === 'name-pending') notifyOperator(service, say`A member asks for a confirmed name`, nameNotices);
     if (event === 'approval-needed') announceProposal(service);
     if (event !== 'changed' && event !== 'data.changed') return;
     const parsed = topicsEvent.safeParse(value).data;

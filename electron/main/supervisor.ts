@@ -7,6 +7,7 @@ import { AppError, isAppError } from '../../core/base/app-error.ts';
 import { english, say, sentenceOf } from '../../core/base/sentence.ts';
 import { type ErrorView, errorView } from '../../core/operations/shapes.ts';
 import { type Handlers, Link, type Port, viewOfError } from '../../core/services/hosting/link.ts';
+import { operatorEvents } from '../operator-events.ts';
 import { serviceWords } from '../service-words.ts';
 import type { ServiceKind, ServiceView } from '../views.ts';
 import type { ServiceLogs } from './service-logs.ts';
@@ -60,12 +61,7 @@ const stopMsMax = 10_000;
 const failingCode = 'SERVICE_FAILING';
 /** The events that services send, apart from log lines. */
 const eventNames = [
-  'application-received',
-  'pseudonyms-enrolled',
-  'approval-needed',
-  'network-joined',
-  'network-file-renewed',
-  'share-received',
+  ...operatorEvents,
   'backup-saved',
   'changed',
   'data.changed',

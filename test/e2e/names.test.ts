@@ -7,6 +7,7 @@ import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { launchSample, type SampleApp } from './sample-app.ts';
 import { chooseFile } from './system-dialogs.ts';
+import { hearShell } from './system-words.ts';
 import { checkWindow } from './window-checks.ts';
 
 const patient = { timeout: 120_000 };
@@ -89,7 +90,9 @@ test('a member learns what a name reveals, and why a name is refused', async () 
   expect(await ask(running.window, 'app.tasks', {})).toContainEqual(expect.objectContaining({ kind: 'naming.request' }));
   await askFor('ADA  Machines Ltd.');
   await sees('is confirmed for another member');
+  const shell = await hearShell(running.app);
   await askFor(MIXED);
+  await expect.poll(shell.notices, patient).toContainEqual(expect.stringContaining('A member asks for a confirmed name'));
   await check('pending', 'Pseudonym 1 · Feeds and subscriptions');
   await reviewName();
   await check('review', 'mixes alphabets');
