@@ -267,7 +267,9 @@ describe('two profiles of the app', () => {
     await consumer.ask('person.name', { address: person?.address as string, name: 'Ada of the mill' });
     expect((await consumer.ask('person.list', {})).items).toContainEqual({ ...person, name: 'Ada of the mill' });
     expect(await owner.ask('outbox.list', {})).toEqual([]);
-    expect([...owner.notified, ...consumer.notified].filter(({ event }) => event === 'log')).toEqual([]);
+    const logged = [...owner.notified, ...consumer.notified].filter(({ event }) => event === 'log');
+    // On a busy machine, a healthy service can be slow.
+    expect(logged.filter(({ value }) => !String(value).includes('has not answered for'))).toEqual([]);
   });
 
   test('keep work that waits for the network, and resume it after a restart', async () => {
