@@ -86,7 +86,7 @@ function isWorthRepeating(error: Error, failure: unknown): boolean {
   // Do not retry after a timeout, because the service would probably hang again.
   if (isAppError(failure, 'SERVICE_UNREACHABLE')) return (failure.cause as { name?: unknown } | undefined)?.name !== 'TimeoutError';
   const status = error instanceof DetailedError ? error.originalResponse?.getStatus() : undefined;
-  return status !== undefined && [409, 423, 429, 503].includes(status);
+  return status !== undefined && [409, 423, 503].includes(status);
 }
 
 /** A chunk of the file. tus-js-client takes it from `fileSource` and passes it to our request. The library needs the field `size`. */

@@ -101,6 +101,14 @@ describe('ciphertext transfers', () => {
     expect(Buffer.compare(readFileSync(destination), file.content)).toBe(0);
   });
 
+  it("an upload waits if it is faster than the proxy's rate limit", async () => {
+    const file = sourceFile(1000);
+    const { url } = await world.startProxy({ limits: { signerRate: { burst: 1, perSecond: 1 } } });
+    const client = await world.proxyClient(url, owner);
+    await client.uploadCiphertext(file);
+    expect(await client.ciphertextSize(file.sha256)).toBe(file.bytes);
+  });
+
   it('an upload resumes at any offset after the proxy restarts', async () => {
     const file = sourceFile(200_000);
     let service = await world.startProxy();
