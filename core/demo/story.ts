@@ -1,5 +1,5 @@
 /**
- * Runs the demo against live services. The demo has ten stages, which roughly follow the stages of the paper (docs/spec/encryption.md).
+ * Runs the demo against live services. The demo has ten stages, which roughly follow the stages of the paper (docs/paper.md).
  * The owner and the buyer each have their own home.
  * Every stage checks the existing state first, so an interrupted run resumes and repeats nothing.
  */

@@ -1,4 +1,4 @@
-/** Checks that the commands and options in the manual and the operator's guide exist. manual.long.test.ts runs those of the manual. */
+/** Checks that the commands, options and screens in the documentation exist. manual.long.test.ts runs the commands of the manual. */
 import { expect, test } from 'vitest';
 import { commandLine } from '../../core/cli/command-line.ts';
 import { mentionedCommands } from '../kit/manual-commands.ts';
@@ -16,9 +16,17 @@ function unknownWords(words: readonly string[], command = program): string[] {
 }
 
 test('every command and option that the pages mention exists', () => {
-  const commands = pages.flatMap(mentionedCommands);
+  const commands = [...pages, 'README.md', 'docs/paper.md'].flatMap(mentionedCommands);
   expect(commands).toContainEqual(['network', 'start', '--home', 'net']);
   expect(commands.filter((words) => unknownWords(words).length > 0).map((words) => words.join(' '))).toEqual([]);
+});
+
+test('every screen and button that the page on the paper names is a text of the app', () => {
+  const files = projectFiles().filter((file) => file.startsWith('renderer/texts/en/'));
+  const texts = new Set(files.flatMap((file) => Object.values(JSON.parse(readProjectFile(file)))));
+  const labels = [...readProjectFile('docs/paper.md').matchAll(/\*\*(.+?)\*\*/g)].map(([, label]) => label);
+  expect(labels).toContain('My data');
+  expect(labels.filter((label) => !texts.has(label))).toEqual([]);
 });
 
 test("the app's help has the title of every page, and of no other", () => {
