@@ -1,5 +1,5 @@
 /**
- * Stores the backup schedule of a network's folder or of a service's home, and says when a backup is due (docs/operate/back-up-and-upgrade.md).
+ * Stores the backup schedule of a network's folder or of a service's home, and says when a backup is due (docs/operate/back-up.md).
  * The settings and the record of backups are separate files, so a command can change the settings while a backup runs.
  * Backups include neither file. A restored copy therefore never removes the backups of its original.
  */

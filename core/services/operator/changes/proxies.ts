@@ -1,5 +1,5 @@
 /**
- * Changes the proxies of a network (docs/spec/single-services.md).
+ * Changes the proxies of a network (docs/operate/single-services.md).
  * The list of proxies in a deployed market cannot change, so each change deploys an additional market.
  */
 
