@@ -13,8 +13,10 @@ const long = ['test/**/*.long.test.ts'];
 /** Twelve validator processes under load need the whole machine, so this test runs alone. */
 const soak = ['test/integration/soak-each-fault.long.test.ts'];
 const endToEnd = ['test/e2e/**/*.test.ts'];
-/** These tests call programs that exist only on Linux. */
-const linuxTools = [
+/** These tests need programs, devices, signals or loopback addresses that macOS or Windows lacks. */
+export const linuxTools = [
+  'test/**/*-linux.test.ts',
+  'test/integration/{headless,node-founding,proxy-script,rpc-for-others,shell-command}.test.ts',
   'test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,run,test-user}.test.ts',
   'test/unit/core/adapters/system/core-files.test.ts',
 ];
