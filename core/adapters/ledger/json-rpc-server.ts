@@ -11,6 +11,7 @@ import websocket from '@fastify/websocket';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import type { WebSocket } from 'ws';
 import { AppError } from '../../base/app-error.ts';
+import { urlHost } from '../../base/hosts.ts';
 import { say } from '../../base/sentence.ts';
 import { handleRpc, type RpcGuest, type RpcHandler, type RpcSession, refuseRpc, rpcErrorCodes } from '../../ledger/json-rpc.ts';
 import { requestBytesMax, webSocketBufferedBytesMax, webSocketsMax } from '../../ledger/limits.ts';
@@ -19,6 +20,7 @@ import { frontAddress, isForwarded, trustInFront } from '../http/server/forwardi
 import { defaultHttpLimits, type ListenAddress } from '../http/server/http-service.ts';
 import { boundConnections } from '../http/server/listening.ts';
 import { networkOf, RateLimiter } from '../http/server/rate-limiter.ts';
+import { hostToBind } from '../system/ip-addresses.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { Guests } from './guests.ts';
 
@@ -58,7 +60,7 @@ interface ServerOptions {
  */
 export async function startJsonRpcServer({ listen, handler, refusal }: ServerOptions): Promise<JsonRpcServer> {
   const { host, port, tls, front, publicHosts = [] } = listen;
-  if (!loopbackNames.has(host) && tls === undefined) {
+  if (!loopbackNames.has(urlHost(host)) && tls === undefined) {
     throw new AppError('LEDGER_HOST_REFUSED', {
       what: say`The JSON-RPC server cannot listen on ${host} without a certificate.`,
       consequence: 'Clients on other machines could not verify the server. Nothing was started.',
@@ -123,14 +125,14 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
   });
 
   try {
-    return { url: await server.listen({ host: host === '[::1]' ? '::1' : host, port }), close: () => server.close() };
+    return { url: await server.listen({ host: await hostToBind(host, port), port }), close: () => server.close() };
   } catch (error) {
     await server.close();
     if (!(error instanceof Error && 'code' in error && error.code === 'EADDRINUSE')) throw error;
     throw new AppError(
       'LEDGER_PORT_TAKEN',
       {
-        what: say`Port ${String(port)} of ${host} is in use by another program.`,
+        what: say`Port ${String(port)} of ${urlHost(host)} is in use by another program.`,
         consequence: 'The validator did not start; its ledger is unchanged.',
         remedy: 'Stop the other program and start again. Other machines expect this service on this port.',
       },

@@ -3,7 +3,9 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { AppError } from '../../base/app-error.ts';
+import { urlHost } from '../../base/hosts.ts';
 import { say } from '../../base/sentence.ts';
+import { canListen, hostToBind, isWildcard } from './ip-addresses.ts';
 
 /**
  * Services get ports from this range, which lies outside the ephemeral ports that the system assigns to outgoing connections.
@@ -35,26 +37,30 @@ export async function freePorts(count: number): Promise<number[]> {
 /** Checks that `count` consecutive ports, starting at `first`, are available. @throws AppError `SERVICE_PORT_TAKEN` */
 export async function requireFreePorts(host: string, first: number, count: number): Promise<void> {
   for (let port = first; port < first + count; port++) {
-    const server = await heldAt(port, host);
-    if (server === null)
+    if (!(await isFree(host, port)))
       throw new AppError(
         'SERVICE_PORT_TAKEN',
         {
-          what: say`Port ${String(port)} of ${host} cannot be used. Another program uses it, or you lack permission to open it.`,
+          what: say`Port ${String(port)} of ${urlHost(host)} cannot be used. Another program uses it, or you lack permission to open it.`,
           consequence: 'Nothing was created.',
           remedy: say`Stop the other program, or choose ${count} other ports with --first-port.`,
         },
         { data: { host, port } },
       );
-    await once(server.close(), 'close');
   }
 }
 
+async function isFree(host: string, port: number): Promise<boolean> {
+  // On macOS and Windows, a program on the loopback address does not block the wildcard, but it takes the local clients.
+  if (isWildcard(host) && !(await canListen('127.0.0.1', port))) return false;
+  return canListen(await hostToBind(host, port), port);
+}
+
 /** Listens on a port. Returns null if the port is unavailable. */
-function heldAt(port: number, host = '127.0.0.1'): Promise<Server | null> {
+function heldAt(port: number): Promise<Server | null> {
   return new Promise((resolve) => {
     const server = createServer().once('error', () => resolve(null));
-    server.listen(port, host, () => resolve(server));
+    server.listen(port, '127.0.0.1', () => resolve(server));
   });
 }
 

@@ -5,6 +5,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { hostAndPort } from '../../base/hosts.ts';
 import { listed, type Sentence, say, sentenceOf } from '../../base/sentence.ts';
 import { pollMs } from '../../consensus/limits.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
@@ -144,7 +145,7 @@ function learnerNotReady({ hasConnected, fault }: Report, newest: number): AppEr
 }
 
 function notReady({ validator, hasConnected, isOutdated, fault }: Report, newest: number): AppError {
-  const address = `${validator.host}:${validator.port}`;
+  const address = hostAndPort(validator);
   if (isOutdated)
     return new AppError('VALIDATORS_OUTDATED', {
       what: say`The validator at ${address} runs a version of Vouchsafe that cannot follow this change.`,

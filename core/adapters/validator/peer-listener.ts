@@ -3,13 +3,16 @@
  * The listener therefore limits the number of unfinished handshakes, and the rate of handshakes from each IP network.
  * All validators of one process that listen on the same address share one listener.
  */
+import { once } from 'node:events';
 import type { AddressInfo, Socket } from 'node:net';
 import { createSecureContext, createServer, type SecureContext, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { bareHost, hostAndPort, urlHost } from '../../base/hosts.ts';
 import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { networkOf, type RateLimit, RateLimiter } from '../http/server/rate-limiter.ts';
+import { canonicalAddress, hostToBind, isWildcard } from '../system/ip-addresses.ts';
 import { type PeerFault, type PeerFaultCode, peerFault } from './peer-faults.ts';
 
 export interface ListenerLimits {
@@ -118,7 +121,7 @@ export class PeerListener {
   /** Returns the local address of a validator on this port. Its public address may be unreachable from behind the same router. */
   localAddressOf(transportKey: Hex): { readonly host: string; readonly port: number } | undefined {
     if (!this.#has(transportKey)) return undefined;
-    return { host: ['0.0.0.0', '::'].includes(this.#host) ? '127.0.0.1' : this.#host, port: this.port };
+    return { host: isWildcard(this.#host) ? '127.0.0.1' : bareHost(this.#host), port: this.port };
   }
 
   get port(): number {
@@ -176,18 +179,12 @@ export class PeerListener {
 }
 
 function remoteOf(socket: Socket): string {
-  return `${socket.remoteAddress ?? 'unknown'}:${socket.remotePort ?? 0}`;
+  return hostAndPort({ host: canonicalAddress(socket.remoteAddress ?? 'unknown'), port: socket.remotePort ?? 0 });
 }
 
 async function listen(server: Server, host: string, port: number): Promise<void> {
   try {
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen(port, host, () => {
-        server.off('error', reject);
-        resolve();
-      });
-    });
+    await once(server.listen(port, await hostToBind(host, port)), 'listening');
   } catch (cause) {
     const reason = String((cause as NodeJS.ErrnoException).code);
     const isTaken = reason === 'EADDRINUSE';
@@ -195,8 +192,8 @@ async function listen(server: Server, host: string, port: number): Promise<void>
       isTaken ? 'TRANSPORT_PORT_TAKEN' : 'TRANSPORT_NOT_LISTENING',
       {
         what: isTaken
-          ? say`Another program listens on port ${port} of ${host}.`
-          : say`It is not possible to listen on port ${port} of ${host} (${reason}).`,
+          ? say`Another program listens on port ${port} of ${urlHost(host)}.`
+          : say`It is not possible to listen on port ${port} of ${urlHost(host)} (${reason}).`,
         consequence: 'The validator did not start, and other validators cannot reach it.',
         remedy: isTaken
           ? 'Stop the other program and start again. Other machines expect this service on this port.'

@@ -5,12 +5,13 @@
  * Delivery is not guaranteed: the transport drops messages for slow or offline peers, and counts the dropped messages.
  */
 import { constants, type KeyObject, type X509Certificate } from 'node:crypto';
-import { isIP } from 'node:net';
 import { connect, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import type { Hex } from '../../base/bytes.ts';
+import { hostAndPort } from '../../base/hosts.ts';
 import { type RateLimit, TokenBucket } from '../../base/token-bucket.ts';
 import type { Envelope } from '../../consensus/runtime.ts';
 import { networkOf, RateLimiter } from '../http/server/rate-limiter.ts';
+import { canonicalAddress } from '../system/ip-addresses.ts';
 import {
   type Allowance,
   inboundRate,
@@ -338,7 +339,12 @@ export class PeerTransport {
       const [leaving] = [...this.#observers].sort(([, left], [, right]) => staying(left) - staying(right));
       if (leaving !== undefined) this.#forget(...leaving);
     }
-    const address = { name: key, transportKey: key, host: socket.remoteAddress ?? 'unknown', port: socket.remotePort ?? 0 };
+    const address = {
+      name: key,
+      transportKey: key,
+      host: canonicalAddress(socket.remoteAddress ?? 'unknown'),
+      port: socket.remotePort ?? 0,
+    };
     const peer = newPeer(address, { bytes: new TokenBucket(observerRate), partCost: observerPartCostBytes });
     this.#observers.set(key, peer);
     return peer;
@@ -374,7 +380,7 @@ export class PeerTransport {
   /** Handles a closed connection or a failed attempt. */
   #onClosed(peer: Peer, code: PeerFaultCode | null, cause?: unknown): void {
     peer.aloneSinceMs = nowMs();
-    if (code !== null) peer.fault = peerFault(code, addressOf(peer.address), cause);
+    if (code !== null) peer.fault = peerFault(code, hostAndPort(peer.address), cause);
     if (code === 'PEER_GARBAGE' || code === 'PEER_FLOOD' || code === 'PEER_LIES') peer.cutOffUntilMs = nowMs() + this.#limits.cutOffMs;
     if (this.#isClosed || !this.#calls(peer)) return;
     const { retryMs, retryMaxMs } = this.#limits;
@@ -393,7 +399,7 @@ export class PeerTransport {
 function statusOf(peer: Peer): PeerStatus {
   return {
     name: peer.address.name,
-    address: addressOf(peer.address),
+    address: hostAndPort(peer.address),
     state: stateOf(peer),
     ...peer.counters,
     queuedBytes: peer.connection?.queuedBytes ?? 0,
@@ -437,10 +443,6 @@ function stateOf(peer: Peer): PeerState {
   if (peer.connection !== null) return peer.connection.isGreeted ? 'connected' : 'greeting';
   if (nowMs() < peer.cutOffUntilMs) return 'cut-off';
   return peer.calling === null ? 'waiting' : 'calling';
-}
-
-function addressOf({ host, port }: PeerAddress): string {
-  return isIP(host) === 6 ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
 function isHandshakeError(error: Error): boolean {

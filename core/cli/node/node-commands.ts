@@ -9,7 +9,7 @@ export function nodeCommand(): Command {
   const node = new Command('node').description("run your company's part of a network: authority, validators and storage");
   homeCommand(node, 'up', 'create or start the node, and print its address', { home: "the node's folder" })
     .option('--name <text>', "your company's name")
-    .option('--host <name>', 'host name or IPv4 address at which other machines reach the node (default: only this machine)')
+    .option('--host <name>', 'host name or IP address at which other machines reach the node (default: only this machine)')
     .option('--port <number>', 'the port that members dial (at first 17800, or 443 with --reverse-proxy)')
     .option('--validator-port <number>', "the port for other companies' validators (at first 17801)")
     .option('--listen <address>', "ADDRESS:PORT at which the members' connections arrive, if they are forwarded")

@@ -22,7 +22,7 @@ export function addPlanCommands(node: Command): void {
     .action(async (company, options) => (await import('./plan-actions.ts')).remove(company, options));
 
   planCommand('move', 'give your running node a new address and certificate, and propose them')
-    .requiredOption('--host <name>', 'the new host name or IPv4 address')
+    .requiredOption('--host <name>', 'the new host name or IP address')
     .option('--new-certificate', "replace the node's own certificate, also if the host stays")
     .option('--port <number>', 'a new port for members')
     .option('--validator-port <number>', "a new port for other companies' validators")

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { keepHeapSmall } from '../../adapters/system/small-heap.ts';
+import { bareHost } from '../../base/hosts.ts';
 import { createNode } from '../../services/node/creation.ts';
 import { textIn } from '../../services/node/files.ts';
 import { startNode } from '../../services/node/manager.ts';
@@ -67,9 +68,9 @@ export function placeFrom(flags: PlaceFlags) {
 }
 
 function listenAddress(text: string): { host: string; port: number } {
-  const [, host, port] = /^\[?(.+?)\]?:(\d{1,5})$/.exec(text) ?? [];
+  const [, host, port] = /^(.+):(\d{1,5})$/.exec(text) ?? [];
   if (host === undefined) throw argumentInvalid('--listen takes an address and a port, such as 127.0.0.1:17800');
-  return { host, port: Number(port) };
+  return { host: bareHost(host), port: Number(port) };
 }
 
 async function describe(home: string, card: NodeCard): Promise<void> {

@@ -3,7 +3,9 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Registry } from '@prometheus-io/client';
+import { hostToBind } from '../../adapters/system/ip-addresses.ts';
 import { AppError } from '../../base/app-error.ts';
+import { hostAndPort, urlHost } from '../../base/hosts.ts';
 import { say } from '../../base/sentence.ts';
 
 export class MetricsPage {
@@ -21,18 +23,18 @@ export class MetricsPage {
   /** Returns the URL of the page. @throws AppError `METRICS_NOT_SERVED` */
   async listen(host: string, port: number): Promise<string> {
     this.#server.maxConnections = 32;
-    await once(this.#server.listen(port, host), 'listening').catch((cause: NodeJS.ErrnoException) => {
+    await once(this.#server.listen(port, await hostToBind(host, port)), 'listening').catch((cause: NodeJS.ErrnoException) => {
       throw new AppError(
         'METRICS_NOT_SERVED',
         {
-          what: say`Metrics cannot be served at ${[host, port].join(':')} (${String(cause.code)}).`,
+          what: say`Metrics cannot be served at ${hostAndPort({ host, port })} (${String(cause.code)}).`,
           consequence: 'Nothing was started and nothing was changed.',
           remedy: 'Pass a free port of this machine to --metrics.',
         },
         { cause },
       );
     });
-    return `http://${host}:${(this.#server.address() as AddressInfo).port}/metrics`;
+    return `http://${urlHost(host)}:${(this.#server.address() as AddressInfo).port}/metrics`;
   }
 
   close(): void {

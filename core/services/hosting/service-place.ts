@@ -1,6 +1,8 @@
 /** Chooses the listen address of a service that a company adds to a network. */
 import { type CertificateFiles, readCertificate } from '../../adapters/http/certificates/service-certificate.ts';
+import { ALL_ADDRESSES } from '../../adapters/system/ip-addresses.ts';
 import { AppError } from '../../base/app-error.ts';
+import { isDialable, urlHost } from '../../base/hosts.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { ServicePlace } from './service-description.ts';
 
@@ -22,8 +24,8 @@ export function placeOf({ port, reach }: PlacePlan, code: string): ServicePlace 
     new AppError(code, { what, consequence: 'Nothing was created.', remedy: 'Correct the settings and try again.' });
   if (!(port >= 1 && port <= 65_535)) throw invalid(say`The port must be a number from 1 to 65535.`);
   if (reach === undefined) return { host: '127.0.0.1', port };
-  const address = /^[0-9A-Za-z.-]{1,253}$/.test(reach.host) ? URL.parse(`https://${reach.host}:${port}`) : null;
-  if (address === null) throw invalid(say`"${reach.host}" is neither the name of a machine nor an IPv4 address.`);
+  if (!isDialable(reach.host)) throw invalid(say`"${reach.host}" is neither the name of a machine nor an IP address.`);
   if (reach.tls !== undefined) readCertificate(reach.tls);
-  return { host: '0.0.0.0', port, publicHosts: [address.host], tls: reach.tls ?? 'sealed' };
+  const address = new URL(`https://${urlHost(reach.host)}:${port}`);
+  return { host: ALL_ADDRESSES, port, publicHosts: [address.host], tls: reach.tls ?? 'sealed' };
 }

@@ -8,6 +8,7 @@ import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { freePorts } from '../../adapters/system/free-ports.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
+import { bareHost } from '../../base/hosts.ts';
 import { networkNameMax } from '../../base/limits.ts';
 import { withoutJoiners } from '../../base/names.ts';
 import { say } from '../../base/sentence.ts';
@@ -84,7 +85,7 @@ async function createFolder(options: NodeOptions): Promise<NodeCard> {
   const { home, lock } = options;
   const present = await presentAuthority(home, lock);
   const name = checkedName(options, present?.isSole && options.name !== undefined ? undefined : present?.name);
-  const host = options.host ?? (present?.url.startsWith('https:') ? new URL(present.url).hostname : undefined);
+  const host = options.host ?? (present?.url.startsWith('https:') ? bareHost(new URL(present.url).hostname) : undefined);
   const taken = [...(await portsInUse(home)), options.port, options.validatorPort, options.listen?.port];
   const free = (await freePorts(2 + LOCAL_PORTS + taken.length)).filter((port) => !taken.includes(port));
   const portFor = (given: number | undefined, usual: number) => (host === undefined || given === 0 ? (free.shift() as number) : usual);
@@ -131,7 +132,7 @@ function checkedName(options: NodeOptions, present: string | undefined): string 
 }
 
 async function changedPlace(known: NodePlace, options: NodeOptions): Promise<NodePlace> {
-  const host = options.host?.toLowerCase() ?? known.host;
+  const host = options.host === undefined ? known.host : bareHost(options.host.toLowerCase());
   const kept = options.direct ? undefined : known;
   const place = {
     host,
@@ -168,7 +169,7 @@ async function withFront<Result>({ home, lock }: NodeOptions, work: (front: Docu
 function cardFor(place: NodePlace, keys: NodeKeys, root: NetworkAuthority, signer: RequestKey): NodeCard {
   const url = originOf(place);
   const urls = nodeUrls(url);
-  const host = hostnameOf(place);
+  const host = bareHost(hostnameOf(place));
   const authority = isPinned(place) ? root : undefined;
   const content = {
     version: 1 as const,

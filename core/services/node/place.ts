@@ -1,7 +1,9 @@
 /** Where a node is reached, and where it listens. */
 import { isIP } from 'node:net';
 import { z } from 'zod';
+import { ALL_ADDRESSES } from '../../adapters/system/ip-addresses.ts';
 import { AppError } from '../../base/app-error.ts';
+import { bareHost, urlHost } from '../../base/hosts.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { placeOf } from '../hosting/service-place.ts';
 
@@ -27,16 +29,17 @@ export const nodePlaceSchema = z.strictObject({
 export type NodePlace = z.infer<typeof nodePlaceSchema>;
 
 export function originOf({ host, port }: NodePlace): string {
-  return new URL(host === undefined ? `http://${LOOPBACK}:${port}` : `https://${host}:${port}`).origin;
+  return new URL(host === undefined ? `http://${LOOPBACK}:${port}` : `https://${urlHost(host)}:${port}`).origin;
 }
 
-/** Returns the host as it appears in URLs and certificates. */
+/** Returns the host as it appears in URLs and beside root certificates. */
 export function hostnameOf(place: NodePlace): string {
   return new URL(originOf(place)).hostname;
 }
 
 export function listenHostOf(place: NodePlace): string {
-  return hostnameOf(place) === LOOPBACK ? LOOPBACK : '0.0.0.0';
+  const host = bareHost(hostnameOf(place));
+  return host === LOOPBACK || host === '::1' ? host : ALL_ADDRESSES;
 }
 
 export function frontListenOf(place: NodePlace): { host: string; port: number } {

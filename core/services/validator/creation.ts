@@ -15,12 +15,14 @@ import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { partialSuffix, writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { freePorts } from '../../adapters/system/free-ports.ts';
+import { ALL_ADDRESSES } from '../../adapters/system/ip-addresses.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import type { Seeds } from '../../adapters/validator/ledger-peers.ts';
 import { voteLogName } from '../../adapters/validator/vote-log.ts';
 import { AppError } from '../../base/app-error.ts';
 import { utf8 } from '../../base/bytes.ts';
+import { bareHost } from '../../base/hosts.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
@@ -58,7 +60,8 @@ interface ValidatorPlan extends Chain {
 
 /** Creates the home and returns the content of `validator.json`. @throws AppError `VALIDATOR_PLAN_INVALID`, `HOME_*` */
 export async function createValidator(plan: ValidatorPlan): Promise<ListedValidator> {
-  const { home, lock, genesis, host, rpcPort } = plan;
+  const { home, lock, genesis, rpcPort } = plan;
+  const host = bareHost(plan.host);
   const port = plan.port === 0 ? ((await freePorts(1))[0] as number) : plan.port;
   if (!listedValidatorSchema.pick({ host: true, port: true }).safeParse({ host, port }).success)
     throw planInvalid(say`no other validator could reach ${host} port ${port}`, 'Specify a host and a port from 1 to 65535.');
@@ -77,7 +80,7 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
       version: 1,
       service: 'validator',
       listen: { host: '127.0.0.1', port: rpcPort },
-      listenForPeers: { host: plan.listenHost ?? (loopbackHosts.includes(host) ? host : '0.0.0.0'), port },
+      listenForPeers: { host: plan.listenHost ?? (loopbackHosts.includes(host) ? host : ALL_ADDRESSES), port },
     });
     return listed;
   } finally {

@@ -1,21 +1,21 @@
 /** Writes the text that an operator reads about a proposed change. Compares the current state with the proposed state. */
 import canonicalize from 'canonicalize';
+import { hostAndPort } from '../../base/hosts.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { quorumOf } from '../../consensus/committee.ts';
-import type { ListedValidator, ValidatorList } from '../../ledger/validators.ts';
+import type { ValidatorList } from '../../ledger/validators.ts';
 import type { Network, TradeMarket } from '../network-file.ts';
 import type { Rates } from '../rates.ts';
 
 export function validatorChangeWords(present: ValidatorList, next: ValidatorList): Sentence {
   if (next.length !== present.length) return groupChangeWords(present, next);
   const placed = (list: ValidatorList) => list.flatMap((group, index) => group.map((validator) => ({ ...validator, group: index + 1 })));
-  const address = ({ host, port }: ListedValidator) => `${host}:${port}`;
   const removed = missingFrom(placed(next), placed(present)).map(
-    (gone) => say`Remove the validator at ${address(gone)} (key ${gone.key}) from group ${gone.group}.`,
+    (gone) => say`Remove the validator at ${hostAndPort(gone)} (key ${gone.key}) from group ${gone.group}.`,
   );
   const added = missingFrom(placed(present), placed(next)).map(
-    (come) => say`Add the validator at ${address(come)} (key ${come.key}, transport key ${come.transportKey}) to group ${come.group}.`,
+    (come) => say`Add the validator at ${hostAndPort(come)} (key ${come.key}, transport key ${come.transportKey}) to group ${come.group}.`,
   );
   return listed([...removed, ...added], ' ');
 }

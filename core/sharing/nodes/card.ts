@@ -6,6 +6,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
 import { z } from 'zod';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { bareHost } from '../../base/hosts.ts';
 import { proxiesMax } from '../../base/limits.ts';
 import { type RequestKey, signWithRequestKey, verifyRequestSignature } from '../../crypto/request-key.ts';
 import { listedValidatorSchema } from '../../ledger/validators.ts';
@@ -81,7 +82,7 @@ function isAtOnePlace({ url, authority, storage, validators }: CardContent): boo
     authority.url === urls.authority &&
     (root === undefined || root.host === hostname) &&
     storage.every((entry, position) => entry.url === urls.storage(position) && isSameIssuer(entry.authority, root)) &&
-    validators.every(({ host, port }) => host === hostname && port === validators[0]?.port)
+    validators.every(({ host, port }) => host === bareHost(hostname) && port === validators[0]?.port)
   );
 }
 

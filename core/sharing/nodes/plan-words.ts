@@ -2,6 +2,7 @@
 
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { hostAndPort } from '../../base/hosts.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { majorityOf } from '../../crypto/key-parts.ts';
 import type { ListedValidator } from '../../ledger/validators.ts';
@@ -92,7 +93,7 @@ function validatorWords({ plan, validatorLists }: PlanEffects): Sentence[] {
   const next = validatorLists.at(-1);
   if (next === undefined) return [];
   const counted = (validators: readonly ListedValidator[]) =>
-    [...Map.groupBy(validators, ({ host, port }) => `${host}:${port}`)].map(([address, { length }]) => `${address} (${length})`).join(', ');
+    [...Map.groupBy(validators, hostAndPort)].map(([address, { length }]) => `${address} (${length})`).join(', ');
   const removed = counted(missingFrom(next.flat(), plan.start.validators.flat()));
   const added = counted(missingFrom(plan.start.validators.flat(), next.flat()));
   const words = [];

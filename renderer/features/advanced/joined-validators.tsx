@@ -1,6 +1,7 @@
 /** Lists this computer's validators that were set up to join existing networks. A form lets the operator set up another validator. */
 import { FileDown, Play, Server, Square, Trash2 } from 'lucide-react';
 import { useState } from 'react';
+import { hostAndPort } from '../../../core/base/hosts.ts';
 import type { JoinedValidatorView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
@@ -78,7 +79,7 @@ function JoinedValidator({ validator }: { readonly validator: JoinedValidatorVie
           {t('key')} <Copyable text={listed.key} label={t('key')} />
         </span>
         <span>
-          {t('listensAt')} {listed.host}:{listed.port}
+          {t('listensAt')} {hostAndPort(listed)}
         </span>
       </div>
       <Row gap={2} wrap>

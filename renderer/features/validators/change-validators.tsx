@@ -1,5 +1,6 @@
 /** The dialog that adds, replaces or removes a validator. It explains the consequences and shows progress until the change is final. */
 import { useState } from 'react';
+import { hostAndPort } from '../../../core/base/hosts.ts';
 import type { ListedValidatorView, ValidatorsView } from '../../../core/operations/operator-views.ts';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { JoinedValidatorView } from '../../../electron/views.ts';
@@ -166,7 +167,7 @@ function Comer({ waiting, chosen, onChoose, inFile, onFile, isDisabled }: ComerP
             <KeyValueList
               items={[
                 { label: t('key'), value: <Copyable text={inFile.key} label={t('key')} /> },
-                { label: t('listensAt'), value: `${inFile.host}:${inFile.port}` },
+                { label: t('listensAt'), value: hostAndPort(inFile) },
               ]}
             />
           )}

@@ -4,8 +4,9 @@
  * We encode the certificates without an X.509 library, because their structure is fixed and simple. Node.js parses and verifies them.
  */
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
-import { isIPv4 } from 'node:net';
+import { isIP, isIPv4 } from 'node:net';
 import { utf8 } from '../../../base/bytes.ts';
+import { bareHost, urlHost } from '../../../base/hosts.ts';
 import { bytesOf, element, pem, sequence } from '../../system/der.ts';
 import type { CertificatePair } from './service-certificate.ts';
 
@@ -23,15 +24,23 @@ export function makeAuthority(): CertificatePair {
   return certify(authorityName, [extension('constraints', sequence(yes, noneBelow)), extension('keyUsage', signsCertificates)]);
 }
 
-/** Creates a key and its certificate for a host name or an IPv4 address. */
+/** Creates a key and its certificate for a host name or an IP address. */
 export function issueCertificate(authority: CertificatePair, host: string): CertificatePair {
-  const name = isIPv4(host) ? element(0x87, Uint8Array.from(host.split('.'), Number)) : element(0x82, utf8(host));
+  const name = isIP(bareHost(host)) === 0 ? element(0x82, utf8(host)) : element(0x87, addressBytes(host));
   const extensions = [
     extension('constraints', sequence()),
     extension('purpose', sequence(serverAuthentication)),
     extension('altName', sequence(name)),
   ];
   return certify('Vouchsafe service', extensions, authority.key);
+}
+
+function addressBytes(address: string): Uint8Array {
+  if (isIPv4(address)) return Uint8Array.from(address.split('.'), Number);
+  // A URL writes all groups in hexadecimal, also those of an embedded IPv4 address.
+  const halves = bareHost(new URL(`https://${urlHost(address)}`).hostname).split('::');
+  const [before = '', after = ''] = halves.map((half) => half.replace(/(\w+):?/g, (_, group: string) => group.padStart(4, '0')));
+  return bytesOf(before.padEnd(32 - after.length, '0') + after);
 }
 
 /** Creates a key and its certificate. If `issuerKey` is absent, the certificate is self-signed. */

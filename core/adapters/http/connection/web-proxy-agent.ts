@@ -6,10 +6,12 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent, request as httpsRequest, type RequestOptions } from 'node:https';
-import { isIPv6, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { unescape as decoded } from 'node:querystring';
 import type { Duplex } from 'node:stream';
+import { urlHost } from '../../../base/hosts.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
+import { checkIdentity } from '../certificates/server-identity.ts';
 import { webProxyFor } from './web-proxy-settings.ts';
 
 /** The timeout for opening a tunnel. It is shorter than the callers' own timeouts, so the user gets an error about the web proxy. */
@@ -31,8 +33,8 @@ export class WebProxyAgent extends Agent {
     const host = options.host ?? '';
     webProxyFor(host, Number(options.port))
       .then(async (proxy) => {
-        const through = proxy === null ? {} : { socket: await tunnel(proxy, `${isIPv6(host) ? `[${host}]` : host}:${options.port}`) };
-        return super.createConnection({ ...options, ...through }) as Duplex;
+        const through = proxy === null ? {} : { socket: await tunnel(proxy, `${urlHost(host)}:${options.port}`) };
+        return super.createConnection({ ...options, ...through, checkServerIdentity: checkIdentity }) as Duplex;
       })
       .then(
         (stream) => done?.(null, stream),
@@ -50,6 +52,7 @@ async function tunnel(address: string, target: string): Promise<Socket> {
     method: 'CONNECT',
     path: target,
     agent: false,
+    checkServerIdentity: checkIdentity,
     // Without `servername`, Node.js would check the proxy's certificate against the `host` header, which contains the target's name.
     servername: /^[\d.]+$|:/.test(proxy.hostname) ? '' : proxy.hostname,
     headers: { host: target, ...(proxy.username !== '' && { 'proxy-authorization': `Basic ${login}` }) },

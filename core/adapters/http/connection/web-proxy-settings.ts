@@ -2,13 +2,14 @@
 import { execFile } from 'node:child_process';
 import { BlockList, isIPv4, isIPv6 } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
+import { urlHost } from '../../../base/hosts.ts';
 import { systemClock } from '../../system/system-clock.ts';
 
 interface WebProxySettings {
   /** The web proxy's address, with or without a scheme. Empty if there is no proxy. */
   readonly address: string;
   /**
-   * The hosts that we reach without the proxy. An entry is a name, a pattern with `*`, an address or an IPv4 range.
+   * The hosts that we reach without the proxy. An entry is a name, a pattern with `*`, an address or a range of addresses.
    * An entry that ends in `:PORT` matches only that port.
    * The special entry `<local>` matches all names without a dot.
    */
@@ -115,7 +116,7 @@ export async function webProxyFor(host: string, port = 443): Promise<string | nu
   const named = https_proxy || HTTPS_PROXY;
   const { address, exceptions, hasScript } = named ? { ...none, address: named } : await systemSettings();
   if (hasScript && !isThisMachine(host)) {
-    if (runScript !== undefined) return firstProxy(await runScript(`https://${isIPv6(host) ? `[${host}]` : host}:${port}/`));
+    if (runScript !== undefined) return firstProxy(await runScript(`https://${urlHost(host)}:${port}/`));
     skippedScript = address === '';
   }
   if (address === '' || isAmong(exceptions) || isThisMachine(host)) return null;
@@ -144,6 +145,8 @@ function matches(host: string, port: number, exception: string): boolean {
 
 function matchesHost(host: string, exception: string): boolean {
   if (exception === '<local>') return !/[.:]/.test(host);
+  const [prefix = '', length = '128'] = exception.split('/');
+  if (isIPv6(prefix)) return isIPv6(host) && /^\d+$/.test(length) && Number(length) <= 128 && isInRange(host, prefix, Number(length));
   const [, start, bits] = /^([\d.]+)\/(3[0-2]|[12]?\d)$/.exec(exception) ?? [];
   if (start === undefined) {
     const parts = exception.replace(/^\./, '').split('*');
@@ -151,8 +154,12 @@ function matchesHost(host: string, exception: string): boolean {
   }
   // Pad the address to four parts, because macOS omits trailing zeros, as in 169.254/16.
   const first = `${start}.0.0.0`.split('.', 4).join('.');
-  if (!isIPv4(first) || !isIPv4(host)) return false;
+  return isIPv4(first) && isIPv4(host) && isInRange(host, first, Number(bits));
+}
+
+function isInRange(address: string, first: string, bits: number): boolean {
+  const family = isIPv6(first) ? 'ipv6' : 'ipv4';
   const range = new BlockList();
-  range.addSubnet(first, Number(bits));
-  return range.check(host);
+  range.addSubnet(first, bits, family);
+  return range.check(address, family);
 }

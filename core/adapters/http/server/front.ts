@@ -7,8 +7,10 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, isIP, type Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
+import { bareHost, urlHost } from '../../../base/hosts.ts';
 import { say } from '../../../base/sentence.ts';
 import { nodePaths } from '../../../sharing/nodes/urls.ts';
+import { canonicalAddress, hostToBind } from '../../system/ip-addresses.ts';
 import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../certificates/service-certificate.ts';
 import type { RunningService, ServiceLog } from './http-service.ts';
 import { boundConnections, isSameAddress, listenFailure, tlsRequired } from './listening.ts';
@@ -64,7 +66,7 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
     else upstream.forward(request, response, clientAddress(request, reverseProxy));
   });
   try {
-    await once(server.listen(options.fd === undefined ? { port, host } : { fd: options.fd }), 'listening');
+    await once(server.listen(options.fd === undefined ? { port, host: await hostToBind(host, port) } : { fd: options.fd }), 'listening');
   } catch (error) {
     server.close();
     throw listenFailure(say`node`, options, error);
@@ -72,7 +74,7 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
   server.on('error', (error) => log({ event: 'request-failed', data: { service: 'front', reason: String(error) } }));
   const scheme = options.certificates.length === 0 ? 'http' : 'https';
   return {
-    url: `${scheme}://${isIP(host) === 6 ? `[${host}]` : host}:${(server.address() as AddressInfo).port}`,
+    url: `${scheme}://${urlHost(host)}:${(server.address() as AddressInfo).port}`,
     async stop() {
       const closed = new Promise((resolve) => server.close(resolve));
       for (const socket of sockets) socket.destroy();
@@ -84,7 +86,7 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
 
 function serverFor({ host, certificates, log }: FrontOptions): Server {
   // A client that dials an IP address names no host, and gets the default certificate.
-  const unnamed = certificates.find((certificate) => isIP(certificate.host) !== 0) ?? certificates[0];
+  const unnamed = certificates.find((certificate) => isIP(bareHost(certificate.host)) !== 0) ?? certificates[0];
   if (unnamed === undefined) {
     if (host !== '127.0.0.1') throw tlsRequired(say`node`, host);
     return createServer(timeouts);
@@ -115,7 +117,8 @@ function openSockets(server: Server): ReadonlySet<Socket> {
 function clientAddress({ socket, headers }: IncomingMessage, reverseProxy: string | undefined): string {
   // A reverse proxy appends to the header, so only the last address is its own word.
   const named = String(headers['x-forwarded-for']).split(',').at(-1)?.trim() ?? '';
-  return isSameAddress(socket.remoteAddress, reverseProxy) && isIP(named) !== 0 ? named : (socket.remoteAddress ?? 'unknown');
+  const isNamed = isSameAddress(socket.remoteAddress, reverseProxy) && isIP(named) !== 0;
+  return canonicalAddress(isNamed ? named : (socket.remoteAddress ?? 'unknown'));
 }
 
 async function sendCard(response: ServerResponse, { card, log }: FrontOptions): Promise<void> {

@@ -6,8 +6,10 @@
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import type { z } from 'zod';
 import { AppError, type ErrorText } from '../../../base/app-error.ts';
+import { hostAndPort, urlHost } from '../../../base/hosts.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { english, type LocalizedText, plainly, type Sentence, say } from '../../../base/sentence.ts';
+import { hostToBind } from '../../system/ip-addresses.ts';
 import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../certificates/service-certificate.ts';
 import { ClientSlots } from './client-slots.ts';
 import { type FrontUrls, frontAddress, frontUrlOf, isForwarded, trustInFront } from './forwarding.ts';
@@ -112,7 +114,7 @@ const droppedBodyBytesMax = 16 * 2 ** 20;
 /** The name under which a server keeps its listen address. */
 const LISTEN_ADDRESS = 'listenAddress';
 
-export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1'];
+export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1', '[::1]'];
 
 /** Returns the public base URL for a listen address. */
 export function addressFor({
@@ -126,7 +128,8 @@ export function addressFor({
   readonly publicHosts?: readonly string[] | undefined;
 }): string {
   if (front?.urls[0] !== undefined) return front.urls[0];
-  return tls === undefined ? `http://${host}:${port}` : `https://${publicHosts?.[0] ?? `${host}:${port}`}`;
+  const own = hostAndPort({ host, port });
+  return tls === undefined ? `http://${own}` : `https://${publicHosts?.[0] ?? own}`;
 }
 
 const commonStatuses: Readonly<Record<string, number>> = {
@@ -268,7 +271,7 @@ export function baseUrlOf(request: FastifyRequest): string | undefined {
 function allowedHosts(app: FastifyInstance, listen: ListenAddress): string[] {
   const address = app.server.address();
   const port = address !== null && typeof address === 'object' ? address.port : listen.port;
-  const hosts = loopbackHosts.includes(listen.host) ? ['127.0.0.1', 'localhost', '[::1]'] : [listen.host];
+  const hosts = loopbackHosts.includes(listen.host) ? ['127.0.0.1', 'localhost', '[::1]'] : [urlHost(listen.host)];
   const own = listen.tls !== undefined && port === 443 ? hosts : hosts.map((host) => `${host}:${port}`);
   return [...own, ...(listen.publicHosts ?? [])];
 }
@@ -367,7 +370,7 @@ export async function startHttpService(
 ): Promise<RunningService> {
   const { host, port, tls } = options.listen;
   try {
-    await app.listen({ host, port });
+    await app.listen({ host: await hostToBind(host, port), port });
   } catch (error) {
     await app.close();
     throw listenFailure(options.name, options.listen, error);
@@ -376,7 +379,7 @@ export async function startHttpService(
   const bound = address !== null && typeof address === 'object' ? address.port : port;
   let stopping: Promise<void> | undefined;
   return {
-    url: `${tls === undefined ? 'http' : 'https'}://${host.includes(':') ? `[${host}]` : host}:${bound}`,
+    url: `${tls === undefined ? 'http' : 'https'}://${urlHost(host)}:${bound}`,
     stop() {
       stopping ??= app.close().then(onStop);
       return stopping;

@@ -3,7 +3,9 @@ import type { Server } from 'node:http';
 import { Server as SecureServer } from 'node:https';
 import type { Socket } from 'node:net';
 import { AppError } from '../../../base/app-error.ts';
+import { urlHost } from '../../../base/hosts.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { canonicalAddress } from '../../system/ip-addresses.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { ClientSlots } from './client-slots.ts';
 import { networkOf, RateLimiter } from './rate-limiter.ts';
@@ -29,9 +31,10 @@ export function boundConnections(server: Server, max: number, gateway?: string):
   });
 }
 
-/** A socket that listens on IPv6 reports an IPv4 address with a prefix. */
+/** Ignores the spelling. Equal link-local addresses in different zones belong to different machines. */
 export function isSameAddress(remote: string | undefined, known: string | undefined): boolean {
-  return known !== undefined && (remote === known || remote === `::ffff:${known}`);
+  if (remote === undefined || known === undefined) return false;
+  return canonicalAddress(remote) === canonicalAddress(known) && remote.split('%')[1] === known.split('%')[1];
 }
 
 export function tlsRequired(name: Sentence, host: string): AppError {
@@ -48,8 +51,8 @@ export function listenFailure(name: Sentence, { host, port }: { readonly host: s
     taken ? 'SERVICE_PORT_TAKEN' : 'SERVICE_NOT_LISTENING',
     {
       what: taken
-        ? say`Port ${String(port)} on ${host} is used by another program.`
-        : say`The ${name} cannot listen on ${host}:${String(port)}.`,
+        ? say`Port ${String(port)} on ${urlHost(host)} is used by another program.`
+        : say`The ${name} cannot listen on ${urlHost(host)}:${String(port)}.`,
       consequence: say`The ${name} was not started; its data was not touched.`,
       remedy: taken
         ? 'Stop the other program and start again. Other machines expect this service on this port.'

@@ -1,6 +1,7 @@
 /** Limits the request rate with one token bucket per client. Each request costs one token. The number of stored buckets is limited. */
 import type { Clock } from '../../../base/ports.ts';
 import { type RateLimit, TokenBucket } from '../../../base/token-bucket.ts';
+import { canonicalAddress } from '../../system/ip-addresses.ts';
 
 export type { RateLimit } from '../../../base/token-bucket.ts';
 
@@ -35,11 +36,10 @@ export class RateLimiter {
  * Returns the name under which a client is limited: its IPv4 address, or the /64 prefix of its IPv6 address.
  * We use the prefix because one IPv6 client usually controls all addresses in a /64.
  */
-export function networkOf(address: string): string {
-  const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1];
-  if (mapped !== undefined) return mapped;
+export function networkOf(client: string): string {
+  const address = canonicalAddress(client);
   if (!address.includes(':')) return address;
-  const [before = '', after] = address.replace(/%.*$/, '').split('::');
+  const [before = '', after] = address.split('::');
   const groups = before === '' ? [] : before.split(':');
   if (after !== undefined) while (groups.length < 4 && groups.length + after.split(':').length < 8) groups.push('0');
   if (after !== undefined) groups.push(...after.split(':'));

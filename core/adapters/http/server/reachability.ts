@@ -1,9 +1,11 @@
 /** Checks that a connection to a host name reaches this machine. The check runs before the name is published. */
 
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer } from 'node:https';
 import { AppError } from '../../../base/app-error.ts';
 import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import { ALL_ADDRESSES, hostToBind } from '../../system/ip-addresses.ts';
 import { issueCertificate, makeAuthority } from '../certificates/certificate-authority.ts';
 import { type CertificateFiles, readCertificate } from '../certificates/service-certificate.ts';
 import { runtimeReason } from '../connection/connection-reason.ts';
@@ -39,7 +41,7 @@ export async function requireReachable(host: string, port: number, files?: Certi
     );
   };
   try {
-    await new Promise<void>((resolve, reject) => server.once('error', reject).listen(port, '0.0.0.0', resolve));
+    await once(server.listen(port, await hostToBind(ALL_ADDRESSES, port)), 'listening');
     const authority = { host, certificate: trial.cert };
     const response = await send({ url, authority }, { method: 'GET', signal: AbortSignal.timeout(timeoutMs) });
     response.destroy();

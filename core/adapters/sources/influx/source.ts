@@ -9,9 +9,11 @@ import { createServer, type IncomingMessage, type RequestListener, type Server, 
 import { type AddressInfo, isIPv4 } from 'node:net';
 import { gunzipSync } from 'node:zlib';
 import { isAppError } from '../../../base/app-error.ts';
+import { bareHost } from '../../../base/hosts.ts';
 import { english, say } from '../../../base/sentence.ts';
 import { isPrecision, readPoints } from '../../../dataset/import/formats/points.ts';
 import { setAsideList } from '../../journal/set-aside.ts';
+import { canonicalAddress, hostToBind } from '../../system/ip-addresses.ts';
 import { addressInvalid, type SourceAddress, type SourceContext, type SourceKind } from '../source-kind.ts';
 import { RefusedWrites } from './refused-writes.ts';
 
@@ -57,7 +59,8 @@ async function listen({ address, tls }: SourceAddress, listener: RequestListener
   const url = URL.parse(address);
   if (url === null || url.hostname === '' || address.replace(/\/$/, '') !== `influx://${url.host}`)
     throw addressInvalid('The address must consist of a host and a port.', 'Write it like influx://127.0.0.1:8086.');
-  const host = url.hostname === 'localhost' ? '127.0.0.1' : url.hostname.replace(/^\[|\]$/g, '');
+  const host = url.hostname === 'localhost' ? '127.0.0.1' : bareHost(url.hostname);
+  const port = Number(url.port || 8086);
   if (tls === undefined && host !== '::1' && !(isIPv4(host) && host.startsWith('127.')))
     throw addressInvalid(
       say`Other computers can reach ${url.hostname}, so the source needs TLS.`,
@@ -66,7 +69,7 @@ async function listen({ address, tls }: SourceAddress, listener: RequestListener
   const server = await serverOf(tls, listener);
   server.maxConnections = CONNECTIONS_MAX;
   try {
-    await once(server.listen(Number(url.port || 8086), host), 'listening');
+    await once(server.listen(port, await hostToBind(host, port)), 'listening');
   } catch (error) {
     throw addressInvalid(
       say`This computer cannot listen at ${address} (${(error as NodeJS.ErrnoException).code ?? ''}).`,
@@ -141,7 +144,7 @@ class Writes {
     const usualPrecision = routes.get(path ?? '');
     if (url === null || usualPrecision === undefined) return refusal(404, 'write to /api/v3/write_lp, /api/v2/write or /write');
     if (request.method !== 'POST') return refusal(405, 'use POST');
-    const sender = request.socket.remoteAddress ?? '';
+    const sender = canonicalAddress(request.socket.remoteAddress ?? '');
     if (this.#isAllowed(request.headers.authorization ?? '', url.searchParams.get('p')))
       return this.#write(request, sender, url.searchParams.get('precision') || usualPrecision);
     await this.#refused.wrongToken(sender);

@@ -1,4 +1,6 @@
 /** Reads a broker's address. It is not parsed as a URL, because `#`, `?` and `%` are ordinary parts of a topic. */
+
+import { bareHost } from '../../../base/hosts.ts';
 import { say } from '../../../base/sentence.ts';
 import { visibleLine } from '../../../base/visible-text.ts';
 import { isTopicFilter } from '../../../dataset/readings/messages/rules.ts';
@@ -52,7 +54,7 @@ export function brokerAddressOf(address: string): BrokerAddress {
   return {
     isEncrypted: scheme === 'mqtts' || scheme === 'wss',
     isWebSocket,
-    host: name.replace(/^\[|\]$/g, ''),
+    host: bareHost(name),
     port,
     topic,
     text: `${scheme}://${name}:${port}/${topic}`,

@@ -5,6 +5,7 @@ import type { Duplex } from 'node:stream';
 import { connect as connectTls, createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
 import { createWebSocketStream, WebSocket } from 'ws';
 import { say } from '../../../base/sentence.ts';
+import { checkIdentity } from '../../http/certificates/server-identity.ts';
 import { trustSystem } from '../../http/connection/outgoing.ts';
 import { certificateUnconfirmed, certificateViewOf, machineFailed, socketFailed } from '../machine-errors.ts';
 import type { MachineTarget } from '../source-kind.ts';
@@ -21,7 +22,15 @@ export async function openSocket(address: BrokerAddress, target: MachineTarget, 
   const protocols = target.alpn ? { ALPNProtocols: [target.alpn] } : {};
   // The certificate is checked below, where a confirmed fingerprint counts too.
   const socket = address.isEncrypted
-    ? connectTls({ host, port, ...name, ...protocols, secureContext: contextOf(target), rejectUnauthorized: false })
+    ? connectTls({
+        host,
+        port,
+        ...name,
+        ...protocols,
+        secureContext: contextOf(target),
+        rejectUnauthorized: false,
+        checkServerIdentity: checkIdentity,
+      })
     : connect({ host, port });
   let timer: NodeJS.Timeout | undefined;
   const allow = (ms: number) => {

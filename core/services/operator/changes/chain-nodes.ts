@@ -22,7 +22,7 @@ export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add,
   if ([...add, ...remove].some((url) => !serviceUrl.safeParse(url).success || /[\s\p{C}]/u.test(url)))
     refuse(say`The address of a node must begin with https://, or with http:// for a node on this machine.`);
   const has = (urls: readonly string[], url: string) => urls.some((other) => new URL(other).href === new URL(url).href);
-  const isLocal = (url: string) => [...loopbackHosts, '[::1]'].includes(new URL(url).hostname);
+  const isLocal = (url: string) => loopbackHosts.includes(new URL(url).hostname);
   const next = chain.rpcUrls.filter((url) => !has(remove, url));
   for (const url of add) {
     if (has(remove, url)) refuse(say`The chain node at ${url} cannot be both added and removed.`);

@@ -18,10 +18,12 @@ import type { ArtifactFile } from '../../../adapters/proving/artifact-files.ts';
 import { circuitArtifacts, makeMissingCircuits } from '../../../adapters/proving/circuit-artifacts.ts';
 import { partialSuffix, renameDurably, writeFileAtomically, writing } from '../../../adapters/system/atomic-file.ts';
 import { freePorts, requireFreePorts } from '../../../adapters/system/free-ports.ts';
+import { ALL_ADDRESSES } from '../../../adapters/system/ip-addresses.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { textFile } from '../../../adapters/system/text-file.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
+import { bareHost, isDialable, urlHost } from '../../../base/hosts.ts';
 import { networkNameMax } from '../../../base/limits.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { groupMembersMax, groupMembersMin, groupsMax, groupsMin } from '../../../consensus/limits.ts';
@@ -305,8 +307,8 @@ function checkPlan(plan: NetworkPlan): void {
   }
   if (!plan.externalChain && !(plan.chainId >= 1 && plan.chainId <= chainIdMax))
     refuse(say`The chain id must be between 1 and ${chainIdMax}.`);
-  if (plan.reach !== undefined && !(/^[0-9A-Za-z.-]{1,253}$/.test(plan.reach.host) && URL.canParse(`https://${plan.reach.host}`)))
-    refuse(say`"${plan.reach.host}" is neither the name of a machine nor an IPv4 address.`);
+  if (plan.reach !== undefined && !isDialable(plan.reach.host))
+    refuse(say`"${plan.reach.host}" is neither the name of a machine nor an IP address.`);
   if (plan.name === '' || plan.name.length > networkNameMax)
     refuse(say`The name of a network must have 1 to ${networkNameMax} characters.`);
 }
@@ -382,18 +384,18 @@ async function choosePorts(plan: NetworkPlan): Promise<Ports> {
 
 /** Returns the host name or IP address at which clients reach the services. */
 function hostOf({ reach }: NetworkPlan): string {
-  return reach?.host ?? '127.0.0.1';
+  return bareHost(reach?.host ?? '127.0.0.1');
 }
 
 /** Returns the host in the normalized form that it has in a URL. Clients compare this form with the name in the certificate. */
 function certifiedHost(plan: NetworkPlan): string {
-  return new URL(`https://${hostOf(plan)}`).hostname;
+  return new URL(`https://${urlHost(hostOf(plan))}`).hostname;
 }
 
 /** Returns a service's listen address and public address. */
 function placeAt({ reach }: NetworkPlan, port: number): ServicePlace {
   if (reach === undefined) return { host: '127.0.0.1', port };
-  return { host: '0.0.0.0', port, publicHosts: [new URL(`https://${reach.host}:${port}`).host], tls: reach.tls ?? 'sealed' };
+  return { host: ALL_ADDRESSES, port, publicHosts: [new URL(`https://${urlHost(reach.host)}:${port}`).host], tls: reach.tls ?? 'sealed' };
 }
 
 /** Creates the validators' homes and then the genesis document. For an external chain, only returns the chain's URL. */

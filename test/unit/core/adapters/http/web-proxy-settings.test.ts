@@ -56,6 +56,11 @@ test.each([
   ['[2001:db8::7]:443', '2001:db8::7', false],
   ['[2001:db8::7]', '2001:db8::7', true],
   ['2001:db8::7', '2001:db8::7', true],
+  ['2001:0DB8:0::7', '2001:db8::7', true],
+  ['2001:db8::/32', '2001:db8::7', true],
+  ['2001:db9::/32', '2001:db8::7', false],
+  ['2001:db8::/129', '2001:db8::7', false],
+  ['2001:db9::/', '2001:db8::7', false],
   ['service.test:port', 'service.test', false],
 ])('with NO_PROXY=%s, port 17600 of %s bypasses the proxy: %s', async (exceptions, host, isDirect) => {
   vi.stubEnv('HTTPS_PROXY', 'named:8080');

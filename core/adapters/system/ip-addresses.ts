@@ -1,0 +1,35 @@
+/** Lets one socket serve IPv6 and IPv4. */
+import { createServer, isIPv6, SocketAddress } from 'node:net';
+import { bareHost } from '../../base/hosts.ts';
+
+/** All addresses of this machine, in IPv6 and IPv4. `0.0.0.0` stands only for those in IPv4. */
+export const ALL_ADDRESSES = '::';
+const ALL_IPV4 = '0.0.0.0';
+
+export function isWildcard(host: string): boolean {
+  return [ALL_ADDRESSES, ALL_IPV4].includes(bareHost(host));
+}
+
+/** Returns the host to pass to `listen`. On a system without IPv6, {@link ALL_ADDRESSES} becomes all IPv4 addresses. */
+export async function hostToBind(host: string, port: number): Promise<string> {
+  if (bareHost(host) !== ALL_ADDRESSES) return bareHost(host);
+  // macOS and Windows may open a port that another program holds in IPv4, and that program keeps its clients.
+  // Binding in IPv4 makes `listen` report the conflict.
+  if (!(await canListen(ALL_IPV4, port))) return ALL_IPV4;
+  return (await canListen(ALL_ADDRESSES, 0)) ? ALL_ADDRESSES : ALL_IPV4;
+}
+
+export function canListen(host: string, port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer((socket) => socket.destroy());
+    server.once('error', () => resolve(false));
+    server.listen(port, host, () => server.close(() => resolve(true)));
+  });
+}
+
+/** Returns one spelling for each IP address, without its zone. An IPv6 socket reports an IPv4 client as `::ffff:192.0.2.1`. */
+export function canonicalAddress(address: string): string {
+  if (!isIPv6(address)) return address;
+  const shortest = new SocketAddress({ address: address.replace(/%.*/, ''), family: 'ipv6' }).address;
+  return shortest.replace(/^::ffff:(?=\d+\.)/, '');
+}
