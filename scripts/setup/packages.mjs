@@ -17,6 +17,7 @@ const packagesFolder = path.join(projectRoot, 'node_modules');
 export const stampFile = path.join(packagesFolder, '.vouchsafe-packages');
 /** npm's own record of what it installed. */
 const recordFile = path.join(packagesFolder, '.package-lock.json');
+const platform = `${process.platform} ${process.arch}`;
 
 /** Whether the packages in the current lock file were installed successfully on this platform. */
 export function arePackagesReady() {
@@ -27,7 +28,8 @@ export function arePackagesReady() {
 export async function installPackages(lend) {
   const expected = stamp();
   await step('installing the packages of the lock file', async () => {
-    if (!existsSync(stampFile)) emptyFolder(packagesFolder);
+    // npm would keep the Electron binary of another platform.
+    if (!existsSync(stampFile) || !readFileSync(stampFile, 'utf8').endsWith(` ${platform}\n`)) emptyFolder(packagesFolder);
     for (const file of [stampFile, recordFile]) rmSync(file, { force: true });
     const { code } = await runNpm(
       ['install', '--no-save', '--include=dev', '--include=optional', '--ignore-scripts', '--no-audit', '--no-fund'],
@@ -88,5 +90,5 @@ function emptyFolder(folder) {
 
 function stamp() {
   const hash = createHash('sha256').update(readFileSync(lockFile)).digest('hex');
-  return `${hash} ${process.platform} ${process.arch}\n`;
+  return `${hash} ${platform}\n`;
 }

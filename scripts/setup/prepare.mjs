@@ -4,6 +4,7 @@
  */
 import { build, filesOf, isBuilt } from './build-steps.mjs';
 import { electronFiles, installElectron, isElectronReady } from './electron-runtime.mjs';
+import { SetUpError } from './failure.mjs';
 import { statesOf } from './file-states.mjs';
 import { arePackagesReady, installPackages, stampFile } from './packages.mjs';
 import { run } from './processes.mjs';
@@ -16,9 +17,20 @@ import { installLibraries, loaderCache, missingLibraries } from './system-librar
  * @param {{steps: readonly import('./build-steps.mjs').BuildStep[]}} wanted
  */
 export async function prepare({ steps }) {
+  checkPlatform();
   if (!(await isPrepared(steps))) await installMissing(steps);
   // The users of a read-only checkout cannot write the mark themselves.
   if (!isMarkedReady()) await checkAndMark();
+}
+
+/** classic-level and Foundry have no binary for Windows on ARM. An x64 Node installs the x64 build of every package, and of Electron. */
+function checkPlatform() {
+  if (process.platform !== 'win32' || process.arch === 'x64') return;
+  throw new SetUpError(
+    `On Windows, Vouchsafe needs the x64 build of Node, but this one is for ${process.arch}.`,
+    'Nothing was changed.',
+    'Install Node for x64 (https://nodejs.org), then run the same command again. Windows 11 on ARM runs x64 programs.',
+  );
 }
 
 async function installMissing(steps) {

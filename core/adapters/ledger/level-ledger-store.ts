@@ -1,6 +1,6 @@
 /** Implements the ledger's store with LevelDB. Each write is one atomic batch, and resolves only after it is synced to disk. */
 
-import { ClassicLevel } from 'classic-level';
+import type { ClassicLevel } from 'classic-level';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { corruptStore } from '../../ledger/head-record.ts';
@@ -15,7 +15,7 @@ const writeBufferBytes = 16_777_216;
 
 /**
  * Opens the store in a folder, and creates the folder if needed.
- * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_STORE_CORRUPT`
+ * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_PLATFORM_UNSUPPORTED`, `LEDGER_STORE_CORRUPT`
  */
 export async function openLevelLedgerStore(folder: string): Promise<LedgerStore> {
   const plain = await openLevel(folder);
@@ -27,7 +27,8 @@ export async function openLevelLedgerStore(folder: string): Promise<LedgerStore>
 
 /** Opens the raw store, without checksums. */
 export async function openLevel(folder: string): Promise<LedgerStore> {
-  const database = new ClassicLevel<Uint8Array, Uint8Array>(folder, {
+  const level = await loadLevel();
+  const database = new level.ClassicLevel<Uint8Array, Uint8Array>(folder, {
     keyEncoding: 'view',
     valueEncoding: 'view',
     cacheSize: cacheBytes,
@@ -86,6 +87,23 @@ export async function openLevel(folder: string): Promise<LedgerStore> {
     },
     close: () => database.close(),
   };
+}
+
+/** Some platforms have no binary of LevelDB. Every role but the validator works there. */
+async function loadLevel() {
+  try {
+    return await import('classic-level');
+  } catch (cause) {
+    throw new AppError(
+      'LEDGER_PLATFORM_UNSUPPORTED',
+      {
+        what: say`The database of validators cannot be loaded on this system (${process.platform}, ${process.arch}).`,
+        consequence: 'The validator did not start and nothing was changed.',
+        remedy: 'Install Vouchsafe again. On Windows, use Node for x64, also on ARM. On Linux, use a current distribution with glibc.',
+      },
+      { cause },
+    );
+  }
 }
 
 function operation({ key, value }: StoreWrite): { type: 'put'; key: Uint8Array; value: Uint8Array } | { type: 'del'; key: Uint8Array } {
