@@ -1,11 +1,11 @@
 /** Starts anvil, an Ethereum test chain that runs in memory on a single node. The benchmarks compare our chain with anvil. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
+import { foundryProgram } from '../kit/platform.ts';
 
 /** Starts anvil with a gas price of zero. `accounts` is the number of standard test accounts that get a balance. */
 export async function launchAnvil(chainId: number, accounts: number): Promise<{ child: ChildProcess; url: string }> {
-  const binary = createRequire(import.meta.url).resolve('@foundry-rs/anvil-linux-amd64/bin/anvil');
+  const binary = foundryProgram('anvil');
   const child = spawn(
     binary,
     ['--port', '0', '--chain-id', String(chainId), '--gas-price', '0', '--base-fee', '0', '--accounts', String(accounts)],

@@ -6,6 +6,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { foundryProgram, isWindows } from '../kit/platform.ts';
 
 interface ForgeResult {
   readonly status: 'Success' | 'Failure' | 'Skipped';
@@ -19,17 +20,18 @@ type ForgeReport = Record<string, { readonly test_results: Record<string, ForgeR
 const projectRoot = path.resolve(import.meta.dirname, '../..');
 const testFolder = path.join(projectRoot, 'contracts', 'test');
 const snapshotFolder = path.join(projectRoot, 'contracts', 'snapshots');
+const compiler = isWindows ? { FOUNDRY_SOLC: path.join(import.meta.dirname, 'solc.cmd') } : {};
 
-/** Runs forge and returns its JSON report. The report is needed because forge's npm wrapper does not pass on the exit code. */
+/** Runs forge and returns its JSON report. */
 function runForge(): Promise<ForgeReport> {
   return new Promise((resolve, reject) => {
     execFile(
-      path.join(projectRoot, 'node_modules', '.bin', 'forge'),
+      foundryProgram('forge'),
       ['test', '--json'],
       {
         cwd: projectRoot,
         maxBuffer: 1 << 26,
-        env: { FORGE_SNAPSHOT_EMIT: 'false', ...process.env, FOUNDRY_CONFIG: path.join('contracts', 'foundry.toml') },
+        env: { FORGE_SNAPSHOT_EMIT: 'false', ...process.env, ...compiler, FOUNDRY_CONFIG: path.join('contracts', 'foundry.toml') },
       },
       (_, stdout, stderr) => {
         const report = stdout.split('\n').find((line) => line.startsWith('{"contracts/'));

@@ -146,7 +146,7 @@ class CrashRun {
     const number = this.#stories.length + 1;
     const folder = join(this.#folder, `story-${number}`);
     await mkdir(folder);
-    await symlink(join(this.#folder, 'network'), join(folder, 'network'));
+    await symlink(join(this.#folder, 'network'), join(folder, 'network'), 'junction');
     const story = new StoryUnderFire({
       folder,
       data,

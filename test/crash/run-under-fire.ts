@@ -3,6 +3,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { begin, vouchsafe } from '../kit/command-line.ts';
+import { handlesSignals } from '../kit/platform.ts';
 import { seededRandom } from '../kit/seeded-random.ts';
 
 /** `run` reads the chain of a crash test within this time after it is ready. */
@@ -32,6 +33,6 @@ export async function crashRunCommand(home: string, passphrase: string, kills: n
   }
   const service = await start();
   await compare('through `run`').finally(() => service.end('SIGTERM'));
-  if (service.exitCode() !== 0) violations.push(`\`run\` did not stop cleanly: ${service.transcript()}`);
+  if (handlesSignals && service.exitCode() !== 0) violations.push(`\`run\` did not stop cleanly: ${service.transcript()}`);
   return violations;
 }

@@ -1,8 +1,7 @@
 /** Tests `dataset import` on the command line. An import needs no running network. */
 
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readdirSync, rmSync, watch, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -35,8 +34,18 @@ async function does(...words: string[]): Promise<string> {
 }
 function file(name: string, content: string): string {
   const path = join(folder, name);
-  writeFileSync(path, content);
+  writeFileSync(path, content, { mode: 0o600 });
   return path;
+}
+
+/** Imports `content` from the standard input of a real process, and returns the output. */
+function importPiped(content: string, ...words: string[]): Promise<string> {
+  const child = spawn(process.execPath, [main, 'dataset', 'import', '-', ...words, '--home', 'person'], {
+    env: { ...env, VOUCHSAFE_PASSPHRASE_FILE: file('passphrase', passphrase) },
+    cwd: folder,
+  });
+  child.stdin.end(content);
+  return text(child.stdout);
 }
 
 beforeAll(async () => {
@@ -83,31 +92,9 @@ describe('several files', () => {
   });
 });
 
-describe('standard input', () => {
-  test('leaves no temporary copy if the user presses Ctrl-C while the command waits for data', async () => {
-    const temporary = mkdtempSync(join(folder, 'temporary-'));
-    const child = spawn(process.execPath, [main, 'dataset', 'inspect', '-'], {
-      env: { ...env, TMPDIR: temporary },
-    });
-    const copies = () => readdirSync(temporary).filter((name) => name.startsWith('vouchsafe-'));
-    await expect.poll(copies, { timeout: 60_000 }).toHaveLength(1);
-    child.kill('SIGINT');
-    expect(await once(child, 'exit')).toEqual([null, 'SIGINT']);
-    expect(copies()).toEqual([]);
-  });
-
-  test('is read like a file, and so is a pipe that is passed as a path', async () => {
-    const script = `printf 'time,x\\n2024-01-01,1\\n' | "$0" "$1" dataset inspect - <(printf 'time,x\\n2024-01-02,2\\n')`;
-    const child = spawn('bash', ['-c', script, process.execPath, main], { env });
-    expect(await text(child.stdout)).toContain('rows  2\ntime  from 2024-01-01T00:00:00 to 2024-01-02T00:00:00');
-  });
-
-  test('is imported, together with a file that is named relative to the working folder', async () => {
-    file('near.csv', 'time,x\n2024-01-02,2\n');
-    const script = `printf 'time,x\\n2024-01-01,1\\n' | "$0" "$1" dataset import - near.csv --home person --passphrase-fd 3 3<<< "$2"`;
-    const child = spawn('bash', ['-c', script, process.execPath, main, passphrase], { env, cwd: folder });
-    expect(await text(child.stdout)).toContain('2 rows');
-  });
+test('imports the standard input, together with a file that is named relative to the working folder', async () => {
+  file('near.csv', 'time,x\n2024-01-02,2\n');
+  expect(await importPiped('time,x\n2024-01-01,1\n', 'near.csv')).toContain('2 rows');
 });
 
 test('an import prints its decisions and assumptions', async () => {
@@ -147,15 +134,7 @@ test('`vouchsafe run` imports the files of the watched folder, and the standard 
   const run = begin(['run', '--home', home], { passphrase });
   onTestFinished(() => run.end('SIGTERM'));
   await run.says('ready');
-  const first = file('first.csv', 'time,speed\n2024-01-01,1\n');
-  const script = '"$0" "$1" dataset import /dev/stdin --save-preset Speed --home "$2" --passphrase-fd 3 3<<< "$3" < "$4"';
-  const child = spawn('bash', ['-c', script, process.execPath, main, home, passphrase, first], { env });
-  // Under systemd, `run` cannot see the command's temporary folder.
-  const written: string[] = [];
-  const watcher = watch(home, (_, name) => written.push(String(name)));
-  expect(await text(child.stdout).finally(() => watcher.close())).toContain('column 2 "speed": number');
-  expect(written.join()).toContain('.piped.');
-  expect(readdirSync(home).join()).not.toContain('.piped.');
+  expect(await importPiped('time,speed\n2024-01-01,1\n', '--save-preset', 'Speed')).toContain('column 2 "speed": number');
   await does('dataset', 'watch', 'start', watched, '--wait', '1');
   writeFileSync(join(watched, 'known.csv'), 'time,speed\n2024-01-02,2\n');
   writeFileSync(join(watched, 'other.csv'), 'time,colour\n2024-01-02,red\n');

@@ -14,6 +14,7 @@ import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
 import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
 import { begin, type Run, vouchsafe } from '../kit/command-line.ts';
+import { handlesSignals, isWindows } from '../kit/platform.ts';
 import { createStoryNetwork } from '../kit/story-network.ts';
 
 const passphrase = 'the passphrase of a person';
@@ -234,17 +235,20 @@ describe('`vouchsafe run`', () => {
     expect(served).toEqual(alone);
     expect(served).toMatchObject({ code: 1, errors: expect.stringContaining('SERVICE_UNREACHABLE') });
     expect(wrong).toMatchObject({ code: 1, output: '', errors: expect.stringContaining('SEALED_WRONG_PASSPHRASE') });
-    expect(second).toMatchObject({ code: 1, errors: expect.stringContaining(`HOME_IN_USE\n  Process ${service.pid} `) });
+    // Only Linux tells which process holds a lock.
+    const holder = process.platform === 'linux' ? `Process ${service.pid} ` : '';
+    expect(second).toMatchObject({ code: 1, errors: expect.stringContaining(`HOME_IN_USE\n  ${holder}`) });
     expect(await does(['identity', 'phrase', '--home', home])).toBe(phrase);
     await service.end('SIGTERM');
-    expect(service.exitCode()).toBe(0);
+    expect(service.exitCode()).toBe(handlesSignals ? 0 : null);
     expect(service.transcript()).not.toContain(phrase.slice(0, 20));
     expect(readdirSync(home)).not.toContain('run.sock');
   });
 
   test('leaves a socket after kill -9 that hinders neither a command nor the next `run`', async () => {
     await (await running()).end('SIGKILL');
-    expect(readdirSync(home)).toContain('run.sock');
+    // On Windows, the socket is a named pipe, which ends with its process.
+    expect(readdirSync(home).includes('run.sock')).toBe(!isWindows);
     await does(['dataset', 'list', '--home', home]);
     await running();
     await does(['dataset', 'list', '--home', home]);

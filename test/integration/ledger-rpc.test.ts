@@ -2,7 +2,6 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
-import { createRequire } from 'node:module';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
@@ -10,9 +9,10 @@ import { batchCallsMax, filtersMax, requestBytesMax, subscriptionsMax, unfundedT
 import { start, type Validator } from '../../core/services/validator/validator.ts';
 import { compileContract, testGenesis, testWallet, withFolder } from '../kit/ledger-network.ts';
 import { alone } from '../kit/local-proposer.ts';
+import { foundryProgram } from '../kit/platform.ts';
 
 const run = promisify(execFile);
-const castBinary = createRequire(import.meta.url).resolve('@foundry-rs/cast-linux-amd64/bin/cast');
+const castBinary = foundryProgram('cast');
 
 let validator: Validator;
 let release: () => void;

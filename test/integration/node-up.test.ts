@@ -15,6 +15,7 @@ import { validatorLayout } from '../../core/sharing/nodes/layout.ts';
 import { nodeUrls } from '../../core/sharing/nodes/urls.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
 import { begin, vouchsafe } from '../kit/command-line.ts';
+import { shownMode } from '../kit/file-mode.ts';
 import { nodePassphrase as passphrase, startTestNode } from '../kit/nodes.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'nodes-'));
@@ -54,7 +55,7 @@ test('each role gets only the keys of its own homes', async () => {
   await (await startNode({ home, lock, log: () => undefined, roles: { keysFolder } })).stop();
   const keys = roleNames.map((role) => {
     const file = join(keysFolder, role);
-    expect(statSync(file).mode & 0o777).toBe(0);
+    expect(statSync(file).mode & 0o777).toBe(shownMode(0));
     chmodSync(file, 0o400);
     return JSON.parse(readFileSync(file, 'utf8')).keys;
   });

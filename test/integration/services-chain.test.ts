@@ -3,7 +3,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -31,6 +30,7 @@ import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { dataRecordTypes, signTypedData } from '../../core/sharing/typed-data.ts';
 import { paperNetwork } from '../kit/network-file.ts';
 import { pkgNetwork } from '../kit/pkg-network.ts';
+import { foundryProgram } from '../kit/platform.ts';
 import { codeOf, freshKeySigner, freshPseudonym, MemoryDocuments, sharedEngine } from '../kit/services-scene.ts';
 
 const chainId = 31337n;
@@ -43,7 +43,7 @@ describe('the PKG on a real chain', () => {
 
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), 'services-chain-'));
-    const binary = createRequire(import.meta.url).resolve('@foundry-rs/anvil-linux-amd64/bin/anvil');
+    const binary = foundryProgram('anvil');
     anvil = spawn(binary, ['--port', '0', '--mnemonic', mnemonic, '--chain-id', String(chainId)], { stdio: ['ignore', 'pipe', 'inherit'] });
     const { stdout } = anvil;
     if (stdout === null) throw new Error('the output of anvil must be piped');

@@ -8,12 +8,13 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
 import { begin, startAnvil, vouchsafe } from '../kit/command-line.ts';
+import { handlesSignals, temporaryIn } from '../kit/platform.ts';
 import { disableQuickProofs, enableQuickProofs } from '../kit/quick-proofs.ts';
 
 describe('the demo', () => {
   let anvil: Awaited<ReturnType<typeof startAnvil>>;
   let temporary: string;
-  const demo = (...args: string[]) => vouchsafe(['demo', ...args], { environment: { TMPDIR: temporary } });
+  const demo = (...args: string[]) => vouchsafe(['demo', ...args], { environment: temporaryIn(temporary) });
 
   beforeAll(async () => {
     anvil = await startAnvil();
@@ -50,7 +51,7 @@ describe('the demo', () => {
   });
 
   test.each(['SIGTERM', 'SIGKILL'] as const)('leaves no service running after %s', async (signal) => {
-    const story = begin(['demo', '--rows', '600'], { environment: { TMPDIR: temporary } });
+    const story = begin(['demo', '--rows', '600'], { environment: temporaryIn(temporary) });
     await story.says('9 services run');
     const [home] = readdirSync(temporary).filter((name) => name.startsWith('vouchsafe-demo-'));
     const { network } = readNetworkFile(readFileSync(join(temporary, home as string, 'network', 'network.json'), 'utf8'));
@@ -58,7 +59,7 @@ describe('the demo', () => {
     for (const url of [...network.chain.rpcUrls, network.pkg.url, ...network.proxies.map((proxy) => proxy.url)])
       await vi.waitFor(() => expect(fetch(url)).rejects.toThrow('fetch failed'), { timeout: 60_000, interval: 100 });
     // SIGTERM lets the demo remove its temporary files. After SIGKILL they remain.
-    if (signal === 'SIGTERM') expect(readdirSync(temporary)).toEqual([]);
+    if (signal === 'SIGTERM' && handlesSignals) expect(readdirSync(temporary)).toEqual([]);
   });
 
   test.each([

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Terminal } from '../../core/cli/invocation.ts';
 import { requireDeclaredFields } from './json-fields.ts';
+import { foundryProgram } from './platform.ts';
 
 const project = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -168,7 +169,7 @@ export async function serve(args: readonly string[], count: number, run: Run = {
 
 /** Starts anvil on a free port, as an external chain. */
 export async function startAnvil(): Promise<Service & { readonly url: string }> {
-  const binary = createRequire(import.meta.url).resolve('@foundry-rs/anvil-linux-amd64/bin/anvil');
+  const binary = foundryProgram('anvil');
   const child = spawn(binary, ['--port', '0'], { stdio: ['ignore', 'pipe', 'inherit'] });
   let text = '';
   const url = await new Promise<string>((resolve, reject) => {

@@ -7,7 +7,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
@@ -23,6 +22,7 @@ import { openFirstFiles } from '../../core/version-1/index.ts';
 import { unpack } from './archive.ts';
 import { cheapCost } from './cheap-passphrase.ts';
 import { waitForLock } from './file-lock.ts';
+import { foundryProgram } from './platform.ts';
 
 const portsLock = join(import.meta.dirname, '../../build/first-network.lock');
 /** The network's ports are fixed, because the archived homes contain them. This one is the chain's port. */
@@ -113,7 +113,7 @@ export async function startFirstNetwork() {
 }
 
 async function startChain(state: string) {
-  const binary = createRequire(import.meta.url).resolve('@foundry-rs/anvil-linux-amd64/bin/anvil');
+  const binary = foundryProgram('anvil');
   const child = spawn(binary, ['--port', String(CHAIN_PORT), '--load-state', state], { stdio: ['ignore', 'pipe', 'inherit'] });
   for await (const chunk of child.stdout as AsyncIterable<Buffer>) if (chunk.toString().includes('Listening on')) return child;
   throw new Error('anvil exited before it started listening');

@@ -25,13 +25,16 @@ export const layers = [
 /** The top-level source folders. */
 const sourceFolders = ['circuits', 'contracts', 'core', 'docs', 'electron', 'renderer', 'resources', 'scripts', 'test'];
 
+/** The Finder and the Explorer leave these files in the folders that they show. */
+const desktopFiles = ['.DS_Store', 'Thumbs.db', 'desktop.ini'];
+
 /** Lists all files in the source folders, as project-relative paths with forward slashes. */
 export function projectFiles(): string[] {
   return sourceFolders
     .filter((folder) => existsSync(path.join(projectRoot, folder)))
     .flatMap((folder) =>
       readdirSync(path.join(projectRoot, folder), { recursive: true, withFileTypes: true })
-        .filter((entry) => entry.isFile())
+        .filter((entry) => entry.isFile() && !desktopFiles.includes(entry.name))
         .map((entry) => path.relative(projectRoot, path.join(entry.parentPath, entry.name)).replaceAll('\\', '/')),
     )
     .sort();

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { temporaryIn } from '../../kit/platform.ts';
 import type { Edit } from '../canaries.ts';
 
 export function simulateMembers(options: string, edit?: Edit): { readonly status: number | null; readonly output: string } {
@@ -14,7 +15,7 @@ export function simulateMembers(options: string, edit?: Edit): { readonly status
   try {
     const run = spawnSync(process.execPath, [...flags, join(import.meta.dirname, 'main.ts'), '--members', ...options.split(' ')], {
       encoding: 'utf8',
-      env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', TMPDIR: folder },
+      env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', ...temporaryIn(folder) },
     });
     return { status: run.status, output: run.stdout + run.stderr };
   } finally {

@@ -61,7 +61,7 @@ mkdirSync('build/contracts', { recursive: true });
 writeFileSync('build/contracts/Market.json', content);
 `,
     );
-    vi.stubEnv('ELECTRON_OVERRIDE_DIST_PATH', path.dirname(process.execPath));
+    vi.stubEnv('ELECTRON_OVERRIDE_DIST_PATH', process.env.ELECTRON_OVERRIDE_DIST_PATH || path.join(project, 'node_modules/electron/dist'));
     steps = await stepsOf(folder);
     await steps.build('contracts');
   });

@@ -33,7 +33,8 @@ import { whileAlone } from './scripts/setup/set-up-lock.mjs';
 await whileAlone(async (lend) => {
   let child;
   if (process.argv[2] === 'lend') {
-    child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
+    // On Windows, only a detached child outlives its parent.
+    child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore', detached: true });
     lend(child.pid);
   }
   process.send(child?.pid ?? 0);

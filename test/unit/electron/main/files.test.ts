@@ -3,7 +3,7 @@
  * They also check the error for each refused file.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { devNull, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ChosenFiles } from '../../../../electron/main/files.ts';
@@ -16,7 +16,7 @@ beforeAll(() => {
   writeFileSync(join(folder, 'data.csv'), 'time,temperature\n1,2\n');
   writeFileSync(join(folder, 'empty.csv'), '');
   mkdirSync(join(folder, 'folder.csv'));
-  symlinkSync(join(folder, 'nowhere'), join(folder, 'broken.csv'));
+  symlinkSync(join(folder, 'nowhere'), join(folder, 'broken.csv'), 'junction');
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -61,7 +61,7 @@ test.each([
 
 test('devices and relative paths are refused', async () => {
   await expect(new ChosenFiles().add('data.csv')).rejects.toMatchObject({ code: 'FILE_MISSING' });
-  await expect(new ChosenFiles().add('/dev/null')).rejects.toMatchObject({ code: 'FILE_NOT_PLAIN' });
+  await expect(new ChosenFiles().add(devNull)).rejects.toMatchObject({ code: 'FILE_NOT_PLAIN' });
 });
 
 test('a token expires after 1,000 newer tokens have been issued, or when all tokens are cleared', async () => {

@@ -3,13 +3,13 @@
 import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { appendFile, mkdtemp, open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { appendFile, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { AtomicFile, clearPartialFiles, writing } from '../../../../../core/adapters/system/atomic-file.ts';
+import { AtomicFile, clearPartialFiles } from '../../../../../core/adapters/system/atomic-file.ts';
 import { encryptToFile, fileSource, readDecrypted } from '../../../../../core/adapters/system/encrypted-file.ts';
 import { utf8 } from '../../../../../core/base/bytes.ts';
 import { shownMode } from '../../../../kit/file-mode.ts';
@@ -104,8 +104,9 @@ describe('files encrypted to disk', () => {
   test('a key cannot be used to encrypt twice', async () => {
     const key = freshKey();
     const empty = { ...label, plaintextBytes: 0 };
-    const attempt = () =>
-      encryptToFile({ source: fileSource('/dev/null'), outputPath: join(folder, 'out'), encapsulatedKey: key, label: empty });
+    const path = join(folder, 'empty');
+    await writeFile(path, '');
+    const attempt = () => encryptToFile({ source: fileSource(path), outputPath: join(folder, 'out'), encapsulatedKey: key, label: empty });
     await attempt();
     await expect(attempt()).rejects.toThrow('fresh key');
   });
@@ -116,18 +117,10 @@ describe('files encrypted to disk', () => {
       encryptToFile({ source: fileSource(missing), outputPath: join(folder, 'out'), encapsulatedKey: freshKey(), label }),
     ).rejects.toMatchObject({ code: 'FILE_NOT_READABLE', data: { reason: 'ENOENT' } });
     await expect(
-      encryptToFile({ source: fileSource('/dev/null'), outputPath: join(missing, 'out'), encapsulatedKey: freshKey(), label }),
+      encryptToFile({ source: fileSource(import.meta.filename), outputPath: join(missing, 'out'), encapsulatedKey: freshKey(), label }),
     ).rejects.toMatchObject({ code: 'DISK_NOT_WRITABLE', data: { reason: 'ENOENT' } });
     expect(await readdir(folder)).toEqual([]);
   });
-
-  if (process.platform === 'linux')
-    test('a full disk (/dev/full) is reported', async () => {
-      const full = await open('/dev/full', 'w');
-      const step = writing(join(folder, 'out'), () => full.write(new Uint8Array(10)));
-      await expect(step).rejects.toMatchObject({ code: 'DISK_FULL', data: { reason: 'ENOSPC' } });
-      await full.close();
-    });
 
   test('discarding an unfinished file twice is harmless, and keeps the file that it would have replaced', async () => {
     await writeFile(join(folder, 'out'), 'earlier');

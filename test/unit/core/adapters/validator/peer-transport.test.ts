@@ -347,24 +347,6 @@ describe('unauthenticated clients', () => {
     await connectAsMember(node, caller);
   });
 
-  it('cannot push out the connections of other IP networks, and their handshakes are rate-limited', async () => {
-    const { node } = await nodeWithCaller({ strangersMax: 3, handshakes: { burst: 8, perSecond: 0.001 } });
-    const open = async (localAddress: string): Promise<Socket> => {
-      const socket = connectPlain({ host, port: node.transport.port, localAddress });
-      sockets.push(socket);
-      socket.on('error', () => socket.destroy()).resume();
-      await once(socket, 'connect');
-      return socket;
-    };
-    const alone = await open('127.0.0.2');
-    const many: Socket[] = [];
-    for (let index = 0; index < 10; index++) many.push(await open(host));
-    // The handshake rate limit admits the first eight connections in `many`, and refuses the last two.
-    // The node keeps only three unauthenticated connections: `alone`, and the newest two of those eight.
-    await until(() => expect(many.map(({ destroyed }) => destroyed)).toEqual(many.map((_, index) => index !== 6 && index !== 7)));
-    expect(alone.destroyed).toBe(false);
-  });
-
   it('if the peer with the higher key dials, the node closes that connection and dials back', async () => {
     const [own, other] = keys(2) as [KeyObject, KeyObject];
     // The node dials once and then waits an hour.

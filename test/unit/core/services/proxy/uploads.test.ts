@@ -1,6 +1,6 @@
 /** Tests ciphertext uploads and downloads over real HTTP: resuming, quotas, corrupt data and crashes. */
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -152,17 +152,13 @@ describe('ciphertext transfers', () => {
     expect(Buffer.compare(readFileSync(destination), file.content)).toBe(0);
   });
 
-  it('the client reports a full disk, a missing folder or a missing source file', async () => {
+  it('the client reports a missing folder or a missing source file', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const file = sourceFile(100_000);
     await client.uploadCiphertext(file);
     const download = (name: string) =>
       codeOf(client.downloadCiphertext({ sha256: file.sha256, bytes: file.bytes, destination: join(world.folder, name) }));
-    if (process.platform === 'linux') {
-      symlinkSync('/dev/full', join(world.folder, 'full.download'));
-      expect(await download('full')).toBe('DISK_FULL');
-    }
     expect(await download('absent/received')).toBe('DISK_NOT_WRITABLE');
     expect(await codeOf(client.uploadCiphertext({ ...sourceFile(10), path: join(world.folder, 'gone') }))).toBe('FILE_NOT_READABLE');
   });

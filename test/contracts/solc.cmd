@@ -1,0 +1,2 @@
+@rem Windows cannot start a script by its first line, so forge starts this file there.
+@node "%~dp0..\..\contracts\solc.mjs" %*
