@@ -1,4 +1,5 @@
 # Package settings (docs/releasing.md). scripts/package/package-app.mjs adds the publisher's update URL and key, homepage and maintainer.
+extends: file:scripts/package/linux-dependencies.mjs
 appId: org.vouchsafe.app
 productName: Vouchsafe
 copyright: Copyright © The Vouchsafe authors. GPL-3.0-or-later
@@ -130,19 +131,8 @@ deb:
     - build/linux/completion.bash=/usr/share/bash-completion/completions/vouchsafe
     - build/linux/completion.fish=/usr/share/fish/vendor_completions.d/vouchsafe.fish
     - build/linux/completion.zsh=/usr/share/zsh/vendor-completions/_vouchsafe
-  depends:
-    - libgtk-3-0
-    - libnotify4
-    - libnss3
-    - libxss1
-    - libxtst6
-    - xdg-utils
-    - libatspi2.0-0
-    - libuuid1
-    - libsecret-1-0
-    - libgbm1
-    - libasound2
 
+# Windows on ARM runs the x64 package, because classic-level has no binary for it.
 win:
   icon: resources/icons/vouchsafe.ico
   target: nsis

@@ -14,6 +14,7 @@ import { prepare } from '../setup/prepare.mjs';
 import { run, runElectronNode } from '../setup/processes.mjs';
 import { step } from '../setup/progress.mjs';
 import { whileAlone } from '../setup/set-up-lock.mjs';
+import { compareLibraries } from './library-check.mjs';
 import { makeLinuxFiles } from './linux-files.mjs';
 import { whyNoRelease } from './release-runtime.mjs';
 
@@ -52,6 +53,7 @@ export async function packageApp(words) {
   const app = packagedApp(path.join(outputFolder, unpacked));
   await requireFuses(app.executable);
   await requireArchive(app);
+  if (process.platform === 'linux') checkLibraries(path.join(outputFolder, unpacked), check || asked !== undefined);
   if (signing !== undefined)
     await ended('signing the update', () => runElectronNode(['scripts/package/sign-update.ts', outputFolder], { env: signing }));
   if (process.platform === 'linux' && asked === undefined) {
@@ -182,6 +184,16 @@ async function requireArchive({ resources }) {
     if (`0x${found}` !== sha256) throw failed(`the artifact ${name} does not match the manifest`);
   }
   console.log(`the archive has ${names.length} files, and all ${Object.keys(manifest.files).length} artifacts match the manifest`);
+}
+
+/** A package for this machine only gets a warning, because the set-up has found its libraries here. */
+function checkLibraries(folder, isStrict) {
+  const { missing, unused } = compareLibraries(folder);
+  const changes = [...missing.map((name) => `add ${name}`), ...unused.map((name) => `remove ${name}`)];
+  const problem = `the table in scripts/setup/linux-libraries.mjs does not match the binaries: ${changes.join(', ')}`;
+  if (changes.length === 0) console.log('the dependencies match the libraries that the binaries use');
+  else if (isStrict) throw failed(problem);
+  else console.warn(`warning: ${problem}`);
 }
 
 async function printTable() {

@@ -16,10 +16,17 @@ trade() {
 for file in *.deb; do
   sudo apt-get install --yes "./$file"
   trade vouchsafe
+  # This machine has many libraries already. Only a bare system shows that one is missing.
+  for image in debian:12 ubuntu:24.04; do
+    trade docker run --rm --env DEBIAN_FRONTEND=noninteractive --volume "$PWD/$file:/vouchsafe.deb" "$image" \
+      sh -c 'apt-get update >&2 && apt-get install --yes --no-install-recommends /vouchsafe.deb >&2 && exec vouchsafe "$@"' sh
+  done
 done
 for file in *.rpm; do
-  trade docker run --rm --volume "$PWD/$file:/vouchsafe.rpm" fedora \
-    sh -c 'dnf install --assumeyes /vouchsafe.rpm >&2 && exec vouchsafe "$@"' sh
+  for image in fedora almalinux:10; do
+    trade docker run --rm --volume "$PWD/$file:/vouchsafe.rpm" "$image" \
+      sh -c 'dnf install --assumeyes --setopt=install_weak_deps=False /vouchsafe.rpm >&2 && exec vouchsafe "$@"' sh
+  done
 done
 for file in *.AppImage; do
   trade "./$file" --no-sandbox --headless

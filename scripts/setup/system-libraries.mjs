@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileS
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { isForbidden, SetUpError } from './failure.mjs';
+import { debianDependencies, loadedLibraries, rpmDependencies } from './linux-libraries.mjs';
 import { electronExecutable, setUpFolder } from './places.mjs';
 import { run } from './processes.mjs';
 import { step } from './progress.mjs';
@@ -13,22 +14,6 @@ import { step } from './progress.mjs';
 /** Another program may hold apt's lock. These two values make `aptGet` retry for 15 minutes. */
 const lockRetryMs = 2000;
 const lockTries = 450;
-
-/**
- * The packages that Electron needs and that a minimal Debian 12 lacks. Newer Debian releases add the suffix `t64` to some of these names.
- */
-const debianPackages = [
-  'libgtk-3-0',
-  'libnss3',
-  'libasound2',
-  'libgbm1',
-  'libxss1',
-  'libatk-bridge2.0-0',
-  'libcups2',
-  'libdrm2',
-  'libnotify4',
-  'libsecret-1-0',
-];
 
 /** The dynamic loader's cache. It changes whenever a library is installed or removed. */
 export const loaderCache = '/etc/ld.so.cache';
@@ -63,7 +48,10 @@ function remember(state) {
 
 export async function installLibraries(missing) {
   const what = `Electron needs system libraries that are not installed: ${missing.join(', ')}.`;
-  await installDebianPackages(debianPackages, what);
+  const wanted = [...new Set([...missing, ...Object.keys(loadedLibraries)])];
+  const rpmTool = ['dnf', 'zypper'].find((name) => existsSync(`/usr/bin/${name}`));
+  if (!isDebian() && rpmTool !== undefined) throw needsCommand(what, `sudo ${rpmTool} install ${shellWords(rpmDependencies(wanted))}`);
+  await installDebianPackages(debianDependencies(wanted), what);
   const still = await missingLibraries();
   if (still.length === 0) return;
   throw new SetUpError(
@@ -74,33 +62,35 @@ export async function installLibraries(missing) {
 }
 
 /**
- * Installs Debian packages. `what` says why the packages are needed.
+ * Installs Debian packages, of which each may have the form `first | second`. `what` says why the packages are needed.
  * If the user is not root, the function throws an error that contains the apt-get command for the user to run.
  */
 export async function installDebianPackages(packages, what) {
   const consequence = 'Nothing was run.';
   if (!isDebian())
-    throw new SetUpError(what, consequence, `Install your system's equivalents of these Debian packages: ${packages.join(' ')}`);
-  if (process.getuid() !== 0) {
-    const names = await availableNames(packages);
-    throw new SetUpError(
-      what,
-      consequence,
-      `Run this, then the same command again:\n  sudo apt-get update && sudo apt-get install -y --no-install-recommends ${names.join(' ')}`,
-    );
-  }
-  await step(`installing ${packages.join(' ')}`, async () => {
+    throw new SetUpError(what, consequence, `Install your system's equivalents of these Debian packages: ${packages.join(', ')}`);
+  // With `satisfy`, apt chooses the name after its update. Before that, a new system knows no names.
+  const command = ['satisfy', '-y', '-q', '--no-install-recommends', ...packages];
+  if (process.getuid() !== 0) throw needsCommand(what, `sudo apt-get update && sudo apt-get ${shellWords(command)}`);
+  await step(`installing ${packages.join(', ')}`, async () => {
     const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
     await aptGet(['update', '-q'], env);
-    const command = ['install', '-y', '-q', '--no-install-recommends', ...(await availableNames(packages))];
     const code = await aptGet(command, env);
     if (code !== 0)
       throw new SetUpError(
-        `apt-get ${command.join(' ')} ended with code ${code}.`,
+        `apt-get ${shellWords(command)} ended with code ${code}.`,
         consequence,
         'Fix the error that apt-get reports above, then run the same command again.',
       );
   });
+}
+
+function needsCommand(what, command) {
+  return new SetUpError(what, 'Nothing was run.', `Run this, then the same command again:\n  ${command}`);
+}
+
+function shellWords(words) {
+  return words.map((word) => (/^[\w.+-]+$/.test(word) ? word : `'${word}'`)).join(' ');
 }
 
 /** Runs apt-get and resolves to its exit code. If another program is installing packages, waits for that program and tries again. */
@@ -127,11 +117,4 @@ function isDebian() {
     /^ID(?:_LIKE)?=.*\b(?:debian|ubuntu)\b/m.test(readFileSync('/etc/os-release', 'utf8')) &&
     existsSync('/usr/bin/apt-get')
   );
-}
-
-/** Returns the names that the packages have in the installed Debian release. */
-async function availableNames(packages) {
-  const { output } = await run('apt-cache', ['pkgnames'], { stdio: ['ignore', 'pipe', 'ignore'] });
-  const known = new Set(output.split('\n'));
-  return packages.map((name) => (known.has(`${name}t64`) ? `${name}t64` : name));
 }

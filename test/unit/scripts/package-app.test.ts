@@ -24,6 +24,11 @@ test('the AppImage needs no FUSE 2 library, and the macOS app is signed again af
   expect(config).toMatchObject({ toolsets: { appimage: '1.0.3' }, electronFuses: { resetAdHocDarwinSignature: true } });
 });
 
+test('the deb prefers the real ALSA library, and the rpm names libraries instead of packages', () => {
+  expect(config.deb?.depends).toEqual(expect.arrayContaining(['libasound2t64 | libasound2', 'libgbm1']));
+  expect(config.rpm?.depends).toEqual(expect.arrayContaining(['libasound.so.2()(64bit)', 'libgbm.so.1()(64bit)']));
+});
+
 test('electron-builder accepts the configuration, including the cloud signing options', async () => {
   const azureSignOptions = Object.fromEntries(
     cloudSigningWords(signing).map((word) => word.replace('-c.win.azureSignOptions.', '').split('=')),

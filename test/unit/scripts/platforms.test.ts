@@ -1,0 +1,74 @@
+/** Checks that each supported platform gets its native code and libraries, and that the others get advice. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, onTestFinished, test } from 'vitest';
+import { projectRoot, readProjectFile } from '../../tidy/project.ts';
+
+const urlOf = (file: string) => pathToFileURL(join(projectRoot, file)).href;
+const { compareLibraries } = (await import(urlOf('scripts/package/library-check.mjs'))) as {
+  compareLibraries(folder: string): { missing: string[]; unused: string[] };
+};
+const { packages } = JSON.parse(readProjectFile('package-lock.json')) as {
+  packages: Record<string, { os?: string[]; cpu?: string[]; optionalDependencies?: Record<string, string> }>;
+};
+const levelBinaries = join(projectRoot, 'node_modules/classic-level/prebuilds');
+
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'platforms-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+/** Runs code in a new process, and returns its standard error. */
+function errorsOf(code: string, variables: Record<string, string> = {}): string {
+  const env = { ...process.env, ...variables };
+  return spawnSync(process.execPath, ['--input-type=module', '-e', code], { cwd: temporaryFolder(), env, encoding: 'utf8' }).stderr;
+}
+
+test.each([
+  ['linux', 'x64'],
+  ['linux', 'arm64'],
+  ['darwin', 'x64'],
+  ['darwin', 'arm64'],
+  ['win32', 'x64'],
+])('the native packages have binaries for %s on %s', (os, cpu) => {
+  expect(readdirSync(levelBinaries)).toContainEqual(expect.stringMatching(`^${os}-.*${cpu}`));
+  const lacking = Object.entries(packages).filter(([, { optionalDependencies = {} }]) => {
+    const builds = Object.keys(optionalDependencies)
+      .map((name) => packages[`node_modules/${name}`])
+      .filter((build) => build?.cpu !== undefined);
+    return builds.length > 1 && !builds.some((build) => build?.os?.includes(os) && build.cpu?.includes(cpu));
+  });
+  expect(lacking.map(([name]) => name)).toEqual([]);
+});
+
+test('on Windows on ARM, the set-up asks for the x64 build of Node', () => {
+  const errors = errorsOf(`const { prepare } = await import(${JSON.stringify(urlOf('scripts/setup/prepare.mjs'))});
+    Object.defineProperties(process, { platform: { value: 'win32' }, arch: { value: 'arm64' } });
+    await prepare({ steps: [] });`);
+  expect(errors).toContain('Install Node for x64');
+});
+
+test('a validator says what to do if its database has no binary', () => {
+  const code = `const { openLevel } = await import(${JSON.stringify(urlOf('core/adapters/ledger/level-ledger-store.ts'))});
+    await openLevel('ledger').catch((error) => console.error(error.code, error.message));`;
+  const errors = errorsOf(code, { npm_config_platform: 'win32', npm_config_arch: 'arm64' });
+  expect(errors).toMatch(/LEDGER_PLATFORM_UNSUPPORTED.*use Node for x64/s);
+  expect(errors).not.toContain('No native build');
+});
+
+test('packaging finds a library that the dependencies lack, and one that nothing uses', () => {
+  const listed = compareLibraries(join(levelBinaries, 'linux-x64'));
+  expect(listed.missing).toEqual([]);
+  expect(listed.unused).not.toContain('libstdc++.so.6');
+
+  const folder = temporaryFolder();
+  const binary = readFileSync(join(levelBinaries, 'linux-x64/classic-level.node'), 'latin1');
+  writeFileSync(join(folder, 'module.node'), binary.replaceAll('libstdc++.so.6', 'libstdc++.so.7'), 'latin1');
+  expect(compareLibraries(folder)).toEqual({ missing: ['libstdc++.so.7'], unused: expect.arrayContaining(['libstdc++.so.6']) });
+  writeFileSync(join(folder, 'libstdc++.so.7'), 'a library that the package brings');
+  expect(compareLibraries(folder).missing).toEqual([]);
+});
