@@ -1,13 +1,13 @@
 /**
- * The parser must accept every command, argument and flag of the release c9ea441, and each command must declare its released JSON fields.
- * released-commands.json was generated from that program's definitions. Never remove anything from it.
+ * The parser must accept every released command, spelling, argument and flag, and each command must declare its released JSON fields.
+ * Each released-commands-COMMIT.json was generated from that program's definitions. Never remove anything from them.
  */
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { commandLine } from '../../../../core/cli/command-line.ts';
-import { fieldsOf } from '../../../../core/cli/json-help.ts';
+import { fieldsOf, unwrapped } from '../../../../core/cli/json-help.ts';
 import { schemaOf } from '../../../kit/json-fields.ts';
 
 /** Words are separated by spaces. `1` stands for any value, and `1 2` for several. */
@@ -22,12 +22,15 @@ interface ReleasedCommand {
   readonly options: string;
 }
 
-const released: Record<string, ReleasedCommand> = JSON.parse(
-  readFileSync(new URL('../../../vectors/released-commands.json', import.meta.url), 'utf8'),
-);
+/** Each parse begins with the default values, so the tests share the parser. */
+const program = commandLine();
+
+function commandsOf(release: string): Record<string, ReleasedCommand> {
+  return JSON.parse(readFileSync(new URL(`../../../vectors/released-commands-${release}.json`, import.meta.url), 'utf8'));
+}
 
 /** Returns the commands that the words of `name` select, by name or alias. */
-function pathTo(program: Command, name: string): Command[] {
+function pathTo(name: string): Command[] {
   const path: Command[] = [];
   for (const word of name.split(' ')) {
     const command = (path.at(-1) ?? program).commands.find((each) => [each.name(), ...each.aliases()].includes(word));
@@ -50,12 +53,14 @@ function fieldPaths(declaration = ''): string[] {
 }
 
 function schemaPaths(schema: z.ZodType): string[] {
-  return fieldsOf(schema).flatMap(([name, field]) => [name, ...schemaPaths(field).map((path) => `${name}.${path}`)]);
+  const inner = unwrapped(schema);
+  if (inner instanceof z.ZodUnion) return inner.options.flatMap((option) => schemaPaths(option as z.ZodType));
+  if (inner instanceof z.ZodRecord) return schemaPaths(inner.valueType as z.ZodType);
+  return fieldsOf(inner).flatMap(([name, field]) => [name, ...schemaPaths(field).map((path) => `${name}.${path}`)]);
 }
 
-test.for(Object.entries(released))('%s keeps its arguments, flags and JSON fields', async ([name, promised]) => {
-  const program = commandLine();
-  const path = pathTo(program, name);
+async function expectKept(name: string, promised: ReleasedCommand): Promise<void> {
+  const path = pathTo(name);
   const command = path.at(-1) as Command;
   // The command is only parsed.
   command.action(() => undefined);
@@ -75,4 +80,10 @@ test.for(Object.entries(released))('%s keeps its arguments, flags and JSON field
     const vanished = fieldPaths(promised[kind]).filter((field) => !kept.includes(field));
     expect(vanished).toEqual([]);
   }
+}
+
+describe.each(['c9ea441', '61c4464'])('since %s', (release) => {
+  test.for(Object.entries(commandsOf(release)))('%s keeps its arguments, flags and JSON fields', ([name, promised]) =>
+    expectKept(name, promised),
+  );
 });
