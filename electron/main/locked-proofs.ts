@@ -3,6 +3,8 @@
  * Each vault therefore first passes its unfinished proofs to the data process (core/services/data/readings-left.ts).
  * The data process is stopped after the last proof.
  */
+
+import { responseTimeout } from '../../core/adapters/system/timeout.ts';
 import { english } from '../../core/base/sentence.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import type { Services } from './supervisor.ts';
@@ -23,7 +25,7 @@ export class LockedProofs {
   /** Asks every running vault to hand over its pending proofs. Returns true if at least one vault handed over a proof. */
   async leave(): Promise<boolean> {
     const vaults = this.#services.views().filter(({ kind, state }) => kind === 'vault' && state === 'running');
-    const signal = AbortSignal.timeout(ASK_MS);
+    const signal = responseTimeout(ASK_MS);
     const responses = await Promise.all(
       vaults.map(({ id }) =>
         // A vault that does not answer is stopped anyway. Its proofs resume after the unlock.

@@ -3,6 +3,7 @@ import { ZeroHash } from 'ethers';
 import { AppError } from '../../base/app-error.ts';
 import { addressOf, type ContractAddresses, noContract } from '../../sharing/chain.ts';
 import { type ChainReader, offerStates } from '../../sharing/chain-reader.ts';
+import { setResponseTimeout } from '../system/timeout.ts';
 import { contractReader } from './contract-calls.ts';
 import { asking } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
@@ -54,7 +55,7 @@ function inTime<Values extends unknown[], Result>(ask: (...values: Values) => Pr
   return asking((...values) => {
     let timer: NodeJS.Timeout | undefined;
     const silence = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(chainSilent()), responseTimeoutMs);
+      timer = setResponseTimeout(() => reject(chainSilent()), responseTimeoutMs);
     });
     return Promise.race([ask(...values), silence]).finally(() => clearTimeout(timer));
   });

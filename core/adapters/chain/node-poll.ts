@@ -1,5 +1,6 @@
 /** Asks several nodes the same question, and counts equal answers. */
 import { isError } from 'ethers';
+import { setResponseTimeout } from '../system/timeout.ts';
 
 /** Once enough nodes have given a number, the others get this much longer. */
 const GRACE_MS = 1000;
@@ -43,7 +44,7 @@ export function pollNodes<Value>(
     answers.push(answer);
     if (answer !== null && answers.filter((other) => other === answer).length >= needed) end(reply);
     else if (replies.length === asked.length) end();
-    else if (isUsable?.(replies)) grace ??= setTimeout(end, GRACE_MS);
+    else if (isUsable?.(replies)) grace ??= setResponseTimeout(end, GRACE_MS);
   };
   for (const reply of asked) void Promise.allSettled([reply]).then(count);
   return promise;

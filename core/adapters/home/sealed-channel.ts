@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import { deserialize, serialize } from 'node:v8';
 import { aeadNonceBytes, aeadTagBytes } from '../../crypto/aead.ts';
 import { nodeAead } from '../system/node-aead.ts';
+import { setResponseTimeout } from '../system/timeout.ts';
 
 const greeting = Buffer.from('vouchrun1');
 const secretBytes = 32;
@@ -29,7 +30,7 @@ export interface Channel {
 /** Runs the handshake. Returns `silent` if the other side leaves or stalls, and `stranger` if its proof is wrong. */
 export async function openChannel(socket: Socket, side: Side, homeKey: Uint8Array): Promise<Channel | 'silent' | 'stranger'> {
   const read = readerOf(socket);
-  const timer = setTimeout(() => socket.destroy(), HANDSHAKE_MS);
+  const timer = setResponseTimeout(() => socket.destroy(), HANDSHAKE_MS);
   const agreed = await shakeHands(socket, read, side, homeKey).finally(() => clearTimeout(timer));
   if (typeof agreed === 'string') {
     socket.destroy();

@@ -3,6 +3,7 @@
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { startOwnProcess } from '../system/own-process.ts';
+import { setResponseTimeout } from '../system/timeout.ts';
 import type { ExploringSteps, Question, Reply } from './exploring.ts';
 import { errorOf } from './source-fault.ts';
 
@@ -40,7 +41,7 @@ export class ExplorerChild {
   ): Promise<Awaited<ReturnType<ExploringSteps[Step]>>> {
     if (this.#hasEnded) throw failed(String(this.#endedBy));
     const question: Question = { id: this.#next++, step, values };
-    const timer = setTimeout(() => this.#kill('timeout'), RESPONSE_TIMEOUT_MS);
+    const timer = setResponseTimeout(() => this.#kill('timeout'), RESPONSE_TIMEOUT_MS);
     const reply = await new Promise<Reply>((resolve) => {
       this.#waiting.set(question.id, resolve);
       // If sending fails, the process has ended, and `close` follows.

@@ -2,6 +2,7 @@
 import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
 import type { ProxyClient } from '../../adapters/http/clients/proxy.ts';
 import { askAll } from '../../adapters/http/connection/several-hosts.ts';
+import { responseTimeout } from '../../adapters/system/timeout.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { CopyStatus } from '../../sharing/copies.ts';
@@ -47,7 +48,7 @@ async function responsesOf<Service, Key, Value>(
   services: readonly Service[],
   ask: (service: Service, signal: AbortSignal) => Promise<[Key, Value]>,
 ): Promise<Map<Key, Value>> {
-  const timeout = AbortSignal.timeout(timeoutMs);
+  const timeout = responseTimeout(timeoutMs);
   const responses = new Map<Key, Value>();
   for (const outcome of await askAll(services, (service, late) => ask(service, AbortSignal.any([late, timeout])))) {
     if (outcome.status === 'fulfilled') responses.set(...outcome.value);

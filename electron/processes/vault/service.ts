@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod';
+import { setResponseTimeout } from '../../../core/adapters/system/timeout.ts';
 import { AppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import { shortName, wei } from '../../../core/operations/shapes.ts';
@@ -109,7 +110,7 @@ async function leaveReadings(participant: Participant, agenda: Agenda, data: () 
 /** Returns the connection to a peer process. If the peer is restarting, waits up to PEER_WAIT_MS. @throws AppError `SERVICE_ENDED` */
 async function connected({ peer }: Surroundings, kind: 'data' | 'prover'): Promise<Link> {
   const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => late.reject(notStarted(kind)), PEER_WAIT_MS);
+  const timer = setResponseTimeout(() => late.reject(notStarted(kind)), PEER_WAIT_MS);
   try {
     return await Promise.race([peer(kind), late.promise]);
   } finally {

@@ -1,6 +1,7 @@
 /** Asks all nodes for a hint at once, because one node's refusal must not end a step (docs/spec/verified-reads.md, R13). */
 import { isError, makeError } from 'ethers';
 import { isAppError } from '../../../base/app-error.ts';
+import { setResponseTimeout } from '../../system/timeout.ts';
 import { NodeBusyError } from '../busy-responses.ts';
 import type { ChainProvider } from '../ethers-provider.ts';
 
@@ -42,7 +43,7 @@ export async function askAll(
       if (rpcErrorIn(error) === undefined) return;
       responses.refusals.push(error);
     }
-    timer ??= setTimeout(early.resolve, WAIT_MS);
+    timer ??= setResponseTimeout(early.resolve, WAIT_MS);
     if (isEnough(responses)) early.resolve();
   });
   await Promise.race([Promise.all(asked), early.promise]);

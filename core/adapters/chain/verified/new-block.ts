@@ -3,6 +3,7 @@ import { isError, keccak256, Wallet } from 'ethers';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/ports.ts';
 import { poll } from '../../system/polling.ts';
+import { setResponseTimeout } from '../../system/timeout.ts';
 import { isRefusal } from '../chain-failure.ts';
 import { verifyBranch } from './branches.ts';
 import { halted } from './failures.ts';
@@ -22,7 +23,7 @@ export async function makeNewBlock(heads: Heads, nodes: Nodes, chainId: number, 
   const hash = keccak256(raw) as Hex;
   const deadline = new AbortController();
   const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => late.reject(halted(undefined)), WAIT_MS_MAX);
+  const timer = setResponseTimeout(() => late.reject(halted(undefined)), WAIT_MS_MAX);
   const search = nodes.search(async (node, signal) => {
     const height = await deliver(node, raw, hash, signal);
     const branch = await verifyBranch(verifier, chain, base, node, await claimedBlock(node, height));

@@ -1,4 +1,6 @@
 /** Finds out whether a server presents a certificate that we trust. */
+
+import { responseTimeout } from '../../system/timeout.ts';
 import { isUnknownIssuer } from '../connection/connection-reason.ts';
 import { type Destination, send } from '../connection/outgoing.ts';
 import { askFirst } from '../connection/several-hosts.ts';
@@ -9,7 +11,7 @@ type ProbeResult = 'trusted' | 'untrusted' | 'unreachable';
 
 /** Any response counts as `trusted`, because the TLS handshake comes before it. */
 export async function probeCertificate(destination: Destination, signal?: AbortSignal): Promise<ProbeResult> {
-  const limited = AbortSignal.any([AbortSignal.timeout(PROBE_MS), ...(signal ? [signal] : [])]);
+  const limited = AbortSignal.any([responseTimeout(PROBE_MS), ...(signal ? [signal] : [])]);
   try {
     const response = await send(destination, { method: 'GET', signal: limited });
     response.destroy();

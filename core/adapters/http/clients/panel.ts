@@ -6,6 +6,7 @@ import type { Panel, PanelMember, PanelResponses } from '../../../sharing/author
 import type { Network } from '../../../sharing/network-file.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { systemRandom } from '../../system/system-random.ts';
+import { setResponseTimeout } from '../../system/timeout.ts';
 import { PkgClient } from './pkg.ts';
 
 /**
@@ -53,7 +54,7 @@ export class PanelClient {
         waiting.add(client);
         values.set(member, await request(client, member, ended.signal).finally(() => waiting.delete(client)));
         if (values.size === this.panel.threshold) for (const other of waiting) other.giveUpIfSilent(ended.signal);
-        if (isEnough([...values.values()])) grace ??= setTimeout(() => ended.abort(), graceMs);
+        if (isEnough([...values.values()])) grace ??= setResponseTimeout(() => ended.abort(), graceMs);
       } catch (error) {
         if (isAppError(error)) failures.set(member, error);
         else if (error !== ended.signal.reason) throw error;

@@ -14,6 +14,7 @@ import type { Clock, Random } from '../../../base/ports.ts';
 import { english, type Sentence, say, sentenceOf, verbatim } from '../../../base/sentence.ts';
 import { isAllowedUrl } from '../../../sharing/network-file.ts';
 import { sleep } from '../../system/polling.ts';
+import { setResponseTimeout } from '../../system/timeout.ts';
 import { type RequestSigner, signRequest } from '../request-signature.ts';
 import { connectionFault } from './connection-reason.ts';
 import { type Destination, send } from './outgoing.ts';
@@ -169,10 +170,13 @@ export class ServiceConnection {
     const timeOut = () => stop.abort(new DOMException('the request timed out', 'TimeoutError'));
     request.signal?.addEventListener('abort', cancel);
     this.#running.add(timeOut);
-    const slow = setTimeout(() => notifySlowService(say`The ${this.serviceName} has not answered for ${slowMs / 1000} seconds.`), slowMs);
+    const slow = setResponseTimeout(
+      () => notifySlowService(say`The ${this.serviceName} has not answered for ${slowMs / 1000} seconds.`),
+      slowMs,
+    );
     const responseTimeoutMs = request.isSlow || body.length > quickBodyBytesMax ? timeoutMs : timeoutMsMax;
-    const giveUp = setTimeout(timeOut, responseTimeoutMs);
-    const limit = setTimeout(timeOut, timeoutMs);
+    const giveUp = setResponseTimeout(timeOut, responseTimeoutMs);
+    const limit = setResponseTimeout(timeOut, timeoutMs);
     try {
       const destination = { url: unsigned.url, authority, acceptsAnyCertificate };
       const response = await send(destination, { method: request.method, headers, body, signal }).finally(() => {

@@ -1,5 +1,6 @@
 /** Asks several hosts the same question, so that a silent one costs little time. */
 import { setMaxListeners } from 'node:events';
+import { setResponseTimeout } from '../../system/timeout.ts';
 
 /** The timeout that is left for the other hosts, once one has answered. */
 const GRACE_MS = 1_250;
@@ -51,8 +52,8 @@ export async function askAll<Host, Value>(hosts: readonly Host[], ask: Ask<Host,
   let grace: NodeJS.Timeout | undefined;
   const asked = hosts.map(async (host) => {
     const value = await ask(host, late.signal);
-    // If even the first host was slow, our own line or machine is slow. setImmediate lets Node read waiting answers first.
-    grace ??= setTimeout(() => setImmediate(() => late.abort(new TooLateError())), GRACE_MS + performance.now() - begunMs);
+    // If even the first host was slow, our own line or machine is slow.
+    grace ??= setResponseTimeout(() => late.abort(new TooLateError()), GRACE_MS + performance.now() - begunMs);
     return value;
   });
   return Promise.allSettled(asked).finally(() => clearTimeout(grace));

@@ -11,6 +11,7 @@ import { unescape as decoded } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import { urlHost } from '../../../base/hosts.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
+import { setResponseTimeout } from '../../system/timeout.ts';
 import { checkIdentity } from '../certificates/server-identity.ts';
 import { webProxyFor } from './web-proxy-settings.ts';
 
@@ -57,7 +58,7 @@ async function tunnel(address: string, target: string): Promise<Socket> {
     servername: /^[\d.]+$|:/.test(proxy.hostname) ? '' : proxy.hostname,
     headers: { host: target, ...(proxy.username !== '' && { 'proxy-authorization': `Basic ${login}` }) },
   });
-  const giveUp = setTimeout(() => request.destroy(new Error('ETIMEDOUT')), tunnelMs);
+  const giveUp = setResponseTimeout(() => request.destroy(new Error('ETIMEDOUT')), tunnelMs);
   const [{ statusCode = 0 }, socket] = (await once(request.end(), 'connect')
     .catch(({ code, message }: NodeJS.ErrnoException) => {
       throw new WebProxyError(say`the web proxy ${proxy.host} does not answer (${code ?? message})`);

@@ -6,6 +6,7 @@ import { createServer } from 'node:https';
 import { AppError } from '../../../base/app-error.ts';
 import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { ALL_ADDRESSES, hostToBind } from '../../system/ip-addresses.ts';
+import { responseTimeout } from '../../system/timeout.ts';
 import { issueCertificate, makeAuthority } from '../certificates/certificate-authority.ts';
 import { type CertificateFiles, readCertificate } from '../certificates/service-certificate.ts';
 import { runtimeReason } from '../connection/connection-reason.ts';
@@ -43,7 +44,7 @@ export async function requireReachable(host: string, port: number, files?: Certi
   try {
     await once(server.listen(port, await hostToBind(ALL_ADDRESSES, port)), 'listening');
     const authority = { host, certificate: trial.cert };
-    const response = await send({ url, authority }, { method: 'GET', signal: AbortSignal.timeout(timeoutMs) });
+    const response = await send({ url, authority }, { method: 'GET', signal: responseTimeout(timeoutMs) });
     response.destroy();
     if (response.headers.etag !== token) refuse(say`another machine answers there`);
   } catch (error) {

@@ -7,6 +7,7 @@ import { createWebSocketStream, WebSocket } from 'ws';
 import { say } from '../../../base/sentence.ts';
 import { checkIdentity } from '../../http/certificates/server-identity.ts';
 import { trustSystem } from '../../http/connection/outgoing.ts';
+import { setResponseTimeout } from '../../system/timeout.ts';
 import { certificateUnconfirmed, certificateViewOf, machineFailed, socketFailed } from '../machine-errors.ts';
 import type { MachineTarget } from '../source-kind.ts';
 import type { BrokerAddress } from './address.ts';
@@ -35,7 +36,7 @@ export async function openSocket(address: BrokerAddress, target: MachineTarget, 
   let timer: NodeJS.Timeout | undefined;
   const allow = (ms: number) => {
     clearTimeout(timer);
-    timer = setTimeout(() => socket.destroy(Object.assign(new Error('timeout'), { code: 'ETIMEDOUT' })), ms);
+    timer = setResponseTimeout(() => socket.destroy(Object.assign(new Error('timeout'), { code: 'ETIMEDOUT' })), ms);
   };
   allow(isIP(host) ? connectMs : RESPONSE_TIMEOUT_MS);
   socket.once('lookup', () => allow(connectMs)).once('connect', () => allow(RESPONSE_TIMEOUT_MS));
@@ -55,7 +56,7 @@ export async function openSocket(address: BrokerAddress, target: MachineTarget, 
 /** Opens a WebSocket on the checked socket. It follows no redirect, so the login reaches no other server. */
 async function upgrade(socket: Socket, address: BrokerAddress): Promise<Duplex> {
   const webSocket = new WebSocket(new URL('/mqtt', address.text), 'mqtt', { createConnection: () => socket, perMessageDeflate: false });
-  const timer = setTimeout(() => webSocket.terminate(), RESPONSE_TIMEOUT_MS);
+  const timer = setResponseTimeout(() => webSocket.terminate(), RESPONSE_TIMEOUT_MS);
   let status: number | undefined;
   webSocket.once('unexpected-response', (_, response) => {
     status = response.statusCode;

@@ -24,6 +24,7 @@ import {
 } from 'node-opcua-client';
 import type { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
+import { setResponseTimeout } from '../../system/timeout.ts';
 import type { KeyPair, MachineTarget } from '../source-kind.ts';
 import { type ServerAddress, serverAddressOf } from './address.ts';
 import { connectingFailed, connectionLost, type Stage } from './failures.ts';
@@ -125,7 +126,7 @@ async function during<Result>(stage: Stage, client: OPCUAClient, address: Server
 
 function within<Result>(ms: number, work: Promise<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('ETIMEDOUT')), ms);
+    const timer = setResponseTimeout(() => reject(new Error('ETIMEDOUT')), ms);
     work.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

@@ -6,6 +6,7 @@
 import type { ChildProcess } from 'node:child_process';
 import type { HomeAccess, HomeStore } from '../../../adapters/home/home-store.ts';
 import { startOwnProcess } from '../../../adapters/system/own-process.ts';
+import { setResponseTimeout } from '../../../adapters/system/timeout.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { say, verbatim } from '../../../base/sentence.ts';
@@ -100,7 +101,7 @@ class KeeperProcess {
   /** The promise never rejects. If the process ends before it answers, the reply has a `fault`. */
   call(call: KeeperCall): Promise<KeeperReply> {
     const { promise, resolve } = Promise.withResolvers<KeeperReply>();
-    const timer = setTimeout(() => this.#kill('ETIMEDOUT'), RESPONSE_TIMEOUT_MS);
+    const timer = setResponseTimeout(() => this.#kill('ETIMEDOUT'), RESPONSE_TIMEOUT_MS);
     const message = { ...call, ...(this.#home && { home: this.#home }) };
     this.#home = undefined;
     this.#onReply = resolve;

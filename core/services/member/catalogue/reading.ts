@@ -4,6 +4,7 @@
  */
 import { z } from 'zod';
 import { ifWritable } from '../../../adapters/system/atomic-file.ts';
+import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -50,7 +51,7 @@ export async function readEntries(
   { proxies, retired = [], quorum, place, documents }: CatalogueSources,
   only?: Hex,
 ): Promise<ReadonlyMap<string, Entry>> {
-  const timeout = AbortSignal.timeout(READING_MS);
+  const timeout = responseTimeout(READING_MS);
   const verifiedBefore = verifiedIn.get(documents);
   const verified = new Set(only === undefined ? [] : verifiedBefore);
   const isSigned = (entry: Entry) => {

@@ -1,5 +1,6 @@
 /** Compares what the feeds of one pseudonym will keep with the limits of the storage nodes (docs/spec/feeds.md, "Retention"). */
 import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
+import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { NodeLimits } from '../../../sharing/trade/messages.ts';
@@ -36,7 +37,7 @@ export interface Nodes {
 /** A feed can be added offline, so a node that fails counts as unknown. It checks each upload anyway. */
 export async function askForLimits({ world, network, keysOf }: Participant, pseudonymIndex: number): Promise<Nodes> {
   const clients = world.storageNodes(network, network.proxies, keysOf(pseudonymIndex));
-  const timeout = AbortSignal.timeout(PATIENCE_MS);
+  const timeout = responseTimeout(PATIENCE_MS);
   const results = await askAll(clients, (node, late) => node.limits(AbortSignal.any([late, timeout])));
   return {
     limits: results.map((result) => (result.status === 'fulfilled' ? (result.value ?? 'outdated') : 'unknown')),

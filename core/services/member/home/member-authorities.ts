@@ -12,6 +12,7 @@ import type { PkgClient } from '../../../adapters/http/clients/pkg.ts';
 import { collectRevocation } from '../../../adapters/http/clients/revocation-collector.ts';
 import type { RequestSigner } from '../../../adapters/http/request-signature.ts';
 import { ifWritable } from '../../../adapters/system/atomic-file.ts';
+import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -198,7 +199,7 @@ export class MemberAuthorities implements TradePkg {
     const isComplete = authorities.panel.members.every(({ account }) => (counts[account] ?? 0) >= count);
     if (isComplete || Math.abs(nowMs - triedAtMs) < REPORT_INTERVAL_MS) return;
     const statusAt = this.#statusRequest(applicationId);
-    const signal = AbortSignal.timeout(REPORT_MS);
+    const signal = responseTimeout(REPORT_MS);
     const ended = new AbortController();
     const reportTo = async (member: PanelMember) => {
       const client = authorities.clientOf(member);

@@ -26,6 +26,7 @@ import { keySigner } from '../../../adapters/http/request-signature.ts';
 import type { ProvingFiles } from '../../../adapters/proving/artifact-files.ts';
 import { ArtifactStore, defaultArtifactFolder } from '../../../adapters/proving/artifact-store.ts';
 import type { FilesOfCircuit } from '../../../adapters/proving/prover.ts';
+import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
@@ -213,7 +214,7 @@ export class Participant {
     const { documents, identity, network, text } = await readHome(this.#store);
     const known = { network, text, signer: identity.networkSigner };
     const onAccepted = (next: { text: string }) => pinNetworkFiles(documents, [text, next.text]);
-    const signal = isNeeded ? undefined : AbortSignal.timeout(RENEWAL_MS);
+    const signal = isNeeded ? undefined : responseTimeout(RENEWAL_MS);
     const next = await renewNetworkFile(this.home, known, { rpcUrl: this.#rpcUrl, signal, onAccepted });
     return next !== undefined || network.serial > this.network.serial;
   }

@@ -1,5 +1,6 @@
 /** Reads listings from the storage nodes. One node can neither forge a listing nor hide a version that the other nodes have. */
 
+import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
@@ -116,7 +117,7 @@ async function fromNodes(
   { proxies, retired = [], quorum }: CatalogueSources,
   ask: (node: CatalogueProxy, signal: AbortSignal) => Promise<SignedListing[] | null>,
 ): Promise<SignedListing[]> {
-  const timeout = AbortSignal.timeout(READING_MS);
+  const timeout = responseTimeout(READING_MS);
   const inTime = (node: CatalogueProxy) => ask(node, timeout).catch((error: unknown) => (timeout.aborted ? null : Promise.reject(error)));
   const found: SignedListing[] = [];
   let answered = 0;

@@ -1,5 +1,6 @@
 /** Reads confirmed names from the storage nodes. A reader asks for all names, so a node does not learn which one it wants. */
 import { setImmediate as pause } from 'node:timers/promises';
+import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { hasConsent, type NameEntry, namesUnsupported } from '../../../sharing/confirmed-name.ts';
@@ -17,7 +18,7 @@ const PAGES_MAX = (2 * NAMES_MAX) / PAGE_NAMES;
 /** Passes the unchecked entries of all nodes to `take`. Returns whether so many nodes answered that no published name can be missing. */
 export async function readNodes(participant: TradingHome, timeoutMs: number, take: (entry: NameEntry) => void): Promise<boolean> {
   const { proxies, retired = [], quorum } = catalogueSources(participant, 0);
-  const timeout = AbortSignal.timeout(timeoutMs);
+  const timeout = responseTimeout(timeoutMs);
   const inTime = (node: CatalogueProxy) =>
     readNode(node, timeout, take).catch((error: unknown) => (timeout.aborted ? false : Promise.reject(error)));
   let answered = 0;

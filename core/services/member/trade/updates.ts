@@ -1,6 +1,7 @@
 /** Asks storage nodes and judges which rules they know, to tell the user who still needs an update. */
 
 import type { PanelClient } from '../../../adapters/http/clients/panel.ts';
+import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { soleJudgeOf } from '../../../sharing/authorities/judges.ts';
@@ -30,7 +31,7 @@ async function whoKnows<Name>(
   services: readonly (readonly [Name, Publisher])[],
   needed: number,
 ): Promise<Knowing<Name>> {
-  const signal = AbortSignal.timeout(RESPONSE_TIMEOUT_MS);
+  const signal = responseTimeout(RESPONSE_TIMEOUT_MS);
   const sort = (service: Publisher): Promise<keyof Knowing<Name>> =>
     service.rules(signal).then(
       (known) => (rules.every((rule) => known.includes(rule)) ? 'knowing' : 'outdated'),

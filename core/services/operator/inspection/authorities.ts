@@ -3,6 +3,7 @@
 import { providerOf } from '../../../adapters/chain/connect.ts';
 import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
 import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
+import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { majorityOf } from '../../../crypto/key-parts.ts';
@@ -89,7 +90,7 @@ async function statusOf(
   network: Network,
   late: AbortSignal,
 ): Promise<{ account: Hex; hasShare: boolean } | null> {
-  const signal = AbortSignal.any([late, AbortSignal.timeout(RESPONSE_TIMEOUT_MS)]);
+  const signal = AbortSignal.any([late, responseTimeout(RESPONSE_TIMEOUT_MS)]);
   try {
     return await shareStatusOf(service, network, signal);
   } catch (error) {

@@ -1,5 +1,6 @@
 /** Reports the status of a network's storage nodes to the operator. The used storage space is known only for nodes on this computer. */
 
+import { responseTimeout, setResponseTimeout } from '../../../adapters/system/timeout.ts';
 import { secondsMax } from '../../../operations/shapes.ts';
 import type { Network, NetworkProxy } from '../../../sharing/network-file.ts';
 import { everyProxy, firstProxies } from '../../../sharing/network-proxies.ts';
@@ -55,14 +56,14 @@ async function localIndexes(home: string, network: Network): Promise<Map<string,
 
 async function responds(network: Network, proxy: NetworkProxy): Promise<boolean> {
   const [info] = await Promise.allSettled(
-    proxyClients(network, [proxy]).map((client) => client.info(AbortSignal.timeout(RESPONSE_TIMEOUT_MS))),
+    proxyClients(network, [proxy]).map((client) => client.info(responseTimeout(RESPONSE_TIMEOUT_MS))),
   );
   return info?.status === 'fulfilled' && info.value.signingKey === proxy.signingKey;
 }
 
 async function storageOf(link: Promise<Link>, index: number) {
   const asked = link.then((proxy) => proxy.call<{ readonly storage: ProxyStorage | null }>('status', { index }));
-  const late = new Promise<null>((resolve) => setTimeout(resolve, RESPONSE_TIMEOUT_MS, null));
+  const late = new Promise<null>((resolve) => setResponseTimeout(() => resolve(null), RESPONSE_TIMEOUT_MS));
   const response = await Promise.race([asked.catch(() => null), late]); // shown as unreachable
   const { grants, ...counts } = response?.storage ?? nothingKnown;
   return { reachable: response?.storage != null, ...counts, grants: grants.map(grantView) };

@@ -7,6 +7,7 @@ import { ServiceConnection } from '../../../../../core/adapters/http/connection/
 import { askAll, askFirst } from '../../../../../core/adapters/http/connection/several-hosts.ts';
 import { systemClock } from '../../../../../core/adapters/system/system-clock.ts';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
+import { responseTimeout } from '../../../../../core/adapters/system/timeout.ts';
 import { say } from '../../../../../core/base/sentence.ts';
 import { resultsOf } from '../../../../../core/sharing/service-ports.ts';
 
@@ -31,6 +32,24 @@ test('with a quorum, gives up on a silent service, but waits for a slow one', as
   const responses = [];
   for await (const response of resultsOf(hosts, (host) => ask(host), hasQuorum)) responses[response.position] = response;
   expect(responses).toMatchObject([{ failure: { code: 'SERVICE_UNREACHABLE' } }, { value: 200 }, { value: 200 }]);
+});
+
+/** Blocks this thread, as a long computation or a suspension would. */
+function stall(ms: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+}
+
+test('a stall of our own process that outlasts the timeouts does not fail a request', async () => {
+  const host = await hostThat((_, response) => {
+    stall(1_200);
+    response.end();
+  }, 1_000);
+  expect(await ask(host, responseTimeout(1_000))).toBe(200);
+});
+
+test('a request to a silent host ends at either timeout', async () => {
+  await expect(ask(await hostThat(() => undefined, 50))).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
+  await expect(ask(await silent(), responseTimeout(50))).rejects.toMatchObject({ name: 'TimeoutError' });
 });
 
 test('a survey reports a silent host as unreachable', async () => {
