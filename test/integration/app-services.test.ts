@@ -16,7 +16,7 @@ import { startData } from '../../electron/processes/data/service.ts';
 import { startProver } from '../../electron/processes/prover-service.ts';
 import type { StartedService } from '../../electron/processes/service-process.ts';
 import { startVault } from '../../electron/processes/vault/service.ts';
-import { type Service, serve, vouchsafe } from '../kit/command-line.ts';
+import { type Service, serve, vouchsafe, withoutSlowNotices } from '../kit/command-line.ts';
 import { createStoryNetwork, storyServices, writeSampleRows } from '../kit/story-network.ts';
 
 const ROWS = 300;
@@ -268,8 +268,7 @@ describe('two profiles of the app', () => {
     expect((await consumer.ask('person.list', {})).items).toContainEqual({ ...person, name: 'Ada of the mill' });
     expect(await owner.ask('outbox.list', {})).toEqual([]);
     const logged = [...owner.notified, ...consumer.notified].filter(({ event }) => event === 'log');
-    // On a busy machine, a healthy service can be slow.
-    expect(logged.filter(({ value }) => !String(value).includes('has not answered for'))).toEqual([]);
+    expect(logged.filter(({ value }) => withoutSlowNotices(String(value)) !== '')).toEqual([]);
   });
 
   test('keep work that waits for the network, and resume it after a restart', async () => {

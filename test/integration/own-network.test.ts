@@ -207,7 +207,7 @@ describe('a network hosted in the app', () => {
     });
     person = opened.participant;
     await person.membership.apply({ name: 'Ada Beispiel', contact: 'ada@example.org', roles: entityRoles.owner });
-    await vi.waitFor(() => expect(pkg.notified).toContainEqual({ event: 'data.changed', value: { topics: ['operator'] } }));
+    await expect.poll(() => pkg.notified).toContainEqual({ event: 'data.changed', value: { topics: ['operator'] } });
     const [application] = await operator.ask('ownNetwork.applications', { networkId });
     expect(application).toMatchObject({ state: 'pending', roles: ['owner'], name: 'Ada Beispiel', pseudonyms: 0 });
     const { applicationId } = application!;

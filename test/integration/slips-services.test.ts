@@ -42,9 +42,9 @@ describe('a clock that was an hour ahead', () => {
       vi.useRealTimers();
       expect(ahead).toBeGreaterThan(Date.now() / 1000 + 3_500);
       expect(await transfer()).toBe(ahead);
-      await vi.waitFor(() =>
-        expect(lines.filter((line) => /clock of this machine is 3\d{3} seconds behind the chain/.test(line))).toHaveLength(12),
-      );
+      await expect
+        .poll(() => lines.filter((line) => /clock of this machine is 3\d{3} seconds behind the chain/.test(line)))
+        .toHaveLength(12);
     } finally {
       provider.destroy();
       for (const service of running) await service.stop();

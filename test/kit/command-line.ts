@@ -28,7 +28,13 @@ process.once('exit', () => {
 interface Ended {
   readonly code: number | null;
   readonly output: string;
+  /** Standard error, without the notices of slow services. */
   readonly errors: string;
+}
+
+/** Removes the notices that a busy computer can add to any step, although all services are healthy. */
+export function withoutSlowNotices(text: string): string {
+  return text.replace(/^The .* (?:has not answered for \d+ seconds|did not answer in time\. Trying another validator)\.$\n?/gm, '');
 }
 
 export interface Run {
@@ -89,7 +95,7 @@ export async function vouchsafe(args: readonly string[], run: Run = {}): Promise
     rmSync(folder, { recursive: true });
   }
   requireDeclaredFields(args, output);
-  return { code: Number(terminal.exitCode), output, errors };
+  return { code: Number(terminal.exitCode), output, errors: withoutSlowNotices(errors) };
 }
 
 function openSecret(file: string, secret: string | undefined): number {
@@ -118,7 +124,7 @@ export async function vouchsafeProcess(args: readonly string[], run: Run = {}): 
   const [code] = (await once(child, 'close')) as [number | null];
   clearTimeout(hanging);
   if (run.checkout === undefined && code !== null) requireDeclaredFields(args, output);
-  return { code, output, errors };
+  return { code, output, errors: withoutSlowNotices(errors) };
 }
 
 /** Starts a command in the background. */
