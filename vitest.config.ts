@@ -1,6 +1,7 @@
 /**
  * Defines the vitest projects that scripts/test.mjs runs. Most test files get their own process, because they may stop services and change
  * global state.
+ * `npm test` runs the projects `light` and `heavy`, and `npm run test:integration` runs `integration`.
  * Files named `*.long.test.ts` add more cases, such as more random seeds. Only `npm run test:long` runs these files.
  */
 import { globSync, readFileSync } from 'node:fs';
@@ -20,7 +21,17 @@ export const linuxTools = [
   'test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,run,test-user}.test.ts',
   'test/unit/core/adapters/system/core-files.test.ts',
 ];
-const heavy = ['test/{circuits,contracts,integration,simulator}/**/*.test.ts'];
+const unavailable = process.platform === 'linux' ? [] : linuxTools;
+/** These tests run a network, or some of its servers. */
+const networked = [
+  'test/integration/**/*.test.ts',
+  'test/simulator/members.test.ts',
+  'test/unit/core/adapters/validator/{peer-transport,snapshots}.test.ts',
+  'test/unit/core/services/{authority,hosting,proxy}/**/*.test.ts',
+];
+/** These are the only tests of `networked` that `npm test` runs. */
+const stories = ['test/integration/{story-proofs,feed-to-table}.test.ts'];
+const heavy = ['test/{circuits,contracts,simulator}/**/*.test.ts'];
 
 const root = import.meta.dirname.replaceAll('\\', '/');
 /** Node loads these files itself, from its compile cache. Through Vite, they would load and run more slowly. */
@@ -64,18 +75,17 @@ export default defineConfig({
     allowOnly: false,
     passWithNoTests: false,
     retry: 0,
+    // The default of one second is too short on a busy computer.
+    expect: { poll: { timeout: 120_000 } },
     // The live summary is off, because two vitest processes may write to the same terminal.
     reporters: [['default', { summary: false }]],
     sequence: { sequencer: SlowestFirst },
     projects: [
-      ...suite(
-        'light',
-        ['test/**/*.test.ts'],
-        [...pure, ...heavy, ...endToEnd, ...long, ...(process.platform === 'linux' ? [] : linuxTools)],
-        300_000,
-      ),
+      ...suite('light', ['test/**/*.test.ts'], [...pure, ...heavy, ...networked, ...endToEnd, ...long, ...unavailable], 300_000),
       ...suite('light-pure', pure, [], 300_000),
-      ...suite('heavy', heavy, long, 900_000),
+      ...suite('heavy', heavy, [...networked, ...long, ...unavailable], 900_000),
+      ...suite('heavy-stories', stories, [], 900_000),
+      ...suite('integration', networked, [...stories, ...long, ...unavailable], 900_000),
       ...suite('long', long, soak, 3_600_000),
       ...suite('long-soak', soak, [], 3_600_000, 2),
       {

@@ -71,6 +71,7 @@ const commands = {
   typecheck: script([], './test.mjs', 'checkTypes'),
   // If the user selects tests, each test builds the circuits that it needs. A run of all tests builds all circuits first.
   test: script((filters) => (filters.length === 0 ? headlessSteps : commandLineSteps), './test.mjs', 'runTests'),
+  'test:integration': script(headlessSteps, './test.mjs', 'runIntegrationTests'),
   'test:long': script(headlessSteps, './test.mjs', 'runLongTests'),
   e2e: script(allSteps, './e2e.mjs', 'runEndToEnd'),
   pictures: script(allSteps, './pictures.mjs', 'makePictures'),
@@ -81,7 +82,7 @@ const commands = {
 };
 
 /** These commands write to the checkout even if it is set up. */
-const writingCommands = ['dev', 'test', 'test:long', 'e2e', 'pictures', 'bench', 'precompile', 'package'];
+const writingCommands = ['dev', 'test', 'test:integration', 'test:long', 'e2e', 'pictures', 'bench', 'precompile', 'package'];
 
 function checkNodeVersion() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);

@@ -1,7 +1,7 @@
 /**
- * `npm test` runs the linter, the type check and the tests on Electron's Node. Two of the tests open the app in a real window.
+ * `npm test` runs the linter, the type check, the tests that need no network, and three whole stories. One of them opens a real window.
  * The linter and the type check count as one test each. With arguments, as in `npm test -- FILE -t NAME --watch`, only vitest runs.
- * `npm run test:long` runs the tests in *.long.test.ts.
+ * `npm run test:integration` runs the tests that need a network, and `npm run test:long` those in *.long.test.ts.
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -11,16 +11,21 @@ import { prepare } from './setup/prepare.mjs';
 import { runElectronNode } from './setup/processes.mjs';
 import { countReport, printVerdict } from './test-report.mjs';
 
-/** Runs the whole suite, or only vitest if there are arguments. Resolves to the exit code. */
+/** Runs the quick suite. With arguments, runs only vitest, which then also finds the integration tests. Resolves to the exit code. */
 export async function runTests(args) {
-  if (args.length > 0) return printVerdict([await runVitest(['light', 'heavy'], args)]);
-  // The window tests need a virtual display and a keyring. Set up their packages first, so that a failure shows early.
-  await ensureSession();
-  await prepare({ steps: ['windows'] });
+  if (args.length > 0) return printVerdict([await runVitest(['light', 'heavy', 'integration'], args)]);
+  await prepareWindow();
   const lint = ['node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'];
   const checks = [await runCheck('lint', () => runElectronNode(lint)), await runCheck('typecheck', checkTypes)];
-  const runs = await Promise.all([runVitest(['light', 'heavy'], []), countEndToEnd(['newcomer', 'released-profile'])]);
+  const runs = await Promise.all([runVitest(['light', 'heavy'], []), countEndToEnd(['newcomer'])]);
   return printVerdict([...checks, ...runs]);
+}
+
+/** Runs the integration tests. `args` go to vitest, and leave out the window test. Resolves to the exit code. */
+export async function runIntegrationTests(args) {
+  if (args.length > 0) return printVerdict([await runVitest(['integration'], args)]);
+  await prepareWindow();
+  return printVerdict(await Promise.all([runVitest(['integration'], []), countEndToEnd(['released-profile'])]));
 }
 
 /** Runs the long tests. `args` go to vitest and can select some of the tests. Resolves to the exit code. */
@@ -34,6 +39,12 @@ export async function checkTypes() {
   for (const project of ['.', 'renderer', 'test/e2e'])
     codes.push(await runElectronNode(['node_modules/typescript/bin/tsc', '--noEmit', '-p', project]));
   return Math.max(...codes);
+}
+
+/** The window tests need a virtual display and a keyring. This runs before all tests, so that a missing package shows early. */
+async function prepareWindow() {
+  await ensureSession();
+  await prepare({ steps: ['windows'] });
 }
 
 async function runCheck(name, check) {

@@ -27,6 +27,7 @@ jobs:
           # Chromium's sandbox needs user namespaces, which this system forbids otherwise.
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm test
+      - run: npm run test:integration
 
   long:
     uses: ./.github/workflows/long.yml

@@ -1,4 +1,4 @@
-# Runs the fast tests on all three systems. They need no window; a release runs all of `npm test`.
+# Runs the README's test command on all three systems, and the integration tests on Linux.
 name: test
 
 on:
@@ -14,16 +14,17 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  fast:
+  suite:
     strategy:
       fail-fast: false
       matrix:
         runner: [ubuntu-24.04, windows-2025, macos-26]
+        command: [npm test]
+        include:
+          - runner: ubuntu-24.04
+            command: npm run test:integration
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
-    defaults:
-      run:
-        shell: bash
     steps:
       - uses: actions/checkout@v6
         with:
@@ -32,14 +33,12 @@ jobs:
         with:
           node-version-file: .nvmrc
           cache: npm
-      - name: Install Electron's system libraries
+      - name: Install Electron's system libraries and a virtual desktop
         if: runner.os == 'Linux'
         run: |
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends libgtk-3-0t64 libnss3 libasound2t64 libgbm1
-      - name: Packages, Electron, contracts, circuits and keys
-        run: node scripts/run.mjs setup
-      - name: Lint and types
-        if: runner.os == 'Linux'
-        run: npm run lint && npm run typecheck
-      - run: npm test -- test/unit test/property test/vectors
+          sudo apt-get install -y libgtk-3-0t64 libnss3 libasound2t64 libgbm1
+          sudo apt-get install -y xvfb xauth dbus dbus-x11 gnome-keyring fontconfig fonts-dejavu-core
+          # Chromium's sandbox needs user namespaces, which this system forbids otherwise.
+          sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: ${{ matrix.command }}

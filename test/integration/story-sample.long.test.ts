@@ -1,4 +1,4 @@
-/** Runs `vouchsafe demo` on the full sample. story-short.test.ts and crash.test.ts run the same trade with fewer readings. */
+/** Runs `vouchsafe demo` on the full sample. story-proofs.test.ts and crash.test.ts run the same trade with fewer readings. */
 import { expect, test } from 'vitest';
 import { vouchsafe } from '../kit/command-line.ts';
 import { disableQuickProofs } from '../kit/quick-proofs.ts';
