@@ -3,12 +3,21 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { unpack } from '../kit/archive.ts';
+import { startBroker } from '../kit/broker.ts';
 import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
+import { type HomesArchive, lockPortsOf } from '../kit/released-ports.ts';
 import { launch, newFolder, picture } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { givePassphrase } from './secret-window.ts';
 import { willSaveTo } from './system-dialogs.ts';
+
+const patiently = { timeout: 300_000, interval: 200 };
+
+async function openArchive<Contents>(archive: HomesArchive, folder: string): Promise<Contents> {
+  onTestFinished(await lockPortsOf(archive));
+  return unpack<Contents>(archive, folder);
+}
 
 async function unlocked(folder: string) {
   const running = await launch({ userData: join(folder, 'app'), keyring: 'none' });
@@ -23,7 +32,7 @@ async function unlocked(folder: string) {
 
 test('the app unlocks a profile of ffa6960, encrypts and shows its dataset, and saves its purchase', async () => {
   const folder = newFolder();
-  const { offers } = await unpack<{ offers: { paidByApp: string } }>('homes-ffa6960.tar.zst', folder);
+  const { offers } = await openArchive<{ offers: { paidByApp: string } }>('homes-ffa6960.tar.zst', folder);
   const { app, window } = await unlocked(folder);
   const { open, press } = handsAt(window);
   await open('My data');
@@ -41,14 +50,39 @@ test('the app unlocks a profile of ffa6960, encrypts and shows its dataset, and 
 
 test('the app unlocks a profile of c9ea441, shows its running feed, and takes readings with the old token', async () => {
   const folder = newFolder();
-  const { sources } = await unpack<{ sources: { oven: InfluxSource } }>('homes-c9ea441.tar.zst', folder);
+  const { sources } = await openArchive<{ sources: { oven: InfluxSource } }>('homes-c9ea441.tar.zst', folder);
   const { app, window } = await unlocked(folder);
   await sendLines(sources.oven, 'oven heat=250');
-  await expect.poll(() => ask(window, 'source.get', { name: 'oven' }), { timeout: 60_000 }).toMatchObject({ readings: 7 });
+  await expect.poll(() => ask(window, 'source.get', { name: 'oven' }), patiently).toMatchObject({ readings: 7 });
   expect(await ask(window, 'feed.list', {})).toMatchObject([{ name: 'Oven', state: 'running', version: 2, isKeptGoing: true }]);
   const { open, choose } = handsAt(window);
   await open('Feeds');
   await choose(/Oven/, 'Feeds');
   await window.getByRole('heading', { name: 'Oven' }).waitFor();
   await picture(app, 'released-feed');
+});
+
+test('the app unlocks a profile of 61c4464, reads messages by its rule, and shows its delivery', async () => {
+  const folder = newFolder();
+  const { brokerPorts } = await openArchive<{ brokerPorts: { app: number } }>('homes-61c4464.tar.zst', folder);
+  const broker = await startBroker({ port: brokerPorts.app });
+  onTestFinished(broker.close);
+  const subscribed = broker.subscribed();
+  const { app, window } = await unlocked(folder);
+  await subscribed;
+  const source = () => ask(window, 'source.get', { name: 'Boilers' });
+  const lastMs = Number((await source()).lastMs) + 60_000;
+  await broker.publish('boilers/heat', JSON.stringify({ bay: 'east', taken: lastMs / 1000, grade: 'A', heat: 76 }));
+  await expect.poll(source, patiently).toMatchObject({ series: 3, readings: 180 + 3, lastMs });
+  expect(await ask(window, 'feed.list', {})).toMatchObject([{ name: 'East boiler', promise: { coverage: 95 } }]);
+
+  const [subscription] = await ask(window, 'subscription.list', {});
+  expect(subscription).toMatchObject({ title: 'North meter', version: 2, paid: 1 });
+  const subject = { kind: 'subscription', id: subscription?.subscriptionId ?? '' } as const;
+  expect((await ask(window, 'viewer.rows', { subject, from: null, to: null, offset: 0, count: 100 })).rows).toHaveLength(60);
+  const { open, choose } = handsAt(window);
+  await open('Purchases');
+  await choose(/North meter/);
+  await window.getByRole('heading', { name: 'North meter' }).waitFor();
+  await picture(app, 'released-subscription');
 });

@@ -7,7 +7,6 @@ import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { commitPath } from '../../core/adapters/export/growing/delta-log.ts';
 import { changeLock, cheapCost } from '../kit/cheap-passphrase.ts';
-import { serve } from '../kit/command-line.ts';
 import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
 import { passphrase, type ReleasedHomes, startReleasedHomes } from '../kit/released-homes.ts';
 
@@ -30,11 +29,6 @@ const withoutTimes = (name: string) => textOf(name).match(/(?<=,).+/g);
 const secondsAt = (hour: number) => homes.contents.firstSeconds + hour * 3600;
 const writeInto = (feed: 'pump' | 'oven', name: string, home = 'carl') =>
   homes.json(home, 'subscription', 'change', homes.contents.subscriptions[feed], '--into', homes.at(name));
-
-async function keepRunning(member: string): Promise<void> {
-  const { stop } = await serve(['run', '--home', homes.at(member)], 1, { passphrase });
-  onTestFinished(stop);
-}
 
 /** Returns the pressures that the pump sent in these hours. */
 function pressuresSent(...hours: number[]): number[] {
@@ -82,7 +76,7 @@ test('a table gets the period that an earlier subscription paid for before a col
 
 test('the subscriptions buy their next periods, and continue the Delta table and the CSV files', async () => {
   await writeInto('pump', 'table');
-  await keepRunning('carl');
+  await homes.keepRunning('carl');
   await expect.poll(pressuresInTable, patiently).toEqual(pressuresSent(1, 2, 4, 5));
   await expect.poll(() => withoutTimes('oven.csv'), patiently).toEqual(['heat,fan', '201,11', '200,', '202,12']);
   expect(await writeInto('pump', 'table.csv')).toMatchObject({ state: 'running', paid: 4, spent: '2', warnings: [], obstacle: null });
@@ -108,7 +102,7 @@ test("the app's subscription buys its next period, and its feed closes a new one
 });
 
 test('the source takes its old token, the journal keeps its readings, and the feed closes a new period', async () => {
-  await keepRunning('ada');
+  await homes.keepRunning('ada');
   const lines = Array.from({ length: 60 }, (_, minute) => `pump pressure=3 ${secondsAt(6) + 60 * minute}`);
   await sendLines(homes.contents.sources.pump, lines.join('\n'));
   const periods = async () => (await homes.json('ada', 'feed', 'show', 'Pump 3')).periods.slice(5, 7);

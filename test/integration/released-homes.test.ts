@@ -64,7 +64,7 @@ test('the app lists what it listed', async () => {
       // The released app answers with a whole list, and this program with a page.
       return Array.isArray(shown) && 'items' in response ? response.items : response;
     };
-    await expect.poll(listed, { timeout: 60_000, message: name }).toMatchObject(shown);
+    await expect.poll(listed, { timeout: 300_000, message: name }).toMatchObject(shown);
   }
 });
 

@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
@@ -16,7 +16,8 @@ import { type MemberProgram, openProgram } from '../../core/services/member/prog
 import { delegateHome, delegateKey } from '../../electron/main/delegate-key.ts';
 import { unpack } from './archive.ts';
 import { cheapCost, makeOpeningCheap } from './cheap-passphrase.ts';
-import { serve, vouchsafe } from './command-line.ts';
+import { type Service, serve, vouchsafe } from './command-line.ts';
+import { type HomesArchive, lockPortsOf } from './released-ports.ts';
 import { setClock } from './shifted-clock.ts';
 import { storyServices } from './story-network.ts';
 
@@ -24,16 +25,18 @@ import { storyServices } from './story-network.ts';
 export const passphrase = 'released-fixture-passphrase';
 const backupPassphrase = 'backup-passphrase-of-fixture';
 
+function startOperator(folder: string): Promise<Service> {
+  return serve(['network', 'start', '--home', join(folder, 'net')], storyServices, { passphrase });
+}
+
 /** Unpacks an archive and starts its network. The ports are fixed, because the homes contain them. */
-export async function startReleasedHomes<Contents>(archive: Parameters<typeof unpack>[0]) {
+export async function startReleasedHomes<Contents>(archive: HomesArchive, startNetwork = startOperator) {
+  const unlockPorts = await lockPortsOf(archive);
   const folder = mkdtempSync(join(tmpdir(), 'released-homes-'));
   const at = (...names: string[]) => join(folder, ...names);
   const contents = await unpack<Contents & { readonly archivedAt: string }>(archive, folder);
   setClock(Date.parse(contents.archivedAt));
-  const [network] = await Promise.all([
-    serve(['network', 'start', '--home', at('net')], storyServices, { passphrase }),
-    ...['ada', 'carl'].map((member) => makeOpeningCheap(at(member), passphrase)),
-  ]);
+  const [network] = await Promise.all([startNetwork(folder), ...['ada', 'carl'].map((member) => makeOpeningCheap(at(member), passphrase))]);
 
   /** Runs a command that must succeed in the home `member`, and returns its output. */
   async function run(member: string, ...words: string[]): Promise<string> {
@@ -48,6 +51,11 @@ export async function startReleasedHomes<Contents>(archive: Parameters<typeof un
     run,
     /** Like `run`, but returns the parsed output of `--json`. */
     json: async (member: string, ...words: string[]) => JSON.parse(await run(member, ...words, '--json')),
+    /** Keeps `vouchsafe run` running for `member` until the test ends. */
+    async keepRunning(member: string): Promise<void> {
+      const { stop } = await serve(['run', '--home', at(member)], 1, { passphrase });
+      onTestFinished(stop);
+    },
     /** Restores the archived backup of `member`, and returns the name of the new home. */
     async restore(member: string): Promise<string> {
       await restoreBackup(at(`${member}.backup`), backupPassphrase, at(`restored-${member}`), { passphrase, cost: cheapCost });
@@ -68,6 +76,7 @@ export async function startReleasedHomes<Contents>(archive: Parameters<typeof un
     },
     async end(): Promise<void> {
       await network.stop();
+      unlockPorts();
       rmSync(folder, { recursive: true, force: true });
     },
   };
