@@ -64,7 +64,7 @@ test('on Node 24, the packed file takes at most 200 MB, and trades without a dow
 
 test.each([
   ['a packed file', 22, packed, projectRoot],
-  ['git', 24, 'npm install --global "$1"', `git+${pathToFileURL(projectRoot).href}`],
+  ['git', 24, 'npm install --global --allow-git=root "$1"', `git+${pathToFileURL(projectRoot).href}`],
 ])('after an installation from %s on Node %i, the command runs the demo in an empty folder', async (_, major, install, source) => {
   const { cwd, shell } = newUser(nodeFolder(major));
   await shell(install, source);
