@@ -25,7 +25,7 @@ export const cacheFolder = (): string => path.join(process.env.XDG_CACHE_HOME ||
 /** The npm package may be read-only, and most of its users never need the circuits. It therefore unpacks them into the cache. */
 const isInstalled = projectRoot.split(path.sep).includes('node_modules');
 const outputFolder = isInstalled ? path.join(cacheFolder(), 'circuits') : path.join(projectRoot, 'build', 'circuits');
-const compiler = path.join('node_modules', 'circom2', 'cli.js');
+const compiler = path.join('circuits', 'circom.mjs');
 
 export const precompiledCircuits = new Precompiled(path.join(projectRoot, 'circuits'), deltaFilter);
 
