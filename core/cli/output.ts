@@ -8,6 +8,7 @@ import { visibleJson, visibleLine } from '../base/visible-text.ts';
 import { invocation, type OutputStream } from './invocation.ts';
 import type { CommandName, Json } from './json-fields.ts';
 import { errorView, isoTime } from './json-views.ts';
+import { stopProcess } from './stop-signals.ts';
 
 /** Marks all further output as a series of events. Unlike a service, the command ends when its reader does. */
 export function printStream(): void {
@@ -28,7 +29,7 @@ export function watchOutput(): void {
     if (invocation().stream === 'log' || isReported) return;
     isReported = true;
     // The program that reads our output has closed the pipe, as in `| head`. Exit through a signal, so that cleanup handlers run.
-    if (error.code === 'EPIPE') return void process.kill(process.pid, 'SIGTERM');
+    if (error.code === 'EPIPE') return stopProcess();
     setExitCode(1);
     printError(
       new AppError(

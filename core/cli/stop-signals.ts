@@ -3,6 +3,12 @@
 /** SIGHUP arrives when the terminal is closed. */
 export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
+/** Stops this process as SIGTERM does. On Windows, a real signal would skip the handlers that clean up. */
+export function stopProcess(): void {
+  if (process.platform === 'win32' && process.emit('SIGTERM', 'SIGTERM')) return;
+  process.kill(process.pid, 'SIGTERM');
+}
+
 /** A stop signal aborts `work`, and ends the process only after `work` has cleaned up. */
 export async function abortingOnStop<Result>(work: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
   const stopping = new AbortController();
