@@ -48,7 +48,7 @@ it('the fast prover is used on this runtime', async () => {
   expect(await prover.engine()).toBe('webassembly');
 });
 
-/** Starts a prover process with the V8 flag `flag`, runs the jobs in that process, and returns the answers. */
+/** Starts a prover process with Node's option `flag`, runs the jobs in that process, and returns the answers. */
 async function responsesWith(flag: string, jobs: readonly ProofJob[]): Promise<ProofResponse[]> {
   const program = fileURLToPath(new URL('../../core/adapters/proving/prover-process.ts', import.meta.url));
   const child = fork(program, { execArgv: [flag] });
@@ -71,8 +71,10 @@ function proveJob(): ProofJob {
 }
 
 it('the prover falls back to snarkjs on a processor without fused multiply-add', async () => {
+  // On ARM, V8 cannot turn this instruction off.
+  const flag = process.arch === 'x64' ? '--no-enable-fma3' : `--import=${new URL('./no-fast-prover.ts', import.meta.url)}`;
   // Make two proofs, to check that proving still works after the first proof was verified.
-  const [engine, , made] = await responsesWith('--no-enable-fma3', [{ kind: 'engine' }, proveJob(), proveJob()]);
+  const [engine, , made] = await responsesWith(flag, [{ kind: 'engine' }, proveJob(), proveJob()]);
   expect(engine).toEqual({ kind: 'engine', name: 'snarkjs' });
   const { proof: slow } = made as Extract<ProofResponse, { kind: 'proof' }>;
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proofShape.parse(slow))).toBe(true);
