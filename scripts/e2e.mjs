@@ -1,6 +1,6 @@
 /**
  * `npm run e2e -- [FILE...] [--pictures] [--maxWorkers=NUMBER] [vitest's options]` tests the app in a real window.
- * Each test file has its own virtual display, keyring and network namespace, so files run side by side.
+ * On Linux, each test file has its own virtual display, keyring and network namespace, so files run side by side.
  * Chromium's sandbox does not work for root. If root runs this script, the script therefore runs the tests as a separate test user.
  * That user can write only to a temporary folder.
  */
@@ -56,7 +56,7 @@ export async function countEndToEnd(args) {
     await makeFixture('The phase 1 file', ['--eval', "import('./test/kit/ceremony-files.ts').then((kit) => kit.cachedKnownPowers(17))"]);
   return inSession(async (place, runNode) => {
     const isolated = await canIsolate(place);
-    if (!isolated) console.log('User namespaces are not available, so the test files run one at a time.');
+    if (!isolated && process.platform === 'linux') console.log('User namespaces are not available, so the test files run one at a time.');
     const variables = {
       VOUCHSAFE_E2E_PICTURES: String(pictures),
       VOUCHSAFE_E2E_QUICK_CACHE: await usableCache(path.join(buildFolder, 'quick-proofs'), path.join(place, 'quick-proofs')),
@@ -116,7 +116,7 @@ function parseArguments(args) {
   const workersOption = args.find((arg) => /^--maxWorkers=[1-9]\d*$/.test(arg));
   const words = args.filter((arg) => arg !== '--pictures' && arg !== workersOption);
   const firstOption = words.findIndex((word) => word.startsWith('-'));
-  const filters = firstOption < 0 ? words : words.slice(0, firstOption);
+  const filters = (firstOption < 0 ? words : words.slice(0, firstOption)).map((word) => word.replaceAll(path.sep, '/'));
   const all = readdirSync(path.join(projectRoot, 'test', 'e2e'))
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => `test/e2e/${name}`);
@@ -221,6 +221,7 @@ export async function runOnDesktop(
   const env = {
     ...environment,
     HOME: place,
+    LANGUAGE: 'en_US',
     TMPDIR: temporary,
     XDG_CONFIG_HOME: undefined,
     XDG_DATA_HOME: undefined,

@@ -2,6 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,7 +17,20 @@ const project = fileURLToPath(new URL('../..', import.meta.url));
 /** The temporary folder of this test file. scripts/e2e.mjs provides a folder that belongs to the system user who runs the tests. */
 const folder = process.env.VOUCHSAFE_E2E_FOLDER ?? tmpdir();
 const screenshots = process.env.VOUCHSAFE_E2E_SCREENSHOTS ?? join(folder, 'screenshots');
-const executable = join(process.env.ELECTRON_OVERRIDE_DIST_PATH ?? join(project, 'node_modules/electron/dist'), 'electron');
+/** Outside the app, the package `electron` exports the path of its executable. */
+const executable: string = createRequire(import.meta.url)('electron');
+
+/** On Linux, the tests have a desktop of their own. On other systems, they share the developer's. */
+const sharedDesktopSwitches = [
+  // macOS would otherwise ask for access to the real keychain, and store a key there.
+  '--use-mock-keychain',
+  // A covered window would otherwise draw no frames.
+  '--disable-backgrounding-occluded-windows',
+  '--disable-renderer-backgrounding',
+  '--disable-background-timer-throttling',
+  // At a scale such as 125 %, a window cannot have every size.
+  '--force-device-scale-factor=1',
+];
 
 interface LaunchOptions {
   /** The app's data folder, for example from an earlier start. The default is a new folder. */
@@ -76,7 +90,8 @@ export function startBare(userData: string, options: Omit<LaunchOptions, 'userDa
 }
 
 function words(userData: string, { keyring, program = project, words: more = [] }: LaunchOptions): string[] {
-  return [program, `--user-data-dir=${userData}`, `--password-store=${keyring === 'none' ? 'basic' : 'gnome-libsecret'}`, ...more];
+  const store = `--password-store=${keyring === 'none' ? 'basic' : 'gnome-libsecret'}`;
+  return [program, `--user-data-dir=${userData}`, ...(process.platform === 'linux' ? [store] : sharedDesktopSwitches), ...more];
 }
 
 function environmentFor({ environment, realProofs }: LaunchOptions): Record<string, string> {
@@ -113,6 +128,11 @@ export async function launch(options: LaunchOptions = {}): Promise<RunningApp> {
   }
   // Turn off the auto-lock. The virtual desktop is always idle, so the app would lock during a long test.
   await ask(window, 'app.settings', { autoLockMinutes: 0 });
+  if (process.platform !== 'linux') {
+    await ask(window, 'app.settings', { notifications: false });
+    // The app locks with the screen.
+    await inMain(() => app.evaluate(({ powerSaveBlocker }) => powerSaveBlocker.start('prevent-display-sleep')));
+  }
   const running = { app, window, userData, output: () => text, close: () => app.close() };
   runningApps.add(running);
   app.on('close', () => runningApps.delete(running));

@@ -4,3 +4,6 @@ const { app } = require('electron');
 process.argv.splice(process.argv.indexOf('-r'), 2);
 const started = Promise.all([app.whenReady(), new Promise((resolve) => app.once('test-attached', resolve))]);
 app.whenReady = () => started.then(() => undefined);
+
+// The tests read English texts, also on a German system.
+app.getPreferredSystemLanguages = () => ['en-US'];

@@ -24,7 +24,8 @@ export async function checkWindow({ app, window }: Seen, name: string): Promise<
   const frame = await inMain(() => app.browserWindow(window));
   const resize = async (size: typeof smallest) => {
     await inMain(() => frame.evaluate((main, { width, height }) => main.setContentSize(width, height), size));
-    await window.waitForFunction((width) => innerWidth === width, size.width);
+    // Chromium takes a pixel off a window that would fill a small screen exactly.
+    await window.waitForFunction((width) => Math.abs(innerWidth - width) <= 1, size.width);
     await settled(window);
   };
   const { width, height } = await inMain(() => frame.evaluate((main) => main.getContentBounds()));
