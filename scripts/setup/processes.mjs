@@ -7,6 +7,8 @@ import path from 'node:path';
 import { buildFolder, cacheFolder, electronExecutable, projectRoot } from './places.mjs';
 
 const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+/** On Windows, `kill` ends a child without its clean-up. The child gets Ctrl+C from the console, and this long to act on it. */
+const cleanUpMs = 10_000;
 
 /**
  * Under npm, the parent of this process is a shell. When that shell receives a signal, it exits without forwarding the signal.
@@ -29,7 +31,10 @@ export function run(
   return new Promise((resolve) => {
     const child = spawn(program, args, { cwd, env, stdio, shell, detached });
     let output = '';
-    const forward = (signal) => child.kill(signal);
+    const forward = (signal) => {
+      if (process.platform === 'win32') setTimeout(() => child.kill(), cleanUpMs).unref();
+      else child.kill(signal);
+    };
     // Signals are not forwarded to a detached child. The caller must stop such a child.
     if (!detached) for (const signal of forwarded) process.on(signal, forward);
     const isUnderNpm = process.env.npm_lifecycle_event !== undefined;
