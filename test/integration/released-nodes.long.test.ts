@@ -14,13 +14,13 @@ import { waitForPlan } from '../../core/services/node/plans.ts';
 import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import type { NodeCard } from '../../core/sharing/nodes/card.ts';
 import { trustCertificate, writeCertificate } from '../kit/certificate.ts';
-import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
 import { type Run, vouchsafe } from '../kit/command-line.ts';
 import { startNginx } from '../kit/nginx.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../kit/nodes.ts';
 import { disableQuickProofs } from '../kit/quick-proofs.ts';
+import { admitAtNodes } from '../kit/released-nodes.ts';
 import { releasedCheckout } from '../kit/released-program.ts';
-import { draft, type Member, memberAt, typist } from '../kit/typing-member.ts';
+import { draft, type Member, typist } from '../kit/typing-member.ts';
 
 disableQuickProofs();
 trustCertificate();
@@ -45,8 +45,12 @@ beforeAll(async () => {
   alder = await startTestNode(folder, 'Alder');
   await approve((await types(alder, 'node', 'found', birch.address, '--no-wait')).id);
   await types(alder, 'node', 'found', birch.address);
-  rita = await admit('Rita', released);
-  nina = await admit('Nina', current);
+  const companies = [
+    { home: alder.home, program: current },
+    { home: birch.home, program: current },
+  ] as const;
+  rita = await admitAtNodes(companies, 'Rita', released);
+  nina = await admitAtNodes(companies, 'Nina', current);
 });
 
 afterAll(async () => {
@@ -56,15 +60,6 @@ afterAll(async () => {
 
 async function approve(id: string): Promise<void> {
   await vi.waitFor(() => types(birch, 'authorities', 'approve', id), patience);
-}
-
-async function admit(name: string, program: Run): Promise<Member> {
-  const member = memberAt(join(folder, name), program);
-  const { applicationId } = await member.types('join', '--network', join(alder.home, 'network.json'), '--name', name);
-  await makeOpeningCheap(member.home, nodePassphrase);
-  for (const { home } of [alder, birch]) await typist(current)('pkg', 'approve', applicationId, '--coins', '20', '--network-home', home);
-  await member.types('identity', 'enrol', '--count', '1');
-  return member;
 }
 
 async function offer(owner: Member, buyer: Member): Promise<string> {

@@ -1,4 +1,4 @@
-/** Trades, orders and subscribes between this program and c9ea441, in both directions, and on the services of both. */
+/** Trades, orders and subscribes between this program and each release that has feeds, in both directions, and on the services of both. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,16 +11,23 @@ import { freePortsInARow, storyServices } from '../kit/story-network.ts';
 import { admit, draft, type Member, sell, typist } from '../kit/typing-member.ts';
 
 const passphrase = 'a passphrase of a test';
-const programs = { current: { passphrase }, released: { passphrase, checkout: await releasedCheckout('c9ea441') } };
+const programs = {
+  current: { passphrase },
+  c9ea441: { passphrase, checkout: await releasedCheckout('c9ea441') },
+  '61c4464': { passphrase, checkout: await releasedCheckout('61c4464') },
+};
 const patiently = { timeout: 600_000, interval: 1000 };
 const firstMs = (Math.floor(Date.now() / HOUR_MS) - 10) * HOUR_MS;
 const from = new Date(firstMs).toISOString();
 const until = new Date(firstMs + 100 * HOUR_MS).toISOString();
 
 describe.each([
-  ['released', 'current'],
-  ['current', 'released'],
+  ['c9ea441', 'current'],
+  ['current', 'c9ea441'],
+  ['61c4464', 'current'],
+  ['current', '61c4464'],
 ] as const)('a %s owner and a %s buyer', (ownerProgram, buyerProgram) => {
+  const release = ownerProgram === 'current' ? buyerProgram : ownerProgram;
   const folder = mkdtempSync(join(tmpdir(), 'released-subscriptions-'));
   const network = join(folder, 'network');
   const table = join(folder, 'press.csv');
@@ -48,10 +55,10 @@ describe.each([
   }
 
   beforeAll(async () => {
-    await typist(programs.released)('network', 'create', '--home', network, '--first-port', '0');
-    await startNetwork(programs.released);
-    owner = await admit(network, programs.released, 'Ada', programs[ownerProgram]);
-    buyer = await admit(network, programs.released, 'Carl', programs[buyerProgram]);
+    await typist(programs[release])('network', 'create', '--home', network, '--first-port', '0');
+    await startNetwork(programs[release]);
+    owner = await admit(network, programs[release], 'Ada', programs[ownerProgram]);
+    buyer = await admit(network, programs[release], 'Carl', programs[buyerProgram]);
   });
   afterAll(async () => {
     await Promise.all(running.map((member) => member.stop()));
@@ -68,8 +75,8 @@ describe.each([
     source = { port, token: (await owner.types('source', 'add', 'press', `influx://127.0.0.1:${port}`)).token };
     const columns = ['--source', 'press', '--columns', 'press.heat=heat', '--between', 'heat=0..100'];
     const periods = ['--period', '1h', '--from', from, '--grace', '1s'];
-    // Released buyers and storage nodes must ignore the deadline.
-    const deadline = ownerProgram === 'current' ? ['--record-within', '1d'] : [];
+    // The buyers and storage nodes of c9ea441 must ignore the deadline.
+    const deadline = ownerProgram !== 'c9ea441' ? ['--record-within', '1d'] : [];
     const { link } = await owner.types('feed', 'add', 'Press', ...columns, ...periods, ...deadline, '--price', '0.5');
     ({ subscriptionId } = await buyer.types(
       'subscription',
@@ -87,11 +94,12 @@ describe.each([
     await deliver(0, ['heat', '20']);
   });
 
-  test('refuse more periods than the released storage nodes hold', async () => {
-    const add = ['feed', 'add', 'Fast', '--source', 'press', '--columns', 'press.heat', '--period', '15min', '--price', '1'];
-    const { errors } = await vouchsafe([...add, '--home', owner.home], programs[ownerProgram]);
-    expect(errors).toMatch(/FEED_TOO_MANY_PERIODS.*at most 71/s);
-  });
+  if (release === 'c9ea441')
+    test('refuse more periods than the storage nodes of c9ea441 hold', async () => {
+      const add = ['feed', 'add', 'Fast', '--source', 'press', '--columns', 'press.heat', '--period', '15min', '--price', '1'];
+      const { errors } = await vouchsafe([...add, '--home', owner.home], programs[ownerProgram]);
+      expect(errors).toMatch(/FEED_TOO_MANY_PERIODS.*at most 71/s);
+    });
 
   test('deliver an added column at the old price, after the operator has updated', async () => {
     await owner.types('feed', 'change', 'Press', '--add-columns', 'press.force=force', '--price', '2');
@@ -101,8 +109,8 @@ describe.each([
     expect(await owner.types('feed', 'show', 'Press')).toMatchObject({ earned: '1' });
   });
 
-  // Only the current program can promise coverage.
-  if (ownerProgram === 'current')
+  // c9ea441 can neither promise coverage nor add a chart later.
+  if (ownerProgram !== 'c9ea441')
     test('deliver only the periods that have the promised coverage, also after the promise is lowered', async () => {
       await sendMinutes('oven', 2, 40);
       await sendMinutes('oven', 3, 60);
@@ -119,7 +127,7 @@ describe.each([
       expect(await buyer.types('subscription', 'stop', added.subscriptionId)).toMatchObject({ paid: 2, spent: '1' });
     });
 
-  if (ownerProgram === 'current')
+  if (ownerProgram !== 'c9ea441')
     test('go on delivering after the feed has added its chart', async () => {
       await sendMinutes('kiln', 5, 3);
       const columns = ['--source', 'press', '--columns', 'kiln.heat=heat', '--chart-later'];
@@ -156,7 +164,7 @@ describe.each([
       '--no-original',
       '--check-on-delivery',
     );
-    expect(outliers.join().includes('"level" (cells: 1)')).toBe(ownerProgram === 'current');
+    expect(outliers.join().includes('"level" (cells: 1)')).toBe(ownerProgram !== 'c9ea441');
     expect(await buyer.types('catalogue', 'buy', link, '--price', '1', '--wait', '600')).toMatchObject({ order: 'paid' });
   });
 });
