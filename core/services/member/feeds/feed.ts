@@ -63,7 +63,7 @@ export class Feed {
       get name() {
         return taskName();
       },
-      run: async () => Math.min(await this.#step(), this.recorder?.isBusy ? RECORDING_POLL_MS : POLL_MS),
+      run: async () => Math.min(await this.#step(), this.#longestPauseMs()),
       topics: ['feeds'],
     });
   }
@@ -116,6 +116,12 @@ export class Feed {
   async #onSale(wanted: Wanted): Promise<StockItem[]> {
     if (this.#stored.state !== 'running' || this.#adoption === undefined) return [];
     return this.closed.onSale(this.#stored, { ...wanted, isDue: (period) => !this.open.has(period) && wanted.isDue(period) });
+  }
+
+  /** An ended feed without periods has nothing to do, unless it adopts some. */
+  #longestPauseMs(): number {
+    if (this.#stored.state === 'ended' && this.closed.numbers.length === 0) return SLOW_MS;
+    return this.recorder?.isBusy ? RECORDING_POLL_MS : POLL_MS;
   }
 
   /** Returns the pause before the next step. */

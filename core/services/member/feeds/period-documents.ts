@@ -92,6 +92,8 @@ export class PeriodDocuments {
     const name = this.#names.get(period);
     if (name === undefined) return;
     const otherLate = await this.#summariseWithout(period);
+    // An ended feed would keep its summary for good.
+    if (this.#names.size === 1) await this.#home.documents.remove(summaryDocument(this.#listingId));
     await this.#home.documents.remove(name);
     this.#names.delete(period);
     this.#closedAtMs.delete(period);

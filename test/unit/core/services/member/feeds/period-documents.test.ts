@@ -58,6 +58,15 @@ test('the count of late readings stays exact if a change is interrupted', async 
   expect(await open()).toMatchObject({ late: 1, cursor: 9, numbers: [2] });
 });
 
+test('the last period leaves no document behind', async () => {
+  const periods = await open();
+  for (const period of [1, 2]) await periods.save(closed(period));
+  for (const period of [1, 2]) await periods.remove(period);
+  expect(await documents.list('')).toEqual([]);
+  await periods.save(closed(3));
+  expect(await open()).toMatchObject({ late: 1, cursor: 3, numbers: [3] });
+});
+
 test("an earlier release's period keeps its document, and only its dataset has to be read", async () => {
   await documents.save(`period-${listingId.slice(2)}-1`, periodSchema, closed(1));
   const periods = await open();
