@@ -2,7 +2,7 @@
 import { type SubmitEvent, useState } from 'react';
 import { Link } from 'wouter';
 import type { ShareView } from '../../../core/operations/shares.ts';
-import { type Action, call, useAction } from '../../api/client.ts';
+import { type Action, call, useAction, useCall } from '../../api/client.ts';
 import { feedRoute } from '../../app/places.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
@@ -13,6 +13,7 @@ import {
   ErrorPanel,
   formatCount,
   KeyValueList,
+  LinkButton,
   Notice,
   PersonName,
   Row,
@@ -62,6 +63,7 @@ export function ShareDetail({ share, onClose }: Shown & { readonly onClose: () =
     >
       <Stack gap={5}>
         <ErrorPanel error={share.obstacle} compact />
+        {share.kind === 'feed' && !isOver(share) && <PausedFeed share={share} />}
         {state === 'restored' && (
           <Notice kind="warning" action={again}>
             {t('restored')}
@@ -88,6 +90,22 @@ export function ShareDetail({ share, onClose }: Shown & { readonly onClose: () =
         <KeyValueList items={[{ label: t('delivered'), value: <Delivered share={share} /> }]} />
       </ConfirmDialog>
     </DetailPane>
+  );
+}
+
+function PausedFeed({ share }: Shown) {
+  const t = useTexts('shares');
+  const feed = useCall('feed.list', {}).data?.find(({ listingId }) => listingId === share.listingId);
+  if (feed?.state !== 'paused') return null;
+  const action = (
+    <LinkButton to={feedRoute(feed.name)} kind="secondary">
+      {t('show')}
+    </LinkButton>
+  );
+  return (
+    <Notice kind="warning" action={action}>
+      {t('paused')}
+    </Notice>
   );
 }
 

@@ -41,6 +41,7 @@ import type { Range } from '../viewer/ranges.ts';
 import { routeOfShare, useShareWords } from './facts.tsx';
 import { useRememberSaved } from './invitation-mail.tsx';
 import { limitsOf, shareDraftOf } from './share-draft.ts';
+import { isOver, useShares } from './use-shares.ts';
 
 const COLUMNS_SHOWN = 12;
 
@@ -174,6 +175,7 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
           </div>
         )}
         <TextField label={t('partner')} value={partner} onChange={setPartner} help={t('partner.help')} maxLength={80} autoFocus />
+        {!adding.running && !adding.value && <EarlierShares partner={partner.trim()} datasetId={subject.datasetId ?? null} />}
         <Disclosure title={t('options')}>
           <Stack gap={3}>
             <Fields>
@@ -207,6 +209,22 @@ function usePlan(choice: ShareChoice | null) {
   });
   const isCurrent = isSuccess && !isPlaceholderData && JSON.stringify(settled) === JSON.stringify(choice);
   return { plan: data, error, planned: isCurrent ? choice : null };
+}
+
+/** A new share with narrower limits looks like a correction. All feeds count, because several can have the same series. */
+function EarlierShares({ partner, datasetId }: { readonly partner: string; readonly datasetId: string | null }) {
+  const t = useTexts('shares');
+  const words = useShareWords();
+  const earlier = useShares().all.filter((share) => share.with === partner && share.datasetId === datasetId && !isOver(share));
+  if (partner === '' || earlier.length === 0) return null;
+  return (
+    <Notice kind="warning" title={t('earlier', { count: earlier.length, name: partner })}>
+      {earlier.map((share) => (
+        <p key={share.shareId}>{[share.title, words.time(share), words.price(share)].join(' · ')}</p>
+      ))}
+      <p>{t('earlier.text')}</p>
+    </Notice>
+  );
 }
 
 function LocalNetwork() {

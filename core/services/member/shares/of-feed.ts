@@ -41,6 +41,8 @@ export async function planFeedShare({ participant }: Member, feeds: OpenFeeds, s
     warnings.push(
       say`Others can buy "${listed.title}", so it cannot be ended for one partner. Your partner gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
     );
+  if (feeds.running().some(({ listingId, state }) => listingId === existing?.listingId && state === 'paused'))
+    warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
   return {
     view: {
       kind: 'feed',
