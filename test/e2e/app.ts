@@ -146,9 +146,11 @@ function disableAnimations(): void {
   document.adoptedStyleSheets.push(sheet);
 }
 
+export const wantsPictures = process.env.VOUCHSAFE_E2E_PICTURES === 'true';
+
 /** Calls {@link savePicture} if the run was started with `--pictures`. */
 export async function picture(app: ElectronApplication, name: string, page?: Page): Promise<void> {
-  if (process.env.VOUCHSAFE_E2E_PICTURES === 'true') await savePicture(app, name, page);
+  if (wantsPictures) await savePicture(app, name, page);
 }
 
 /** Saves a screenshot at the current zoom. It shows `page`, or the main window by default. */

@@ -21,12 +21,13 @@ import { networkIn } from '../../core/services/network/renewal.ts';
 import { newFolder, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { handsAt } from './hands.ts';
+import { quitFromMenu } from './message-boxes.ts';
 import { launchSample } from './sample-app.ts';
 import { enterPhrase, shownPhrase } from './secret-page.ts';
 import { givePassphrase } from './secret-window.ts';
 import { settled } from './settled.ts';
 import { willChoose, willSaveTo } from './system-dialogs.ts';
-import { checkWindow } from './window-checks.ts';
+import { bilingualPicture, checkWindow } from './window-checks.ts';
 
 /** The timeout for transactions on a busy machine. */
 const PATIENCE_MS = 60_000;
@@ -458,7 +459,7 @@ test('"Start when I log in" writes the autostart file, and removes it again', as
   await openSettings('Lock');
   await toggle(true);
   expect(readFileSync(file, 'utf8')).toMatch(/^Exec=".*electron" "/m);
-  await snap('at-login');
+  await bilingualPicture(running, 'menus-at-login');
   await toggle(false);
   expect(existsSync(file)).toBe(false);
 });
@@ -468,24 +469,12 @@ test('quitting asks first while feeds keep running', async () => {
   await openSettings('Lock');
   // Adding the first source has turned it on.
   await window.getByRole('switch', { name: /^Keep running while locked/, checked: true }).waitFor({ state: 'attached' });
-  // A test can click neither the system's menu nor its message box.
-  const quit = (response: string) =>
-    app.evaluate(({ dialog, Menu }, label) => {
-      const asked = new Promise<string>((resolve) => {
-        Reflect.set(dialog, 'showMessageBox', async ({ message, buttons = [] }: Electron.MessageBoxOptions) => {
-          resolve(message);
-          return { response: buttons.indexOf(label) };
-        });
-      });
-      const entries = Menu.getApplicationMenu()?.items.flatMap(({ submenu }) => submenu?.items ?? []);
-      entries?.find((entry) => entry.label === 'Quit')?.click();
-      return asked;
-    }, response);
-  expect(await quit('Keep running')).toBe('Quit Vouchsafe?');
+  const question = /^Quit Vouchsafe\?\nThe network .* stops for all members\..*Feeds that stop: \d/s;
+  expect(await quitFromMenu(app, 'Keep running')).toMatch(question);
   await hands.become('Ada');
   expect(await ask(window, 'feed.list', {})).not.toEqual([]);
   const closed = app.waitForEvent('close', patient);
-  expect(await quit('Quit')).toBe('Quit Vouchsafe?');
+  expect(await quitFromMenu(app, 'Quit')).toMatch(question);
   await closed;
 });
 

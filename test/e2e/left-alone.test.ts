@@ -9,6 +9,7 @@ import { newFolder } from './app.ts';
 import { pidsOf } from './app-processes.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
+import { quitFromMenu } from './message-boxes.ts';
 import { launchSample, type SampleApp } from './sample-app.ts';
 import { willSaveTo } from './system-dialogs.ts';
 import { checkWindow } from './window-checks.ts';
@@ -109,18 +110,8 @@ test('the app locks itself, and the next period still reaches the table', async 
 });
 
 test('Quit says what would stop', async () => {
-  const detail = await running.app.evaluate(
-    ({ dialog, Menu }) =>
-      new Promise((resolve) => {
-        Reflect.set(dialog, 'showMessageBox', async (box: Electron.MessageBoxOptions) => {
-          resolve(box.detail);
-          return { response: box.cancelId };
-        });
-        const items = Menu.getApplicationMenu()?.items.flatMap(({ submenu }) => submenu?.items ?? []);
-        items?.find(({ label }) => label === 'Quit')?.click();
-      }),
-  );
-  expect(detail).toMatch(/stops for all members.*Sources that stop: \d.*Feeds that stop: \d.*Subscriptions that stop: 1/s);
+  const question = await quitFromMenu(running.app, 'Keep running');
+  expect(question).toMatch(/stops for all members.*Sources that stop: \d.*Feeds that stop: \d.*Subscriptions that stop: 1/s);
 });
 
 test('the lock screen, Home and the sidebar show a dead machine', async () => {

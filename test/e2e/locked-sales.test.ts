@@ -1,5 +1,5 @@
 /** An owner sells and shares a dataset, and walks away. A buyer on the command line gets it after the owner's computer has restarted. */
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { delegateHome } from '../../electron/main/delegate-key.ts';
@@ -108,6 +108,21 @@ test("after a restart, the locked app runs the network and sells, without any pe
   await sees('The lock does not stop your 1 listing');
   expect(await buyer.types('catalogue', 'buy', link, '--price', '2', '--wait', '600')).toMatchObject({ order: 'paid' });
   expect([(await state()).lock, await pidsOf(app, 'vault'), await pidsOf(app, 'operator')]).toEqual(['locked', [], []]);
+});
+
+test('a confirmed partner gets a share while the app is locked', async () => {
+  const { app, window } = running;
+  const [{ shareId, code }] = await buyer.types('share', 'list');
+  await ask(window, 'lock.unlock', {});
+  await ask(window, 'share.confirm', { shareId, code, inDelegate: true });
+  await ask(window, 'lock.lock', {});
+  await expect.poll(() => pidsOf(app, 'vault'), patient).toEqual([]);
+  // The owner may have answered the first request before the lock, so the partner asks again.
+  await buyer.types('share', 'leave', shareId);
+  const into = newFolder();
+  expect(await buyer.types('share', 'accept', invitation, '--into', into, '--wait', '180')).toMatchObject({ state: 'delivered' });
+  expect(readdirSync(into).map((name) => readFileSync(join(into, name), 'utf8'))).toContainEqual(expect.stringContaining('88.25'));
+  expect(await pidsOf(app, 'vault')).toEqual([]);
 });
 
 test('deleting covers the copy, and a backup holds it', async () => {

@@ -6,7 +6,8 @@ import { newFolder } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { launchSample, type SampleApp } from './sample-app.ts';
-import { chooseFile } from './system-dialogs.ts';
+import { importFewRows } from './small-trade.ts';
+import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
 import { hearShell } from './system-words.ts';
 import { checkWindow } from './window-checks.ts';
 
@@ -151,6 +152,31 @@ test('a request for named owners takes an offer only from a named pseudonym', as
   await window.getByRole('radiogroup').getByText('Signed oven').click();
   await hands.press('Offer');
   await window.waitForURL(/grants/, patient);
+});
+
+test('an owner confirms the partner of a share by its name, without a code', async () => {
+  const { app, window } = running;
+  const invitation = join(newFolder(), 'insurer.vouchsafe-share');
+  await hands.become('Ada');
+  await willSaveTo(app, invitation);
+  await ask(window, 'share.add', { datasetId: await importFewRows(running, 'Boiler'), with: 'Insurer' });
+  await hands.become('Carl');
+  await hands.open('Shares');
+  await willChoose(app, invitation);
+  await hands.press('Open an invitation');
+  await hands.agree('Accept');
+  await sees('Tell the owner this code');
+  await hands.become('Ada');
+  await hands.open('Shares');
+  await hands.choose(/Boiler/);
+  await check('partner', CARL);
+  await hands.press('This is my partner');
+  await sees('All shared data');
+  expect(await ask(window, 'share.list', {})).toMatchObject([{ state: 'active', partner: { name: { name: CARL } } }]);
+  await hands.become('Carl');
+  await hands.open('Purchases');
+  await hands.row(/Boiler.*Ada Machines Ltd/).waitFor(patient);
+  await check('purchases', 'Boiler');
 });
 
 test('a private name does not hide a confirmed one', async () => {

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { launch, picture, type RunningApp } from './app.ts';
 import { handsAt } from './hands.ts';
 import { settled } from './settled.ts';
-import { checkWindow } from './window-checks.ts';
+import { bilingualPicture, checkWindow } from './window-checks.ts';
 
 /** The timeout for transactions and proofs on a busy machine. */
 const PATIENCE_MS = 900_000;
@@ -48,7 +48,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await settled(window);
     const text = await area.innerText();
     words[screen] = text.split(/\s+/).filter((word) => /[\p{L}\d]/u.test(word)).length;
-    await picture(app, `newcomer-${screen}`);
+    await bilingualPicture(running, `newcomer-${screen}`);
   };
   const guide = window.getByRole('region', { name: 'Your first trade' });
   const waitForText = (words: string) => guide.getByText(words).waitFor({ timeout: PATIENCE_MS });
@@ -104,7 +104,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await press('You owe this month 2 coins');
     await window.getByRole('list', { name: 'Coins & history' }).waitFor();
     await expect.poll(() => window.getByRole('list', { name: 'Coins & history' }).getByRole('listitem').count()).toBe(1);
-    await picture(app, 'newcomer-history');
+    await bilingualPicture(running, 'newcomer-history');
   });
   await step('Ada is paid', async () => {
     await become('Ada');

@@ -36,6 +36,7 @@ afterAll(() => running.close());
 
 const see = (text: string | RegExp) => window.getByText(text).filter({ visible: true }).first().waitFor();
 const check = async (name: string) => expect.soft(await checkWindow(running, `owner-${name}`)).toEqual([]);
+const toasts = () => window.getByRole('region', { name: 'Notices' }).getByRole('listitem');
 const balance = async () => Number((await window.getByRole('link', { name: /^Balance \d/ }).innerText()).replaceAll(/[^\d.]/g, ''));
 
 async function publish(title: string, asks: string, unit: string, atMost: string, terms = {}): Promise<void> {
@@ -114,16 +115,16 @@ test('the app keeps the chosen dataset as a filter while the owner goes from the
   expect(await window.getByRole('radio').count()).toBe(1);
   await check('fits');
   await hands.press('Offer');
+  // The pointer keeps the notice for the next test. It would otherwise expire while the offer is being made.
+  await toasts().filter({ hasText: /offer/i }).hover({ timeout: PATIENCE_MS });
   await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
 });
 
 test('a notice disappears when the user switches profiles', async () => {
-  const notices = window.getByRole('region', { name: 'Notices' }).getByRole('listitem');
-  // Keep the pointer on the notice. Otherwise the notice would expire even without a profile switch.
-  await notices.last().hover();
+  expect(await toasts().count()).toBe(1);
   await ask(window, 'profile.switch', { profileId: sample.consumer });
   await hands.button('Profile Carl; switch').waitFor();
-  await expect.poll(() => notices.count(), { timeout: 30_000 }).toBe(0);
+  await expect.poll(() => toasts().count(), { timeout: 30_000 }).toBe(0);
 });
 
 test('after a sale, the price arrives in the owner’s balance, and Home no longer shows the checklist of the first trade', async () => {

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
+import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
 import { launch, newFolder, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
@@ -10,13 +11,17 @@ import { choosePassphrase, confirmNewPhrase } from './secret-page.ts';
 import { givePassphrase } from './secret-window.ts';
 import { importFewRows } from './small-trade.ts';
 import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
+import { bilingualPicture } from './window-checks.ts';
 
-const HOUR_MS = 3_600_000;
+const HOUR = 3600;
+/** The start of the first of the kiln's three hours, in seconds. */
+const first = (Math.floor(Date.now() / 1000 / HOUR) - 3) * HOUR;
 const folder = newFolder();
 const fileOf = (name: string) => join(folder, `${name}.vouchsafe-share`);
 let owner: RunningApp;
 let partner: RunningApp;
 let networkId: string;
+let kiln: InfluxSource;
 
 beforeAll(async () => {
   owner = await start();
@@ -28,7 +33,7 @@ beforeAll(async () => {
   await setUpProfile(owner, 'Ada', 'Ada Pumps Ltd');
   networkId = (await ask(owner.window, 'app.get', {})).networks[0]?.id ?? '';
   await importFewRows(owner, 'Pump 7');
-}, 600_000);
+}, 900_000);
 afterAll(() => Promise.all([owner.close(), partner.close()]));
 
 async function clicksDuring({ window }: RunningApp, work: () => Promise<unknown>): Promise<number> {
@@ -71,6 +76,11 @@ async function confirm(): Promise<void> {
   await says(owner, 'Active');
 }
 
+async function sendHours(...hours: number[]): Promise<void> {
+  const linesOf = (hour: number) => Array.from({ length: 6 }, (_, row) => `kiln heat=${200 + row}.5 ${first + hour * HOUR + row * 600}`);
+  await sendLines(kiln, hours.flatMap(linesOf).join('\n'));
+}
+
 let ownersClicks = 0;
 
 test('the owner reads what others can see, and gets an invitation with its mail', async () => {
@@ -86,11 +96,14 @@ test('the owner reads what others can see, and gets an invitation with its mail'
   });
   await says(owner, 'Copied');
   expect(await owner.app.evaluate(({ clipboard }) => clipboard.readText())).toContain('Pump 7');
+  await owner.window.getByText('Text of the mail').click();
+  await bilingualPicture(owner, 'share-mail');
 });
 
 test('a newcomer only joins, and the invitation survives a restart before and after that', async () => {
   partner = await launch({ words: [fileOf('pump')] });
   await says(partner, /^You are invited to “Pump 7”/);
+  await bilingualPicture(partner, 'share-invited');
   await restartPartner();
   const { press, type } = handsAt(partner.window);
   const clicks = await clicksDuring(partner, async () => {
@@ -98,6 +111,7 @@ test('a newcomer only joins, and the invitation survives a restart before and af
     await says(partner, /^Ask the operator or the sender for the network’s code/);
     await expectGoodLayout(partner, 'share-join');
     await press('Join this network');
+    await bilingualPicture(partner, 'share-profile');
     await type({ 'Name on this computer': 'Max', 'Your real name': 'Maker GmbH', 'How to reach you': 'max@example.org' });
     await press('Set up the profile');
     await confirmNewPhrase(partner.app);
@@ -106,6 +120,7 @@ test('a newcomer only joins, and the invitation survives a restart before and af
   expect(clicks).toBe(3);
   await openOutside(partner, 'vouchsafe://offer/1');
   await says(partner, 'Your link waits until your membership is approved.');
+  await bilingualPicture(partner, 'share-joining');
   await restartPartner();
   await ask(partner.window, 'lock.unlock', {});
   await handsAt(partner.window).choose(/Pump 7.*Joining/);
@@ -117,6 +132,7 @@ test('after the approval without coins and the owner’s fifth click, the chart 
   await says(partner, 'Open this link?');
   await handsAt(partner.window).agree('Cancel');
   await code();
+  await bilingualPicture(partner, 'share-code');
   await says(owner, 'Who has asked');
   await expectGoodLayout(owner, 'share-confirm');
   ownersClicks += await clicksDuring(owner, confirm);
@@ -124,19 +140,19 @@ test('after the approval without coins and the owner’s fifth click, the chart 
   await chart();
   expect(await partner.window.getByRole('main').innerText()).not.toMatch(/coin|budget|\bbuy\b/i);
   await says(owner, 'All shared data');
+  await bilingualPicture(partner, 'share-delivered');
 });
 
 test('a member needs three clicks from the file to the chart of a source', async () => {
-  const [port] = await freePorts(1);
+  const [port = 0] = await freePorts(1);
   const source = await ask(owner.window, 'source.add', { name: 'Kiln', url: `influx://127.0.0.1:${port}` });
-  const firstMs = (Math.floor(Date.now() / HOUR_MS) - 2) * HOUR_MS;
-  const lines = Array.from({ length: 13 }, (_, row) => `kiln heat=${200 + (row % 5)}.5 ${firstMs + row * 600_000}`);
-  const request = { method: 'POST', headers: { authorization: `Token ${source?.token}` }, body: lines.join('\n') };
-  await expect.poll(async () => (await fetch(`http://127.0.0.1:${port}/api/v2/write?precision=ms`, request)).status, patience).toBe(204);
+  kiln = { port, token: source?.token ?? '' };
+  await sendHours(0, 2);
   const plant = handsAt(owner.window);
   await plant.open('Feeds');
   await plant.choose(/Kiln/);
   await plant.press('Share');
+  await bilingualPicture(owner, 'share-source');
   await invite('kiln');
   const { open, press, agree } = handsAt(partner.window);
   await open('Home');
@@ -172,7 +188,10 @@ test('a view with a price needs the partner’s consent, and My data shows both 
   await choose(/Pump 7/);
   await press('Share this view');
   await owner.window.getByText('Time, price and more').click();
-  await type({ Price: '2' });
+  await type({ Partner: 'Maker', Price: '2' });
+  await says(owner, 'Your other share with Maker goes on unchanged');
+  await says(owner, 'Pump 7 · No limit · Free');
+  await expectGoodLayout(owner, 'share-earlier');
   await owner.window
     .getByRole('dialog')
     .getByText(/^Keep .* locked$/)
@@ -190,6 +209,39 @@ test('a view with a price needs the partner’s consent, and My data shows both 
   await row(/Shared with Maker \(2 coins\), Maker \(Free\)/).waitFor();
   expect(await row(/Pump 7/).count()).toBe(1);
   await expectGoodLayout(owner, 'share-my-data');
+});
+
+test('sharing a paused feed says so, and its price needs a budget', async () => {
+  await ask(owner.window, 'feed.change', { name: 'Kiln', price: String(10n ** 18n) });
+  await ask(owner.window, 'feed.pause', { name: 'Kiln' });
+  await sendHours(1);
+  const plant = handsAt(owner.window);
+  await plant.open('Feeds');
+  await plant.choose(/Kiln/, 'Sources');
+  await plant.press('Share');
+  await plant.type({ Partner: 'Maker' });
+  await says(owner, /^The feed "Kiln" is paused/);
+  expect(await owner.window.getByText('Your other share').count()).toBe(0);
+  await bilingualPicture(owner, 'share-paused-plan');
+  await invite('paused');
+  await says(owner, /^The feed is paused/);
+  await bilingualPicture(owner, 'share-paused');
+  await openOutside(partner, fileOf('paused'));
+  const maker = handsAt(partner.window);
+  await maker.agree('Accept');
+  await says(partner, 'This share costs 1 coin per hour');
+  await maker.type({ Budget: '0.5' });
+  expect(await maker.button('Accept the price').isDisabled()).toBe(true);
+  await maker.type({ Budget: '3' });
+  await bilingualPicture(partner, 'share-budget');
+  await maker.press('Accept the price');
+  await confirm();
+  await plant.press('Show');
+  await plant.press('Resume');
+  await says(partner, 'Receiving');
+  expect(await ask(partner.window, 'subscription.list', {})).toContainEqual(expect.objectContaining({ budget: String(3n * 10n ** 18n) }));
+  await maker.open('Purchases');
+  await bilingualPicture(partner, 'share-purchases');
 });
 
 test('the owner sees the attempt with a forwarded invitation', async () => {
@@ -230,9 +282,11 @@ test('after a restore, the owner confirms a share again', async () => {
   await Promise.all([ask(window, 'backup.restore', { file: token }), givePassphrase(app, passphrase)]);
   const { open, choose, press } = handsAt(window);
   await open('Home');
-  await says(partner, '2 shares wait for you.');
+  await says(partner, '3 shares wait for you.');
+  await bilingualPicture(partner, 'share-home');
   await open('Shares');
   await choose(/Pump 7.*Free.*To confirm again/);
+  await bilingualPicture(partner, 'share-restored');
   await press('Confirm again');
   await says(partner, 'Active');
 });

@@ -11,7 +11,7 @@ import { handsAt } from './hands.ts';
 import { launchSample } from './sample-app.ts';
 import { settled } from './settled.ts';
 import { chooseFile, willSaveTo } from './system-dialogs.ts';
-import { checkWindow } from './window-checks.ts';
+import { bilingualPicture, checkWindow } from './window-checks.ts';
 
 const patient = { timeout: 120_000 };
 const HOUR_MS = 3_600_000;
@@ -204,7 +204,8 @@ test('nine panels keep their axis in sight, scrolling keeps the zoom, and anothe
   const part = await ask(window, 'dataset.cut', { datasetId, cut: { columns: [1], toMs: Date.UTC(2025, 2, 4) } });
   expect((await ask(window, 'dataset.list', { search: 'Mill 2025' })).items).toMatchObject([{ datasetId }, { datasetId: part.datasetId }]);
   await open(`/datasets/${part.datasetId}/sell`);
-  await see('(cells: 3)');
+  await window.getByText('(cells: 3)').first().scrollIntoViewIfNeeded();
+  await bilingualPicture(running, 'viewer-part');
 });
 
 test('a click on an unsold period shows the reading that caused it, right above that period', async () => {

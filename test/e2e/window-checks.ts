@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { ElectronApplication, Page } from '@playwright/test';
 import type Axe from 'axe-core';
-import { picture, type RunningApp, savePicture } from './app.ts';
+import { picture, type RunningApp, savePicture, wantsPictures } from './app.ts';
 import { ask } from './bridge.ts';
 import { inMain } from './in-main.ts';
 import { settled } from './settled.ts';
@@ -40,6 +40,17 @@ export async function checkWindow({ app, window }: Seen, name: string): Promise<
 export async function checkSecret({ app, window }: Seen, name: string, page: Page): Promise<string[]> {
   await settled(page);
   return checkPage({ app, window }, name, page);
+}
+
+/** With `--pictures`, saves the English main window in both languages. It checks nothing, so it costs other runs no time. */
+export async function bilingualPicture({ app, window }: Seen, name: string): Promise<void> {
+  if (!wantsPictures) return;
+  for (const language of ['de', 'en'] as const) {
+    await ask(window, 'app.settings', { language });
+    await window.locator(`html[lang="${language}"]`).waitFor({ state: 'attached' });
+    await settled(window);
+    await savePicture(app, `${name}-${language}`);
+  }
 }
 
 async function checkPage({ app, window }: Seen, name: string, page: Page): Promise<string[]> {
