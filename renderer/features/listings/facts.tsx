@@ -13,7 +13,7 @@ import { ConditionRows } from '../open-requests/conditions.tsx';
 import styles from './listings.module.css';
 
 /** Returns a function that gives "Free", "5 coins" or, for a feed, "0.1 coins per hour". */
-export function usePriceText(): (price: string, cadence?: CadenceView | null) => string {
+export function usePriceText(): (price: string, cadence?: Pick<CadenceView, 'periodSeconds'> | null) => string {
   const t = useTexts('listings');
   const language = useLanguage();
   const priceText = useAmountText();

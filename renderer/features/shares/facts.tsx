@@ -2,7 +2,6 @@
 import type { InvitationView, ShareView } from '../../../core/operations/shares.ts';
 import { shareRoute } from '../../app/places.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { localDuration } from '../../model/figures.ts';
 import { Badge, formatTime, type Tone, usePersonName } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
 
@@ -31,15 +30,12 @@ export function ShareBadge({ share: { state, obstacle } }: { readonly share: Any
 
 export function useShareWords() {
   const t = useTexts('shares');
-  const ofListings = useTexts('listings');
   const language = useLanguage();
   const priceOf = usePriceText();
   const nameOf = usePersonName();
   return {
-    price: ({ price, periodSeconds }: Pick<ShareView, 'price' | 'periodSeconds'>): string => {
-      if (price === '0' || periodSeconds === null) return priceOf(price);
-      return ofListings('price.period', { price: priceOf(price), period: localDuration(1000 * periodSeconds, language) });
-    },
+    price: ({ price, periodSeconds }: Pick<ShareView, 'price' | 'periodSeconds'>): string =>
+      priceOf(price, periodSeconds === null ? null : { periodSeconds }),
     time: ({ fromMs, untilMs }: Pick<ShareView, 'fromMs' | 'untilMs'>): string => {
       const [from, until] = [fromMs, untilMs].map((ms) => (ms === null ? null : formatTime(ms, language)));
       if (from === null) return t(until === null ? 'time.all' : 'time.until', { until });

@@ -102,12 +102,12 @@ function fillsRows({ timesMs, intervalMs, reportsChanges }: Rate, rowMs: number)
   return rows.size >= TOLERANCE * timesMs.length * Math.min(1, intervalMs / rowMs);
 }
 
-export function planWarnings(promise: FeedPromise, layout: Layout): LocalizedText[] {
+export function planWarnings(promise: FeedPromise, layout: Layout, price: string): LocalizedText[] {
   const { columns, cadence, rates } = layout;
   const periodMs = 1000 * cadence.periodSeconds;
   const warnings: LocalizedText[] = [];
   const isPromised = promise.coverage !== null || promise.maxGapSeconds !== null;
-  if (!isPromised && promise.minRows === 1)
+  if (!isPromised && promise.minRows === 1 && price !== '0')
     warnings.push(say`The feed promises no completeness, so a period with a single row is sold at the full price.`);
   if (isPromised && shortestPeriodMs(layout) < periodMs)
     warnings.push(say`The promise fits the short day on which the clocks go forward. Other days may lack their further hours too.`);

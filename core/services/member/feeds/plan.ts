@@ -81,7 +81,12 @@ export async function planFeed(journal: JournalReader, choice: FeedChoice, nowMs
     suggestedEvery: suggestedEvery(layout),
     suggestedTakes: rules.suggestedTakes,
     suggestedPeriodSeconds: shifts.periodSeconds,
-    warnings: [...rules.warnings, ...shifts.warnings, ...planWarnings(promise, layout), ...(hasDeadline ? deadlineWarnings : [])],
+    warnings: [
+      ...rules.warnings,
+      ...shifts.warnings,
+      ...planWarnings(promise, layout, choice.price),
+      ...(hasDeadline ? deadlineWarnings : []),
+    ],
     proofs: Math.ceil(typicalRows / SEGMENT_CELLS) * proved,
     proofSeconds: provingSeconds(typicalRows, proved, 1),
     becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false, chartLater),

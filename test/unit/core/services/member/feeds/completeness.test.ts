@@ -80,6 +80,7 @@ test.each<[string, Machine, Partial<FeedChoice>]>([
 test('warns if nothing is promised, and suggests what the periods without an outage meet', async () => {
   const planned = await plan({ a: without(hour, 100, 462) });
   expect(warnings(planned)).toContain('no completeness');
+  expect(warnings(await plan({ a: hour }, { price: '0' }))).not.toContain('full price');
   expect(planned.view.suggestedPromise).toEqual({ coverage: 95, maxGapSeconds: 60 });
   expect(planned.view.periods[0]).toMatchObject({ state: 'waiting', coverage: 59.7, longestGapMs: 364_000 });
   const lossy = { a: hour.filter((_, cycle) => cycle % 7 !== 3) };
