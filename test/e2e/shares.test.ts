@@ -238,7 +238,7 @@ test('sharing a paused feed says so, and its price needs a budget', async () => 
   await confirm();
   await plant.press('Show');
   await plant.press('Resume');
-  await says(partner, 'Receiving');
+  await chart();
   expect(await ask(partner.window, 'subscription.list', {})).toContainEqual(expect.objectContaining({ budget: String(3n * 10n ** 18n) }));
   await maker.open('Purchases');
   await bilingualPicture(partner, 'share-purchases');
