@@ -135,10 +135,17 @@ function CodeForm({ share, confirming }: Confirming) {
 function Attempts({ share, confirming, needsPartner }: Confirming & { readonly needsPartner: boolean }) {
   const t = useTexts('shares');
   const key = needsPartner ? 'asking' : 'attempts';
+  // The stored names can be ten minutes old, and a newcomer gets its name just before it asks.
+  const addresses = share.attempts.filter(({ name, canBeConfirmed }) => canBeConfirmed && name === null).map(({ address }) => address);
+  const fresh = useCall('person.confirmed', { addresses, refresh: true }, { enabled: needsPartner && addresses.length > 0 }).data;
+  const attempts = share.attempts.map((attempt) => ({
+    ...attempt,
+    name: attempt.name ?? fresh?.find(({ address }) => address === attempt.address) ?? null,
+  }));
   return (
     <Section title={t(key)} lead={t(`${key}.text`)}>
       <ul aria-label={t(key)} className={styles.entries}>
-        {share.attempts.map(({ address, name, atMs, canBeConfirmed }) => (
+        {attempts.map(({ address, name, atMs, canBeConfirmed }) => (
           <li key={address}>
             <div>
               {name === null ? <PersonName address={address} /> : <ConfirmedName name={name.name} />}
