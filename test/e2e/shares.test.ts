@@ -33,7 +33,7 @@ beforeAll(async () => {
   await setUpProfile(owner, 'Ada', 'Ada Pumps Ltd');
   networkId = (await ask(owner.window, 'app.get', {})).networks[0]?.id ?? '';
   await importFewRows(owner, 'Pump 7');
-}, 900_000);
+}, 600_000);
 afterAll(() => Promise.all([owner.close(), partner.close()]));
 
 async function clicksDuring({ window }: RunningApp, work: () => Promise<unknown>): Promise<number> {

@@ -204,6 +204,7 @@ test('nine panels keep their axis in sight, scrolling keeps the zoom, and anothe
   const part = await ask(window, 'dataset.cut', { datasetId, cut: { columns: [1], toMs: Date.UTC(2025, 2, 4) } });
   expect((await ask(window, 'dataset.list', { search: 'Mill 2025' })).items).toMatchObject([{ datasetId }, { datasetId: part.datasetId }]);
   await open(`/datasets/${part.datasetId}/sell`);
+  await see('(cells: 3)');
   await window.getByText('(cells: 3)').first().scrollIntoViewIfNeeded();
   await bilingualPicture(running, 'viewer-part');
 });
