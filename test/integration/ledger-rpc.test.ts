@@ -134,7 +134,7 @@ describe('methods', () => {
       }
     }
     expect(kept).toHaveLength(filtersMax);
-    await Promise.all(kept.map((filter) => rpc('eth_uninstallFilter', filter)));
+    for (const filter of kept) await rpc('eth_uninstallFilter', filter);
   });
 });
 

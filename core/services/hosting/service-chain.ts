@@ -4,6 +4,7 @@
  */
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { indexedChainReader } from '../../adapters/chain/index/indexed-chain-reader.ts';
+import { setResponseTimeout } from '../../adapters/system/timeout.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { ChainReader } from '../../sharing/chain-reader.ts';
 
@@ -37,7 +38,7 @@ export function serviceChainReader(index: ChainIndex): ChainReader {
 
 function inTime<Result>(work: Promise<Result>, refusal: () => AppError): Promise<Result> {
   const late = Promise.withResolvers<never>();
-  const timer = setTimeout(() => late.reject(refusal()), WAIT_MS);
+  const timer = setResponseTimeout(() => late.reject(refusal()), WAIT_MS);
   return Promise.race([work, late.promise]).finally(() => clearTimeout(timer));
 }
 
