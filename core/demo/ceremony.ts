@@ -1,6 +1,6 @@
 /** The demo's ceremony. It is a rehearsal with a small circuit, because a ceremony for the real circuits takes many minutes. */
 import { english } from '../base/sentence.ts';
-import { ceremonyState, checkOpenCeremony, contribute } from '../services/ceremony/member.ts';
+import { ceremonyState, checkOpenCeremony, contribute } from '../services/member/ceremony/contribution.ts';
 import type { Participant } from '../services/member/home/participant.ts';
 import type { NetworkOperator } from '../services/operator/operator.ts';
 import type { CeremonyWatch } from '../sharing/ceremony.ts';

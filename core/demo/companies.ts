@@ -19,7 +19,7 @@ import type { ChainAccount } from '../crypto/key-derivation.ts';
 import { createMclEngine } from '../crypto/mcl-engine.ts';
 import { createAuthorityHome } from '../services/authority/home.ts';
 import { Shares } from '../services/authority/keeper/shares.ts';
-import { type Running, startOpened } from '../services/hosting/service-home.ts';
+import { type Running, startOpened } from '../services/launch/service-home.ts';
 import { networkFolders } from '../services/network/folders.ts';
 import { networkIn, renewedNetwork } from '../services/network/renewal.ts';
 import { changeAuthorities } from '../services/operator/changes/authorities.ts';

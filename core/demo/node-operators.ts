@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
-import { ownNodeCard } from '../services/node/folder.ts';
+import { ownNodeCard } from '../services/company/node-folder.ts';
 import { nodeAddress } from '../sharing/nodes/card.ts';
 import { exitOf, ready, spawnCommand, stopService } from './service-processes.ts';
 import type { StoryListener } from './story-parts.ts';

@@ -79,7 +79,7 @@ export const memberView = z.strictObject({
 export type MemberView = z.infer<typeof memberView>;
 /**
  * The validators of a local network, and the number of further failures that the network tolerates. The fields are explained in
- * core/services/operator/inspection/validators.ts and core/consensus/resilience.ts.
+ * core/services/network/validator-survey.ts and core/consensus/resilience.ts.
  */
 export const validatorsView = z.strictObject({
   epoch: z.int(),

@@ -8,7 +8,7 @@ import { basename, dirname, extname, join } from 'node:path';
 import { clearInterruptedRestores } from '../../core/adapters/home/interrupted-restores.ts';
 import { cancelled } from '../../core/base/app-error.ts';
 import { createQueue } from '../../core/base/task-queue.ts';
-import { readSchedule } from '../../core/services/backup/schedule.ts';
+import { readSchedule } from '../../core/services/company/backup-schedule.ts';
 import type { Handlers } from '../../core/services/hosting/link.ts';
 import type { RequestOf, ResponseOf, SecretPurpose } from '../ipc-contract.ts';
 import type { CallContext } from './call-routing.ts';

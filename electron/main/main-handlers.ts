@@ -11,7 +11,7 @@ import type { WatchedFolderView } from '../../core/operations/datasets.ts';
 import { statementCsv } from '../../core/operations/statement-file.ts';
 import { statementPage } from '../../core/operations/statement-page.ts';
 import type { SubscriptionView } from '../../core/operations/subscriptions.ts';
-import { endSchedule, scheduleView } from '../../core/services/backup/schedule.ts';
+import { endSchedule, scheduleView } from '../../core/services/company/backup-schedule.ts';
 import { INVITATION_EXTENSION } from '../../core/sharing/listings/invitation.ts';
 import type { RequestOf } from '../ipc-contract.ts';
 import { chosenLanguage } from '../language.ts';

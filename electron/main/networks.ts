@@ -11,7 +11,7 @@ import { AppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { english, say } from '../../core/base/sentence.ts';
 import { progressView } from '../../core/operations/shapes.ts';
-import { hasSchedule } from '../../core/services/backup/schedule.ts';
+import { hasSchedule } from '../../core/services/company/backup-schedule.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { firstProxies } from '../../core/sharing/network-proxies.ts';

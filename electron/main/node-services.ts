@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RoleName } from '../../core/services/node/folder.ts';
+import type { RoleName } from '../../core/services/company/node-folder.ts';
 import type { ServiceKind } from '../views.ts';
 import type { ServicePlan, Services } from './supervisor.ts';
 

@@ -13,7 +13,7 @@ import { utf8 } from '../../core/base/bytes.ts';
 import { tryParseJson } from '../../core/base/json.ts';
 import { english, type Sentence, say } from '../../core/base/sentence.ts';
 import { type DaySpans, dayMs, daySpans, type NetworkPart, nearlyUsedQuotas, withSample } from '../../core/operations/unattended.ts';
-import { scheduleView } from '../../core/services/backup/schedule.ts';
+import { scheduleView } from '../../core/services/company/backup-schedule.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import type { ProxyStorage } from '../../core/services/proxy/proxy.ts';
 import type { Installation, NetworkRecord } from './installation.ts';

@@ -1,9 +1,9 @@
 /** Runs the manager of a company's node. It keeps the roles' keys and erases the sealing key. The main process starts the roles. */
 import { z } from 'zod';
 import { path } from '../../core/operations/shapes.ts';
-import type { RoleName } from '../../core/services/node/folder.ts';
-import { startNode } from '../../core/services/node/manager.ts';
-import type { RoleLaunch } from '../../core/services/node/roles/context.ts';
+import type { RoleName } from '../../core/services/company/node-folder.ts';
+import { startNode } from '../../core/services/node-runtime/manager.ts';
+import type { RoleLaunch } from '../../core/services/node-runtime/roles/context.ts';
 import { serviceLog } from './service-log.ts';
 import { runService } from './service-process.ts';
 

@@ -1,6 +1,6 @@
 /**
  * Runs validators, a PKG or a proxy in a utility process.
- * The command line uses the same services (core/services/hosting/service-home.ts).
+ * The command line uses the same services (core/services/launch/service-home.ts).
  */
 
 import { z } from 'zod';
@@ -8,7 +8,7 @@ import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import { readServiceDescription, type ServiceName } from '../../core/services/hosting/service-description.ts';
-import { type Running, startService } from '../../core/services/hosting/service-home.ts';
+import { type Running, startService } from '../../core/services/launch/service-home.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 import { serviceWords } from '../service-words.ts';
 import type { JoinedValidatorView } from '../views.ts';

@@ -1,6 +1,6 @@
 /** Runs one role of a company's node, with the code of `vouchsafe node up`. */
-import { launchSchema } from '../../core/services/node/roles/context.ts';
-import { startRole } from '../../core/services/node/roles/role.ts';
+import { launchSchema } from '../../core/services/node-runtime/roles/context.ts';
+import { startRole } from '../../core/services/node-runtime/roles/role.ts';
 import { serviceLog } from './service-log.ts';
 import { runService } from './service-process.ts';
 

@@ -10,7 +10,7 @@ import type { Page } from '@playwright/test';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
-import { startService } from '../../core/services/hosting/service-home.ts';
+import { startService } from '../../core/services/launch/service-home.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { chainAt, createValidator } from '../../core/services/validator/creation.ts';
 import { openValidatorKeys } from '../../core/services/validator/state.ts';

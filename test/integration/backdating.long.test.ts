@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
-import { startOpened } from '../../core/services/hosting/service-home.ts';
+import { startOpened } from '../../core/services/launch/service-home.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
 import { testWallet } from '../kit/ledger-network.ts';
 import { addBlock } from '../kit/lying/story.ts';

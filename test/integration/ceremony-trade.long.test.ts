@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
-import { scheduleNewKeys } from '../../core/services/ceremony/new-keys.ts';
+import { scheduleNewKeys } from '../../core/services/member/ceremony/new-keys.ts';
 import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';

@@ -7,7 +7,7 @@ import { probeCertificate } from '../../core/adapters/http/certificates/certific
 import type { Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import { createAuthorityHome, hasJoined } from '../../core/services/authority/home.ts';
-import { type Running, startService } from '../../core/services/hosting/service-home.ts';
+import { type Running, startService } from '../../core/services/launch/service-home.ts';
 import { createParticipant, openParticipant, withLatestNetwork } from '../../core/services/member/home/participant-home.ts';
 import { runMember } from '../../core/services/member/running/server.ts';
 import { networkFolders, smallestGroups } from '../../core/services/network/folders.ts';

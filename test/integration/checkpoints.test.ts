@@ -6,7 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'v
 import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { english } from '../../core/base/sentence.ts';
 import { ruleOnCheckpoint } from '../../core/services/authority/checkpoint-rule.ts';
-import { type Running, startService } from '../../core/services/hosting/service-home.ts';
+import { type Running, startService } from '../../core/services/launch/service-home.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { publishCheckpoint } from '../../core/services/operator/changes/checkpoint-change.ts';

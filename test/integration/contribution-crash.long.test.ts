@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { findCeremony } from '../../core/services/ceremony/hosts.ts';
-import { checkOpenCeremony } from '../../core/services/ceremony/member.ts';
+import { checkOpenCeremony } from '../../core/services/member/ceremony/contribution.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { begin, vouchsafe } from '../kit/command-line.ts';
 import { startTradeNetwork, type TradeNetwork } from '../kit/trade-network.ts';

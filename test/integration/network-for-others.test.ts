@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { ValidatorClient } from '../../core/adapters/chain/validator-client.ts';
 import type { CertificateFiles } from '../../core/adapters/http/certificates/service-certificate.ts';
-import { type Running, startService } from '../../core/services/hosting/service-home.ts';
+import { type Running, startService } from '../../core/services/launch/service-home.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { createNetwork, type NetworkPlan, networkShape } from '../../core/services/operator/founding/creation.ts';

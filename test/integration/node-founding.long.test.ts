@@ -16,7 +16,7 @@ import { genesisHash } from '../../core/ledger/genesis.ts';
 import { encodeMembershipOrder } from '../../core/ledger/system-transactions.ts';
 import { plannedNetwork } from '../../core/services/authority/founding/planned-network.ts';
 import { openAuthorityKeys } from '../../core/services/authority/keys.ts';
-import { passValidators } from '../../core/services/operator/founding/hand-over.ts';
+import { passValidators } from '../../core/services/founding/hand-over.ts';
 import { changeResponseSchema } from '../../core/sharing/authorities/changes/document.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../kit/nodes.ts';

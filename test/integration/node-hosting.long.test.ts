@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, onTestFinished, test } from 'vitest';
-import { nodeCardAt } from '../../core/services/node/cards.ts';
+import { nodeCardAt } from '../../core/services/company/node-cards.ts';
+import { roleNames } from '../../core/services/company/node-folder.ts';
 import { createNode, prepareMove } from '../../core/services/node/creation.ts';
-import { roleNames } from '../../core/services/node/folder.ts';
 import { usageOf } from '../bench/feeds/usage.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
 import { begin, vouchsafe } from '../kit/command-line.ts';

@@ -16,7 +16,7 @@ import { progressView } from '../../core/operations/shapes.ts';
 import { knownBackups } from '../../core/services/authority/pkg/backups.ts';
 import { openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
 import { Link, type Port } from '../../core/services/hosting/link.ts';
-import { startService } from '../../core/services/hosting/service-home.ts';
+import { startService } from '../../core/services/launch/service-home.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { chainAt, createValidator } from '../../core/services/validator/creation.ts';

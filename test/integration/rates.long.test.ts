@@ -7,7 +7,7 @@ import type { Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import { createAuthorityHome, hasJoined } from '../../core/services/authority/home.ts';
 import { ruleOnRates } from '../../core/services/authority/network-file-policy.ts';
-import { type Running, startService } from '../../core/services/hosting/service-home.ts';
+import { type Running, startService } from '../../core/services/launch/service-home.ts';
 import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { networkFolders, smallestGroups } from '../../core/services/network/folders.ts';
 import { networkIn, renewedNetwork } from '../../core/services/network/renewal.ts';

@@ -10,7 +10,7 @@ import type { MembershipOrder } from '../../core/ledger/system-transactions.ts';
 import { orderFor, type ValidatorChange } from '../../core/ledger/validator-changes.ts';
 import type { ListedValidator, ValidatorList } from '../../core/ledger/validators.ts';
 import { requireStepReady } from '../../core/services/authority/validator-orders.ts';
-import { startService } from '../../core/services/hosting/service-home.ts';
+import { startService } from '../../core/services/launch/service-home.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { openNetworkOperator } from '../../core/services/operator/operator.ts';
 import { chainAt, createValidator } from '../../core/services/validator/creation.ts';

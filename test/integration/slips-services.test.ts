@@ -11,7 +11,7 @@ import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { onSlowService } from '../../core/adapters/http/connection/slow-services.ts';
 import { english } from '../../core/base/sentence.ts';
-import { type Running, startService } from '../../core/services/hosting/service-home.ts';
+import { type Running, startService } from '../../core/services/launch/service-home.ts';
 import { testWallet } from '../kit/ledger-network.ts';
 import { makeValidators } from '../kit/validators.ts';
 

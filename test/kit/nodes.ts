@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { ServiceLog } from '../../core/adapters/http/server/http-service.ts';
 import { createNode } from '../../core/services/node/creation.ts';
-import { type RunningNode, startNode } from '../../core/services/node/manager.ts';
+import { type RunningNode, startNode } from '../../core/services/node-runtime/manager.ts';
 import { cheapCost } from './cheap-passphrase.ts';
 
 export const nodePassphrase = 'the passphrase of a node';

@@ -1,7 +1,7 @@
 /** A scheduler for tests of single parts of a member's program. It follows vitest's fake timers. */
 import { systemClock, systemTimers } from '../../core/adapters/system/system-clock.ts';
-import { Scheduler } from '../../core/services/member/scheduler/scheduler.ts';
-import type { TaskPorts } from '../../core/services/member/scheduler/task.ts';
+import { Scheduler } from '../../core/services/scheduler/scheduler.ts';
+import type { TaskPorts } from '../../core/services/scheduler/task.ts';
 
 export function testScheduler(ports: Pick<TaskPorts, 'onFault'> & Partial<TaskPorts>): Scheduler {
   const closing = new AbortController().signal;

@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { startService } from '../../core/services/hosting/service-home.ts';
+import { startService } from '../../core/services/launch/service-home.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { openNetworkOperator } from '../../core/services/operator/operator.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';

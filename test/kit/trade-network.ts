@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import type { Hex } from '../../core/base/bytes.ts';
-import { type Running, startService } from '../../core/services/hosting/service-home.ts';
+import { type Running, startService } from '../../core/services/launch/service-home.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';

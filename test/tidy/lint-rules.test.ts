@@ -37,6 +37,38 @@ const waysToImport: Planted[] = [
   ['nested', "export { step } from '../ledger/execution/step.ts';\n"],
 ].map(([way, source]) => ({ file: `core/crypto/${way}-import.ts`, source: source!, rule: 'lint/style/noRestrictedImports' }));
 
+/** The folders of core/services, from the lowest to the highest. */
+const serviceOrder = [
+  ['hosting'],
+  ['scheduler', 'data'],
+  ['network'],
+  ['company', 'ceremony'],
+  ['founding'],
+  ['validator', 'proxy', 'authority', 'member'],
+  ['launch'],
+  ['node'],
+  ['backup', 'operator'],
+  ['node-runtime'],
+];
+const services = serviceOrder.flatMap((folders, rank) => folders.map((folder) => ({ folder, rank })));
+
+const servicePairs: Planted[] = services.flatMap((from) =>
+  services
+    .filter((to) => to !== from)
+    .map((to) => ({
+      file: `core/services/${from.folder}/imports-${to.folder}.ts`,
+      source: `export { name } from '../${to.folder}/index.ts';\n`,
+      rule: to.rank < from.rank ? null : 'plugin',
+    })),
+);
+
+const waysToImportService: Planted[] = [
+  ['type-only', "import type { Powers } from '../../operator/powers.ts';\nexport type Same = Powers;\n"],
+  ['inline-type', "export type Same = typeof import('../../operator/powers.ts');\n"],
+  ['dynamic', "export const load = () => import('../../operator/changes/proxies.ts');\n"],
+  ['detour', "export { name } from '../../../services/operator/powers.ts';\n"],
+].map(([way, source]) => ({ file: `core/services/authority/deeper/${way}-import.ts`, source: source!, rule: 'plugin' }));
+
 const intoVersion1: Planted[] = ['core/services', 'core/demo', 'core/cli', 'electron/main', 'scripts/dev'].flatMap((folder) => {
   const from = folder.startsWith('core') ? '../version-1' : '../../core/version-1';
   const rule = 'lint/style/noRestrictedImports';
@@ -136,6 +168,8 @@ const allowedInElectron: Planted[] = [
 const planted = [
   ...layerPairs,
   ...waysToImport,
+  ...servicePairs,
+  ...waysToImportService,
   ...intoVersion1,
   ...plantedInPure,
   ...plantedInElectron,
@@ -184,6 +218,10 @@ describe('lint rules', () => {
 test('every folder of core has a layer', () => {
   const known = new Set<string>(layers.map(({ folder }) => folder));
   expect(readdirSync(path.join(projectRoot, 'core')).filter((name) => !known.has(name))).toEqual([]);
+});
+
+test('every folder of core/services has a place in the order', () => {
+  expect(readdirSync(path.join(projectRoot, 'core/services')).sort()).toEqual(serviceOrder.flat().sort());
 });
 
 test('few modules use the index of version 1', () => {

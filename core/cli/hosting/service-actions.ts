@@ -6,7 +6,7 @@ import { formatCoins } from '../../base/coins.ts';
 import { mixesScripts } from '../../base/company-name.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { readServiceDescription } from '../../services/hosting/service-description.ts';
-import { type Running, startService } from '../../services/hosting/service-home.ts';
+import { type Running, startService } from '../../services/launch/service-home.ts';
 import { chainAt, createValidator } from '../../services/validator/creation.ts';
 import { reasonSchema } from '../../sharing/pkg-messages.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../arguments.ts';
@@ -76,7 +76,7 @@ export async function serveUntilStopped(
 
 async function serveMetrics({ metrics: address }: MetricsOptions, folder: string | undefined) {
   if (address === undefined) return undefined;
-  const { Metrics } = await import('../../services/hosting/metrics.ts');
+  const { Metrics } = await import('../../services/launch/metrics.ts');
   const metrics = new Metrics(folder);
   const url = await metrics.listen(address.host, address.port);
   printEvent('metrics', { url }, `metrics at ${url}`);

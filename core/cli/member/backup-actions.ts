@@ -2,7 +2,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { readNewPassphrase, readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../services/backup/backup.ts';
-import { isNode } from '../../services/node/folder.ts';
+import { isNode } from '../../services/company/node-folder.ts';
 import { canReplaceValidators } from '../../services/node/restore.ts';
 import { addResult, print, printFields, printMessage } from '../output.ts';
 import { command as commandLine, shellWord } from '../turns.ts';

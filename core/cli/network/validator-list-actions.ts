@@ -3,7 +3,7 @@ import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import type { ValidatorChange } from '../../ledger/validator-changes.ts';
 import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
-import type { MemberState } from '../../services/operator/inspection/validators.ts';
+import type { MemberState } from '../../services/network/validator-survey.ts';
 import { argumentInvalid, hexArgument, jsonFile, wholeNumber } from '../arguments.ts';
 import { addEntries, addResult, print, printMessage, warn } from '../output.ts';
 import { command } from '../turns.ts';

@@ -7,30 +7,24 @@
 
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
-import { nameEffect } from '../../adapters/chain/call-effects.ts';
 import { providerOf } from '../../adapters/chain/connect.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { type AuthoritiesCall, signCall } from '../../sharing/authorities/calls.ts';
+import { signCall } from '../../sharing/authorities/calls.ts';
 import { FOUNDING_BODY_BYTES_MAX, foundingRequestSchema, matchesFounding, withHash } from '../../sharing/authorities/founding-file.ts';
-import { hasUnknownFields, isPadded, networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
+import { hasUnknownFields, isPadded, readNetworkFile } from '../../sharing/network-file.ts';
+import { firstFileCall } from '../founding/first-file.ts';
 import { requireKnownContracts } from '../network/renewal.ts';
+import { storedNetworkFile, storeNetworkFile } from '../network/stored-files.ts';
 import type { NewcomerChanges } from './changes/routes.ts';
 import type { Newcomer } from './changes/seats.ts';
 import type { AuthorityBase } from './context.ts';
-import { storedNetworkFile, storeNetworkFile } from './network-files.ts';
 
 const signedDocument = 'authority-first-file';
 const signedSchema = z.strictObject({ version: z.literal(1), file: z.string() });
-
-/** Returns the contract call that records the hash of the first network file. */
-export function firstFileCall(contract: Hex, file: string, until: number): AuthoritiesCall {
-  return { ...nameEffect(contract, null, networkFileHash(file)), until };
-}
 
 export function addFirstFile(
   app: FastifyInstance,

@@ -17,10 +17,10 @@ import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { cardAddress } from '../../sharing/authorities/address.ts';
 import { type AuthorityCard, authorityCard } from '../../sharing/network-file.ts';
+import { openOperatorKeys } from '../company/operator-keys.ts';
 import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../hosting/service-description.ts';
 import { type PlacePlan, placeOf } from '../hosting/service-place.ts';
 import { certifyServices } from '../network/certificates.ts';
-import { openOperatorKeys } from '../operator/keys.ts';
 import { openAuthorityKeys, publicKeysOf } from './keys.ts';
 
 /** The settings of a new authority. If the port is 0, `createAuthorityHome` picks a free port. */

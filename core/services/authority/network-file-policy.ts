@@ -15,12 +15,12 @@ import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import { type Network, networkFileHash, readNetworkFile, type TradeMarket } from '../../sharing/network-file.ts';
 import { readStepSupport } from '../../sharing/nodes/plan.ts';
 import { changedRates } from '../../sharing/rates.ts';
-import { nextNodes, requireServingNodes } from '../operator/changes/chain-nodes.ts';
+import { nextNodes, requireServingNodes } from '../network/chain-nodes.ts';
+import { storeNetworkFile } from '../network/stored-files.ts';
 import { ruleOnCertificates } from './certificate-rule.ts';
 import { ruleOnCheckpoint } from './checkpoint-rule.ts';
 import type { AuthorityContext } from './context.ts';
 import { changesOnly, rawContent } from './file-change.ts';
-import { storeNetworkFile } from './network-files.ts';
 import type { CallPolicy, Ruling } from './signatures.ts';
 
 /** Checks the proving keys of the newest market in `next`, and describes them for the operator. */

@@ -6,14 +6,8 @@ import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { addressOfPrivateKey } from '../../crypto/key-derivation.ts';
 import { signCall } from '../../sharing/authorities/calls.ts';
+import type { FoundedSecret } from '../founding/deployment.ts';
 import type { Keeper } from './keeper/share-keeper.ts';
-
-/** The contract `Authorities` of a newly founded network, and the network's public parameters. */
-export interface FoundedSecret {
-  readonly contract: Hex;
-  readonly parameters: Hex;
-  readonly parametersHash: Hex;
-}
 
 /**
  * Deploys `Authorities`, stores the authority's share, and records the share's public data on the chain.

@@ -22,8 +22,8 @@ import { say } from '../../base/sentence.ts';
 import { openDocument } from '../../crypto/sealed-document.ts';
 import { decodeHeadRecord } from '../../ledger/head-record.ts';
 import { headKey, type LedgerStore } from '../../ledger/ledger-store.ts';
+import { chainStateFile } from '../company/duties.ts';
 import { artifactsOf, networkFolders } from '../network/folders.ts';
-import { chainStateFile } from '../node/duties.ts';
 import { copyNodeLedger } from '../node/ledger-copies.ts';
 
 export type OpenHome = Pick<HomeStore, 'folder' | 'snapshot'>;

@@ -20,10 +20,18 @@ import type { Clock } from '../../base/ports.ts';
 import { english, say } from '../../base/sentence.ts';
 import { openDocument, type PassphraseCost, requireAcceptablePassphrase, sealDocument } from '../../crypto/sealed-document.ts';
 import type { BackupRhythm } from '../../operations/unattended.ts';
+import {
+  dueAtMs,
+  type MadeBackup,
+  readRecord,
+  readSchedule,
+  type Schedule,
+  writeRecord,
+  writeSchedule,
+} from '../company/backup-schedule.ts';
 import { viewOfError } from '../hosting/link.ts';
 import { rehearseBackup, saveBackup } from './backup.ts';
 import { homesIn, type OpenHome, type OpenNetwork } from './content.ts';
-import { dueAtMs, type MadeBackup, readRecord, readSchedule, type Schedule, writeRecord, writeSchedule } from './schedule.ts';
 
 type Opened = OpenHome | OpenNetwork;
 

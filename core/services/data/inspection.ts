@@ -15,7 +15,7 @@ import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { isFineRounding } from '../../dataset/table/rounding.ts';
 import { titleLengthMax, unitLengthMax } from '../../operations/datasets.ts';
 import type { ContentView } from '../../operations/tables.ts';
-import { clipped } from '../member/handlers/column-view.ts';
+import { clipped } from './column-view.ts';
 
 /** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;

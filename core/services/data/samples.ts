@@ -7,7 +7,7 @@ import { tableOf } from '../../dataset/import/rows/filled-table.ts';
 import type { DryRunView, RequirementWordsView } from '../../operations/requests.ts';
 import { sampleColumns, trySample } from '../../proofs/conditions/sample-trial.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
-import { trialView } from '../member/handlers/trial-view.ts';
+import { trialView } from './trial-view.ts';
 
 /** The maximum number of cells in a sample file. The whole sample is held in memory during the check. */
 const CELLS_MAX = 5_000_000;

@@ -1,11 +1,12 @@
 /** The jobs and the background work of a member's program. A command that only reads never loads this module. */
-import { scheduleNewKeys } from '../ceremony/new-keys.ts';
+
+import type { Task } from '../scheduler/task.ts';
+import { scheduleNewKeys } from './ceremony/new-keys.ts';
 import { watchChain } from './chain-watch.ts';
 import { unfinishedDeletions } from './datasets/deletion-records.ts';
 import type { Member } from './member.ts';
 import { keepMembership } from './membership-upkeep.ts';
 import { keepRoles } from './roles/adding.ts';
-import type { Task } from './scheduler/task.ts';
 
 export { resume } from './jobs/steps.ts';
 export { underWay } from './jobs/under-way.ts';

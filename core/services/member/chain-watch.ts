@@ -2,12 +2,12 @@
 import { isAppError } from '../../base/app-error.ts';
 import type { Topic } from '../../operations/shapes.ts';
 import type { ChainChanges } from '../../sharing/chain-index.ts';
+import { type NextRun, RECHECK_MS, type Task } from '../scheduler/task.ts';
 import type { Participant } from './home/participant.ts';
 import { isRenewed } from './home/participant-home.ts';
 import { underWay } from './jobs/under-way.ts';
 import { type Member, ownTopics } from './member.ts';
 import { Notices } from './notices.ts';
-import { type NextRun, RECHECK_MS, type Task } from './scheduler/task.ts';
 
 /** The pause between two polls: `busy` while the agenda has work, and `quiet` otherwise. */
 const POLL_MS = { busy: 2000, quiet: 10_000 };

@@ -8,13 +8,13 @@ import type { NetworkStatusView } from '../../operations/network.ts';
 import type { ErrorView, Language, RoleName, TaskView, Topic } from '../../operations/shapes.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../operations/table.ts';
 import { type CallContext, viewOfError } from '../hosting/link.ts';
+import type { Scheduler } from '../scheduler/scheduler.ts';
+import type { Notice } from '../scheduler/task.ts';
 import type { Agenda } from './agenda/agenda.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
 import type { HealthMonitor } from './health/monitor.ts';
 import type { Participant } from './home/participant.ts';
 import type { Caller, Progress } from './progress.ts';
-import type { Scheduler } from './scheduler/scheduler.ts';
-import type { Notice } from './scheduler/task.ts';
 
 export { secondsView } from '../../operations/shapes.ts';
 export { whileOnline } from '../../sharing/while-online.ts';

@@ -4,9 +4,9 @@ import { aborted } from 'node:util';
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
+import { SLOW_RETRY_MS } from '../scheduler/retry-policy.ts';
+import type { NextRun } from '../scheduler/task.ts';
 import type { Member } from './member.ts';
-import { SLOW_RETRY_MS } from './scheduler/retry-policy.ts';
-import type { NextRun } from './scheduler/task.ts';
 
 const POLL_MS = 5_000;
 /** The pause after a refusal or a failed renewal, and between two polls of the dates. */

@@ -10,6 +10,8 @@ import type { JournalReader } from '../../dataset/readings/readings.ts';
 import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
 import { faultText } from '../hosting/link.ts';
+import { Scheduler } from '../scheduler/scheduler.ts';
+import type { Task } from '../scheduler/task.ts';
 import { Agenda } from './agenda/agenda.ts';
 import type { Newer } from './handlers/version-1-overlay.ts';
 import type { WatchedFiles } from './handlers/watched-folder.ts';
@@ -20,8 +22,6 @@ import { lazyHandlers } from './lazy-handlers.ts';
 import { type Call, type Handlers, type Member, type MemberHost, ownTopics } from './member.ts';
 import { needsLivePseudonym, renewFirst } from './membership-upkeep.ts';
 import type { Caller } from './progress.ts';
-import { Scheduler } from './scheduler/scheduler.ts';
-import type { Task } from './scheduler/task.ts';
 import { openStanding } from './standing.ts';
 
 /** A window's query does not ask the chain if the index is at most this old. */
@@ -110,7 +110,7 @@ export async function openProgram(
 /** Does what a command does before its first call. The background work does the same for a window. */
 export async function prepareForCommand({ participant, host }: Member): Promise<void> {
   const hasCeremony = participant.network.markets.at(-1)?.ceremony !== undefined;
-  if (hasCeremony && (await (await import('../ceremony/member.ts')).isDroppedFromKeys(participant)))
+  if (hasCeremony && (await (await import('./ceremony/contribution.ts')).isDroppedFromKeys(participant)))
     host.log("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
   await participant.membership.reportPseudonyms();
 }

@@ -38,3 +38,5 @@ export function artifactsOf(home: string, stored: string): string {
   const beside = resolve(home, '..', basename(stored));
   return !existsSync(folder) && existsSync(beside) ? beside : folder;
 }
+
+export const networkFileName = 'network.json';

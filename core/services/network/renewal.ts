@@ -28,10 +28,10 @@ import { certifiedUrls, isSameIssuer } from '../../sharing/network-certificates.
 import { type Network, networkFileHash, readNetworkFile, type SignedNetwork } from '../../sharing/network-file.ts';
 import { keepsContracts, mayReplace } from '../../sharing/network-succession.ts';
 import { networkResponseSchema } from '../../sharing/trade/messages.ts';
-import { storedNetworkFile } from '../authority/network-files.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
-import { networkFileName } from '../member/home/person-home.ts';
+import { networkFileName } from './folders.ts';
 import { trustIn } from './home-trust.ts';
+import { storedNetworkFile } from './stored-files.ts';
 
 /** Without an answer in this time, this module looks for a newer file with other chain nodes or another certificate authority (CA). */
 const HEAD_START_MS = 1000;

@@ -20,11 +20,20 @@ import { type AuthorityCard, authorityCard, type NetworkAuthority, type NetworkN
 import { type NodeCard, nodeAddress, signNodeCard } from '../../sharing/nodes/card.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { openAuthorityKeys, publicKeysOf } from '../authority/keys.ts';
+import { putJson, textIn } from '../company/files.ts';
+import { FORMER_PLACES_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode } from '../company/node-folder.ts';
+import {
+  checkPlace,
+  defaultPorts,
+  frontListenOf,
+  hostnameOf,
+  isPinned,
+  type NodePlace,
+  originOf,
+  settingsInvalid,
+} from '../company/node-place.ts';
 import { type Certificates, certificatesIn, certifyHost, saveCertificates, withHost } from './certificates.ts';
-import { putJson, textIn } from './files.ts';
-import { FORMER_PLACES_MAX, isNode, type NodeSettings, nodeSettingsSchema, readNode } from './folder.ts';
 import { closing, createHomes, LOCAL_PORTS } from './homes.ts';
-import { checkPlace, defaultPorts, frontListenOf, hostnameOf, isPinned, type NodePlace, originOf, settingsInvalid } from './place.ts';
 import { writeRoleFiles } from './role-files.ts';
 import { portsInUse, presentAuthority } from './take-over.ts';
 

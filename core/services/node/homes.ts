@@ -12,12 +12,12 @@ import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { nodeStorageMax, nodeValidatorsMax } from '../../sharing/nodes/layout.ts';
 import { openAuthorityKeys } from '../authority/keys.ts';
+import { endpointHome, validatorHomes } from '../company/node-folder.ts';
+import { LOOPBACK } from '../company/node-place.ts';
+import { openOperatorKeys } from '../company/operator-keys.ts';
 import { type ServiceDescription, writeServiceDescription } from '../hosting/service-description.ts';
-import { openOperatorKeys } from '../operator/keys.ts';
 import { openProxyKeys } from '../proxy/state.ts';
 import { makeValidatorKeys } from '../validator/state.ts';
-import { endpointHome, validatorHomes } from './folder.ts';
-import { LOOPBACK } from './place.ts';
 
 /** Each service listens on a port of 127.0.0.1, where the front reaches it. */
 export const LOCAL_PORTS = 1 + nodeStorageMax + nodeValidatorsMax;

@@ -10,8 +10,8 @@ import { connectToHome, listenInHome } from '../../adapters/home/home-socket.ts'
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { writing } from '../../adapters/system/atomic-file.ts';
 import { AppError } from '../../base/app-error.ts';
-import { copyLongestLedger } from '../backup/longest-ledger.ts';
-import type { Running } from '../hosting/service-home.ts';
+import { copyLongestLedger } from '../launch/longest-ledger.ts';
+import type { Running } from '../launch/service-home.ts';
 import { failureLog } from './failures.ts';
 
 const NO_VALIDATOR = 'none';

@@ -6,9 +6,9 @@ import { AppError } from '../../base/app-error.ts';
 import type { PlanRequest } from '../../sharing/nodes/plan.ts';
 import { effectsOf, sharedContentOf } from '../../sharing/nodes/plan-effects.ts';
 import { changeFor, companyUnknown, requireReachableNetwork } from '../authority/plans/proposing.ts';
+import { ownNodeCard } from '../company/node-folder.ts';
 import { trustIn } from '../network/home-trust.ts';
 import { companyNetwork } from '../network/renewal.ts';
-import { ownNodeCard } from './folder.ts';
 
 /** Changes nothing. @throws AppError `HAND_OVER_NEEDS_CONFIRMATION`, `PLAN_*`, `CHANGE_*`, `CHAIN_*` */
 export async function checkPlanRequest(home: string, request: PlanRequest, handsOver = false): Promise<void> {

@@ -13,13 +13,13 @@ import { type PlanRequest, planInvalid, planListSchema, planResponseSchema } fro
 import { sharedContentOf } from '../../sharing/nodes/plan-effects.ts';
 import type { PlanProgress } from '../../sharing/nodes/plan-progress.ts';
 import { hasJoined } from '../authority/home.ts';
+import { nodeCardAt } from '../company/node-cards.ts';
+import { ownNodeCard } from '../company/node-folder.ts';
+import { openOperatorKeys } from '../company/operator-keys.ts';
+import { ownAuthority } from '../company/own-authority.ts';
+import { handOver } from '../founding/hand-over.ts';
 import { companyNetwork } from '../network/renewal.ts';
-import { handOver } from '../operator/founding/hand-over.ts';
-import { openOperatorKeys } from '../operator/keys.ts';
-import { ownAuthority } from '../operator/own-authority.ts';
-import { nodeCardAt } from './cards.ts';
 import { prepareMove } from './creation.ts';
-import { ownNodeCard } from './folder.ts';
 import { checkPlanRequest } from './plan-check.ts';
 
 const POLL_MS = 500;

@@ -6,10 +6,10 @@ import { HomeStore } from '../../adapters/home/home-store.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { readChainState } from '../company/duties.ts';
+import { foundersValidators, readNode, validatorHomes } from '../company/node-folder.ts';
 import { replaceValidatorKeys } from '../validator/state.ts';
 import { moveTo } from './creation.ts';
-import { readChainState } from './duties.ts';
-import { foundersValidators, readNode, validatorHomes } from './folder.ts';
 import { homeKeys } from './home-keys.ts';
 import { closing } from './homes.ts';
 

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { nodeCardSchema } from '../../sharing/nodes/card.ts';
 import { nodeUrls } from '../../sharing/nodes/urls.ts';
+import { readChainState } from '../company/duties.ts';
+import { putJson } from '../company/files.ts';
+import { endpointHome, type NodeSettings, validatorHomes } from '../company/node-folder.ts';
+import { LOOPBACK, listenHostOf, nodePlaceSchema, originOf } from '../company/node-place.ts';
 import { readServiceDescription, type ServiceDescription } from '../hosting/service-description.ts';
-import { readChainState } from './duties.ts';
-import { putJson } from './files.ts';
-import { endpointHome, type NodeSettings, validatorHomes } from './folder.ts';
-import { LOOPBACK, listenHostOf, nodePlaceSchema, originOf } from './place.ts';
 
 export const frontFile = 'front/front.json';
 export const frontSchema = z.strictObject({

@@ -8,9 +8,9 @@ import type { Hex } from '../../base/bytes.ts';
 import type { CopyStatus } from '../../sharing/copies.ts';
 import { issuerAt } from '../../sharing/network-certificates.ts';
 import type { Network } from '../../sharing/network-file.ts';
+import { shareStatusOf } from '../company/authority-cards.ts';
 import { proxyClients } from '../network/proxy-clients.ts';
-import { shareStatusOf } from '../operator/inspection/authorities.ts';
-import { type MemberState, surveyNetwork, timeoutMs } from '../operator/inspection/validators.ts';
+import { type MemberState, surveyNetwork, timeoutMs } from '../network/validator-survey.ts';
 
 /** The maps hold only the services that answered. */
 export interface ServiceSurvey {

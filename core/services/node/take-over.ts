@@ -8,10 +8,10 @@ import { say } from '../../base/sentence.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { type AuthorityCard, readNetworkFile } from '../../sharing/network-file.ts';
 import { openAuthorityKeys } from '../authority/keys.ts';
+import { textIn } from '../company/files.ts';
+import { settingsInvalid } from '../company/node-place.ts';
 import { readServiceDescription, type ServiceDescription } from '../hosting/service-description.ts';
-import { textIn } from './files.ts';
 import { closing } from './homes.ts';
-import { settingsInvalid } from './place.ts';
 
 interface PresentAuthority extends AuthorityCard {
   /** A network's only authority was named after the network, so its company may choose another name. */

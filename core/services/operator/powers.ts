@@ -18,8 +18,8 @@ import { createQueue } from '../../base/task-queue.ts';
 import { encodeMembershipOrder, type MembershipOrder } from '../../ledger/system-transactions.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import type { Network } from '../../sharing/network-file.ts';
-import { passPowers } from './founding/hand-over.ts';
-import { type Majority, majorityOf } from './majority.ts';
+import { type Majority, majorityOf } from '../company/majority.ts';
+import { passPowers } from '../founding/hand-over.ts';
 import { paymentName, resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';
 
 interface PowersParts {

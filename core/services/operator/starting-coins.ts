@@ -14,7 +14,7 @@ import type { TaskQueue } from '../../base/task-queue.ts';
 import { callSchema } from '../../sharing/authorities/calls.ts';
 import type { SignedTransaction } from '../../sharing/chain.ts';
 import type { ApplicationState } from '../../sharing/pkg-messages.ts';
-import type { Majority } from './majority.ts';
+import type { Majority } from '../company/majority.ts';
 import { type TransferPorts, transferSchema } from './transfers.ts';
 
 const POLL_MS = 1000;

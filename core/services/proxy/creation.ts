@@ -17,9 +17,9 @@ import { marketProxy, readNetworkFile } from '../../sharing/network-file.ts';
 import { keySources } from '../ceremony/hosts.ts';
 import { writeServiceDescription } from '../hosting/service-description.ts';
 import { type PlacePlan, placeOf } from '../hosting/service-place.ts';
-import { requireUpgraded } from '../member/home/trade-tools.ts';
 import { certifyServices } from '../network/certificates.ts';
 import { renewedNetwork } from '../network/renewal.ts';
+import { requireUpgraded } from '../network/upgraded.ts';
 import { openProxyKeys } from './state.ts';
 
 /** The content of `proxy.json`. Nothing in it is secret. */

@@ -19,7 +19,7 @@ await installTrapdoorKeys();
 const { createNetwork } = await import('../../../core/services/operator/founding/creation.ts');
 const { ChainProvider } = await import('../../../core/adapters/chain/ethers-provider.ts');
 const { distributeNetworkFile } = await import('../../../core/services/operator/changes/publishing.ts');
-const { openOperatorKeys } = await import('../../../core/services/operator/keys.ts');
+const { openOperatorKeys } = await import('../../../core/services/company/operator-keys.ts');
 const externalChain = { rpcUrl: `http://127.0.0.1:${chainPort}`, confirmations: 0 };
 const { chainId } = testGenesis();
 const plan = {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { forgetFailover } from '../../../core/adapters/chain/failovers.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
-import { startService } from '../../../core/services/hosting/service-home.ts';
+import { startService } from '../../../core/services/launch/service-home.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { type NetworkOperator, openNetworkOperator } from '../../../core/services/operator/operator.ts';

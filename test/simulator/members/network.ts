@@ -7,7 +7,7 @@ import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { Timers } from '../../../core/base/ports.ts';
-import { startOpened } from '../../../core/services/hosting/service-home.ts';
+import { startOpened } from '../../../core/services/launch/service-home.ts';
 import { changeProxies } from '../../../core/services/operator/changes/proxies.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
 import { createCertifiedNetwork } from '../../kit/certified-network.ts';

@@ -19,9 +19,9 @@ import {
 import { changeWords, requireDistinct } from '../../../sharing/authorities/changes/list.ts';
 import { ChangeRounds } from '../../../sharing/authorities/changes/rounds.ts';
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
+import { storeNetworkFile } from '../../network/stored-files.ts';
 import { type Approvals, isOpen } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
-import { storeNetworkFile } from '../network-files.ts';
 import { makePiece } from './pieces.ts';
 import type { Seat } from './seats.ts';
 

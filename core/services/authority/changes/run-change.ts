@@ -14,7 +14,7 @@ import { listed, say } from '../../../base/sentence.ts';
 import { approvalsMissing } from '../../../sharing/authorities/approvals.ts';
 import { type Proposal, proposalCode, termsId, termsOf } from '../../../sharing/authorities/changes/document.ts';
 import { type ChangeProgress, changeProgressSchema } from '../../../sharing/authorities/changes/progress.ts';
-import { ownAuthority } from '../../operator/own-authority.ts';
+import { ownAuthority } from '../../company/own-authority.ts';
 
 type FinalChange = Omit<Extract<ChangeProgress, { kind: 'final' }>, 'kind'>;
 

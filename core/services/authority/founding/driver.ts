@@ -12,7 +12,7 @@ import { FOUNDING_BODY_BYTES_MAX, planInvalid } from '../../../sharing/authoriti
 import { nodeAddress } from '../../../sharing/nodes/card.ts';
 import { type FoundingPlan, foundingOrderSchema, foundingPlanSchema } from '../../../sharing/nodes/founding.ts';
 import type { FoundingProgress } from '../../../sharing/nodes/founding-progress.ts';
-import { randomChainId } from '../../operator/founding/new-chain.ts';
+import { randomChainId } from '../../founding/new-chain.ts';
 import type { Approvals } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
 import type { BackgroundTask } from '../server.ts';

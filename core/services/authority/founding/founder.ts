@@ -26,7 +26,7 @@ import { FOUNDING_BODY_BYTES_MAX, type FoundingProposal, planInvalid } from '../
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { nodeFingerprint } from '../../../sharing/nodes/card.ts';
 import { founderRequestSchema } from '../../../sharing/nodes/founding.ts';
-import { authorityNodeCard } from '../../node/cards.ts';
+import { authorityNodeCard } from '../../company/node-cards.ts';
 import type { Approvals } from '../approvals.ts';
 import { expectedOutcome } from '../changes/handler.ts';
 import type { AuthorityBase } from '../context.ts';

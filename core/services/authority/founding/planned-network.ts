@@ -11,8 +11,8 @@ import { networkNodeOf } from '../../../sharing/nodes/card.ts';
 import { type FoundingPlan, requireFittingFounders } from '../../../sharing/nodes/founding.ts';
 import { layoutLimits, storageLayout, validatorLayout, validatorsEach } from '../../../sharing/nodes/layout.ts';
 import { nodeUrls } from '../../../sharing/nodes/urls.ts';
-import { type DeploymentSite, JUDGE_WEI } from '../../operator/founding/deployment.ts';
-import { newGenesis, TREASURY_WEI } from '../../operator/founding/new-chain.ts';
+import { type DeploymentSite, JUDGE_WEI } from '../../founding/deployment.ts';
+import { newGenesis, TREASURY_WEI } from '../../founding/new-chain.ts';
 
 export interface PlannedNetwork extends Pick<DeploymentSite, 'network' | 'market'> {
   readonly plan: FoundingPlan;

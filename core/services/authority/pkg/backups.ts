@@ -9,7 +9,7 @@ import { join, resolve } from 'node:path';
 import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import { textFile } from '../../../adapters/system/text-file.ts';
 import { say } from '../../../base/sentence.ts';
-import { networkFileName } from '../../member/home/person-home.ts';
+import { networkFileName } from '../../network/folders.ts';
 import { networkIn } from '../../network/renewal.ts';
 
 export interface KnownBackup {

@@ -24,8 +24,8 @@ import {
 } from '../../../sharing/nodes/plan.ts';
 import { effectsOf, type PlanEffects } from '../../../sharing/nodes/plan-effects.ts';
 import { approversOf, missingApprovals } from '../../../sharing/nodes/plan-steps.ts';
+import { authorityNodeCard } from '../../company/node-cards.ts';
 import { requireSignedBody } from '../../hosting/request-authentication.ts';
-import { authorityNodeCard } from '../../node/cards.ts';
 import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
 import type { AuthorityBase } from '../context.ts';
 import { CALL_BODY_BYTES_MAX } from '../signatures.ts';

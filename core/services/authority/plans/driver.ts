@@ -15,7 +15,7 @@ import { networkFileHash, signNetworkFile, type TradeMarket } from '../../../sha
 import { stepSupport } from '../../../sharing/nodes/plan.ts';
 import { type FileStep, maySignFinalFile, type PlanStep, withMarketAt } from '../../../sharing/nodes/plan-steps.ts';
 import { stepWords } from '../../../sharing/nodes/plan-words.ts';
-import { infoAt } from '../cards.ts';
+import { infoAt } from '../../company/authority-cards.ts';
 import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
 import type { ChangeProposer } from '../changes/proposer.ts';
 import type { AuthorityContext } from '../context.ts';

@@ -12,7 +12,7 @@ import { networkFileHash } from '../../../sharing/network-file.ts';
 import { lastSecondOf, type NetworkState, planInvalid } from '../../../sharing/nodes/plan.ts';
 import type { PlanEffects } from '../../../sharing/nodes/plan-effects.ts';
 import { nextStep, type PlanStep } from '../../../sharing/nodes/plan-steps.ts';
-import { JUDGE_WEI } from '../../operator/founding/deployment.ts';
+import { JUDGE_WEI } from '../../founding/deployment.ts';
 import type { AuthorityContext } from '../context.ts';
 
 /** @throws AppError `PLAN_INVALID`, `PLAN_DELAYED`, `CHAIN_*` */

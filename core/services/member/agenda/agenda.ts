@@ -8,10 +8,10 @@ import type { Clock } from '../../../base/ports.ts';
 import { createQueue, type TaskQueue } from '../../../base/task-queue.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import type { BuyingRule } from '../../../sharing/trade/purchase-workflow.ts';
+import { SLOW_RETRY_MS } from '../../scheduler/retry-policy.ts';
+import type { Scheduler } from '../../scheduler/scheduler.ts';
+import type { NextRun, Task } from '../../scheduler/task.ts';
 import type { Caller, Progress } from '../progress.ts';
-import { SLOW_RETRY_MS } from '../scheduler/retry-policy.ts';
-import type { Scheduler } from '../scheduler/scheduler.ts';
-import type { NextRun, Task } from '../scheduler/task.ts';
 import { type JobState, type Outcome, type RunEnd, verdictOf } from './schedule.ts';
 import { type Job, type JobName, jobDocument, loadJobs, saveJob, splitJobList } from './stored-jobs.ts';
 

@@ -1,7 +1,7 @@
 /** Decides what becomes of a job after a run, and when the job runs again. */
 
 import { isAppError, isCancelled } from '../../../base/app-error.ts';
-import { isTransient, retryDelayMs } from '../scheduler/retry-policy.ts';
+import { isTransient, retryDelayMs } from '../../scheduler/retry-policy.ts';
 
 /** A job that waits without a known deadline runs again after this time. */
 const POLL_MS = 30_000;

@@ -4,8 +4,9 @@ import type { AppError } from '../../../base/app-error.ts';
 import { retiredProxies } from '../../../sharing/network-proxies.ts';
 import { failureToReport, resultsOf } from '../../../sharing/service-ports.ts';
 import type { CatalogueProxy } from '../../../sharing/trade/ports.ts';
+import { requireUpgraded } from '../../network/upgraded.ts';
 import type { TradingHome } from '../home/ports.ts';
-import { requireUpgraded, tradeTools } from '../home/trade-tools.ts';
+import { tradeTools } from '../home/trade-tools.ts';
 import type { CatalogueSources } from './reading.ts';
 
 /** @throws AppError `NETWORK_NOT_UPGRADED` */

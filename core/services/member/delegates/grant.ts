@@ -13,8 +13,9 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { readNetworkFile } from '../../../sharing/network-file.ts';
+import { networkFileName } from '../../network/folders.ts';
 import { delegateCannot, delegationSchema } from '../home/delegation.ts';
-import { identityDocument, identitySchema, networkFileName } from '../home/person-home.ts';
+import { identityDocument, identitySchema } from '../home/person-home.ts';
 import { delegateNumbered, delegatesIn, predecessorsDocument, predecessorsSchema } from './records.ts';
 
 /** All that a delegate learns of its member. It is secret, because it holds the delegate's seed. */

@@ -13,6 +13,7 @@ import { say } from '../../../base/sentence.ts';
 import { isOver } from '../../../operations/offer-states.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
+import { tradesByVersion2 } from '../../network/upgraded.ts';
 import type { Outcome } from '../agenda/schedule.ts';
 import { withdrawEntry } from '../catalogue/catalogue.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
@@ -20,7 +21,6 @@ import { type Deletion, deletionOf, newDeletion, saveDeletion } from '../dataset
 import { keepLineage } from '../datasets/lineage.ts';
 import type { Participant } from '../home/participant.ts';
 import type { LocalHome, TradingHome } from '../home/ports.ts';
-import { tradesByVersion2 } from '../home/trade-tools.ts';
 import { type Member, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import { finishSending, isDraft, unendedSales, withdrawOffers } from '../trade/withdrawal.ts';

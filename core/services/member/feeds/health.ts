@@ -8,10 +8,10 @@ import { periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import { forkErrorOf } from '../../network/verification-view.ts';
+import { isTransient } from '../../scheduler/retry-policy.ts';
 import type { Subject } from '../health/monitor.ts';
 import { type Demand, type FeedFacts, feedHealth, idleFeed, UNSOLD_MAX } from '../health/rules.ts';
 import type { SeriesFlow } from '../health/silence.ts';
-import { isTransient } from '../scheduler/retry-policy.ts';
 import type { Feed, FeedPorts } from './feed.ts';
 import { lostColumn } from './listing.ts';
 

@@ -12,6 +12,7 @@ import type { Column } from '../../../dataset/table/table.ts';
 import type { ContentsView, OfferContentsView } from '../../../operations/parts.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import { tradeOfferId } from '../../../proofs/conditions/identifiers.ts';
+import { clipped, tableColumnView } from '../../data/column-view.ts';
 import { termsOfDataset } from '../catalogue/terms-of-use.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import type { PlannedPart } from '../datasets/parts.ts';
@@ -24,7 +25,6 @@ import { offeredData } from '../trade/offered-data.ts';
 import { provingSecondsFor } from '../trade/readings-needed.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { standingSale } from '../trade/selling.ts';
-import { clipped, tableColumnView } from './column-view.ts';
 
 export function contentsView({ plan, columns, rows, firstRows, blankRows }: CutContents): ContentsView {
   const { period, every } = plan;

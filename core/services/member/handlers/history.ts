@@ -12,6 +12,7 @@ import type { EventFilter, IndexedEvent } from '../../../sharing/chain-index.ts'
 import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import { orderIn } from '../../../sharing/listings/order.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
+import { clipped } from '../../data/column-view.ts';
 import { sourceOfCopy } from '../datasets/copied.ts';
 import { deletionOf } from '../datasets/deletion-records.ts';
 import { ownAddresses } from '../delegates/records.ts';
@@ -20,7 +21,6 @@ import { pricedOffer } from '../trade/own-trades.ts';
 import { orStored } from '../trade/requests-seen.ts';
 import { activityCsv } from './activity-csv.ts';
 import { coinMovement, movingEvents, stepName } from './coin-movements.ts';
-import { clipped } from './column-view.ts';
 import { outboxList } from './outbox.ts';
 import { peopleHandlers, searchedNames } from './people.ts';
 import { knownRequest } from './requests.ts';

@@ -4,7 +4,7 @@ import type { FreshnessView } from '../../../operations/network.ts';
 import { noContract } from '../../../sharing/chain.ts';
 import type { IndexStatus } from '../../../sharing/chain-index.ts';
 import { trustOf } from '../../network/trust-view.ts';
-import { networkMakesBlocks } from '../../operator/inspection/validators.ts';
+import { networkMakesBlocks } from '../../network/validator-survey.ts';
 import { type Handlers, type Member, whileOnline } from '../member.ts';
 
 /** How long the chain's clock is carried forward before it is read again. */

@@ -4,8 +4,8 @@ import { requireValidators } from '../../../adapters/chain/epoch-reader.ts';
 import type { Sentence } from '../../../base/sentence.ts';
 import type { ProgressView } from '../../../operations/shapes.ts';
 import { ceremonyWatch } from '../../ceremony/call-watch.ts';
-import { ceremonyState, checkOpenCeremony, contribute } from '../../ceremony/member.ts';
 import { verificationOf } from '../../network/verification-view.ts';
+import { ceremonyState, checkOpenCeremony, contribute } from '../ceremony/contribution.ts';
 import type { Handlers, Member, MemberHost } from '../member.ts';
 import { freshnessOf, networkStatusOf } from './network-status.ts';
 

@@ -10,9 +10,10 @@ import { contributorsOf } from '../../../sharing/ceremony.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
+import { trialView } from '../../data/trial-view.ts';
+import { requireUpgraded } from '../../network/upgraded.ts';
 import { tableOfDataset } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
-import { requireUpgraded } from '../home/trade-tools.ts';
 import type { Handlers, Member } from '../member.ts';
 import { type Caller, watchFor } from '../progress.ts';
 import type { OfferSeen } from '../trade/buying.ts';
@@ -28,7 +29,6 @@ import { listOffers } from './offer-list.ts';
 import { columnsView, findTrade, offerGet } from './offer-views.ts';
 import { listEarnings, listPayments } from './payments.ts';
 import { previewHandlers } from './previews.ts';
-import { trialView } from './trial-view.ts';
 
 export function offerHandlers(member: Member): Handlers<'requirement.offers' | 'offer.' | 'market.stated'> {
   const { participant } = member;

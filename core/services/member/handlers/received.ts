@@ -7,6 +7,7 @@ import { matches, pageOf } from '../../../operations/page.ts';
 import type { ReceivedView } from '../../../operations/purchases.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { renamedColumns } from '../../../sharing/trade/as-requested.ts';
+import { clipped, tableColumnView } from '../../data/column-view.ts';
 import type { Handlers, Member } from '../member.ts';
 import { watchFor } from '../progress.ts';
 import { checkBought, exportReceived, saveBought } from '../trade/buying.ts';
@@ -14,7 +15,6 @@ import { orderDocument, orderRecordSchema, requestsOf } from '../trade/order-rec
 import { columnNotes, originOf, type SavedFile, writeOriginNote } from '../trade/origin.ts';
 import { requireReceivedKept } from '../trade/received-deletion.ts';
 import { termsView } from './catalogue.ts';
-import { clipped, tableColumnView } from './column-view.ts';
 import { listedTrades } from './offer-list.ts';
 import { isReceived, listedView } from './offer-views.ts';
 import { searchedNames } from './people.ts';

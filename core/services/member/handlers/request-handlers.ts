@@ -2,8 +2,8 @@
 
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { requireUpgraded, tradesByVersion2 } from '../../network/upgraded.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
-import { requireUpgraded, tradesByVersion2 } from '../home/trade-tools.ts';
 import type { Handlers, Member } from '../member.ts';
 import { removeCopies } from '../trade/request-copies.ts';
 import { openRequests, requestMatches, wantedCounts } from './open-requests.ts';

@@ -10,7 +10,7 @@ import type { OperationName, RequestOf, ResponseOf } from '../../../operations/t
 import { version1Operations } from '../../../operations/version-1.ts';
 import type { Version1 } from '../../../version-1/index.ts';
 import type { CallContext } from '../../hosting/link.ts';
-import { requireUpgraded } from '../home/trade-tools.ts';
+import { requireUpgraded } from '../../network/upgraded.ts';
 import { blockingErrorOf, type Handlers, type Member } from '../member.ts';
 import { requireOwnerName } from '../names/demands.ts';
 import { watchFor } from '../progress.ts';

@@ -4,7 +4,7 @@ import { isAppError } from '../../../base/app-error.ts';
 import type { WatchedFolderView } from '../../../operations/datasets.ts';
 import type { TaskView } from '../../../operations/shapes.ts';
 import { viewOfError } from '../../hosting/link.ts';
-import { tradesByVersion2 } from '../home/trade-tools.ts';
+import { tradesByVersion2 } from '../../network/upgraded.ts';
 import type { Handlers, Member } from '../member.ts';
 import { POLL_MS, type WatchedFile, WatchedFolder } from '../watched/watched-folder.ts';
 

@@ -1,7 +1,7 @@
 /** Pure rules that say when the user hears of a changed health, and in which words (docs/spec/health.md). */
 import { listed, type Sentence, say, sentenceOf, verbatim } from '../../../base/sentence.ts';
 import type { HealthEntryView, HealthView } from '../../../operations/health.ts';
-import type { Notice } from '../scheduler/task.ts';
+import type { Notice } from '../../scheduler/task.ts';
 
 const MINUTE_MS = 60_000;
 const NAMES_SHOWN = 3;

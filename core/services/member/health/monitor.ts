@@ -9,8 +9,8 @@ import { type HealthEntryView, type HealthView, healthView } from '../../../oper
 import type { Topic } from '../../../operations/shapes.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { viewOfError } from '../../hosting/link.ts';
-import type { Scheduler } from '../scheduler/scheduler.ts';
-import type { Notice, Task } from '../scheduler/task.ts';
+import type { Scheduler } from '../../scheduler/scheduler.ts';
+import type { Notice, Task } from '../../scheduler/task.ts';
 import { type Change, isNews, keyOf, needsAttention, noticeOf, patienceMs, severityOf } from './announcements.ts';
 import { type Demand, errorFinding, type Finding, notRunning } from './rules.ts';
 

@@ -19,9 +19,10 @@ import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import { decodePublicParameters } from '../../../crypto/scheme-encodings.ts';
 import { encodedParametersHash } from '../../../crypto/scheme-hashes.ts';
 import { readNetworkFile } from '../../../sharing/network-file.ts';
+import { networkFileName } from '../../network/folders.ts';
 import { recallFailover } from '../../network/stored-failover.ts';
 import { Participant, type ParticipantConfig } from './participant.ts';
-import { type Identity, identityDocument, identitySchema, networkFileName, readHome } from './person-home.ts';
+import { type Identity, identityDocument, identitySchema, readHome } from './person-home.ts';
 
 export interface HomeConfig extends ParticipantConfig {
   /** The home's store, if the caller keeps it open. */

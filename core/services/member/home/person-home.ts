@@ -15,9 +15,9 @@ import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { type Network, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+import { networkFileName } from '../../network/folders.ts';
 import { delegationSchema } from './delegation.ts';
 
-export const networkFileName = 'network.json';
 export const identityDocument = 'identity';
 
 const holderSchema = z.strictObject({

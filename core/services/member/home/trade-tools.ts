@@ -1,6 +1,5 @@
 /** Builds the dependencies of the version 2 workflows from an open home. */
 
-import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
@@ -8,7 +7,6 @@ import type { ChainCall } from '../../../sharing/chain.ts';
 import { holdersOf } from '../../../sharing/network-proxies.ts';
 import type { TradeTools } from '../../../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../../../sharing/watch.ts';
-import type { Participant } from './participant.ts';
 import type { TradingHome } from './ports.ts';
 
 /**
@@ -50,21 +48,6 @@ function keysWatch({ signal, onState, onTransfer }: Watch): CeremonyWatch {
       onTransfer?.(Math.floor(100 * fraction), 100);
     },
   };
-}
-
-/** Whether the network has a market of version 2. */
-export function tradesByVersion2({ network }: Pick<Participant, 'network'>): boolean {
-  return network.markets.length > 0;
-}
-
-/** Checks that the network has a version 2 market, which new trades need. @throws AppError `NETWORK_NOT_UPGRADED` */
-export function requireUpgraded(participant: Pick<Participant, 'network'>): void {
-  if (tradesByVersion2(participant)) return;
-  throw new AppError('NETWORK_NOT_UPGRADED', {
-    what: 'This network has no market for new requests and offers yet.',
-    consequence: 'Nothing was sent. Open trades continue.',
-    remedy: 'Ask its operator to upgrade the network. Vouchsafe detects the upgrade automatically.',
-  });
 }
 
 /** Returns the SHA-256 of a market's proving key. Keys can differ between markets, because each ceremony makes new keys. */

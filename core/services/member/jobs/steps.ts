@@ -5,6 +5,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { isServed } from '../../../sharing/trade/market.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
+import { requireUpgraded } from '../../network/upgraded.ts';
 import type { Attendant } from '../agenda/agenda.ts';
 import type { Outcome } from '../agenda/schedule.ts';
 import type { Job } from '../agenda/stored-jobs.ts';
@@ -14,7 +15,6 @@ import { advanceTable, proveReadings, tableOfDataset } from '../datasets/tables.
 import { advanceDeletion } from '../deletion/deleting.ts';
 import type { Participant } from '../home/participant.ts';
 import type { ReadingHome } from '../home/ports.ts';
-import { requireUpgraded } from '../home/trade-tools.ts';
 import { breaksShare } from '../listings/partners.ts';
 import type { Member } from '../member.ts';
 import { renewFirst } from '../membership-upkeep.ts';

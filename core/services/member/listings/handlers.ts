@@ -6,8 +6,8 @@ import type { ListingBuyerView, OwnListingView } from '../../../operations/listi
 import { matches, pageOf } from '../../../operations/page.ts';
 import type { ErrorView } from '../../../operations/shapes.ts';
 import { trackRecord } from '../../../sharing/listings/track-record.ts';
+import { requireUpgraded } from '../../network/upgraded.ts';
 import { viewOf } from '../handlers/preview-views.ts';
-import { requireUpgraded } from '../home/trade-tools.ts';
 import type { Handlers, Member } from '../member.ts';
 import { renewFirst } from '../membership-upkeep.ts';
 import { draftOfDataset, suggestFor } from './datasets.ts';

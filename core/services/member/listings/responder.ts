@@ -19,9 +19,9 @@ import {
 import { sharedPeriods } from '../../../sharing/listings/share-rules.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
+import { SLOW_RETRY_MS } from '../../scheduler/retry-policy.ts';
 import { requireTable } from '../catalogue/terms-of-use.ts';
 import type { Member } from '../member.ts';
-import { SLOW_RETRY_MS } from '../scheduler/retry-policy.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { draftSale, notMet, sales } from '../trade/selling.ts';
 import { isDraft, withdrawSale } from '../trade/withdrawal.ts';

@@ -6,13 +6,13 @@ import { say } from '../../../base/sentence.ts';
 import type { RequestOf } from '../../../operations/table.ts';
 import { namesUnsupported } from '../../../sharing/confirmed-name.ts';
 import { nameFixed } from '../../../sharing/name-messages.ts';
+import { SLOW_RETRY_MS } from '../../scheduler/retry-policy.ts';
+import type { NextRun } from '../../scheduler/task.ts';
 import { delegateCannot } from '../home/delegation.ts';
 import type { Participant } from '../home/participant.ts';
 import { type Member, whileOnline } from '../member.ts';
 import { requireNameNodes } from '../names/nodes.ts';
 import type { Part } from '../part.ts';
-import { SLOW_RETRY_MS } from '../scheduler/retry-policy.ts';
-import type { NextRun } from '../scheduler/task.ts';
 import { advanceName } from './confirming.ts';
 import {
   type Holder,

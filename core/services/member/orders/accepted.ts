@@ -9,7 +9,7 @@ import { keepsVersion } from '../../../sharing/listings/later-chart.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../sharing/listings/order.ts';
 import type { StoredTerms } from '../../../sharing/trade/request-workflow.ts';
-import { requireUpgraded } from '../home/trade-tools.ts';
+import { requireUpgraded } from '../../network/upgraded.ts';
 import { type KnownListing, readListing } from '../listings/reading.ts';
 import type { Member } from '../member.ts';
 import { renewFirst } from '../membership-upkeep.ts';

@@ -7,13 +7,13 @@ import { say } from '../../../base/sentence.ts';
 import { type IdentityView, type RoleRequestView, roleRequestView } from '../../../operations/identity.ts';
 import { type RoleName, roleName } from '../../../operations/shapes.ts';
 import { entityRoles } from '../../../sharing/chain-reader.ts';
+import { SLOW_RETRY_MS } from '../../scheduler/retry-policy.ts';
+import type { NextRun, Task } from '../../scheduler/task.ts';
 import { enrol, withMutex } from '../delegates/keeping.ts';
 import { delegatesIn } from '../delegates/records.ts';
 import { membershipRevoked, roleMissing, roleWords } from '../home/membership-errors.ts';
 import type { Participant } from '../home/participant.ts';
 import type { Member } from '../member.ts';
-import { SLOW_RETRY_MS } from '../scheduler/retry-policy.ts';
-import type { NextRun, Task } from '../scheduler/task.ts';
 
 const POLL_MS = 5000;
 const about = { kind: 'membership', id: '', side: 'owner' } as const;

@@ -8,7 +8,7 @@ import { say } from '../../../base/sentence.ts';
 import { invitationText } from '../../../sharing/listings/invitation.ts';
 import { readNetworkFile } from '../../../sharing/network-file.ts';
 import { signerCode } from '../../../sharing/signer-code.ts';
-import { networkFileName } from '../home/person-home.ts';
+import { networkFileName } from '../../network/folders.ts';
 import type { LocalHome } from '../home/ports.ts';
 import { knownOf } from '../listings/own.ts';
 import { keyOfShare } from '../listings/partners.ts';

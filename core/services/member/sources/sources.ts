@@ -15,13 +15,13 @@ import type { Cursor, JournalReader } from '../../../dataset/readings/readings.t
 import type { machineOperations } from '../../../operations/machines.ts';
 import { matches, pageOf } from '../../../operations/page.ts';
 import type { SourceView, sourceOperations } from '../../../operations/sources.ts';
+import type { NextRun, Task } from '../../scheduler/task.ts';
 import { importPresets } from '../datasets/import-presets.ts';
 import type { Subject } from '../health/monitor.ts';
 import { type SourceReport, sourceHealth } from '../health/rules.ts';
 import type { Participant } from '../home/participant.ts';
 import type { Handlers, Member } from '../member.ts';
 import type { Part } from '../part.ts';
-import type { NextRun, Task } from '../scheduler/task.ts';
 import { Connections } from './connections.ts';
 import { problemsOf, questionError, withRepairs } from './questions.ts';
 import { answersTo, type SoldColumn, withAnswers, withContinuation, withReset, withUse } from './series-choice.ts';

@@ -26,15 +26,15 @@ import { changeInvalid } from '../../../sharing/authorities/changes/document.ts'
 import { contentWithList, hasCard, nextList, requireDistinct } from '../../../sharing/authorities/changes/list.ts';
 import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
 import { type AuthorityCard, authorityCard, type Network, signNetworkFile } from '../../../sharing/network-file.ts';
-import { cardAt, infoAt, ownDestination } from '../../authority/cards.ts';
 import { runChange } from '../../authority/changes/run-change.ts';
-import { storeNetworkFile } from '../../authority/network-files.ts';
+import { cardAt, infoAt, ownDestination } from '../../company/authority-cards.ts';
+import { openOperatorKeys } from '../../company/operator-keys.ts';
+import { JUDGE_WEI } from '../../founding/deployment.ts';
+import { handOver, hasDeployed, requireUpdatedValidators } from '../../founding/hand-over.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
-import { JUDGE_WEI } from '../founding/deployment.ts';
-import { handOver, hasDeployed, requireUpdatedValidators } from '../founding/hand-over.ts';
+import { storeNetworkFile } from '../../network/stored-files.ts';
 import { surveyAuthorities } from '../inspection/authorities.ts';
-import { openOperatorKeys } from '../keys.ts';
 
 /** The longest time to wait, after a change, until all authorities answer requests. */
 const JOIN_MS = 30_000;

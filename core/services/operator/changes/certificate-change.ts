@@ -16,11 +16,11 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { certifiedUrls, isSameIssuer, issuerCode, lacksCheckpoint } from '../../../sharing/network-certificates.ts';
 import type { Network, NetworkAuthority } from '../../../sharing/network-file.ts';
+import { isNode } from '../../company/node-folder.ts';
 import { readServiceDescription } from '../../hosting/service-description.ts';
 import { sealNextCertificates, switchCertificates } from '../../network/certificates.ts';
 import { networkFolders } from '../../network/folders.ts';
 import { type HeldNetwork, renewedNetwork } from '../../network/renewal.ts';
-import { isNode } from '../../node/folder.ts';
 import { networkShape } from '../founding/creation.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 

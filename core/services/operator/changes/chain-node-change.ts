@@ -5,9 +5,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Network } from '../../../sharing/network-file.ts';
-import { requireUpgraded } from '../../member/home/trade-tools.ts';
+import { type NodeChange, nextAgreement, nextNodes, requireServingNodes } from '../../network/chain-nodes.ts';
 import { networkIn, renewedNetwork } from '../../network/renewal.ts';
-import { type NodeChange, nextAgreement, nextNodes, requireServingNodes } from './chain-nodes.ts';
+import { requireUpgraded } from '../../network/upgraded.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
 export async function listNodes(home: string): Promise<Network> {

@@ -9,20 +9,19 @@ import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { poll } from '../../../adapters/system/polling.ts';
-import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { fromHex } from '../../../base/bytes.ts';
-import { type Sentence, say } from '../../../base/sentence.ts';
+import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../../../sharing/network-file.ts';
 import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
-import { requireUpgraded } from '../../member/home/trade-tools.ts';
+import { openOperatorKeys } from '../../company/operator-keys.ts';
 import { FOLLOW_MS } from '../../network/following.ts';
 import { trustIn } from '../../network/home-trust.ts';
-import { proxyClients } from '../../network/proxy-clients.ts';
+import { refuseChange, requireReachable } from '../../network/proxy-clients.ts';
 import { networkAt, renewedNetwork } from '../../network/renewal.ts';
+import { requireUpgraded } from '../../network/upgraded.ts';
 import type { ProxyFile } from '../../proxy/creation.ts';
-import { openOperatorKeys } from '../keys.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
 export interface ProxyChange {
@@ -68,40 +67,30 @@ export async function changeProxies(home: string, lock: DocumentLock, change: Pr
 export function nextProxies({ network }: SignedNetwork, change: ProxyChange): ProxyGroup | null {
   const { retire, threshold = network.threshold } = change;
   const known: ProxyFile['proxy'][] = proxiesOfAll(network.markets);
-  for (const url of retire) if (!known.some((proxy) => proxy.url === url)) refuse(say`The network has no storage node at ${url}.`);
+  for (const url of retire) if (!known.some((proxy) => proxy.url === url)) refuseChange(say`The network has no storage node at ${url}.`);
   const isJoining = (key: string) => change.join.some(({ proxy }) => proxy.signingKey === key);
   const staying = known.slice(0, network.proxies.length).filter(({ url, signingKey }) => !retire.includes(url) || isJoining(signingKey));
   const isLocal = (url: string) => loopbackHosts.includes(new URL(url).hostname);
   for (const { parametersHash, proxy } of change.join) {
     const { url, signingKey, messageKey, account } = proxy;
-    if (parametersHash !== network.pkg.parametersHash) refuse(say`The storage node at ${url} was made for another network.`);
-    if (isLocal(url) && !isLocal(network.pkg.url)) refuse(say`Other machines cannot reach the storage node at ${url}.`);
+    if (parametersHash !== network.pkg.parametersHash) refuseChange(say`The storage node at ${url} was made for another network.`);
+    if (isLocal(url) && !isLocal(network.pkg.url)) refuseChange(say`Other machines cannot reach the storage node at ${url}.`);
     const isSame = (other: typeof proxy) =>
       other.url === url && other.signingKey === signingKey && other.messageKey === messageKey && other.account === account;
     if (staying.some(isSame)) continue;
     const sharesKey = (other: typeof proxy) => !isSame(other) && (other.signingKey === signingKey || other.account === account);
     if ([...known, ...staying].some(sharesKey) || staying.some((other) => other.url === url))
-      refuse(say`The storage node at ${url} has the address or a key of another storage node.`);
+      refuseChange(say`The storage node at ${url} has the address or a key of another storage node.`);
     staying.push(proxy);
   }
   const keysOf = (proxies: readonly { readonly signingKey: string }[]) => proxies.map(({ signingKey }) => signingKey).join();
   if (threshold === network.threshold && keysOf(staying) === keysOf(network.proxies)) return null;
-  if (staying.length > 32) refuse(say`A network must have 1 to 32 storage nodes.`);
-  if (threshold < 1) refuse(say`The threshold must be between 1 and the number of storage nodes.`);
+  if (staying.length > 32) refuseChange(say`A network must have 1 to 32 storage nodes.`);
+  if (threshold < 1) refuseChange(say`The threshold must be between 1 and the number of storage nodes.`);
   if (staying.length < 2 * threshold - 1)
-    refuse(say`With the threshold ${threshold}, a network needs at least ${2 * threshold - 1} storage nodes.`);
-  if (network.markets.length >= MARKETS_MAX) refuse(say`A network can have at most ${MARKETS_MAX} markets.`);
+    refuseChange(say`With the threshold ${threshold}, a network needs at least ${2 * threshold - 1} storage nodes.`);
+  if (network.markets.length >= MARKETS_MAX) refuseChange(say`A network can have at most ${MARKETS_MAX} markets.`);
   return { threshold, proxies: staying.map((proxy, position) => ({ ...proxy, index: position + 1 })) };
-}
-
-/** Checks that each proxy answers with its listed keys. @throws AppError `NETWORK_PLAN_INVALID`, `SERVICE_*` */
-export async function requireReachable(network: Network, joining: ProxyGroup['proxies']): Promise<void> {
-  for (const [position, client] of proxyClients(network, joining).entries()) {
-    const { url, signingKey, messageKey, account } = joining[position] as ProxyGroup['proxies'][number];
-    const info = await client.info();
-    if (info.signingKey !== signingKey || info.messageKey !== messageKey || (await client.account()) !== account)
-      refuse(say`The keys of the storage node at ${url} do not match its file.`);
-  }
 }
 
 /**
@@ -140,8 +129,4 @@ export async function servicesBehind(network: Network): Promise<string[]> {
     return poll(ask, { everyMs: 1000 });
   });
   return (await Promise.all(behind)).flat();
-}
-
-function refuse(what: Sentence): never {
-  throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
 }

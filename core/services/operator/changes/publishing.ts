@@ -24,13 +24,13 @@ import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { type Network, type NetworkContent, networkFileHash, readNetworkFile, signNetworkFile } from '../../../sharing/network-file.ts';
 import { firstProxies } from '../../../sharing/network-proxies.ts';
 import { signSplit } from '../../../sharing/network-succession.ts';
+import { majorityOf } from '../../company/majority.ts';
+import { isNode } from '../../company/node-folder.ts';
+import { openOperatorKeys } from '../../company/operator-keys.ts';
+import { ownAuthority } from '../../company/own-authority.ts';
 import { networkFolders } from '../../network/folders.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import type { HeldNetwork } from '../../network/renewal.ts';
-import { isNode } from '../../node/folder.ts';
-import { openOperatorKeys } from '../keys.ts';
-import { majorityOf } from '../majority.ts';
-import { ownAuthority } from '../own-authority.ts';
 
 const draftDocument = 'network-draft';
 const draftSchema = z.strictObject({ version: z.literal(1), previous: hexOfLength(32), intent: z.string(), text: z.string() });

@@ -5,8 +5,8 @@ import { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Network } from '../../../sharing/network-file.ts';
 import { changedRates, type RateChange } from '../../../sharing/rates.ts';
-import { requireUpgraded } from '../../member/home/trade-tools.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
+import { requireUpgraded } from '../../network/upgraded.ts';
 import { noSettlement } from '../settlement.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 

@@ -28,12 +28,11 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { marketCircuits } from '../../../proofs/conditions/statements.ts';
 import type { VerifyingKey } from '../../../proofs/verifying-key.ts';
 import { type Network, type NetworkContent, readNetworkFile, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
+import { openOperatorKeys } from '../../company/operator-keys.ts';
+import { JUDGE_WEI, networkCircuits } from '../../founding/deployment.ts';
 import { readServiceDescription, writeServiceDescription } from '../../hosting/service-description.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { openProxyKeys } from '../../proxy/state.ts';
-import { networkCircuits } from '../founding/creation.ts';
-import { JUDGE_WEI } from '../founding/deployment.ts';
-import { openOperatorKeys } from '../keys.ts';
 
 type MarketProxy = TradeMarket['proxies'][number];
 

@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { copyFile, link, mkdir } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
 import { waitUntilIncluded } from '../../../adapters/chain/ethers-transaction-sender.ts';
@@ -14,9 +14,8 @@ import type { CertificateFiles } from '../../../adapters/http/certificates/servi
 import { addressFor } from '../../../adapters/http/server/http-service.ts';
 import { requireReachable } from '../../../adapters/http/server/reachability.ts';
 import { readGenesisFile } from '../../../adapters/ledger/genesis-file.ts';
-import type { ArtifactFile } from '../../../adapters/proving/artifact-files.ts';
-import { circuitArtifacts, makeMissingCircuits } from '../../../adapters/proving/circuit-artifacts.ts';
-import { partialSuffix, renameDurably, writeFileAtomically, writing } from '../../../adapters/system/atomic-file.ts';
+import { makeMissingCircuits } from '../../../adapters/proving/circuit-artifacts.ts';
+import { writeFileAtomically, writing } from '../../../adapters/system/atomic-file.ts';
 import { freePorts, requireFreePorts } from '../../../adapters/system/free-ports.ts';
 import { ALL_ADDRESSES } from '../../../adapters/system/ip-addresses.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
@@ -32,18 +31,18 @@ import { requestKeyFrom } from '../../../crypto/request-key.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { chainIdMax, type GenesisDocument, genesisHash } from '../../../ledger/genesis.ts';
 import { marketCircuits } from '../../../proofs/conditions/statements.ts';
-import { type Network, type NetworkCircuit, readNetworkFile } from '../../../sharing/network-file.ts';
+import { type Network, readNetworkFile } from '../../../sharing/network-file.ts';
 import { firstProxies } from '../../../sharing/network-proxies.ts';
 import { addressOf } from '../../authority/home.ts';
+import { openOperatorKeys } from '../../company/operator-keys.ts';
+import { type NetworkSite, networkCircuits } from '../../founding/deployment.ts';
+import { randomChainId, TREASURY_WEI } from '../../founding/new-chain.ts';
 import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../../hosting/service-description.ts';
-import { type Running, startOpened } from '../../hosting/service-home.ts';
+import { type Running, startOpened } from '../../launch/service-home.ts';
 import { certifyServices } from '../../network/certificates.ts';
 import { type NetworkShape, networkFolders } from '../../network/folders.ts';
 import { openProxyKeys } from '../../proxy/state.ts';
-import { openOperatorKeys } from '../keys.ts';
-import { deployAlone, type NetworkSite } from './deployment.ts';
-import { type Founding, foundTogether, gatherFounders } from './founding.ts';
-import { randomChainId, TREASURY_WEI } from './new-chain.ts';
+import { deployAlone, type Founding, foundTogether, gatherFounders } from './founding.ts';
 import { makeValidatorHomes } from './validator-homes.ts';
 
 /** The amount that the treasury receives on a development chain such as anvil. The coins come from that chain's unlocked account. */
@@ -311,37 +310,6 @@ function checkPlan(plan: NetworkPlan): void {
     refuse(say`"${plan.reach.host}" is neither the name of a machine nor an IP address.`);
   if (plan.name === '' || plan.name.length > networkNameMax)
     refuse(say`The name of a network must have 1 to ${networkNameMax} characters.`);
-}
-
-/** Stores each circuit's proving key and witness calculator in the folder that the proxies serve. Each file's name is its hash. */
-export async function networkCircuits(folder: string, onStep: (step: Sentence) => void): Promise<Record<string, NetworkCircuit>> {
-  await writing(folder, () => mkdir(folder, { recursive: true }));
-  const circuits: Record<string, NetworkCircuit> = {};
-  for (const name of marketCircuits) {
-    const { witnessCalculator, provingKey, verifyingKey } = await circuitArtifacts(name);
-    circuits[name] = {
-      witnessCalculator: await publish(witnessCalculator, folder),
-      provingKey: await publish(provingKey, folder),
-      verifyingKey,
-    };
-    onStep(say`keys of ${name}`);
-  }
-  return circuits;
-}
-
-async function publish({ path, sha256, bytes }: ArtifactFile, folder: string): Promise<{ sha256: Hex; bytes: number }> {
-  const target = join(folder, sha256.slice(2));
-  if (!existsSync(target)) {
-    // The keys are large, so try a hard link before copying.
-    await link(path, target).catch(async () => {
-      const partial = `${target}${partialSuffix}`;
-      await writing(target, async () => {
-        await copyFile(path, partial);
-        await renameDurably(partial, target);
-      });
-    });
-  }
-  return { sha256, bytes };
 }
 
 /** The number of proxies whose ports come before the validators' ports. */

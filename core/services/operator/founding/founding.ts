@@ -4,18 +4,11 @@
  * Until then, the list of founders can still change.
  */
 
-import { Wallet } from 'ethers';
 import { z } from 'zod';
-import { encodeCall } from '../../../adapters/chain/contract-calls.ts';
 import { deployAuthorities } from '../../../adapters/chain/contract-deployment.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
-import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
-import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
-import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
-import { keySigner } from '../../../adapters/http/request-signature.ts';
 import { poll } from '../../../adapters/system/polling.ts';
-import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -23,26 +16,22 @@ import { authoritiesMax } from '../../../base/limits.ts';
 import { withoutJoiners } from '../../../base/names.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { createMclEngine } from '../../../crypto/mcl-engine.ts';
-import type { RequestKey } from '../../../crypto/request-key.ts';
-import { callDigest, orderedSignatures, signerOf } from '../../../sharing/authorities/calls.ts';
 import { proposalCode, proposalSchema, termsId, termsOf } from '../../../sharing/authorities/changes/document.ts';
 import { requireDistinct } from '../../../sharing/authorities/changes/list.ts';
-import { type FoundingProposal, foundingResponseSchema, planInvalid, withHash } from '../../../sharing/authorities/founding-file.ts';
+import { type FoundingProposal, planInvalid, withHash } from '../../../sharing/authorities/founding-file.ts';
 import { type AuthorityCard, authorityCard } from '../../../sharing/network-file.ts';
-import { cardAt, infoAt } from '../../authority/cards.ts';
 import { runChange } from '../../authority/changes/run-change.ts';
-import { firstFileCall } from '../../authority/first-file.ts';
 import { createAuthorityHome, storedAuthority } from '../../authority/home.ts';
-import { openAuthorityKeys } from '../../authority/keys.ts';
+import { startKeeper } from '../../authority/keeper/keeper-client.ts';
+import { openAuthorityKeys, publicKeysOf } from '../../authority/keys.ts';
+import { foundAlone } from '../../authority/sole-founding.ts';
+import { cardAt } from '../../company/authority-cards.ts';
+import { deployerAt, deployNetwork, finalHeight, type NetworkSite } from '../../founding/deployment.ts';
+import { recordFile, stateOf, waitUntilJoined } from '../../founding/first-file.ts';
+import { passPowers } from '../../founding/hand-over.ts';
 import { networkIn } from '../../network/renewal.ts';
-import { type DeploymentSite, deployerAt, deployNetwork, finalHeight, type NetworkSite } from './deployment.ts';
-import { passPowers } from './hand-over.ts';
 
 const APPROVAL_POLL_MS = 1000;
-const JOIN_POLL_MS = 200;
-const JOIN_MS = 30_000;
-/** The founders' signatures of the first network file are valid for this long. */
-const SIGNATURE_SECONDS = 3600;
 
 const draftDocument = 'founding';
 const draftSchema = z.strictObject({ version: z.literal(1), proposal: proposalSchema.options[0] });
@@ -140,10 +129,6 @@ async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string
   return proposal;
 }
 
-export function stateOf({ provider }: DeploymentSite, { contract, network }: FoundingProposal) {
-  return createAuthoritiesReader(provider, contract, network.chain.confirmations).state();
-}
-
 /** Waits for all founders to approve, and creates the network's secret with them. Returns the public parameters. */
 async function foundSecret({ keys }: NetworkSite, proposal: FoundingProposal, { home, signal, founding }: FoundingPlan): Promise<Hex> {
   let reported = '';
@@ -162,46 +147,14 @@ async function foundSecret({ keys }: NetworkSite, proposal: FoundingProposal, { 
   return poll(attempt, { everyMs: APPROVAL_POLL_MS, signal });
 }
 
-/** Asks every founder to check and sign the network file, then records the file's hash on the chain. */
-export async function recordFile(
-  site: DeploymentSite,
-  proposal: FoundingProposal,
-  file: string,
-  requestKey: RequestKey,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const { provider, keys } = site;
-  const { contract, next, network } = proposal;
-  const { accounts, blockSeconds } = await stateOf(site, proposal);
-  const until = Math.max(blockSeconds, Math.floor(systemClock.nowMs() / 1000)) + SIGNATURE_SECONDS;
-  const call = firstFileCall(contract, file, until);
-  const digest = callDigest({ chainId: BigInt(network.chain.chainId), contract }, call);
-  const signer = keySigner(requestKey);
-  const signatures: Hex[] = [];
-  for (const card of next) {
-    const connection = authorityConnection(card);
-    const request = { method: 'POST', path: '/v3/founding', value: { version: 3, file, until }, signer, signal, isSlow: true };
-    const { signature } = await connection.requestJson(request, foundingResponseSchema);
-    if (signerOf(digest, signature) !== card.account) throw connection.malformed(say`its signature is invalid`);
-    signatures.push(signature);
-  }
-  const data = encodeCall('authorities', 'make', [call, orderedSignatures(digest, signatures, accounts)]);
-  await sendAndWait(provider, new Wallet(keys.treasuryKey, provider), { to: contract, data }, network.chain.confirmations);
-}
-
-/**
- * Waits up to `JOIN_MS` until a founder's authority has read the chain and joined the network.
- * The validators stop when the founding ends. If an authority has not joined by then, it joins when the network is started again.
- */
-export async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal | undefined): Promise<void> {
-  const joined = async () => {
-    try {
-      return (await infoAt(card, signal)).network ?? undefined;
-    } catch (error) {
-      // An authority is briefly unreachable while it joins.
-      if (!isAppError(error)) throw error;
-      return undefined;
-    }
-  };
-  await poll(joined, { everyMs: JOIN_POLL_MS, forMs: JOIN_MS });
+/** Deploys a network whose only authority runs at `url`. Returns the network file. */
+export async function deployAlone(site: NetworkSite, url: string): Promise<string> {
+  const documents = homeDocuments(site.pkg);
+  // The authority is named after the network. Characters that are forbidden in an authority's name are replaced with spaces.
+  const name = withoutJoiners(site.network.name).replaceAll(/[\p{C}\p{Z}]/gu, ' ');
+  const card = { name, url, ...publicKeysOf(await openAuthorityKeys(documents, systemRandom)) };
+  const firstBlock = await finalHeight(site);
+  const keeper = startKeeper(site.pkg);
+  const secret = await foundAlone(deployerAt(site), keeper).finally(() => keeper.stop());
+  return deployNetwork(site, secret, [card], firstBlock);
 }

@@ -8,9 +8,9 @@ import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { type Hex, utf8 } from '../../../base/bytes.ts';
 import type { GenesisDocument } from '../../../ledger/genesis.ts';
 import type { ListedValidator } from '../../../ledger/validators.ts';
+import { newGenesis } from '../../founding/new-chain.ts';
 import { type ServicePlace, writeServiceDescription } from '../../hosting/service-description.ts';
 import { makeValidatorKeys } from '../../validator/state.ts';
-import { newGenesis } from './new-chain.ts';
 
 /** The address on which a validator listens for clients, and the port on which it listens for peers. */
 interface ValidatorPlace {

@@ -1,18 +1,16 @@
 /** Asks a network's authorities whether they can issue keys. This survey needs no passphrase. */
 
 import { providerOf } from '../../../adapters/chain/connect.ts';
-import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
 import { askAll } from '../../../adapters/http/connection/several-hosts.ts';
 import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { majorityOf } from '../../../crypto/key-parts.ts';
-import { shareStatusSchema } from '../../../sharing/authorities/changes/progress.ts';
 import type { AuthorityCard, Network } from '../../../sharing/network-file.ts';
-import { ownDestination } from '../../authority/cards.ts';
+import { ownDestination, shareStatusOf } from '../../company/authority-cards.ts';
+import { isHandOverPending } from '../../founding/hand-over.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
-import { isHandOverPending } from '../founding/hand-over.ts';
 
 const RESPONSE_TIMEOUT_MS = 4000;
 
@@ -78,11 +76,6 @@ async function askHandOver(home: string, network: Network): Promise<boolean | nu
   } finally {
     provider.destroy();
   }
-}
-
-/** @throws AppError `SERVICE_*` */
-export function shareStatusOf(service: Omit<Listed, 'account'>, network: Network, signal: AbortSignal) {
-  return authorityConnection(service, network).requestJson({ method: 'GET', path: '/v3/share', signal }, shareStatusSchema);
 }
 
 async function statusOf(

@@ -9,7 +9,7 @@ import { isAppError } from '../../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import type { CheckpointView } from '../../../operations/operator-views.ts';
 import type { AuthorityCard, Checkpoint, Network } from '../../../sharing/network-file.ts';
-import { infoAt } from '../../authority/cards.ts';
+import { infoAt } from '../../company/authority-cards.ts';
 import { genesisIn } from './inspection.ts';
 
 type Step = CheckpointView['steps'][number];

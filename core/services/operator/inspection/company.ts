@@ -1,7 +1,7 @@
 /** Finds the company at an address. The addresses of nodes and of single authorities look alike. */
 import { isAppError } from '../../../base/app-error.ts';
-import { cardAt } from '../../authority/cards.ts';
-import { nodeCardAt } from '../../node/cards.ts';
+import { cardAt } from '../../company/authority-cards.ts';
+import { nodeCardAt } from '../../company/node-cards.ts';
 
 /** @throws AppError `NODE_ADDRESS_INVALID`, `AUTHORITY_ADDRESS_INVALID`, `SERVICE_*` */
 export async function companyAt(address: string, signal: AbortSignal): Promise<{ name: string; isNode: boolean }> {

@@ -22,9 +22,9 @@ import { membershipAddress } from '../../../ledger/system-transactions.ts';
 import type { ContractName } from '../../../sharing/chain.ts';
 import { issuerAt } from '../../../sharing/network-certificates.ts';
 import { chainNodesOf, type Network } from '../../../sharing/network-file.ts';
+import { type NetworkSurvey, surveyNetwork, timeoutMs } from '../../network/validator-survey.ts';
 import { genesisOf } from '../../validator/creation.ts';
 import { type VerifiedBlock, verifyBlock } from './block-verification.ts';
-import { type NetworkSurvey, surveyNetwork, timeoutMs } from './validators.ts';
 
 /** Timeout for fetching the parts of a block. */
 const blockResponseMs = 10_000;

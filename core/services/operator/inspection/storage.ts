@@ -4,9 +4,9 @@ import { responseTimeout, setResponseTimeout } from '../../../adapters/system/ti
 import { secondsMax } from '../../../operations/shapes.ts';
 import type { Network, NetworkProxy } from '../../../sharing/network-file.ts';
 import { everyProxy, firstProxies } from '../../../sharing/network-proxies.ts';
+import { isNode, readNode } from '../../company/node-folder.ts';
 import type { Link } from '../../hosting/link.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
-import { isNode, readNode } from '../../node/folder.ts';
 import type { ProxyStorage } from '../../proxy/proxy.ts';
 
 /** Returns the connection to the process with this name. */

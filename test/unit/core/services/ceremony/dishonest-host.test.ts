@@ -9,8 +9,8 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import type { z } from 'zod';
 import { sha256OfFile } from '../../../../../core/adapters/proving/artifact-store.ts';
 import { findCeremony } from '../../../../../core/services/ceremony/hosts.ts';
-import { ceremonyState, contribute } from '../../../../../core/services/ceremony/member.ts';
 import { Workspace } from '../../../../../core/services/ceremony/workspace.ts';
+import { ceremonyState, contribute } from '../../../../../core/services/member/ceremony/contribution.ts';
 import type { Participant } from '../../../../../core/services/member/home/participant.ts';
 import { contributionCode, contributorName, digestOf } from '../../../../../core/sharing/ceremony.ts';
 

@@ -6,7 +6,7 @@ import { resumesAutomatically } from '../../../../../core/operations/datasets.ts
 import { Agenda, type AgendaPorts } from '../../../../../core/services/member/agenda/agenda.ts';
 import { verdictOf } from '../../../../../core/services/member/agenda/schedule.ts';
 import type { Job } from '../../../../../core/services/member/agenda/stored-jobs.ts';
-import type { Scheduler } from '../../../../../core/services/member/scheduler/scheduler.ts';
+import type { Scheduler } from '../../../../../core/services/scheduler/scheduler.ts';
 import { testScheduler } from '../../../../kit/scheduler.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 

@@ -6,9 +6,9 @@ import { toHex } from '../../../../../core/base/bytes.ts';
 import { requestKeyFrom } from '../../../../../core/crypto/request-key.ts';
 import { createAuthorityHome } from '../../../../../core/services/authority/home.ts';
 import { setOwnNode } from '../../../../../core/services/authority/own-node.ts';
+import { putText } from '../../../../../core/services/company/files.ts';
+import { readNode } from '../../../../../core/services/company/node-folder.ts';
 import { createNode, prepareMove } from '../../../../../core/services/node/creation.ts';
-import { putText } from '../../../../../core/services/node/files.ts';
-import { readNode } from '../../../../../core/services/node/folder.ts';
 import { type NodeCard, networkNodeOf, nodeCardSchema, signNodeCard } from '../../../../../core/sharing/nodes/card.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'node-'));

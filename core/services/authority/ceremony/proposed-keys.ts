@@ -1,0 +1,46 @@
+/** Runs the full check (checks.ts) on the proving keys of a proposed network file, before this authority's operator sees the proposal. */
+import { isAppError } from '../../../base/app-error.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import { type Ceremony, digestOf, usesPublicFile } from '../../../sharing/ceremony.ts';
+import type { Network, TradeMarket } from '../../../sharing/network-file.ts';
+import { checkNewKeys } from '../../ceremony/checks.ts';
+import { servedFiles } from '../../ceremony/key-copies.ts';
+import type { Ruling } from '../signatures.ts';
+import type { CeremonyHost } from './host.ts';
+
+const invalidCodes = ['CEREMONY_INVALID', 'CEREMONY_KEY_INVALID', 'CEREMONY_POWERS_INVALID'];
+
+/**
+ * Returns a function that checks the proposed proving keys in the background. Until the check ends, that function's ruling is `wait`.
+ * If a download fails, a later call restarts the check.
+ */
+export function proposedKeysCheck(host: CeremonyHost): (known: Network, next: Network) => Promise<Ruling> {
+  let refused: string | undefined;
+  return async (known, next) => {
+    const market = next.markets.at(-1) as TradeMarket;
+    if (market.ceremony === undefined) return { kind: 'refuse', reason: say`its proving keys do not come from a ceremony` };
+    const id = digestOf([known.circuits, market.circuits, market.ceremony]);
+    if (host.hasChecked(id)) return { kind: 'ask', words: ceremonyWords(market.ceremony) };
+    if (id === refused) return { kind: 'refuse', reason: say`its proving keys failed their check` };
+    if (host.step.has(id) || !host.step.isRunning)
+      host.step.poll(id, async (watch) => {
+        try {
+          await checkNewKeys(host.space, known, market, watch);
+          await host.keepChecked(id, servedFiles({ markets: [market] }));
+        } catch (error) {
+          if (!isAppError(error) || !invalidCodes.includes(error.code)) throw error;
+          refused = id;
+        } finally {
+          await host.clear();
+        }
+      });
+    return { kind: 'wait' };
+  };
+}
+
+function ceremonyWords(ceremony: Ceremony): Sentence {
+  const namesIn = (wanted: number) =>
+    ceremony.contributors.flatMap(({ phase, name, code }) => (phase === wanted ? `"${name}" (${code})` : [])).join(', ');
+  const first = usesPublicFile(ceremony) ? say`the public file` : say`made by ${namesIn(1)} (the public file was not used)`;
+  return say`Use the proving keys of a ceremony. Each phase needs a contributor that you trust. The contributors chose their own names, so ask them to confirm the codes shown here. Phase 1: ${first}. Phase 2: ${namesIn(2)}.`;
+}

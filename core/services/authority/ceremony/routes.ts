@@ -1,0 +1,55 @@
+/** The HTTP routes of a ceremony's host (docs/spec/formats-authorities.md, "The ceremony over HTTP"). */
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { blobNameOf, sendBlob } from '../../../adapters/http/server/blob-response.ts';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import {
+  beginningSchema,
+  CEREMONY_CHUNK_BYTES,
+  CEREMONY_FILE_BYTES_MAX,
+  closingSchema,
+  contributionSchema,
+} from '../../../sharing/ceremony.ts';
+import { fileSizeInvalid } from '../../ceremony/errors.ts';
+import type { AuthorityContext } from '../context.ts';
+import type { CeremonyHost } from './host.ts';
+
+export function addCeremonyRoutes(app: FastifyInstance, context: AuthorityContext, host: CeremonyHost): void {
+  const forMember = (route: string, handler: (member: Hex, body: Uint8Array) => unknown) =>
+    app.post(`/v3/ceremony/${route}`, async (request) => {
+      const { pseudonym } = await context.authentication.entity(request, context.chain, { roles: 0, expiredAllowed: false });
+      return handler(context.applications.byPseudonym(pseudonym)?.applicationId ?? pseudonym, bodyBytes(request)) ?? null;
+    });
+  const forOperator = (route: string, handler: (body: Uint8Array) => unknown) =>
+    app.post(`/v3/ceremony/${route}`, async (request) => {
+      await context.requireOperator(request);
+      return (await handler(bodyBytes(request))) ?? null;
+    });
+
+  app.get('/v3/ceremony', async () => host.info());
+  app.get<{ Params: { sha256: string } }>('/v3/ceremony/files/:sha256', (request, reply) =>
+    sendBlob(request, reply, host.space.blobs, blobNameOf(request.params.sha256)),
+  );
+  forMember('turn', (member) => host.lendTurn(member));
+  forMember('release', (member) => host.turn.end(member));
+  forMember('contribute', (member, body) => host.accept(member, readJsonBody(body, contributionSchema).files));
+  forOperator('token', () => ({ token: host.turn.take('operator') }));
+  forOperator('begin', (body) => host.begin(readJsonBody(body, beginningSchema)));
+  forOperator('close', (body) => host.close(readJsonBody(body, closingSchema).phase));
+  forOperator('outcome', () => host.outcome());
+  forOperator('cancel', () => host.cancel());
+
+  const tokenOf = (request: FastifyRequest) => request.headers.authorization?.replace(/^Bearer /, '') ?? '';
+  app.put<{ Params: { position: string; offset: string } }>(
+    '/v3/ceremony/uploads/:position(^[01]$)/:offset(^\\d+$)',
+    // Check the token before the server buffers the body.
+    { bodyLimit: CEREMONY_CHUNK_BYTES, onRequest: async (request) => host.turn.requireToken(tokenOf(request)) },
+    async (request, reply) => {
+      const chunk = bodyBytes(request);
+      const offset = Number(request.params.offset);
+      if (offset + chunk.length > CEREMONY_FILE_BYTES_MAX) throw fileSizeInvalid();
+      await host.receive(tokenOf(request), Number(request.params.position), offset, chunk);
+      return reply.code(204).send();
+    },
+  );
+}

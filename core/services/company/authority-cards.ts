@@ -1,0 +1,69 @@
+/**
+ * Finds the authority of another company from its address. Also finds the operator's own authority from the files in the company's folder.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { authorityConnection } from '../../adapters/http/clients/authority.ts';
+import type { Destination } from '../../adapters/http/connection/outgoing.ts';
+import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
+import { addressFor } from '../../adapters/http/server/http-service.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { AppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { type AuthorityInfo, authorityInfoSchema, fingerprintOf } from '../../sharing/authorities/address.ts';
+import { shareStatusSchema } from '../../sharing/authorities/changes/progress.ts';
+import { type AuthorityCard, isAllowedUrl, type Network } from '../../sharing/network-file.ts';
+import { readServiceDescription } from '../hosting/service-description.ts';
+import { networkIn } from '../network/renewal.ts';
+
+/**
+ * Fetches the card (name, URL and public keys) of the authority at `address`.
+ * The address may end in a fingerprint, which is a hash that authenticates the card.
+ * If the address has no fingerprint, the authority must present a TLS certificate that this machine trusts.
+ * @throws AppError `AUTHORITY_ADDRESS_INVALID`, `SERVICE_*`
+ */
+export async function cardAt(address: string, signal?: AbortSignal): Promise<AuthorityCard> {
+  const parsed = isAllowedUrl(address) ? new URL(address) : null;
+  if (parsed === null || !/^\/(#[0-9a-f]{32})?$/.test(parsed.href.slice(parsed.origin.length)))
+    throw addressInvalid(say`"${address}" is not the address of an authority.`);
+  const fingerprint = parsed.hash.slice(1);
+  const { card } = await infoAt({ url: parsed.origin, acceptsAnyCertificate: fingerprint !== '' }, signal);
+  if (fingerprint !== '' && fingerprint !== fingerprintOf(card))
+    throw addressInvalid(say`The authority at ${parsed.origin} does not match the fingerprint in its address.`);
+  if (new URL(card.url).origin !== parsed.origin)
+    throw addressInvalid(say`The authority at ${parsed.origin} reports a different address: ${card.url}.`);
+  return card;
+}
+
+/** @throws AppError `SERVICE_*` */
+export function infoAt(destination: Destination, signal?: AbortSignal): Promise<AuthorityInfo> {
+  const connection = new ServiceConnection({ ...destination, serviceName: say`authority`, clock: systemClock, random: systemRandom });
+  return connection.requestJson({ method: 'GET', path: '/v3/info', signal }, authorityInfoSchema);
+}
+
+/** Returns the URL and the root certificate that are needed to reach the authority in the company folder `home`. */
+export async function ownDestination(home: string, known?: Network): Promise<Destination> {
+  const pkg = join(home, 'pkg');
+  const description = existsSync(join(pkg, 'service.json')) ? await readServiceDescription(pkg) : undefined;
+  if (description?.service === 'pkg' && description.card) return { url: description.card.url, authority: description.card.authority };
+  const network = known ?? (await networkIn(home)).network;
+  // A PKG of version 1 may run behind a reverse proxy. In that case only the network file has the PKG's public address.
+  const { authorities, earlier } = network;
+  const listed = authorities === undefined ? network.pkg : authorities.members.find(({ account }) => account === earlier?.enrolmentAddress);
+  const url = listed?.url ?? (description === undefined ? network.pkg.url : addressFor(description.listen));
+  return { url, authority: network.authority };
+}
+
+function addressInvalid(what: Sentence): AppError {
+  return new AppError('AUTHORITY_ADDRESS_INVALID', {
+    what,
+    consequence: 'Nothing was changed.',
+    remedy: 'Ask the company for its address again, and copy the whole address.',
+  });
+}
+
+/** @throws AppError `SERVICE_*` */
+export function shareStatusOf(service: Pick<AuthorityCard, 'name' | 'url' | 'authority'>, network: Network, signal: AbortSignal) {
+  return authorityConnection(service, network).requestJson({ method: 'GET', path: '/v3/share', signal }, shareStatusSchema);
+}

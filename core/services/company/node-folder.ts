@@ -1,0 +1,66 @@
+/** Defines a node's folder. It is a company's folder with more homes, and `node.json` marks it as complete. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { type NodeCard, nodeCardSchema } from '../../sharing/nodes/card.ts';
+import { nodeValidatorsMax } from '../../sharing/nodes/layout.ts';
+import { jsonIn } from './files.ts';
+import { nodePlaceSchema } from './node-place.ts';
+
+export const FORMER_PLACES_MAX = 7;
+
+export const nodeSettingsSchema = z.strictObject({
+  version: z.literal(1),
+  place: nodePlaceSchema,
+  /** Where members with an older network file look for the node, newest first. */
+  formerPlaces: z.array(nodePlaceSchema).max(FORMER_PLACES_MAX),
+  /** The name of each storage node's home, in the order of the card. */
+  storage: z.array(z.string().regex(/^proxy-\d+$/)),
+  card: nodeCardSchema,
+});
+/** The content of `node.json`. */
+export type NodeSettings = z.infer<typeof nodeSettingsSchema>;
+
+/** The roles in the order of their start. */
+export const roleNames = ['front', 'validators', 'authority', 'storage'] as const;
+export type RoleName = (typeof roleNames)[number];
+
+/** The first validator is the company's chain endpoint, and the node from which its authority reads. */
+export const endpointHome = 'validators/validator-1';
+export const validatorHomes = Array.from({ length: nodeValidatorsMax }, (_, position) => `validators/validator-${position + 1}`);
+
+export function isNode(home: string): boolean {
+  return existsSync(join(home, 'node.json'));
+}
+
+/** @throws AppError `NODE_MISSING`, `NODE_FILE_DAMAGED` */
+export async function readNode(home: string): Promise<NodeSettings> {
+  const settings = await jsonIn(join(home, 'node.json'), nodeSettingsSchema);
+  if (settings !== undefined) return settings;
+  throw new AppError(
+    'NODE_MISSING',
+    {
+      what: say`There is no node in ${home}.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Check the path, or create the node with `vouchsafe node up`.',
+    },
+    { data: { home } },
+  );
+}
+
+export async function ownNodeCard(home: string): Promise<NodeCard> {
+  return (await readNode(home)).card;
+}
+
+/** Returns the homes that a role's process opens, relative to the node's folder. */
+export function homesOf(role: RoleName, home: string, { storage }: NodeSettings): string[] {
+  if (role === 'validators') return [...foundersValidators(home), ...validatorHomes];
+  return { front: ['front'], authority: ['pkg'], storage }[role];
+}
+
+/** Returns the validators that `network create` made before the folder became a node. */
+export function foundersValidators(home: string): string[] {
+  return readdirSync(home).filter((name) => /^validator-\d+-\d+$/.test(name));
+}

@@ -1,0 +1,24 @@
+/** Builds the view of a dry run. A dry run checks locally whether a table meets the conditions of a request. */
+
+import type { Column } from '../../dataset/table/table.ts';
+import type { DryRunView } from '../../operations/requests.ts';
+import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
+import { clipped, tableColumnView } from './column-view.ts';
+
+export function trialView(slots: readonly TriedSlot[], columns: readonly Column[]): DryRunView {
+  return {
+    holds: isMet(slots, true),
+    slots: slots.map(({ position, fits, doubt, claims }) => ({
+      column: position,
+      fits,
+      // The screen warns about a request with a misread unit above the dry run.
+      doubt: fits ? doubt : null,
+      claims: claims.map(({ holds, found, own }) => ({
+        holds,
+        found: found && clipped(found, 400),
+        own: own && { bound: clipped(own.bound, 400), found: clipped(own.found, 400) },
+      })),
+    })),
+    columns: columns.map(tableColumnView),
+  };
+}

@@ -1,0 +1,10 @@
+/** Chooses the running validator whose ledger goes into a backup. */
+import type { Running } from './service-home.ts';
+
+/** Copies the longest chain to a new folder. Returns false if no validator runs. */
+export async function copyLongestLedger(running: readonly Running[], folder: string): Promise<boolean> {
+  const heightOf = ({ status }: Running) => status?.().height ?? 0;
+  const [highest] = running.filter(({ copyLedger }) => copyLedger).sort((one, other) => heightOf(other) - heightOf(one));
+  await highest?.copyLedger?.(folder);
+  return highest !== undefined;
+}

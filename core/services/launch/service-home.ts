@@ -1,0 +1,337 @@
+/**
+ * Starts a service from its home folder. In that folder, `service.json` specifies the kind of service and the listen address.
+ * `network.json` describes the network. A validator has `genesis.json` instead. The service's keys are stored in sealed documents.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { providerOf } from '../../adapters/chain/connect.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
+import { EthersTransactionSender } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
+import { indexedMarkets } from '../../adapters/chain/index/indexed-trade.ts';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { addressFor, type ListenAddress, type RunningService, type ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import type { ProposedBlocks } from '../../adapters/validator/proposed-blocks.ts';
+import type { OrderingEvent, OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
+import { fromHex } from '../../base/bytes.ts';
+import type { Clock, Timers } from '../../base/ports.ts';
+import type { Verify } from '../../consensus/signing.ts';
+import { createMclEngine } from '../../crypto/mcl-engine.ts';
+import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import type { VerificationView } from '../../operations/network.ts';
+import { withJudges } from '../../sharing/authorities/judges.ts';
+import type { CopyStatus } from '../../sharing/copies.ts';
+import { startKeeper } from '../authority/keeper/keeper-client.ts';
+import type { Keeper } from '../authority/keeper/share-keeper.ts';
+import { copyKeyFiles } from '../ceremony/key-copies.ts';
+import { startRestartable } from '../hosting/restartable.ts';
+import { freshnessOf, serviceChainReader } from '../hosting/service-chain.ts';
+import { readServiceDescription, type ServiceDescription, type ServiceName, type ServicePlace } from '../hosting/service-description.ts';
+import { artifactsOf } from '../network/folders.ts';
+import { FollowedNetwork } from '../network/following.ts';
+import { trustIn } from '../network/home-trust.ts';
+import { networkIn } from '../network/renewal.ts';
+import { servedCertificate } from '../network/served-certificate.ts';
+import { verificationOf } from '../network/verification-view.ts';
+import type { ProxyStorage } from '../proxy/proxy.ts';
+import { loadSeeds } from '../validator/seeds.ts';
+import type { ValidatorConfig } from '../validator/validator.ts';
+
+/** A running service. */
+export interface Running {
+  readonly name: ServiceName;
+  readonly url: string;
+  /** Proxies only. */
+  readonly storage?: () => Promise<ProxyStorage>;
+  readonly copies?: () => Promise<CopyStatus | undefined>;
+  /** Proxies, and authorities that have joined a network. */
+  readonly verification?: () => Promise<VerificationView | undefined>;
+  /** Validators only. */
+  readonly status?: () => OrderingStatus;
+  /** Validators only. Writes a snapshot of the ledger to a new folder. */
+  readonly copyLedger?: (folder: string) => Promise<void>;
+  stop(): Promise<void>;
+}
+
+/** Starts the service in `home`. If an error later ends the running service, `onFailure` is called with that error. */
+export async function startService(
+  home: string,
+  lock: DocumentLock,
+  log: ServiceLog,
+  onFailure: (error: unknown) => void = () => undefined,
+): Promise<Running> {
+  await readServiceDescription(home); // fail before the passphrase is checked
+  return startOpened(await HomeStore.open(home, lock), log, onFailure);
+}
+
+/**
+ * Starts a service from a home that is already open. This avoids unlocking the home again, which is slow.
+ * The home is closed when the service stops.
+ * @param blockClock The clock from which a validator takes the timestamps of its blocks.
+ * @param timers The timers on which a PKG or proxy follows the network file, judges sales and deletes old data.
+ */
+export async function startOpened(
+  store: HomeStore,
+  log: ServiceLog,
+  onFailure: (error: unknown) => void = () => undefined,
+  blockClock: Clock = systemClock,
+  timers?: Timers,
+): Promise<Running> {
+  try {
+    const description = await readServiceDescription(store.folder);
+    const running =
+      description.service === 'validator'
+        ? await startOrderingValidator(description, store, log, onFailure, blockClock)
+        : await startPkgOrProxy(description, store, log, onFailure, timers);
+    // With TLS, the service listens on all interfaces, so report the URL with the host name from its certificate.
+    return description.listen.tls === undefined ? running : { ...running, url: addressFor(description.listen) };
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+/** All validators in this process use the same signature cache. */
+let verify: Verify | undefined;
+/** All validators in this process use the same cache of decoded blocks. */
+let blocks: ProposedBlocks | undefined;
+
+async function startOrderingValidator(
+  { listen, listenForPeers }: Extract<ServiceDescription, { service: 'validator' }>,
+  store: HomeStore,
+  log: ServiceLog,
+  onFailure: (error: unknown) => void,
+  clock: Clock,
+): Promise<Running> {
+  const home = store.folder;
+  // Import on demand, so a process loads only the code of the services that it runs.
+  const { start } = await import('../validator/validator.ts');
+  const { startRbftOrdering } = await import('../../adapters/validator/rbft-ordering.ts');
+  const { rememberingVerifier } = await import('../../adapters/system/node-ed25519.ts');
+  const { openValidatorKeys } = await import('../validator/state.ts');
+  const document = await readGenesisFile(join(home, 'genesis.json'));
+  const keys = await openValidatorKeys(homeDocuments(store), home);
+  const seeds = await loadSeeds(homeDocuments(store));
+  const { ProposedBlocks } = await import('../../adapters/validator/proposed-blocks.ts');
+  verify ??= rememberingVerifier();
+  const shared = verify;
+  const { replacingDamaged } = await import('../../adapters/ledger/ledger-folder.ts');
+  const config: ValidatorConfig = {
+    folder: join(home, 'ledger'),
+    genesis: document,
+    clock,
+    verify: shared,
+    ...(await listenAddress(listen, store, log)),
+    log: (line) => log({ event: 'validator', data: { line } }),
+    onFailure,
+    order: (ledger, { keccak256, store: ledgerStore, copyPlace, onFailure: onOrderingFailure }) => {
+      blocks ??= new ProposedBlocks(keccak256);
+      return startRbftOrdering({
+        ledger,
+        store: ledgerStore,
+        copyPlace,
+        folder: home,
+        keys,
+        validators: document.validators,
+        seeds,
+        listen: listenForPeers,
+        keccak256,
+        blocks,
+        verify: shared,
+        onEvent: (event) => log({ event: event.kind, data: loggedOf(event) }),
+        onFailure: onOrderingFailure,
+      });
+    },
+  };
+  const validator = await replacingDamaged(
+    config.folder,
+    () => start(config),
+    (keptIn) => log({ event: 'ledger-damaged', data: { keptIn } }),
+  );
+  return {
+    name: 'validator',
+    status: () => validator.status() as OrderingStatus,
+    url: validator.rpcUrl,
+    copyLedger: (folder) => validator.copyLedger(folder),
+    stop: async () => {
+      await validator.stop();
+      await store.close();
+    },
+  };
+}
+
+async function listenAddress(
+  { host, port, publicHosts, tls, front }: ServicePlace,
+  store: HomeStore,
+  log: ServiceLog,
+): Promise<ListenAddress> {
+  return {
+    host,
+    port,
+    front,
+    ...(publicHosts && { publicHosts }),
+    ...(tls && { tls: tls === 'sealed' ? await servedCertificate(store, log) : tls }),
+  };
+}
+
+/** Returns the log fields of an event. Proofs of misbehaviour are left out, because the chain records them. */
+function loggedOf(event: OrderingEvent): Record<string, string | number> {
+  if (event.kind !== 'misbehaviour') return { ...event };
+  return { kind: event.evidence.kind, accused: event.accused, epoch: event.epoch };
+}
+
+type PkgOrProxy =
+  (Extract<ServiceDescription, { service: 'pkg' }> & { readonly keeper: Keeper }) | Extract<ServiceDescription, { service: 'proxy' }>;
+
+async function startPkgOrProxy(
+  description: Exclude<ServiceDescription, { service: 'validator' }>,
+  store: HomeStore,
+  log: ServiceLog,
+  onFailure: (error: unknown) => void,
+  timers?: Timers,
+): Promise<Running> {
+  const kind = description.service === 'pkg' ? { ...description, keeper: startKeeper(store) } : description;
+  const stopKeeper = async () => (kind.service === 'pkg' ? kind.keeper.stop() : undefined);
+  const service = await startRestartable(
+    async (restart) => (await startWithoutNetwork(kind, store, log, restart)) ?? startInNetwork(kind, store, log, restart, timers),
+    onFailure,
+  ).catch(async (error: unknown) => {
+    await stopKeeper();
+    throw error;
+  });
+  const { name, url, storage } = await service.current();
+  return {
+    name,
+    url,
+    verification: async () => (await service.current()).verification?.(),
+    copies: async () => (await service.current()).copies?.(),
+    ...(storage && { storage: async () => ((await service.current()).storage ?? storage)() }),
+    stop: () =>
+      service
+        .stop()
+        .finally(stopKeeper)
+        .finally(() => store.close()),
+  };
+}
+
+/** Starts an authority that has not joined a network. Returns null for any other service. */
+async function startWithoutNetwork(
+  description: PkgOrProxy,
+  store: HomeStore,
+  log: ServiceLog,
+  restart: () => void,
+): Promise<Running | null> {
+  const home = store.folder;
+  if (description.service !== 'pkg' || description.card === undefined || existsSync(join(home, 'network.json'))) return null;
+  const { startNewcomer } = await import('../authority/newcomer.ts');
+  const ports = { documents: homeDocuments(store), engine: await createMclEngine(), clock: systemClock, random: systemRandom, log };
+  // A node's own validator has no chain before the founding or invitation is approved.
+  const rpcUrl = description.listen.front === undefined ? description.rpcUrl : undefined;
+  const config = { ...description, ...ports, home, rpcUrl, listen: await listenAddress(description.listen, store, log) };
+  return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
+}
+
+/**
+ * Starts a PKG or proxy that belongs to a network.
+ * If the PKG is later split into several authorities, the network gets a new `EntityRegistry`.
+ * The service then calls `restart`, because its chain readers cannot switch to another registry.
+ */
+async function startInNetwork(
+  description: PkgOrProxy,
+  store: HomeStore,
+  log: ServiceLog,
+  restart: () => void,
+  timers?: Timers,
+): Promise<Running> {
+  const home = store.folder;
+  const rpcUrl = description.service === 'pkg' ? description.rpcUrl : undefined;
+  const followed = new FollowedNetwork(home, await networkIn(home), rpcUrl);
+  const { network } = followed;
+  const { chainId, confirmations } = network.chain;
+  const provider = providerOf(network, { rpcUrl, trust: trustIn(home), log });
+  const engine = await createMclEngine();
+  const hasMarket = network.markets.length > 0;
+  const index = new ChainIndex(provider, followed, home);
+  const trade = indexedMarkets(index);
+  const common = {
+    listen: await listenAddress(description.listen, store, log),
+    networkFile: () => followed.text,
+    home,
+    documents: homeDocuments(store),
+    engine,
+    chain: serviceChainReader(index),
+    freshness: provider.follower === null ? undefined : freshnessOf(provider.follower),
+    network: { chainId: BigInt(chainId), ...network.contracts },
+    clock: systemClock,
+    timers,
+    random: systemRandom,
+    log,
+  };
+  const shutDown = async (running: RunningService): Promise<void> => {
+    await followed.stop();
+    index.close(); // first, because the service would wait for an index that is being built
+    await running.stop();
+    provider.destroy();
+  };
+  const verification = () => verificationOf(provider);
+  const abandon = (error: unknown): never => {
+    index.close();
+    provider.destroy();
+    throw error;
+  };
+  const onRenewed = () => {
+    provider.adopt(followed.network);
+    if (followed.network.agreement !== network.agreement) return restart();
+    if (followed.network.contracts.entityRegistry !== network.contracts.entityRegistry) restart();
+  };
+  if (description.service === 'pkg') {
+    const { startPkg } = await import('../authority/pkg/pkg.ts');
+    const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
+    const pkg = await startPkg({
+      ...common,
+      followed,
+      provider,
+      trade,
+      sender,
+      authorities: network.authorities ? createAuthoritiesReader(provider, network.authorities.contract, confirmations) : null,
+      operatorKey: description.operatorKey,
+      card: description.card,
+      keeper: description.keeper,
+      rpcUrl,
+    }).catch(abandon);
+    followed.start('pkg', log, onRenewed, timers);
+    return { name: 'pkg', url: pkg.url, verification, stop: () => shutDown(pkg) };
+  }
+  const { startProxy } = await import('../proxy/proxy.ts');
+  const artifactsFolder = artifactsOf(home, description.artifactsFolder);
+  const missing = Object.entries(network.circuits)
+    .filter(([, files]) =>
+      [files.witnessCalculator, files.provingKey].some(({ sha256 }) => !existsSync(join(artifactsFolder, sha256.slice(2)))),
+    )
+    .map(([circuit]) => circuit);
+  if (missing.length > 0) log({ event: 'proving-keys-missing', data: { folder: artifactsFolder, circuits: missing.join(', ') } });
+  const proxy = await startProxy({
+    ...common,
+    chain: withJudges(common.chain, followed),
+    artifactsFolder,
+    quotas: () => readServiceDescription(home).then((read) => (read.service === 'proxy' && read.quotas) || {}),
+    ...(hasMarket && { sales: { trade, index }, copying: { followed } }),
+    parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
+  }).catch(abandon);
+  followed.start('proxy', log, onRenewed, timers);
+  const stopCopying = copyKeyFiles(artifactsFolder, followed, log);
+  return {
+    name: 'proxy',
+    url: proxy.url,
+    verification,
+    storage: () => proxy.storage(),
+    copies: () => proxy.copies(),
+    stop: () => stopCopying().then(() => shutDown(proxy)),
+  };
+}

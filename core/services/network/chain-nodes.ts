@@ -1,0 +1,83 @@
+/**
+ * Checks a change to the network file's list of chain nodes.
+ * An operator runs these checks before proposing the change, and each authority runs them before signing the change.
+ */
+import { providerOf } from '../../adapters/chain/connect.ts';
+import { asking } from '../../adapters/chain/contract-events.ts';
+import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { CHAIN_NODES_MAX, isValidAgreement, type Network, serviceUrl } from '../../sharing/network-file.ts';
+
+export interface NodeChange {
+  readonly add: readonly string[];
+  readonly remove: readonly string[];
+  readonly agreement?: number | undefined;
+}
+
+/** Returns the remaining nodes in their current order, followed by the added nodes. @throws AppError `NETWORK_PLAN_INVALID` */
+export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add, remove }: NodeChange): string[] {
+  if ([...add, ...remove].some((url) => !serviceUrl.safeParse(url).success || /[\s\p{C}]/u.test(url)))
+    refuse(say`The address of a node must begin with https://, or with http:// for a node on this machine.`);
+  const has = (urls: readonly string[], url: string) => urls.some((other) => new URL(other).href === new URL(url).href);
+  const isLocal = (url: string) => loopbackHosts.includes(new URL(url).hostname);
+  const next = chain.rpcUrls.filter((url) => !has(remove, url));
+  for (const url of add) {
+    if (has(remove, url)) refuse(say`The chain node at ${url} cannot be both added and removed.`);
+    if (isLocal(url) && !isLocal(pkg.url)) refuse(say`Other machines cannot reach the chain node at ${url}.`);
+    if (!has(next, url)) next.push(url);
+  }
+  if (next.length === 0 || next.length > CHAIN_NODES_MAX) refuse(say`A network must list 1 to ${CHAIN_NODES_MAX} chain nodes.`);
+  return next;
+}
+
+/**
+ * Returns the network file's `agreement` for the nodes `rpcUrls`, or undefined for 1. A majority stays one when the list changes.
+ * @throws AppError `NETWORK_PLAN_INVALID`
+ */
+export function nextAgreement({ chain, agreement = 1 }: Network, rpcUrls: readonly string[], wanted?: number): number | undefined {
+  if (wanted !== undefined && chain.genesisHash !== null)
+    refuse(say`Only an external chain has an agreement. On this network's own chain, programs verify each answer.`);
+  const majority = Math.floor(rpcUrls.length / 2) + 1;
+  const next = wanted ?? (isValidAgreement(agreement, rpcUrls) ? agreement : Math.max(2, majority));
+  if (!isValidAgreement(next, rpcUrls))
+    refuse(say`An agreement of ${next} does not fit the number of chain nodes, which is ${rpcUrls.length}. Choose a majority, or 1.`);
+  return next === 1 ? undefined : next;
+}
+
+/**
+ * Checks that every added node serves this network's chain. If no node is added, at least one of the remaining nodes must serve it.
+ * With an `agreement`, that many nodes must also give the same answers, because the change could not be undone otherwise.
+ * @throws AppError `NETWORK_PLAN_INVALID`
+ */
+export async function requireServingNodes(network: Network, next: string[], agreement?: number): Promise<void> {
+  const added = next.filter((url) => !network.chain.rpcUrls.includes(url));
+  const lists = added.map((url) => [url]);
+  if (added.length === 0 || agreement !== undefined) lists.push(next);
+  for (const rpcUrls of lists) {
+    const needed = rpcUrls === next ? agreement : undefined;
+    const provider = providerOf({ ...network, ownNode: undefined, agreement: needed, chain: { ...network.chain, rpcUrls } });
+    try {
+      await checkNetworkOnChain(provider, network);
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      // A node with the right genesis block differs from the file only until it has caught up.
+      if (error.code === 'NETWORK_CHAIN_MISMATCH' && (await hasGenesisOf(provider, network)))
+        refuse(say`The chain node at ${rpcUrls.join(', ')} is still catching up with the chain.`);
+      refuse(say`This network's chain is not available at ${rpcUrls.join(', ')}. ${error.sentences.what}`);
+    } finally {
+      provider.destroy();
+    }
+  }
+}
+
+const hasGenesisOf = asking(
+  async (provider: ChainProvider, { chain }: Network) =>
+    chain.genesisHash !== null && (await provider.getBlock(0))?.hash === chain.genesisHash,
+);
+
+function refuse(what: Sentence): never {
+  throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
+}

@@ -1,0 +1,18 @@
+/** Tells whether a network has a market for new trades. */
+import { AppError } from '../../base/app-error.ts';
+import type { Network } from '../../sharing/network-file.ts';
+
+/** Whether the network has a market of version 2. */
+export function tradesByVersion2({ network }: { readonly network: Network }): boolean {
+  return network.markets.length > 0;
+}
+
+/** Checks that the network has a version 2 market, which new trades need. @throws AppError `NETWORK_NOT_UPGRADED` */
+export function requireUpgraded(participant: { readonly network: Network }): void {
+  if (tradesByVersion2(participant)) return;
+  throw new AppError('NETWORK_NOT_UPGRADED', {
+    what: 'This network has no market for new requests and offers yet.',
+    consequence: 'Nothing was sent. Open trades continue.',
+    remedy: 'Ask its operator to upgrade the network. Vouchsafe detects the upgrade automatically.',
+  });
+}

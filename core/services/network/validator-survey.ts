@@ -1,0 +1,236 @@
+/**
+ * Combines the validators' status reports. The result shows which validators are leaders, which are behind and which are offline.
+ * The result also shows how many more failures the network tolerates. In this file, "member" means a validator in a group.
+ */
+
+import { type ReportedFault, reportedFault, ValidatorClient, type ValidatorStatus } from '../../adapters/chain/validator-client.ts';
+import { askAll } from '../../adapters/http/connection/several-hosts.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { groupMembersMax, groupMembersMin } from '../../consensus/limits.ts';
+import { type Resilience, resilienceOf } from '../../consensus/resilience.ts';
+import { clockDriftSecondsMax, lagMax } from '../../ledger/limits.ts';
+import { issuerAt } from '../../sharing/network-certificates.ts';
+import { chainNodesOf, type Network } from '../../sharing/network-file.ts';
+
+/** After this timeout a validator counts as unreachable. */
+export const timeoutMs = 5_000;
+
+/** A validator and its answer to the status query. `key` is the validator's key from the genesis document, or null if unknown. */
+export interface AskedValidator {
+  readonly key: Hex | null;
+  readonly url: string;
+  readonly answer: { readonly status: ValidatorStatus } | { readonly fault: ReportedFault };
+}
+
+/**
+ * The state of a validator.
+ * - `alone`: the validator answers, but is disconnected from most other reachable validators.
+ * - `mute`: the validator has stopped signing, because votes that it has already sent may be missing from its log.
+ * The survey cannot query a validator that the network file does not list.
+ * Such a validator counts as `running` if most of the reachable validators are connected to it, and have seen that it has caught up.
+ */
+export type MemberState = 'running' | 'behind' | 'alone' | 'mute' | 'unreachable';
+
+/** A connection to a peer, as the validator reports it. */
+interface MemberPeer {
+  readonly key: Hex;
+  readonly address: string;
+  readonly isConnected: boolean;
+  readonly sent: number;
+  readonly received: number;
+  readonly dropped: number;
+  readonly refused: number;
+  readonly fault: ReportedFault | null;
+}
+
+/** The status of one validator. */
+interface MemberStanding {
+  readonly key: Hex;
+  /** The validator's JSON-RPC URL, or null if unknown. */
+  readonly url: string | null;
+  /** The validator's role in its group. Null if the validator is unreachable, or if its group has no leader. */
+  readonly role: 'leader' | 'supervisor' | 'follower' | null;
+  readonly state: MemberState;
+  /** The reported height, or null if the validator did not answer. */
+  readonly height: number | null;
+  /** The number of blocks by which this validator is behind the highest reported height. */
+  readonly lag: number | null;
+  readonly epoch: number | null;
+  readonly view: number | null;
+  readonly term: number | null;
+  /** How far the validator's clock is ahead of ours (negative if behind). Null if the difference is within the allowed clock drift. */
+  readonly clockAheadSeconds: number | null;
+  readonly peers: readonly MemberPeer[];
+  /** The number of incoming connections that this validator refused because the caller was not a validator of this network. */
+  readonly strangersRefused: number;
+  /**
+   * The reason why the validator does not answer, or an error on one of its connections.
+   * If several connections have errors, a connection to a reachable peer takes priority.
+   */
+  readonly fault: ReportedFault | null;
+}
+
+export interface NetworkSurvey {
+  readonly epoch: number;
+  readonly view: number;
+  readonly height: number;
+  /** The index of the group that proposes blocks. */
+  readonly primary: number;
+  readonly groups: readonly (readonly MemberStanding[])[];
+  /** The allowed size of a group. */
+  readonly groupMembersMin: number;
+  readonly groupMembersMax: number;
+  readonly resilience: Resilience;
+}
+
+/**
+ * Queries all validators that the network file lists, and the company's own node.
+ * The optional `members` holds the validator keys from the genesis document, with one list for each group.
+ */
+export async function surveyNetwork(network: Network, members: readonly (readonly Hex[])[] = []): Promise<NetworkSurvey> {
+  const urls = chainNodesOf(network);
+  const outcomes = await askAll(urls, (url, signal) => new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).status());
+  const askedAt = (url: string): AskedValidator => {
+    const outcome = outcomes[urls.indexOf(url)] as (typeof outcomes)[number];
+    if (outcome.status === 'fulfilled') return { key: null, url, answer: { status: outcome.value } };
+    const error: unknown = outcome.reason;
+    if (!isAppError(error)) throw error;
+    return { key: null, url, answer: { fault: { code: error.code, ...error.sentences, data: error.data } } };
+  };
+  const listed = withGenesisKeys(network.chain.rpcUrls.map(askedAt), members.flat());
+  const own = urls.filter((url) => !network.chain.rpcUrls.includes(url)).map(askedAt);
+  return surveyOf(members, [...listed, ...own], systemClock.nowMs());
+}
+
+/**
+ * Assigns the keys of the genesis document to the queried validators: the first key to the first validator, and so on.
+ * This works for a new network. Its network file lists all validators on one host, in the order of the genesis document.
+ * If the list in the network file has changed since then, the function assigns no keys.
+ */
+export function withGenesisKeys(asked: readonly AskedValidator[], keys: readonly Hex[]): readonly AskedValidator[] {
+  const isOriginal =
+    asked.length === keys.length &&
+    new Set(asked.map(({ url }) => new URL(url).hostname)).size === 1 &&
+    asked.every(({ answer }, position) => 'fault' in answer || answer.status.key === keys[position]);
+  return isOriginal ? asked.map((validator, position) => ({ ...validator, key: keys[position] as Hex })) : asked;
+}
+
+/**
+ * Returns whether the network can make blocks, which is the case if enough groups can vote.
+ * Returns null if the network uses an external chain, or if no validator answers.
+ */
+export async function networkMakesBlocks(network: Network): Promise<boolean | null> {
+  if (network.chain.genesisHash === null) return null;
+  const { groups, resilience } = await surveyNetwork(network);
+  return groups.length === 0 ? null : resilience.makesBlocks;
+}
+
+/**
+ * Combines the validators' answers. `members` holds the validator keys from the genesis document, with one list for each group.
+ * The function uses `members` only if no answer lists the current validators.
+ */
+export function surveyOf(members: readonly (readonly Hex[])[], asked: readonly AskedValidator[], nowMs: number): NetworkSurvey {
+  const statuses = asked.flatMap(({ answer }) => ('status' in answer ? [answer.status] : []));
+  const newest = statuses.toSorted((left, right) => right.epoch - left.epoch || right.height - left.height)[0];
+  const epoch = newest?.epoch ?? 0;
+  const height = Math.max(0, ...statuses.map((status) => status.height));
+  // Use the view number that most validators report, because a single validator may be ahead or stuck.
+  const view = commonest(statuses.filter((status) => status.epoch === epoch).map((status) => status.view));
+  const responding = new Set(statuses.map(({ key }) => key));
+  // A node that is far behind does not know the present validators.
+  const witnesses = statuses.filter((status) => status.epoch === epoch);
+  const groups = (newest?.groups ?? members).map((group) => {
+    const leads = statuses
+      .filter(({ key, leader }) => leader !== null && group.includes(key))
+      .toSorted((left, right) => right.term - left.term)[0];
+    return group.map((key) => standingOf(key, asked, { leads, height, responding, seen: stateSeenBy(witnesses, key), nowMs }));
+  });
+  const strengths = groups.map((group) => ({
+    members: group.length,
+    able: group.filter(({ state }) => state === 'running').length,
+  }));
+  const resilience = resilienceOf(strengths);
+  return { epoch, view, height, primary: view % groups.length, groups, groupMembersMin, groupMembersMax, resilience };
+}
+
+interface Surroundings {
+  /** The status report that identifies the group's leader in the newest term. */
+  readonly leads: ValidatorStatus | undefined;
+  readonly height: number;
+  readonly responding: ReadonlySet<Hex>;
+  /** The validator's state according to most of the reachable validators. */
+  readonly seen: MemberState;
+  readonly nowMs: number;
+}
+
+function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberState {
+  const connections = witnesses.flatMap(({ peers }) => peers.find(({ name, state }) => name === key && state === 'connected') ?? []);
+  if (2 * connections.length <= witnesses.length) return 'unreachable';
+  // Older releases have no opinion.
+  const opinions = connections.flatMap(({ isCaughtUp }) => isCaughtUp ?? []);
+  return opinions.length === 0 || 2 * opinions.filter(Boolean).length > opinions.length ? 'running' : 'behind';
+}
+
+function standingOf(key: Hex, asked: readonly AskedValidator[], surroundings: Surroundings): MemberStanding {
+  const { leads, height, responding, seen, nowMs } = surroundings;
+  const role = leads === undefined ? null : leads.leader === key ? 'leader' : leads.supervisor === key ? 'supervisor' : 'follower';
+  const found =
+    asked.find(({ answer }) => 'status' in answer && answer.status.key === key) ??
+    asked.find((validator) => validator.key === key && 'fault' in validator.answer);
+  // This validator's URL is unknown, so rely on the reports of its peers.
+  if (found === undefined) return { ...silent, key, url: null, fault: null, state: seen, role: seen === 'running' ? role : null };
+  if (!('status' in found.answer)) return { ...silent, key, url: found.url, fault: found.answer.fault };
+  const { status } = found.answer;
+  const lag = height - status.height;
+  const peers = status.peers.map(({ name, state, fault, ...peer }) => ({
+    key: name,
+    address: peer.address,
+    isConnected: state === 'connected',
+    sent: peer.sent,
+    received: peer.received,
+    dropped: peer.dropped,
+    refused: peer.refused,
+    fault: fault === null ? null : reportedFault(fault),
+  }));
+  const others = peers.filter((peer) => responding.has(peer.key));
+  const isAlone = 2 * others.filter(({ isConnected }) => isConnected).length < others.length;
+  const ahead = Math.round((status.nowMs - nowMs) / 1000);
+  return {
+    key,
+    url: found.url,
+    role,
+    state: status.isMute ? 'mute' : isAlone ? 'alone' : lag > lagMax ? 'behind' : 'running',
+    height: status.height,
+    lag,
+    epoch: status.epoch,
+    view: status.view,
+    term: status.term,
+    clockAheadSeconds: Math.abs(ahead) > clockDriftSecondsMax ? ahead : null,
+    peers,
+    strangersRefused: status.strangers.refused,
+    fault:
+      (others.find(({ fault }) => fault !== null) ?? peers.find(({ fault }) => fault !== null))?.fault ??
+      (status.strangers.fault === null ? null : reportedFault(status.strangers.fault)),
+  };
+}
+
+const silent = {
+  role: null,
+  state: 'unreachable',
+  height: null,
+  lag: null,
+  epoch: null,
+  view: null,
+  term: null,
+  clockAheadSeconds: null,
+  peers: [],
+  strangersRefused: 0,
+} as const;
+
+function commonest(values: readonly number[]): number {
+  const counts = new Map<number, number>();
+  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
+  return [...counts].toSorted(([left, leftCount], [right, rightCount]) => rightCount - leftCount || right - left)[0]?.[0] ?? 0;
+}

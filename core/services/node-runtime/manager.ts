@@ -1,0 +1,108 @@
+/**
+ * Runs a node. The manager unlocks the homes, gives each role its keys, relays files between the roles, and makes the scheduled backups.
+ * It knows the passphrase, so it talks to no other machine.
+ */
+import { join, resolve } from 'node:path';
+import { lockHome } from '../../adapters/home/home-lock.ts';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { repeatUntilAborted } from '../../adapters/system/polling.ts';
+import { toHex, utf8 } from '../../base/bytes.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { nodeAddress } from '../../sharing/nodes/card.ts';
+import { hasSchedule } from '../company/backup-schedule.ts';
+import { homesOf, type NodeSettings, readNode, roleNames } from '../company/node-folder.ts';
+import { failureLog } from '../node/failures.ts';
+import { homeKeys } from '../node/home-keys.ts';
+import { relayIn } from './relay.ts';
+import { superviseRole } from './role-process.ts';
+import type { RoleLaunch } from './roles/context.ts';
+import { POLL_MS, type Stoppable } from './roles/kept-service.ts';
+import { serveMetrics, startRole } from './roles/role.ts';
+
+interface NodeStart {
+  readonly home: string;
+  readonly lock: DocumentLock;
+  readonly log: ServiceLog;
+  /**
+   * The roles run as child processes by default. They can also run in this process, or as units of systemd with keys from a folder.
+   * A function gets each role's keys, and the caller starts the roles.
+   */
+  readonly roles?: 'processes' | 'inline' | { readonly keysFolder: string } | ((launch: RoleLaunch) => void);
+  /** If false, the manager needs `lock` only during its start. */
+  readonly makesBackups?: boolean;
+  /** The manager serves metrics at this port. The validators, the authority and the storage nodes use the next three. */
+  readonly metrics?: RoleLaunch['metrics'];
+}
+
+export interface RunningNode extends Stoppable {
+  readonly address: string;
+}
+
+/** @throws AppError `NODE_*`, `HOME_*`, `SEALED_WRONG_PASSPHRASE`, `SERVICE_PORT_TAKEN`, `SERVICE_NOT_LISTENING` */
+export async function startNode(options: NodeStart): Promise<RunningNode> {
+  const { home, log, makesBackups = true } = options;
+  const settings = await readNode(home);
+  const held = lockHome(home, 'node.lock');
+  const started: Stoppable[] = [];
+  const stop = async () => {
+    for (const part of started.splice(0).reverse()) await part.stop().catch(failureLog(log, 'stop-failed'));
+    held.release();
+  };
+  try {
+    const launches = await launchesOf(options, settings);
+    const relay = relayIn(home, log);
+    await relay();
+    const metrics = options.metrics && (await serveMetrics(options.metrics, log, home));
+    started.push({ stop: async () => metrics?.close() });
+    started.push(repeating(relay, failureLog(log, 'relay-failed')));
+    for (const launch of launches) started.push(await launchRole(launch, options));
+    for (const name of makesBackups ? ['', 'pkg', ...settings.storage] : [])
+      started.push(repeating((signal) => followSchedule(join(home, name), options, signal), failureLog(log, 'backup-failed')));
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  return { address: nodeAddress(settings.card), stop };
+}
+
+async function launchesOf({ home, lock, metrics }: NodeStart, settings: NodeSettings): Promise<RoleLaunch[]> {
+  const keyOf = homeKeys(home, lock);
+  const launches: RoleLaunch[] = [];
+  for (const [position, role] of roleNames.entries()) {
+    const launch: RoleLaunch = { role, home: resolve(home), keys: {} };
+    for (const name of homesOf(role, home, settings)) launch.keys[name] = toHex(await keyOf(name));
+    if (metrics !== undefined && role !== 'front') launch.metrics = { host: metrics.host, port: metrics.port && metrics.port + position };
+    launches.push(launch);
+  }
+  return launches;
+}
+
+async function launchRole(launch: RoleLaunch, { roles = 'processes', log }: NodeStart): Promise<Stoppable> {
+  if (roles === 'processes') return superviseRole(launch, log);
+  if (roles === 'inline') return startRole(launch, log);
+  if (typeof roles === 'function') roles(launch);
+  // All units have one user, so the file grants no access. Only systemd can read it, and it removes the folder at the end.
+  else await writeFileAtomically(join(roles.keysFolder, launch.role), utf8(JSON.stringify(launch)), 0o000);
+  return { stop: async () => undefined };
+}
+
+/** The code of backups loads only when there is a schedule. */
+async function followSchedule(home: string, { lock, log }: NodeStart, signal: AbortSignal): Promise<void> {
+  if (!hasSchedule(home)) return;
+  const { openForBackup } = await import('../backup/backup.ts');
+  const { keepBackingUp } = await import('../backup/scheduled-backups.ts');
+  await keepBackingUp({ home, open: () => openForBackup(home, lock), log, signal });
+}
+
+function repeating(step: (signal: AbortSignal) => Promise<void>, onFailure: (error: unknown) => void): Stoppable {
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const ended = repeatUntilAborted(() => step(signal), onFailure, { everyMs: POLL_MS, signal });
+  return {
+    stop() {
+      stopping.abort();
+      return ended;
+    },
+  };
+}

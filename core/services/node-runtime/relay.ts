@@ -1,0 +1,64 @@
+/** Carries what the authority has learnt to the other roles, because confined roles cannot see each other's homes. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { readNetworkFile } from '../../sharing/network-file.ts';
+import { everyProxy } from '../../sharing/network-proxies.ts';
+import { chainStateFile, type Duties, dutiesFile, dutiesIn } from '../company/duties.ts';
+import { putJson, putText, textIn } from '../company/files.ts';
+import { type NodeSettings, readNode } from '../company/node-folder.ts';
+import { writeRoleFiles } from '../node/role-files.ts';
+
+const sources = ['node.json', 'network.json', 'pkg/network.json', 'pkg/genesis.json', `pkg/${dutiesFile}`, chainStateFile];
+
+/** Returns a step that relays the files if one of them has changed. */
+export function relayIn(home: string, log: ServiceLog): () => Promise<void> {
+  let relayed: string | undefined;
+  return async () => {
+    const stats = sources.map((name) => statSync(join(home, name), { throwIfNoEntry: false }));
+    const stamp = stats.map((found) => `${found?.ino} ${found?.mtimeMs}`).join();
+    if (stamp === relayed) return;
+    await relay(home, log);
+    relayed = stamp;
+  };
+}
+
+async function relay(home: string, log: ServiceLog): Promise<void> {
+  const settings = await readNode(home);
+  await writeRoleFiles(home, settings);
+  const joined = await joinedFile(home, log);
+  const assigned = await dutiesIn(join(home, 'pkg'));
+  const genesis = await textIn(join(home, 'pkg', 'genesis.json'));
+  const networkFile = joined ?? (genesis === undefined ? assigned.networkFile : undefined);
+  await putJson(join(home, 'validators', dutiesFile), { networkFile, genesis, validators: assigned.validators } satisfies Duties);
+  if (networkFile !== undefined) await supplyStorage(home, settings, networkFile, assigned.storage ?? []);
+  const members = joined === undefined ? undefined : readNetworkFile(joined).network.authorities?.members;
+  if (members?.every(({ account }) => account !== settings.card.authority.account)) log({ event: 'node-removed', data: {} });
+}
+
+/** Updates the company's network file from the authority's. A node that has joined never changes its chain. */
+async function joinedFile(home: string, log: ServiceLog): Promise<string | undefined> {
+  const known = await textIn(join(home, 'network.json'));
+  const followed = await textIn(join(home, 'pkg', 'network.json'));
+  if (followed === undefined) return known;
+  const { name, serial } = readNetworkFile(followed).network;
+  if (known !== undefined && (!isSameChain(known, followed) || serial <= readNetworkFile(known).network.serial)) return known;
+  await putText(join(home, 'network.json'), followed);
+  if (known === undefined) log({ event: 'network-joined', data: { name } });
+  return followed;
+}
+
+/** A storage node starts when it has a network file, and then follows the network by itself. */
+async function supplyStorage(home: string, { card, storage }: NodeSettings, file: string, assigned: readonly string[]): Promise<void> {
+  const wanted = [...assigned, ...everyProxy(readNetworkFile(file).network).map(({ signingKey }) => signingKey)];
+  for (const [position, { signingKey }] of card.storage.entries()) {
+    if (!wanted.includes(signingKey)) continue;
+    const path = join(home, storage[position] as string, 'network.json');
+    const known = await textIn(path);
+    if (known === undefined || !isSameChain(known, file)) await putText(path, file);
+  }
+}
+
+function isSameChain(left: string, right: string): boolean {
+  return readNetworkFile(left).network.chain.genesisHash === readNetworkFile(right).network.chain.genesisHash;
+}

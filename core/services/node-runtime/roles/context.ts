@@ -1,0 +1,28 @@
+/** What a role is given. It gets the keys of its own homes, and never the passphrase. */
+import { z } from 'zod';
+import type { HomeStore } from '../../../adapters/home/home-store.ts';
+import type { ServiceLog } from '../../../adapters/http/server/http-service.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { roleNames } from '../../company/node-folder.ts';
+import type { Metrics } from '../../launch/metrics.ts';
+import type { Running } from '../../launch/service-home.ts';
+
+export const launchSchema = z.strictObject({
+  role: z.enum(roleNames),
+  /** The node's folder. */
+  home: z.string(),
+  /** The key of each home, by its name in that folder. */
+  keys: z.record(z.string(), hexOfLength(32)),
+  metrics: z.strictObject({ host: z.string(), port: z.int() }).optional(),
+});
+export type RoleLaunch = z.infer<typeof launchSchema>;
+
+export interface RoleContext {
+  readonly home: string;
+  readonly names: readonly string[];
+  readonly log: ServiceLog;
+  readonly metrics: Metrics | undefined;
+  /** The services that run now, by the name of their home. */
+  readonly services: Map<string, Running>;
+  open(name: string): Promise<HomeStore>;
+}

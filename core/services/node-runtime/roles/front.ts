@@ -1,0 +1,89 @@
+/** Runs a node's front on the members' port, and on the ports that it had before a move. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import { type FrontOptions, startFront } from '../../../adapters/http/server/front.ts';
+import { assert } from '../../../base/assert.ts';
+import { jsonIn, textIn } from '../../company/files.ts';
+import { frontListenOf, hostnameOf, LOOPBACK, type NodePlace } from '../../company/node-place.ts';
+import { certificatesIn } from '../../node/certificates.ts';
+import { failureLog } from '../../node/failures.ts';
+import { frontFile, frontSchema } from '../../node/role-files.ts';
+import type { RoleContext } from './context.ts';
+import { keepService, type Stoppable, stopAll } from './kept-service.ts';
+
+const SYSTEMD_FD = 3;
+
+export function startFrontRole(context: RoleContext): Promise<Stoppable> {
+  const settings = () => textIn(join(context.home, frontFile));
+  let hasStarted = false;
+  const start = async () => {
+    if (hasStarted && portFromSystemd() !== undefined) return endProcess();
+    const ports = await openPorts(context);
+    hasStarted = true;
+    return ports;
+  };
+  return keepService({ name: 'front', log: context.log, settings, start, mustStart: true });
+}
+
+/** A socket unit can open a port that the front may not open itself, such as 443. The socket's name is its port. */
+function portFromSystemd(): number | undefined {
+  const { LISTEN_PID, LISTEN_FDNAMES } = process.env;
+  return LISTEN_PID === String(process.pid) ? Number(LISTEN_FDNAMES) : undefined;
+}
+
+/** Only a new process gets systemd's socket again. */
+function endProcess(): Stoppable {
+  process.kill(process.pid, 'SIGTERM');
+  return { stop: async () => undefined };
+}
+
+async function openPorts({ home, log, open }: RoleContext): Promise<Stoppable> {
+  const settings = await jsonIn(join(home, frontFile), frontSchema);
+  assert(settings !== undefined, 'the front must have its settings');
+  const { places, routes, card } = settings;
+  const store = await open('front');
+  const fronts: Stoppable[] = [];
+  const stop = () => stopAll(fronts).finally(() => store.close());
+  try {
+    const sealed = await certificatesIn(homeDocuments(store));
+    const certificateOf = (place: NodePlace): FrontOptions['certificates'] => {
+      const host = hostnameOf(place);
+      // The certificate files of a former host may be gone.
+      const hasFiles = place.tls !== undefined && (place === places[0] || existsSync(place.tls.certificate));
+      const tls = hasFiles ? place.tls : sealed.find((entry) => entry.host === host)?.pair;
+      return tls === undefined ? [] : [{ host, tls }];
+    };
+    const serve = async (sharing: readonly NodePlace[]) => {
+      const place = sharing[0] as NodePlace;
+      const certificates = speaksTls(place) ? sharing.flatMap(certificateOf) : [];
+      const { reverseProxy } = place;
+      const { host, port } = frontListenOf(place);
+      fronts.push(
+        await startFront({
+          host,
+          port,
+          fd: port === portFromSystemd() ? SYSTEMD_FD : undefined,
+          certificates,
+          reverseProxy,
+          routes,
+          card: async () => card,
+          log,
+        }),
+      );
+    };
+    const [current = [], ...former] = Map.groupBy(places, (place) => frontListenOf(place).port).values();
+    await serve(current);
+    for (const sharing of former) await serve(sharing).catch(failureLog(log, 'former-port-closed'));
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  log({ event: 'ready', data: { service: 'front', url: card.url } });
+  return { stop };
+}
+
+function speaksTls(place: NodePlace): boolean {
+  const isBehindLocalProxy = place.reverseProxy !== undefined && frontListenOf(place).host === LOOPBACK;
+  return place.host !== undefined && !isBehindLocalProxy;
+}

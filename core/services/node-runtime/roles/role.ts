@@ -1,0 +1,38 @@
+/** Starts one role of a node in this process. Each role loads only its own code. */
+import { join } from 'node:path';
+import { HomeStore } from '../../../adapters/home/home-store.ts';
+import type { ServiceLog } from '../../../adapters/http/server/http-service.ts';
+import { fromHex, type Hex } from '../../../base/bytes.ts';
+import type { RoleContext, RoleLaunch } from './context.ts';
+import type { Stoppable } from './kept-service.ts';
+
+type RunningRole = Stoppable & Pick<RoleContext, 'services'>;
+
+const starters = {
+  front: async () => (await import('./front.ts')).startFrontRole,
+  validators: async () => (await import('./validators.ts')).startValidators,
+  authority: async () => (await import('./services.ts')).startAuthority,
+  storage: async () => (await import('./services.ts')).startStorage,
+};
+
+export async function startRole({ role, home, keys, metrics: address }: RoleLaunch, log: ServiceLog): Promise<RunningRole> {
+  const start = await starters[role]();
+  const metrics = address && (await serveMetrics(address, log));
+  const open = (name: string) => HomeStore.openWithKey({ folder: join(home, name), key: fromHex(keys[name] as Hex) });
+  const services: RoleContext['services'] = new Map();
+  try {
+    const running = await start({ home, names: Object.keys(keys), log, metrics, services, open });
+    return { services, stop: () => running.stop().finally(() => metrics?.close()) };
+  } catch (error) {
+    metrics?.close();
+    throw error;
+  }
+}
+
+/** With `folder`, the metrics include that folder's scheduled backups. */
+export async function serveMetrics({ host, port }: NonNullable<RoleLaunch['metrics']>, log: ServiceLog, folder?: string) {
+  const { Metrics } = await import('../../launch/metrics.ts');
+  const metrics = new Metrics(folder);
+  log({ event: 'metrics', data: { url: await metrics.listen(host, port) } });
+  return metrics;
+}

@@ -1,0 +1,50 @@
+/** Runs the services in a role's homes, with the code of `vouchsafe validator|pkg|proxy`. */
+import { join } from 'node:path';
+import { readNetworkFile } from '../../../sharing/network-file.ts';
+import { textIn } from '../../company/files.ts';
+import { readServiceDescription } from '../../hosting/service-description.ts';
+import { type Running, startOpened } from '../../launch/service-home.ts';
+import type { RoleContext } from './context.ts';
+import { keepService, type ServicePlan, type Stoppable, stopAll } from './kept-service.ts';
+
+export function startAuthority(context: RoleContext): Promise<Stoppable> {
+  return keepService(serviceIn(context, 'pkg'));
+}
+
+/** A storage node waits until the manager gives it a network file. */
+export async function startStorage(context: RoleContext): Promise<Stoppable> {
+  const kept: Stoppable[] = [];
+  for (const name of context.names) {
+    const plan = serviceIn(context, name);
+    const settings = async () => {
+      const own = await plan.settings();
+      const file = await textIn(join(context.home, name, 'network.json'));
+      return file && `${readNetworkFile(file).network.chain.genesisHash} ${own}`;
+    };
+    kept.push(await keepService({ ...plan, settings }));
+  }
+  return { stop: () => stopAll(kept) };
+}
+
+export function serviceIn({ home, log: roleLog, metrics, services, open }: RoleContext, name: string): ServicePlan<Running> {
+  const folder = join(home, name);
+  const log = metrics?.counting(folder, roleLog) ?? roleLog;
+  return {
+    name,
+    log,
+    // A storage node reads its quotas while it runs.
+    settings: async () => JSON.stringify({ ...(await readServiceDescription(folder)), quotas: undefined }),
+    async start(onFailure) {
+      const service = await startOpened(await open(name), log, onFailure);
+      await metrics?.add(folder, service);
+      services.set(name, service);
+      log({ event: 'ready', data: { service: service.name, home: name } });
+      const stop = () => {
+        services.delete(name);
+        metrics?.remove(folder);
+        return service.stop();
+      };
+      return { ...service, stop };
+    },
+  };
+}

@@ -1,0 +1,56 @@
+/** Finds the chain that a node's validators must follow, and prepares a validator's home for it. */
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import type { HomeStore } from '../../../adapters/home/home-store.ts';
+import { readGenesisFile } from '../../../adapters/ledger/genesis-file.ts';
+import { systemRandom } from '../../../adapters/system/system-random.ts';
+import { voteLogName } from '../../../adapters/validator/vote-log.ts';
+import { tryParseJson } from '../../../base/json.ts';
+import { once } from '../../../base/once.ts';
+import { genesisHash, parseGenesisDocument } from '../../../ledger/genesis.ts';
+import { readNetworkFile } from '../../../sharing/network-file.ts';
+import type { Duties } from '../../company/duties.ts';
+import { putJson } from '../../company/files.ts';
+import type { Chain } from '../../validator/creation.ts';
+import { saveSeeds, seedsDocument } from '../../validator/seeds.ts';
+import { beginVotesAnew } from '../../validator/state.ts';
+
+interface ChainSource {
+  readonly hash: string | null;
+  /** The keys in the genesis document of a founding that is under way. */
+  readonly founders: readonly string[];
+  fetch(): Promise<Chain>;
+}
+
+/** Returns undefined while the node waits for a network. */
+export function chainSource(duties: Duties): ChainSource | undefined {
+  if (duties.networkFile !== undefined) {
+    const { network } = readNetworkFile(duties.networkFile);
+    const fetch = once(async () => (await import('../../validator/creation.ts')).chainOf(network));
+    return { hash: network.chain.genesisHash, founders: [], fetch };
+  }
+  if (duties.genesis === undefined) return undefined;
+  const genesis = parseGenesisDocument(tryParseJson(duties.genesis));
+  return { hash: genesisHash(genesis), founders: genesis.validators.flat().map(({ key }) => key), fetch: async () => ({ genesis }) };
+}
+
+export async function chainHashIn(folder: string): Promise<string | undefined> {
+  const path = join(folder, 'genesis.json');
+  return existsSync(path) ? genesisHash(await readGenesisFile(path)) : undefined;
+}
+
+/** Writes `genesis.json` last, so an interrupted call is repeated. */
+export async function prepareValidator(store: HomeStore, { genesis, seeds }: Chain): Promise<void> {
+  const { folder } = store;
+  const documents = homeDocuments(store);
+  const earlier = await chainHashIn(folder);
+  if (earlier !== undefined && earlier !== genesisHash(genesis)) {
+    // The earlier founding or invitation was abandoned. It may be approved again, so the new vote log counts as incomplete.
+    for (const name of ['ledger', 'ledger-next', voteLogName]) await rm(join(folder, name), { recursive: true, force: true });
+    await beginVotesAnew(documents, folder, systemRandom);
+  }
+  await (seeds === undefined ? documents.remove(seedsDocument) : saveSeeds(documents, seeds));
+  await putJson(join(folder, 'genesis.json'), genesis);
+}

@@ -1,0 +1,122 @@
+/**
+ * Runs a node's validators. They wait for a founding or an invitation, and then follow the chain as learners until it lists them.
+ * A validator runs while its home has `genesis.json`. Every layout uses the first three, and the others run only when needed.
+ */
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { repeatUntilAborted } from '../../../adapters/system/polling.ts';
+import { groupMembersMin } from '../../../consensus/limits.ts';
+import { listedValidatorSchema } from '../../../ledger/validators.ts';
+import { type ChainState, chainStateFile, dutiesIn } from '../../company/duties.ts';
+import { jsonIn, putJson } from '../../company/files.ts';
+import { endpointHome, validatorHomes } from '../../company/node-folder.ts';
+import type { Running } from '../../launch/service-home.ts';
+import { failureLog } from '../../node/failures.ts';
+import { serveLedgerCopies } from '../../node/ledger-copies.ts';
+import type { RoleContext } from './context.ts';
+import { keepService, POLL_MS, type Stoppable, stopAll } from './kept-service.ts';
+import { serviceIn } from './services.ts';
+import { chainHashIn, chainSource, prepareValidator } from './validator-chain.ts';
+
+/** A replaced validator keeps running for this long, because a peer that missed the change may know only this one. */
+const RETIRE_MS = 60_000;
+
+export async function startValidators(context: RoleContext): Promise<Stoppable> {
+  const validators = new Validators(context);
+  try {
+    await validators.start();
+  } catch (error) {
+    await validators.stop();
+    throw error;
+  }
+  return validators;
+}
+
+class Validators {
+  readonly #context: RoleContext;
+  readonly #stopping = new AbortController();
+  readonly #kept = new Map<string, Stoppable & { current(): Running | undefined }>();
+  /** The consensus key, the genesis hash and the time of the last use of each home. */
+  readonly #keys = new Map<string, string>();
+  readonly #chains = new Map<string, string | undefined>();
+  readonly #neededAtMs = new Map<string, number>();
+  #copies: Stoppable | undefined;
+  #reconciling: Promise<void> | undefined;
+
+  constructor(context: RoleContext) {
+    this.#context = context;
+  }
+
+  async start(): Promise<void> {
+    const { home, names, log } = this.#context;
+    for (const name of names) {
+      const listed = await jsonIn(join(home, name, 'validator.json'), listedValidatorSchema);
+      if (listed !== undefined) this.#keys.set(name, listed.key);
+      if (!validatorHomes.includes(name) || existsSync(join(home, name, 'genesis.json'))) await this.#run(name);
+    }
+    this.#copies = await serveLedgerCopies(home, () => this.#running(), log);
+    const pace = { everyMs: POLL_MS, signal: this.#stopping.signal };
+    this.#reconciling = repeatUntilAborted(() => this.#reconcile(), failureLog(log, 'validators-waiting'), pace);
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#reconciling;
+    await this.#copies?.stop();
+    await stopAll([...this.#kept.values()]);
+  }
+
+  async #reconcile(): Promise<void> {
+    const { home, open } = this.#context;
+    const listed = await this.#listedKeys();
+    const duties = await dutiesIn(join(home, 'validators'));
+    const source = chainSource(duties);
+    if (source === undefined) return;
+    const wanted = [...source.founders, ...(duties.validators ?? []), ...(listed ?? [])];
+    for (const [position, name] of validatorHomes.entries()) {
+      const isNeeded = position < groupMembersMin || wanted.includes(this.#keys.get(name) as string);
+      if (isNeeded || listed === undefined) this.#neededAtMs.set(name, performance.now());
+      if (this.#kept.has(name) && this.#chains.get(name) !== source.hash) await this.#end(name);
+      if (isNeeded && !this.#kept.has(name)) {
+        const chain = await source.fetch();
+        const store = await open(name);
+        await prepareValidator(store, chain).finally(() => store.close());
+        await this.#run(name);
+      }
+      if (this.#kept.has(name) && performance.now() > (this.#neededAtMs.get(name) as number) + RETIRE_MS) await this.#retire(name);
+    }
+  }
+
+  /** Records the chain's validators and returns their keys. Returns undefined while the endpoint is behind. */
+  async #listedKeys(): Promise<string[] | undefined> {
+    const status = this.#kept.get(endpointHome)?.current()?.status?.();
+    if (!status?.isCaughtUp) return undefined;
+    const running = this.#running().flatMap((service) => service.status?.().key ?? []);
+    const state: ChainState = { groups: status.groups, own: [...new Set([...this.#keys.values(), ...running])] };
+    await putJson(join(this.#context.home, chainStateFile), state);
+    return status.groups.flat();
+  }
+
+  #running(): Running[] {
+    return [...this.#kept.values()].flatMap((kept) => kept.current() ?? []);
+  }
+
+  async #run(name: string): Promise<void> {
+    this.#chains.set(name, await chainHashIn(join(this.#context.home, name)));
+    this.#neededAtMs.set(name, performance.now());
+    this.#kept.set(name, await keepService(serviceIn(this.#context, name)));
+  }
+
+  async #end(name: string): Promise<void> {
+    await this.#kept.get(name)?.stop();
+    this.#kept.delete(name);
+  }
+
+  /** The vote log stays, because a later layout may list the key again. */
+  async #retire(name: string): Promise<void> {
+    await this.#end(name);
+    await rm(join(this.#context.home, name, 'genesis.json'));
+    this.#context.log({ event: 'validator-retired', data: { home: name } });
+  }
+}

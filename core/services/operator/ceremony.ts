@@ -1,0 +1,157 @@
+/** Lets an operator begin, finish and cancel a ceremony. The operator's own authority hosts the ceremony and does the long computations. */
+import { dirname } from 'node:path';
+import { providerOf } from '../../adapters/chain/connect.ts';
+import { deployNextMarket } from '../../adapters/chain/contract-deployment.ts';
+import type { HomeStore } from '../../adapters/home/home-store.ts';
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
+import { sha256OfFile } from '../../adapters/proving/artifact-store.ts';
+import { openForReading } from '../../adapters/system/encrypted-file.ts';
+import { assert } from '../../base/assert.ts';
+import { fromHex, type Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { marketCircuits } from '../../proofs/conditions/statements.ts';
+import { parseVerifyingKey, type VerifyingKey } from '../../proofs/verifying-key.ts';
+import {
+  CEREMONY_FILE_BYTES_MAX,
+  type Ceremony,
+  type CeremonyFile,
+  type CeremonyWatch,
+  digestOf,
+  type Hosted,
+  keysId,
+  outcomeSchema,
+  tokenSchema,
+} from '../../sharing/ceremony.ts';
+import type { Network, TradeMarket } from '../../sharing/network-file.ts';
+import { ceremonyExists, ceremonyNotOpen, fileSizeInvalid } from '../ceremony/errors.ts';
+import { findCeremony, type OpenCeremony } from '../ceremony/hosts.ts';
+import { trustIn } from '../network/home-trust.ts';
+import { type HeldNetwork, renewedNetwork } from '../network/renewal.ts';
+import { requireUpgraded } from '../network/upgraded.ts';
+import { publishNetworkFile } from './changes/publishing.ts';
+
+interface CeremonyPlan {
+  /** The path of a finished phase 1 file. Without a file, the members make phase 1 themselves. */
+  readonly file?: string | undefined;
+  readonly isRehearsal?: boolean;
+}
+
+/** Every method is safe to interrupt and to repeat. */
+export class CeremonyOperator {
+  readonly #store: HomeStore;
+  readonly #home: string;
+  readonly #treasuryKey: Hex;
+  readonly #host: CeremonyClient;
+
+  constructor(store: HomeStore, treasuryKey: Hex, { connection, signer }: AuthorityOperatorClient) {
+    this.#store = store;
+    this.#home = dirname(store.folder);
+    this.#treasuryKey = treasuryKey;
+    this.#host = new CeremonyClient(connection, signer);
+  }
+
+  /** Returns the network's open ceremony, even if another company hosts it. */
+  async state(): Promise<OpenCeremony | null> {
+    return (await findCeremony((await renewedNetwork(this.#home)).network))?.open ?? null;
+  }
+
+  /** @throws AppError `CEREMONY_*`, `FILE_NOT_READABLE`, `NETWORK_NOT_UPGRADED`, `SERVICE_*` */
+  async begin({ file: path, isRehearsal = false }: CeremonyPlan, watch: CeremonyWatch = {}): Promise<Hosted> {
+    const { network } = await renewedNetwork(this.#home);
+    requireUpgraded({ network });
+    const powers = path === undefined ? null : await measured(path);
+    if ((await this.#hosted(network)) === null && path !== undefined && powers !== null)
+      await this.#host.upload((await this.#host.post('token', tokenSchema)).token, [{ ...powers, path }], watch);
+    await this.#host.complete('begin', { powers, isRehearsal }, watch);
+    return this.#requireHosted(network);
+  }
+
+  /**
+   * Finishes the open phase. After phase 2, proposes a market with the new proving keys.
+   * @throws AppError `AUTHORITIES_WAITING`, `CEREMONY_*`
+   */
+  async finish(watch: CeremonyWatch = {}): Promise<'phase-2' | 'rehearsed' | 'finished'> {
+    const known = await renewedNetwork(this.#home);
+    const hosted = await this.#hosted(known.network);
+    if (hosted === null && known.network.markets.at(-1)?.ceremony !== undefined) return 'finished';
+    if (hosted === null) throw ceremonyNotOpen();
+    await this.#host.complete('close', { phase: hosted.phase }, watch);
+    if (hosted.phase === 1) return 'phase-2';
+    if (hosted.isRehearsal) {
+      await this.cancel();
+      return 'rehearsed';
+    }
+    watch.onProgress?.(say`Publishing the new keys`, 0);
+    // Read the state again, because a contribution may have arrived before the phase closed.
+    await this.#publish(known, await this.#requireHosted(known.network), watch);
+    return 'finished';
+  }
+
+  /** Discards the ceremony that this company hosts, including all contributions. */
+  cancel(): Promise<void> {
+    return this.#host.complete('cancel');
+  }
+
+  /** Returns the ceremony that this company hosts, or null. @throws AppError `CEREMONY_EXISTS` if another company hosts one instead */
+  async #hosted(network: Network): Promise<Hosted | null> {
+    const { ceremony } = await this.#host.info();
+    if (ceremony?.replaces === keysId(network)) return ceremony;
+    const other = await findCeremony(network);
+    if (other !== null) throw ceremonyExists(say`${other.open.host} hosts a ceremony.`);
+    return null;
+  }
+
+  async #requireHosted(network: Network): Promise<Hosted> {
+    const hosted = await this.#hosted(network);
+    if (hosted === null) throw ceremonyNotOpen();
+    return hosted;
+  }
+
+  async #publish(known: HeldNetwork, hosted: Hosted, { signal }: CeremonyWatch): Promise<void> {
+    await publishNetworkFile({
+      home: this.#home,
+      operator: this.#store,
+      known,
+      signal,
+      intent: `ceremony ${digestOf(hosted.keys)}`,
+      build: async (content) => {
+        const markets = [...content.contracts.markets, await this.#deployMarket(known.network, hosted)];
+        return { ...content, contracts: { ...content.contracts, markets } };
+      },
+    });
+  }
+
+  async #deployMarket(network: Network, { powers, contributors, keys }: Hosted): Promise<TradeMarket> {
+    const newest = network.markets.at(-1) as TradeMarket;
+    const outcome = await this.#host.post('outcome', outcomeSchema);
+    const ceremony: Ceremony = { powers, contributors, transcripts: {} };
+    const circuits: TradeMarket['circuits'] = {};
+    const verifyingKeys: Record<string, VerifyingKey> = {};
+    for (const [at, name] of marketCircuits.entries()) {
+      const present = newest.circuits[name];
+      const made = outcome[at];
+      const provingKey = keys[at];
+      assert(present !== undefined && made !== undefined && provingKey !== undefined, 'a ceremony must have a key for each circuit');
+      verifyingKeys[name] = parseVerifyingKey(made.verifyingKey);
+      circuits[name] = { ...present, provingKey, verifyingKey: verifyingKeys[name] };
+      ceremony.transcripts[name] = made.transcript;
+    }
+    const provider = providerOf(network, { trust: trustIn(this.#home) });
+    try {
+      const deployer = { provider, deployerKey: fromHex(this.#treasuryKey), confirmations: network.chain.confirmations };
+      const group = { proxies: newest.proxies.map(({ account }) => account), threshold: newest.threshold };
+      const deployed = await deployNextMarket({ ...deployer, ...group, verifyingKeys }, network.contracts);
+      return { ...newest, address: deployed.tradeMarket, verifier: deployed.groth16Verifier, circuits, ceremony };
+    } finally {
+      provider.destroy();
+    }
+  }
+}
+
+async function measured(path: string): Promise<CeremonyFile> {
+  const handle = await openForReading(path);
+  const facts = await handle.stat().finally(() => handle.close());
+  if (!facts.isFile() || facts.size === 0 || facts.size > CEREMONY_FILE_BYTES_MAX) throw fileSizeInvalid();
+  return { sha256: await sha256OfFile(path), bytes: facts.size };
+}

@@ -1,0 +1,241 @@
+/** One piece of background work. Invariants: it has one run at a time, and every wake is followed by a run that begins after it. */
+import { isAppError, isCancelled } from '../../base/app-error.ts';
+import type { Clock, Timers } from '../../base/ports.ts';
+import { type LocalizedText, listed, sentenceOf } from '../../base/sentence.ts';
+import { createQueue, type TaskQueue } from '../../base/task-queue.ts';
+import type { AboutView, ErrorView, Topic } from '../../operations/shapes.ts';
+import { viewOfError } from '../hosting/link.ts';
+import { retryDelayMs, SLOW_RETRY_MS, shouldNotify } from './retry-policy.ts';
+
+export const RECHECK_MS = 5000;
+
+/**
+ * The pause before the next run, or null if only a wake starts one.
+ * `recheck` is for work that may have run too early. Its pauses double after each wake, from 5 seconds to 10 minutes.
+ */
+export type NextRun = number | 'recheck' | null;
+
+/** Something that the user should know at once. The app shows it as a system notification. */
+export interface Notice {
+  readonly about: AboutView;
+  readonly title: LocalizedText;
+  readonly body: LocalizedText;
+}
+
+export interface TaskOptions {
+  readonly name: string;
+  readonly run: (signal: AbortSignal) => Promise<NextRun>;
+  /** The views that show the task's error. If this is absent, the error goes to the log. */
+  readonly topics?: readonly Topic[];
+  /** Sent when failures persist. The errors of such a task also go to the log. */
+  readonly notice?: Omit<Notice, 'body'>;
+  /** Limits how many tasks run at a time. */
+  readonly pool?: TaskQueue;
+  /** Replaces the usual pause after a failure. */
+  readonly retryMs?: () => number | null;
+  /** The program closes the home without waiting for this task's run. */
+  readonly isInterruptible?: boolean;
+}
+
+export interface TaskPorts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  /** Aborts when the program stops. No background run begins afterwards. */
+  readonly closing: AbortSignal;
+  readonly changed: (...topics: Topic[]) => void;
+  readonly notify: (notice: Notice) => void;
+  readonly onFault: (error: unknown) => void;
+}
+
+interface Supervisor {
+  launch(run: () => Promise<void>): void;
+  remove(): void;
+}
+
+export interface TaskStatus {
+  readonly name: string;
+  readonly state: 'running' | 'waiting' | 'blocked' | 'paused';
+  /** Null if no run has succeeded since the program started. */
+  readonly lastSuccessMs: number | null;
+  readonly blockingError: ErrorView | null;
+  readonly nextRunMs: number | null;
+}
+
+export class Task {
+  readonly options: TaskOptions;
+  /** Runs a step between two runs. */
+  readonly mutex = createQueue();
+  readonly #ports: TaskPorts;
+  readonly #supervisor: Supervisor;
+  #phase: 'paused' | 'active' | 'stopped' = 'paused';
+  #isDue = false;
+  #isLaunched = false;
+  #isRunning = false;
+  #timer: { readonly setAtMs: number; readonly dueMs: number; readonly cancel: () => void } | undefined;
+  #recheckMs = RECHECK_MS;
+  #lastSuccessMs: number | null = null;
+  #failure: { readonly error: ErrorView; readonly count: number } | undefined;
+  /** Counts only the failures that may lead to a notification. */
+  #reported = 0;
+  readonly #notifiedCodes = new Set<string>();
+
+  constructor(options: TaskOptions, ports: TaskPorts, supervisor: Supervisor) {
+    this.options = options;
+    this.#ports = ports;
+    this.#supervisor = supervisor;
+  }
+
+  get isActive(): boolean {
+    return this.#phase === 'active';
+  }
+
+  /** Whether the task needs a run that has not begun. */
+  get isDue(): boolean {
+    return this.#isDue;
+  }
+
+  /** Why the last run failed. */
+  get blockingError(): ErrorView | null {
+    return this.#failure?.error ?? null;
+  }
+
+  /** The number of runs that have failed in a row. */
+  get failures(): number {
+    return this.#failure?.count ?? 0;
+  }
+
+  get status(): TaskStatus {
+    const resting = this.#failure === undefined ? 'waiting' : 'blocked';
+    return {
+      name: this.options.name,
+      state: this.#isRunning || this.#isLaunched ? 'running' : this.isActive ? resting : 'paused',
+      lastSuccessMs: this.#lastSuccessMs,
+      blockingError: this.blockingError,
+      nextRunMs: this.#timer?.dueMs ?? null,
+    };
+  }
+
+  start(withinMs = 0): this {
+    this.resume();
+    this.wake(withinMs);
+    return this;
+  }
+
+  /** Asks for a run. It never postpones one that is planned earlier. A paused task runs when it is resumed. */
+  wake(withinMs = 0): void {
+    this.#recheckMs = RECHECK_MS;
+    if (withinMs === 0) this.#becomeDue();
+    else this.#setTimer(withinMs);
+  }
+
+  /** Lets a current run finish. */
+  pause(): void {
+    if (this.#phase === 'active') this.#phase = 'paused';
+  }
+
+  resume(): void {
+    if (this.#phase === 'paused') this.#phase = 'active';
+    this.#launch();
+  }
+
+  /** Ends the task for good. Resolves when its last run has ended. */
+  stop(): Promise<void> {
+    this.#phase = 'stopped';
+    this.#clearTimer();
+    this.#supervisor.remove();
+    return this.mutex.idle();
+  }
+
+  /** Forgets the failures, because the user has changed something. */
+  reset(): void {
+    this.#failure = undefined;
+    this.#reported = 0;
+    this.#notifiedCodes.clear();
+  }
+
+  /** Makes `run` the next run, even if the task is paused or its pool is full. The caller gets its error. */
+  runNow(run: TaskOptions['run']): Promise<void> {
+    return this.mutex(() => this.#attempt(run));
+  }
+
+  /** A timer follows neither a computer's sleep nor a clock that is set. If the clock went back, the pause counts as over. */
+  checkClock(): void {
+    const nowMs = this.#ports.clock.nowMs();
+    if (this.#timer !== undefined && (nowMs < this.#timer.setAtMs || nowMs >= this.#timer.dueMs)) this.#becomeDue();
+  }
+
+  #becomeDue(): void {
+    this.#clearTimer();
+    this.#isDue = true;
+    this.#launch();
+  }
+
+  #launch(): void {
+    const mayRun = () => this.#isDue && this.isActive && !this.#ports.closing.aborted;
+    if (this.#isLaunched || !mayRun()) return;
+    this.#isLaunched = true;
+    const run = () =>
+      this.mutex(async () => {
+        const earlierCode = this.blockingError?.code;
+        if (mayRun()) await this.#attempt(this.options.run).catch((error: unknown) => this.#report(error, earlierCode));
+      });
+    this.#supervisor.launch(() =>
+      (this.options.pool?.(run) ?? run()).finally(() => {
+        this.#isLaunched = false;
+        this.#launch();
+      }),
+    );
+  }
+
+  async #attempt(run: TaskOptions['run']): Promise<void> {
+    const { clock, closing, changed } = this.#ports;
+    const { retryMs, topics = [] } = this.options;
+    const earlierCode = this.blockingError?.code;
+    this.#clearTimer();
+    this.#isDue = false;
+    this.#isRunning = true;
+    try {
+      const next = await run(closing);
+      this.#lastSuccessMs = clock.nowMs();
+      this.reset();
+      this.#setTimer(next === 'recheck' ? this.#recheckMs : next);
+      if (!this.#isDue) this.#recheckMs = Math.min(2 * this.#recheckMs, SLOW_RETRY_MS);
+    } catch (error) {
+      this.#failure = { error: viewOfError(error), count: this.failures + 1 };
+      this.#setTimer(retryMs === undefined ? retryDelayMs(this.failures) : retryMs());
+      throw error;
+    } finally {
+      this.#isRunning = false;
+      if (this.blockingError?.code !== earlierCode && topics.length > 0 && !closing.aborted) changed(...topics);
+    }
+  }
+
+  #report(error: unknown, earlierCode: string | undefined): void {
+    const { closing, notify, onFault } = this.#ports;
+    const { notice, topics } = this.options;
+    // Closing the home interrupts a run. The next start repeats it.
+    if (closing.aborted || this.#failure === undefined) return;
+    const { code, what, remedy } = this.#failure.error;
+    // Working offline is normal, and every screen shows it.
+    if (code === 'CHAIN_UNREACHABLE') return;
+    const isOnlyShown = isAppError(error) && topics !== undefined && notice === undefined;
+    if (code !== earlierCode && !isOnlyShown && !isCancelled(error)) onFault(error);
+    if (notice === undefined || !shouldNotify(error, ++this.#reported) || this.#notifiedCodes.has(code)) return;
+    this.#notifiedCodes.add(code);
+    notify({ ...notice, body: listed([sentenceOf(what), sentenceOf(remedy)], ' ') });
+  }
+
+  #setTimer(ms: number | null): void {
+    const { clock, timers, closing } = this.#ports;
+    if (ms === null || this.#phase === 'stopped' || closing.aborted) return;
+    const setAtMs = clock.nowMs();
+    if (this.#timer !== undefined && this.#timer.dueMs <= setAtMs + ms) return;
+    this.#clearTimer();
+    this.#timer = { setAtMs, dueMs: setAtMs + ms, cancel: timers.after(ms, () => this.#becomeDue()) };
+  }
+
+  #clearTimer(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+}
