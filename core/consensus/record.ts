@@ -21,10 +21,7 @@ export type DurableRecord =
   | { readonly kind: 'raft'; readonly state: RaftState }
   /** The member resumed signing after the recovery of lost votes. It signs nothing in views below `view`. */
   | { readonly kind: 'asked'; readonly view: number }
-  /**
-   * A peer sent back one of this member's signatures, and this log does not contain that signature.
-   * The member never signs with its key again, in any epoch.
-   */
+  /** Older releases wrote this when they stopped signing for good. It means that the log lacks signatures, and needs recovery. */
   | { readonly kind: 'lost' }
   /** Starts an epoch. The following records belong to it. */
   | { readonly kind: 'epoch'; readonly epoch: number; readonly start: EpochStart; readonly members: Members };

@@ -82,11 +82,6 @@ interface RuntimeOptions {
   readonly needsRecovery: boolean;
   /** Called when recovery is complete and the vote log is reliable again. */
   readonly onRecovered: () => void;
-  /**
-   * Called when a peer sends back one of this member's votes, and the vote log does not contain that vote.
-   * The member stops signing, and the operator must replace the member's key.
-   */
-  readonly onVotesLost: () => void;
   readonly log: VoteLog;
   readonly ledger: ConsensusLedger;
   /** `to` is the receiver's public key. */
@@ -110,7 +105,6 @@ export class Runtime {
   #followed: EpochStart;
   #isEpochOver = false;
   #needsRecovery: boolean;
-  #hasLostVotes = false;
   #isPumping = false;
   #now = 0;
   #polledAt = 0;
@@ -124,7 +118,7 @@ export class Runtime {
   constructor(options: RuntimeOptions) {
     this.#options = options;
     this.#isAuthentic = options.isAuthentic ?? isAuthentic;
-    this.#needsRecovery = options.needsRecovery;
+    this.#needsRecovery = options.needsRecovery || options.restored.some(({ kind }) => kind === 'lost');
     const { genesisHash, members, ledger, restored } = options;
     this.#transactions = new TransactionSpread((transaction) => ledger.isPending(transaction));
     let start: EpochStart = { height: 0, blockHash: genesisHash };
@@ -143,7 +137,6 @@ export class Runtime {
         continue;
       }
       records.push(record);
-      if (record.kind === 'lost') this.#hasLostVotes = true;
       if (record.kind === 'body') bodies.set(record.block.hash, record.block);
       if (record.kind !== 'final') continue;
       const { height, blockHash } = record.certificate;
@@ -165,12 +158,16 @@ export class Runtime {
     this.#followed = followed;
     this.#trust = this.#trustIn(committee, start);
     this.#startMachine(records);
-    if (this.#hasLostVotes) options.onVotesLost();
   }
 
   /** Whether signing is disabled because the vote log is, or may be, incomplete. */
   get isMute(): boolean {
-    return this.#hasLostVotes || (this.#machine?.status.isMute ?? false);
+    return this.#machine?.status.isMute ?? false;
+  }
+
+  /** Whether the recovery waits for the lock of a forgotten COMMIT vote. */
+  get lacksLock(): boolean {
+    return this.#machine?.lacksLock ?? false;
   }
 
   /** The members of the current epoch. */
@@ -411,15 +408,6 @@ export class Runtime {
       case 'serve':
         this.#serve(committee.nameOf(action.to), action.fromHeight);
         return;
-      case 'votes-lost':
-        this.#hasLostVotes = true;
-        if (this.#machine !== null) {
-          this.#followed = this.#machine.status.final;
-          this.#isEpochOver = this.#machine.status.isEpochOver;
-          this.#machine = null;
-        }
-        this.#options.onVotesLost();
-        return;
       case 'recovered':
         this.#needsRecovery = false;
         this.#options.onRecovered();
@@ -454,7 +442,7 @@ export class Runtime {
     const self = committee.memberWith(this.#options.key);
     const { sign, random } = this.#options;
     this.#machine =
-      self === undefined || this.#hasLostVotes
+      self === undefined
         ? null
         : new RbftMachine({ committee, self, epochStart, sign, random, restored, needsRecovery: this.#needsRecovery });
     const status = this.#machine?.status;

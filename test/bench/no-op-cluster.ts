@@ -137,7 +137,6 @@ class Cluster {
       restored: [],
       needsRecovery: false,
       onRecovered: () => undefined,
-      onVotesLost: () => undefined,
       log,
       ledger,
       send: (to, envelope) => {

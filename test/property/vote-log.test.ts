@@ -174,7 +174,6 @@ function restartFrom(world: World, nodeId: number, restored: readonly DurableRec
     onEvidence: () => undefined,
     needsRecovery: false,
     onRecovered: () => undefined,
-    onVotesLost: () => undefined,
   });
   runtime.notifyExecutable();
   const standing = { ...runtime.machine?.status };

@@ -208,11 +208,10 @@ export class SimulatedNode {
       onRecovered: () => {
         this.needsRecovery = false;
       },
-      onVotesLost: () => {
-        this.#around.invariants.onForgotten(this.id, this.name);
-        if (this.#isBooting) return;
+      onTransition: (line) => {
+        if (!line.includes('missing from the vote log')) return;
         coverage.votesLost++;
-        this.#around.note(this.label, 'refuses to sign: votes are not in its log');
+        this.#around.note(this.label, 'learns of a signature that is not in its log');
       },
       onEvidence: (evidence, epoch) => this.#onEvidence(evidence, epoch),
     });

@@ -381,7 +381,7 @@ class SoakRun {
 
   /** Checks a log line. All validators are honest, so a line about misbehaviour, an invalid block or a lost transaction is a violation. */
   #hear(process: string, line: string): void {
-    if (/misbehaviour|invalid-block|votes-lost|refused-message|was dropped|copy-given-up|request-failed/.test(line))
+    if (/misbehaviour|invalid-block|missing from the vote log|refused-message|was dropped|copy-given-up|request-failed/.test(line))
       this.#violation(`${process} says: ${line}`);
   }
 

@@ -32,8 +32,6 @@ export type Action =
   | { readonly kind: 'commit'; readonly block: ProposedBlock; readonly certificate: Certificate }
   /** Send the final blocks and their certificates to a member, starting at `fromHeight`. */
   | { readonly kind: 'serve'; readonly to: MemberId; readonly fromHeight: number }
-  /** Stop signing permanently. A peer has sent back one of this member's signatures, and the vote log does not contain that signature. */
-  | { readonly kind: 'votes-lost' }
   /** Recovery is complete. This member may have forgotten votes at some heights, but each of those heights now has a final block. */
   | { readonly kind: 'recovered' }
   /** Send a proof of misbehaviour to the chain. */

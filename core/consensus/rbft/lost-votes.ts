@@ -6,7 +6,7 @@
 import { assert } from '../../base/assert.ts';
 import type { MemberId } from '../committee.ts';
 import { pollResponseMs, resendMs, tickMs, viewTimeoutMaxMs } from '../limits.ts';
-import type { Certificate } from '../vote.ts';
+import type { Certificate, MemberVote } from '../vote.ts';
 import type { Message } from './message.ts';
 import type { Parts } from './parts.ts';
 
@@ -19,10 +19,12 @@ type KnownVotes = Extract<Message, { kind: 'votes-known' }>;
 export class LostVotes {
   readonly #parts: Parts;
   readonly #nonce: number;
-  #state: 'recovering' | 'rejoined' | 'normal' | 'lost';
+  #state: 'recovering' | 'rejoined' | 'normal';
   /** The highest view and lock that each peer reported. */
   readonly #views = new Map<MemberId, number>();
   readonly #locks = new Map<MemberId, Certificate>();
+  /** The forgotten COMMIT votes in each peer's latest reply. */
+  readonly #commits = new Map<MemberId, readonly MemberVote[]>();
   readonly #respondedAt = new Map<MemberId, number>();
   #finalHeight = 0;
   #askedAt = Number.NEGATIVE_INFINITY;
@@ -38,7 +40,16 @@ export class LostVotes {
 
   /** Whether signing is disabled. */
   get isMute(): boolean {
-    return this.#state === 'recovering' || this.#state === 'lost';
+    return this.#state === 'recovering';
+  }
+
+  /** Whether a peer holds a forgotten COMMIT vote whose lock nobody has. A VIEW-CHANGE without that lock would be amnesia. */
+  get lacksLock(): boolean {
+    const { final, lock } = this.#parts.replica;
+    const locks = [lock, ...this.#locks.values()];
+    const isCovered = ({ height, view }: MemberVote) =>
+      height <= final.height || (height === final.height + 1 && locks.some((known) => known?.height === height && known.view >= view));
+    return this.isMute && ![...this.#commits.values()].flat().every(isCovered);
   }
 
   tick(now: number): void {
@@ -78,17 +89,17 @@ export class LostVotes {
     const { book, replica, out } = this.#parts;
     const { votes, viewChange, proposals, finalCertificate, lockCertificate } = known;
     const { height } = replica.final;
-    const isForgotten =
-      votes.some((vote) => vote.height > height && !book.knowsVote(vote)) ||
-      proposals.some((proposal) => proposal.height > height && !book.knowsProposal(proposal)) ||
-      (viewChange !== null && !book.knowsViewChange(viewChange));
-    if (isForgotten) {
-      this.#state = 'lost';
-      out.transition(`stopped signing: member ${from} holds a signature that is missing from the vote log`);
-      out.persist({ kind: 'lost' });
-      out.apply({ kind: 'votes-lost' });
-      return;
+    const lostVotes = votes.filter((vote) => vote.height > height && !book.knowsVote(vote));
+    const lostProposals = proposals.filter((proposal) => proposal.height > height && !book.knowsProposal(proposal));
+    const views = [...lostVotes, ...lostProposals].map(({ view }) => view);
+    if (viewChange !== null && !book.knowsViewChange(viewChange)) views.push(viewChange.newView);
+    if (Math.max(...views) >= replica.view) {
+      // The step is stored at once, because the peer forgets the signature when it restarts.
+      replica.rejoin(Math.max(...views) + 1, null);
+      out.transition(`skipped to view ${replica.view}: member ${from} holds a signature that is missing from the vote log`);
     }
+    const commits = lostVotes.filter(({ phase }) => phase === 'commit');
+    this.#commits.set(from, commits);
     this.#views.set(from, Math.max(known.view, this.#views.get(from) ?? 0));
     this.#finalHeight = Math.max(this.#finalHeight, finalCertificate?.height ?? 0);
     if (lockCertificate !== null && isAbove(lockCertificate, this.#locks.get(from))) this.#locks.set(from, lockCertificate);
@@ -107,7 +118,7 @@ export class LostVotes {
   #rejoin(hasTimedOut: boolean): void {
     const { committee, replica, book, raft } = this.#parts;
     const { final } = replica;
-    if (final.height < this.#finalHeight || replica.isEpochOver) return;
+    if (final.height < this.#finalHeight || replica.isEpochOver || this.lacksLock) return;
     const groups = Array.from({ length: committee.groups }, (_, group) => group);
     const answered = (group: number) => committee.members(group).filter((member) => this.#views.has(member)).length;
     if (groups.filter((group) => answered(group) >= committee.majority(group)).length < committee.quorum) return;

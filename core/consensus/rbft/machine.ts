@@ -164,6 +164,10 @@ export class RbftMachine {
     };
   }
 
+  get lacksLock(): boolean {
+    return this.#lostVotes.lacksLock;
+  }
+
   /** This group's supervisor, or null if there is no leader. */
   get supervisor(): MemberId | null {
     const { leader, term } = this.#raft;

@@ -46,7 +46,6 @@ class Node {
   readonly checked: Message['kind'][] = [];
   executable: readonly Uint8Array[] = [];
   height = 0;
-  lost = 0;
 
   constructor(log: DurableRecord[], key = own) {
     this.log = log;
@@ -99,7 +98,6 @@ class Node {
       onEvidence: () => undefined,
       needsRecovery: false,
       onRecovered: () => undefined,
-      onVotesLost: () => this.lost++,
     });
   }
 }
@@ -297,11 +295,9 @@ test('spends no time on verifying outdated messages or unrequested replies', () 
 });
 
 describe('a validator whose votes are lost', () => {
-  test('follows the chain without voting, even after a restart', () => {
+  test('follows the chain without voting until its peers answer, even after a restart', () => {
     const node = new Node([{ kind: 'lost' }, { kind: 'body', block: last }, final]);
-    expect(node.lost).toBe(1);
     expect(node.runtime.isMute).toBe(true);
-    expect(node.runtime.machine).toBeNull();
     expect(node.runtime.final.height).toBe(1);
     const next = blockOf(2, 2, 0, last.hash);
     prePrepare(node, nextCommittee, next);

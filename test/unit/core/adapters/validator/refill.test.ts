@@ -52,7 +52,6 @@ async function start(folder: string, logId: Uint8Array, store: LedgerStore) {
     onRefused: ignore,
     onEvidence: fail,
     onRecovered: ignore,
-    onVotesLost: ignore,
   });
   const receive = async (message: Message) => {
     runtime.receive(runtime.committee.nameOf(1), { epoch: runtime.committee.epoch, messages: [message] });

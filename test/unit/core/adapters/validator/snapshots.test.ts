@@ -195,7 +195,6 @@ describe('consensus on a copied ledger', () => {
       onEvidence: () => undefined,
       needsRecovery: false,
       onRecovered: () => undefined,
-      onVotesLost: () => undefined,
     });
 
   test("starts at the last copied block, and keeps the validator's votes from the epoch of that block", () => {
