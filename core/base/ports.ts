@@ -6,6 +6,15 @@
 export interface Clock {
   /** Returns the milliseconds since 1970-01-01 UTC. */
   nowMs(): number;
+  /** Returns the time since the computer's start, including sleep. A clock without it is trusted, however it moves. */
+  uptimeMs?(): number;
+  /** Returns a value that differs after each start of the computer. */
+  bootId?(): string;
+}
+
+/** Reads a clock for durations. Setting the time does not move it. */
+export function steadyMs(clock: Clock): number {
+  return clock.uptimeMs?.() ?? clock.nowMs();
 }
 
 export interface Timers {

@@ -21,5 +21,10 @@ export function clockFault(header: BlockHeader, parent: BlockHeader, clock: Cloc
 export function clockComplaint(head: Pick<BlockHeader, 'timestampSeconds'>, clock: Clock): string | null {
   const seconds = secondsAhead(head, clock);
   if (seconds <= clockDriftSecondsMax) return null;
-  return `The clock of this machine is ${seconds} seconds behind the chain. If the clock is wrong, correct it. Otherwise you need not do anything. The chain keeps running, and deadlines wait until the clock has caught up.`;
+  return [
+    `The clock of this machine is ${seconds} seconds behind the chain. If the clock is wrong, correct it: until then, its validators may be unable to vote.`,
+    `If it is right, the chain's time stands still until ${new Date(1000 * head.timestampSeconds).toISOString()}, and cannot be set back.`,
+    'Earlier deadlines have passed, and later ones wait, so unconfirmed sales stay unpaid.',
+    'If that is too long, restore the network from a backup made before the wrong block.',
+  ].join(' ');
 }

@@ -28,7 +28,6 @@ import { type WaitingOptions, WaitingTransactions } from './waiting-transactions
 import { WorkQueue } from './work-queue.ts';
 
 interface LedgerOptions extends ChainOptions, WaitingOptions {
-  readonly clock: Clock;
   /** Verifies signatures in proofs of misbehaviour. It must give the same result on every validator. */
   readonly verify: Verify;
 }
@@ -79,6 +78,10 @@ export class Ledger implements OrderedLedger {
     return this.#head;
   }
 
+  get clock(): Clock {
+    return this.#options.clock;
+  }
+
   get epoch(): LedgerEpoch {
     return this.#epochs.epoch;
   }
@@ -97,6 +100,10 @@ export class Ledger implements OrderedLedger {
 
   hasExecutable(): boolean {
     return this.#waiting.hasExecutable();
+  }
+
+  waitingMs(): number {
+    return this.#waiting.waitingMs();
   }
 
   onExecutable(listener: () => void): void {

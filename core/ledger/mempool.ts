@@ -49,12 +49,14 @@ export class Mempool {
   readonly #arrivedAt = new Map<Hex, number>();
   #blocks = 0;
   readonly #bySender = new Map<Hex, Map<number, SignedTransaction>>();
-  /** Accounts with an executable transaction, in round-robin order. */
-  readonly #ready = new Set<Hex>();
+  /** Accounts with an executable transaction, in round-robin order, and since when they have had it. */
+  readonly #ready = new Map<Hex, number>();
+  readonly #steadyMs: () => number;
   #bytes = 0;
 
   /** `accountOf` reads the committed state. */
-  constructor(accountOf: (address: Hex) => AccountState) {
+  constructor(accountOf: (address: Hex) => AccountState, steadyMs: () => number) {
+    this.#steadyMs = steadyMs;
     this.#accountOf = accountOf;
   }
 
@@ -73,6 +75,12 @@ export class Mempool {
 
   hasExecutable(): boolean {
     return this.#ready.size > 0;
+  }
+
+  /** Returns how long the oldest executable transaction has waited, or 0. */
+  waitingMs(): number {
+    const [sinceMs] = this.#ready.values();
+    return sinceMs === undefined ? 0 : Math.max(0, Math.round(this.#steadyMs() - sinceMs));
   }
 
   /** Returns the nonce that the account's next transaction should have. */
@@ -162,7 +170,7 @@ export class Mempool {
     const served = new Set(included.map(({ sender }) => sender));
     const newest = included.reduce((latest, { hash }) => Math.max(latest, this.#arrivedAt.get(hash) ?? 0), 0);
     const passed: Hex[] = [];
-    for (const sender of this.#ready) {
+    for (const sender of this.#ready.keys()) {
       if (served.has(sender)) continue;
       const account = this.#accountOf(sender);
       const first = this.#bySender.get(sender)?.get(account.nonce);
@@ -201,7 +209,7 @@ export class Mempool {
     const nonces = new Map<Hex, number>();
     const funded: Hex[] = [];
     const unfunded: Hex[] = [];
-    for (const sender of this.#ready) {
+    for (const sender of this.#ready.keys()) {
       const account = this.#accountOf(sender);
       nonces.set(sender, account.nonce);
       (isFunded(account) ? funded : unfunded).push(sender);
@@ -233,8 +241,8 @@ export class Mempool {
   }
 
   #refresh(sender: Hex): void {
-    if (this.#bySender.get(sender)?.has(this.#accountOf(sender).nonce)) this.#ready.add(sender);
-    else this.#ready.delete(sender);
+    if (!this.#bySender.get(sender)?.has(this.#accountOf(sender).nonce)) this.#ready.delete(sender);
+    else if (!this.#ready.has(sender)) this.#ready.set(sender, this.#steadyMs());
   }
 
   /** Returns the refusal message if a transaction exceeds its account's quota. */

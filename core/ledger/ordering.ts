@@ -4,6 +4,7 @@
  * Executing a block does not change the stored state, so the ledger may execute several proposals for the same height.
  */
 import type { Hex } from '../base/bytes.ts';
+import type { Clock } from '../base/ports.ts';
 import type { Sentence } from '../base/sentence.ts';
 import type { Block, BlockCertificate, BlockHeader } from './block.ts';
 import type { AccountState, StateChange } from './evm.ts';
@@ -40,6 +41,8 @@ export interface ProposalPlace {
 /** The ledger operations that the consensus uses. */
 export interface OrderedLedger {
   readonly genesisHash: Hex;
+  /** The clock that gives blocks their time. */
+  readonly clock: Clock;
   head(): { readonly header: BlockHeader; readonly hash: Hex };
   /** The epoch of the next block. */
   readonly epoch: LedgerEpoch;
@@ -47,6 +50,8 @@ export interface OrderedLedger {
   epochAt(number: number): LedgerEpoch | undefined;
   /** Returns whether the mempool has an executable transaction. */
   hasExecutable(): boolean;
+  /** Returns how long the oldest executable transaction has waited, or 0. */
+  waitingMs(): number;
   /** Calls `listener` whenever the result of {@link hasExecutable} may have changed. */
   onExecutable(listener: () => void): void;
   /** Builds and executes the next block from the mempool. The block may be empty. */

@@ -2,7 +2,9 @@
  * Makes the mempool durable by keeping a journal of the pending transactions in the store.
  * An acknowledged transaction stays in that journal until it is final or dropped, so the transaction survives a restart.
  */
+
 import { type Hex, toHex } from '../base/bytes.ts';
+import { type Clock, steadyMs } from '../base/ports.ts';
 import { blocksLeftOutMax } from '../consensus/limits.ts';
 import type { Evm } from './evm.ts';
 import { type LedgerStore, pendingKey, pendingRange, type StoreWrite, transactionKey } from './ledger-store.ts';
@@ -15,6 +17,7 @@ import type { SignedTransaction, TransactionDecoder, TransactionVerdict } from '
 
 export interface WaitingOptions {
   readonly store: LedgerStore;
+  readonly clock: Clock;
   readonly keccak256: Keccak256;
   readonly decodeTransaction: TransactionDecoder;
   /** Called when a pending transaction is dropped. */
@@ -40,7 +43,10 @@ export class WaitingTransactions {
   constructor(options: WaitingOptions, evm: Evm, system: SystemState) {
     this.#options = options;
     this.#system = system;
-    this.#mempool = new Mempool((address) => evm.account(address));
+    this.#mempool = new Mempool(
+      (address) => evm.account(address),
+      () => steadyMs(options.clock),
+    );
   }
 
   onExecutable(listener: () => void): void {
@@ -53,6 +59,10 @@ export class WaitingTransactions {
 
   hasExecutable(): boolean {
     return this.#mempool.hasExecutable();
+  }
+
+  waitingMs(): number {
+    return this.#mempool.waitingMs();
   }
 
   get(hash: Hex): SignedTransaction | undefined {

@@ -9,6 +9,7 @@ import { type GenesisDocument, parseGenesisDocument } from '../../ledger/genesis
 import { paceBlocksMax } from '../../ledger/limits.ts';
 import type { Pace } from '../../ledger/pace.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
+import { voteBlockers } from '../../ledger/vote-blockers.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { NetworkAuthority } from '../../sharing/network-file.ts';
 import { ServiceConnection } from '../http/connection/service-connection.ts';
@@ -28,6 +29,10 @@ const fault = z.object({
   sentences: z.object({ what: localizedText, consequence: localizedText, remedy: localizedText }),
   data: z.record(z.string().max(100), z.union([z.string().max(1_000), z.number(), z.boolean(), z.null()])),
 });
+const cannotVote = z
+  .string()
+  .transform((name) => voteBlockers.find((known) => known === name) ?? 'other')
+  .nullable();
 const statusSchema = z.object({
   key,
   epoch: count,
@@ -36,6 +41,13 @@ const statusSchema = z.object({
   view: count,
   isViewEntered: z.boolean(),
   isMute: z.boolean(),
+  /** These three are absent in older releases. */
+  cannotVote: cannotVote.optional(),
+  colocated: z
+    .array(z.object({ key, cannotVote }))
+    .max(groupsMax * groupMembersMax)
+    .optional(),
+  waitingMs: count.optional(),
   /** Absent in older releases, also for the peers. */
   isCaughtUp: z.boolean().optional(),
   term: count,

@@ -2,6 +2,7 @@
  * Gives the consensus access to the ledger. Ledger operations run one at a time, in the order of the calls.
  * The result of executing a block is cached until the next commit, so the commit does not have to execute the block again.
  */
+
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { decodeAs, encodeAs } from '../../base/binary-format.ts';
@@ -21,11 +22,14 @@ import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
 import type { BlockVerdict, ExecutedBlock, OrderedLedger } from '../../ledger/ordering.ts';
 import { membersOf } from '../../ledger/validators.ts';
 import { type ProposedBlocks, proposedBlockOf } from './proposed-blocks.ts';
+import type { ValidatorClock } from './validator-clock.ts';
 
 interface ConsensusLedgerOptions {
   readonly ledger: OrderedLedger;
   readonly blocks: ProposedBlocks;
   readonly keccak256: Keccak256;
+  /** Without it, the clock is trusted. */
+  readonly time?: Pick<ValidatorClock, 'hasJumped' | 'onRefused' | 'onCommitted'>;
   /** Called when a proposed block is invalid. */
   readonly onInvalid: (block: ProposedBlock, reason: string) => void;
   /** Called after each committed block. */
@@ -46,6 +50,8 @@ export class OrderedConsensusLedger implements ConsensusLedger {
   readonly #executions = new Map<Hex, Execution>();
   #work: Promise<void> = Promise.resolve();
   #isOver = false;
+  /** The build that waits for the clock's confirmation. Answering it with null would make the consensus ask again at once. */
+  #heldBuild: (() => void) | undefined;
 
   constructor(options: ConsensusLedgerOptions) {
     this.#options = options;
@@ -56,7 +62,12 @@ export class OrderedConsensusLedger implements ConsensusLedger {
   }
 
   get hasExecutable(): boolean {
-    return this.#options.ledger.hasExecutable();
+    // While the validator waits for its operator, transactions must not start one view change after another.
+    return this.#options.ledger.hasExecutable() && !this.#isHeld;
+  }
+
+  get #isHeld(): boolean {
+    return this.#options.time?.hasJumped() ?? false;
   }
 
   executable(): Iterable<Uint8Array> {
@@ -72,11 +83,22 @@ export class OrderedConsensusLedger implements ConsensusLedger {
   }
 
   execute(block: ProposedBlock, isFresh: boolean, done: (isValid: boolean) => void): void {
-    this.#next(async () => done(await this.#isValid(block, isFresh)));
+    this.#next(async () => done((await this.#isValid(block, isFresh)) && !(isFresh && this.#isHeld)));
   }
 
   build(place: Parameters<ConsensusLedger['build']>[0], done: (block: ProposedBlock | null) => void): void {
-    this.#next(async () => done(await this.#build(place)));
+    this.#next(async () => {
+      const block = await this.#build(place);
+      // Ask after the block has got its time, because the clock can jump at any moment.
+      if (this.#isHeld) this.#heldBuild = () => this.build(place, done);
+      else done(block);
+    });
+  }
+
+  /** Repeats the build that has waited for the clock. */
+  resume(): void {
+    this.#heldBuild?.();
+    this.#heldBuild = undefined;
   }
 
   commit(block: ProposedBlock, certificate: Certificate, done: () => void): void {
@@ -157,6 +179,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     assert(block !== null, 'a block must be decoded before it is executed or committed');
     const known = blocks.executionOf(proposed, block);
     const verdict = await ledger.verify(block, { checkClock, known });
+    if (!verdict.ok) this.#options.time?.onRefused(block.header);
     if (verdict.ok && known === undefined) blocks.keepExecution(proposed, verdict.executed);
     return verdict;
   }
@@ -171,6 +194,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     }
     await ledger.commit(executed, { kind: rbftCertificate, votes: encodeAs(certificateFormat, certificate) });
     this.#executions.clear();
+    this.#options.time?.onCommitted();
     this.#options.onCommitted();
   }
 

@@ -73,6 +73,20 @@ export async function requireQuorumAfter(chain: Chain, present: ValidatorList, o
   if (blocking !== undefined) throw notReady(blocking, newest);
 }
 
+/**
+ * Checks that no other copy of a validator answers at its address. Call it before the validator listens.
+ * @throws AppError `VALIDATOR_RUNS_TWICE`
+ */
+export async function requireOnlyCopy(validator: ListedValidator, genesisHash: Hex): Promise<void> {
+  const [copy] = await probe([validator], genesisHash, 0, (reports) => reports.filter(({ fault, hasConnected }) => hasConnected || !fault));
+  if (!copy?.hasConnected) return;
+  throw new AppError('VALIDATOR_RUNS_TWICE', {
+    what: say`The original of this restored validator still runs at ${hostAndPort(validator)}.`,
+    consequence: 'This one was not started, because two validators with one key would vote twice.',
+    remedy: 'Stop the original for good, or delete the restored folder.',
+  });
+}
+
 /** Validators that share a port move together, but an order lists only one of them at the new address. Returns where they all are. */
 function withMovedPort(present: ValidatorList, next: ValidatorList): ValidatorList {
   const isAt = (left: ListedValidator, right: ListedValidator) => left.host === right.host && left.port === right.port;

@@ -5,19 +5,20 @@
 
 import { type KeyObject, randomInt } from 'node:crypto';
 import type { Hex } from '../../base/bytes.ts';
+import { english } from '../../base/sentence.ts';
 import { unsafeGroupsOf } from '../../consensus/committee.ts';
 import { accusedBy, type Evidence } from '../../consensus/evidence.ts';
 import { pollMs, tickMs } from '../../consensus/limits.ts';
 import { isAuthentic, type Message, type SnapshotMessage, type Trust } from '../../consensus/rbft/message.ts';
-import { Runtime } from '../../consensus/runtime.ts';
+import { type Envelope, Runtime } from '../../consensus/runtime.ts';
 import type { Verify } from '../../consensus/signing.ts';
 import type { LedgerStore } from '../../ledger/ledger-store.ts';
 import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
 import type { OrderedLedger, Ordering } from '../../ledger/ordering.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { membersOf, type ValidatorList } from '../../ledger/validators.ts';
+import { voteBlockerText } from '../../ledger/vote-blockers.ts';
 import { signerOf } from '../system/node-ed25519.ts';
-import { systemClock } from '../system/system-clock.ts';
 import { heightBeforeLog, OrderedConsensusLedger, recordsOfLedger } from './consensus-ledger.ts';
 import { LedgerPeers, type Seeds, type SyncState } from './ledger-peers.ts';
 import { filesIn } from './log-files.ts';
@@ -29,7 +30,9 @@ import { type CopyPlace, SnapshotClient } from './snapshot-client.ts';
 import { SnapshotServer } from './snapshot-server.ts';
 import { onEveryTick } from './ticks.ts';
 import { publicKeyName } from './transport-certificate.ts';
+import { ValidatorClock } from './validator-clock.ts';
 import { FileVoteLog } from './vote-log.ts';
+import { reportVoting, type VotingStatus } from './voting-status.ts';
 
 /** A validator's private keys, and the id of its vote log. */
 export interface ValidatorKeys {
@@ -75,11 +78,8 @@ export type OrderingEvent =
   | { readonly kind: SyncState; readonly height: number; readonly line: string }
   | { readonly kind: 'invalid-block'; readonly height: number; readonly hash: Hex; readonly reason: string }
   | { readonly kind: 'refused-message'; readonly from: Hex; readonly message: string }
-  /**
-   * Peers have votes that this validator signed but that its vote log lacks.
-   * The validator stops voting, and the operator must replace its key.
-   */
-  | { readonly kind: 'votes-lost' }
+  /** The validator begins or ends waiting for its operator to confirm the time. */
+  | { readonly kind: 'clock-jumped' | 'clock-accepted'; readonly line: string }
   /** The validator could not store the snapshot, so it catches up block by block. */
   | { readonly kind: 'copy-given-up'; readonly reason: string }
   /** The ledger lost blocks. The validator neither votes nor answers clients until it has fetched those blocks again. */
@@ -87,8 +87,11 @@ export type OrderingEvent =
   | { readonly kind: 'misbehaviour'; readonly evidence: Evidence; readonly accused: Hex; readonly epoch: number };
 
 /** A validator's status, for operators. */
-export interface OrderingStatus {
-  readonly key: Hex;
+export interface OrderingStatus extends VotingStatus {
+  /** All validators of this chain in this process, including this one. */
+  readonly colocated: readonly VotingStatus[];
+  /** How long the oldest executable transaction has waited, or 0. */
+  readonly waitingMs: number;
   readonly epoch: number;
   readonly groups: readonly (readonly Hex[])[];
   readonly height: number;
@@ -113,10 +116,10 @@ export interface OrderingStatus {
 /**
  * Starts or resumes the consensus.
  * @throws AppError `VOTE_LOG_MISSING`, `VOTE_LOG_OTHER`, `VOTE_LOG_VERSION`, `VOTE_LOG_DAMAGED`, `VOTE_LOG_UNUSABLE`,
- * `TRANSPORT_PORT_TAKEN`, `TRANSPORT_NOT_LISTENING`
+ * `TRANSPORT_PORT_TAKEN`, `TRANSPORT_NOT_LISTENING`, `VALIDATOR_RUNS_TWICE`
  */
 export async function startRbftOrdering(options: RbftOptions): Promise<Ordering> {
-  const { ledger, keys, validators, keccak256, blocks, verify, onEvent } = options;
+  const { ledger, folder, keys, validators, keccak256, blocks, verify, onEvent } = options;
   const key = publicKeyName(keys.consensus);
   let isOver = false;
   const fail = (error: unknown): void => {
@@ -124,12 +127,15 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     isOver = true;
     options.onFailure(error);
   };
+  const time = new ValidatorClock(folder, ledger, ledger.clock);
+  await time.save();
   const { log, voter, refillTo } = await openVoteLog(options, fail);
   const reporter = new MisbehaviourReporter({ ledger, key: keys.account, onFailure: fail });
   const port = new OrderedConsensusLedger({
     ledger,
     blocks,
     keccak256,
+    time,
     onCommitted: () => {
       peers.update();
       reporter.advance();
@@ -144,17 +150,10 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     onEvent({ kind: 'refused-message', from, message });
   };
   const snapshots = exchangeSnapshots(options, sendSnapshot, onRefused, fail);
-  const transport = await PeerTransport.start({
-    name: key,
-    privateKey: keys.transport,
-    genesisHash: ledger.genesisHash,
-    ...options.listen,
-    onEnvelope: (from, envelope) => {
-      if (isOver) return;
-      snapshots.receive(from, envelope.messages, peers.has(from));
-      peers.deliver(from, envelope, runtime);
-    },
-    random: () => randomInt(2 ** 32) / 2 ** 32,
+  const transport = await startTransport(options, voter.needsRecovery, (from, envelope) => {
+    if (isOver) return;
+    snapshots.receive(from, envelope.messages, peers.has(from));
+    peers.deliver(from, envelope, runtime);
   }).catch(async (error: unknown) => {
     await log.close();
     throw error;
@@ -169,7 +168,6 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     isWellFormed: (block) => blocks.read(block) !== null,
     random: (bound) => randomInt(bound),
     onRecovered: () => void log.confirmCut().catch(fail),
-    onVotesLost: () => onEvent({ kind: 'votes-lost' }),
     onTransition: (line) => onEvent({ kind: 'consensus', line }),
     ledger: port,
     send: (to, envelope) => transport.send(to, envelope),
@@ -185,18 +183,73 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   transport.announce();
   spreadTransactions(ledger, runtime);
   const stopTicking = startTicking(runtime, port, peerRound(runtime, peers, onEvent), () => isOver);
+  const stopWatching = watchTime(time, runtime, port, onEvent, fail);
+  const isBehind = () => refillTo !== null || peers.syncState !== 'caught-up';
+  const voting = reportVoting({ key, genesisHash: ledger.genesisHash, folder, runtime, time, isBehind });
   return {
     isRefilling: refillTo !== null,
-    status: () => ({ ...statusOf(key, runtime, transport, peers), isMute: runtime.isMute || refillTo !== null }),
+    status: (): OrderingStatus => ({
+      ...statusOf(key, runtime, transport, peers),
+      ...voting.status(),
+      isMute: runtime.isMute || refillTo !== null,
+      waitingMs: ledger.waitingMs(),
+      nowMs: Math.floor(ledger.clock.nowMs()),
+    }),
     stop: async () => {
       isOver = true;
       reporter.stop();
+      voting.stop();
       stopTicking();
+      await stopWatching();
       await snapshots.close();
       await transport.close();
       await port.stop();
       await log.close();
     },
+  };
+}
+
+async function startTransport(
+  { ledger, keys, listen }: RbftOptions,
+  mayBeRestored: boolean,
+  onEnvelope: (from: Hex, envelope: Envelope) => void,
+): Promise<PeerTransport> {
+  const { genesisHash, epoch } = ledger;
+  const name = publicKeyName(keys.consensus);
+  const listed = epoch.validators.flat().find(({ key }) => key === name);
+  if (mayBeRestored && listed !== undefined) await (await import('./learner-check.ts')).requireOnlyCopy(listed, genesisHash);
+  const random = () => randomInt(2 ** 32) / 2 ** 32;
+  return PeerTransport.start({ name, privateKey: keys.transport, genesisHash, ...listen, onEnvelope, random });
+}
+
+/** Once a second, saves the clock's reading, and tells the consensus and the log when the wait for the operator begins or ends. */
+function watchTime(
+  time: ValidatorClock,
+  runtime: Runtime,
+  port: OrderedConsensusLedger,
+  onEvent: RbftOptions['onEvent'],
+  onFailure: (error: unknown) => void,
+): () => Promise<void> {
+  const { what, remedy } = voteBlockerText('clock-jumped');
+  let isHeld = false;
+  const check = async (): Promise<void> => {
+    await time.save();
+    const wasHeld = isHeld;
+    isHeld = time.hasJumped();
+    if (!isHeld) port.resume();
+    if (isHeld === wasHeld) return;
+    runtime.notifyExecutable();
+    if (isHeld) onEvent({ kind: 'clock-jumped', line: `${english(what)} ${english(remedy)}` });
+    else onEvent({ kind: 'clock-accepted', line: 'The clock is corrected or confirmed. This validator votes again.' });
+  };
+  let ticks = 0;
+  let checking = Promise.resolve();
+  const stop = onEveryTick(() => {
+    if (ticks++ % (1000 / tickMs) === 0) checking = checking.then(check).catch(onFailure);
+  });
+  return () => {
+    stop();
+    return checking;
   };
 }
 
@@ -341,7 +394,7 @@ function peerRound(runtime: Runtime, peers: LedgerPeers, onEvent: RbftOptions['o
   };
 }
 
-function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport, peers: LedgerPeers): Omit<OrderingStatus, 'isMute'> {
+function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport, peers: LedgerPeers) {
   const { committee, machine, final } = runtime;
   const nameOf = (member: number | null | undefined): Hex | null =>
     member === null || member === undefined ? null : committee.nameOf(member);
@@ -359,6 +412,5 @@ function statusOf(key: Hex, runtime: Runtime, transport: PeerTransport, peers: L
     isCaughtUp: peers.syncState === 'caught-up',
     peers: peers.statuses,
     strangers: transport.strangers,
-    nowMs: systemClock.nowMs(),
   };
 }

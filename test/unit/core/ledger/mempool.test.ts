@@ -37,7 +37,10 @@ function transaction(sender: number, nonce: number, value = 0n, gasLimit = 21_00
 
 /** Creates a pool. By default, each account has just enough coins to count as funded. */
 function pool(nonces: Record<string, number> = {}, balances: Record<string, bigint> = {}): Mempool {
-  return new Mempool((of) => ({ nonce: nonces[of] ?? 0, balance: balances[of] ?? fundedWeiMin }));
+  return new Mempool(
+    (of) => ({ nonce: nonces[of] ?? 0, balance: balances[of] ?? fundedWeiMin }),
+    () => 0,
+  );
 }
 
 const order = (mempool: Mempool, skipped = new Set<Hex>()): [Hex, number][] =>

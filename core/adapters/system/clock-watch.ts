@@ -1,0 +1,102 @@
+/**
+ * Remembers the clock's last reading in a home, and knows how far the clock has jumped since (docs/spec/clocks.md).
+ * The file is not sealed, so a command can confirm the time while a service holds the home.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { utf8 } from '../../base/bytes.ts';
+import { type ClockReading, jumpAfter } from '../../base/clock-jump.ts';
+import { tryParseJson } from '../../base/json.ts';
+import type { Clock } from '../../base/ports.ts';
+import { ifWritable, unlessMissing, writeFileAtomically } from './atomic-file.ts';
+
+export const clockFile = 'clock.json';
+const SAVE_MS = 3_600_000;
+
+const stateSchema = z.object({
+  version: z.literal(1),
+  reading: z.object({ wallMs: z.number(), uptimeMs: z.number(), bootId: z.string() }),
+  jumpedMs: z.number(),
+  confirmedAtMs: z.number().nullable(),
+});
+type ClockState = z.infer<typeof stateSchema>;
+
+export class ClockWatch {
+  readonly #path: string;
+  readonly #clock: Clock;
+  #state: ClockState;
+  #saved: ClockState | undefined;
+
+  /** @param knownMs a time that the home has seen. It stands in for a missing or damaged reading. */
+  constructor(home: string, clock: Clock, knownMs = clock.nowMs()) {
+    this.#path = join(home, clockFile);
+    this.#clock = clock;
+    this.#saved = this.#load();
+    const now = this.#read();
+    const jumpedMs = jumpAfter(0, { ...now, wallMs: Math.min(knownMs, now.wallMs), bootId: 'unknown' }, now);
+    this.#state = this.#saved ?? { version: 1, reading: now, jumpedMs, confirmedAtMs: null };
+  }
+
+  /** Whether the home's program has seen a jump. A home that merely lies unused has not. */
+  get hasSavedJump(): boolean {
+    return (this.#saved?.jumpedMs ?? 0) > 0;
+  }
+
+  /** Returns how far the clock has jumped ahead without a confirmation, or 0. */
+  jumpedMs(): number {
+    if (this.#clock.uptimeMs === undefined) return 0;
+    this.#advance(this.#state);
+    if (this.#state.jumpedMs <= 0) return 0;
+    const stored = this.#load();
+    if (stored !== undefined && stored.confirmedAtMs !== this.#state.confirmedAtMs) this.#advance(stored);
+    return Math.max(0, this.#state.jumpedMs);
+  }
+
+  /** Returns the time without its unconfirmed jumps. Everything that deletes by age uses it. */
+  trustedMs(): number {
+    return this.#clock.nowMs() - this.jumpedMs();
+  }
+
+  /** Call it regularly. It writes once an hour, and when the jump changes. A full disk leaves the older reading, which errs safely. */
+  async save(): Promise<void> {
+    if (this.#clock.uptimeMs === undefined) return;
+    this.jumpedMs();
+    const { reading, jumpedMs } = this.#state;
+    const saved = this.#saved;
+    const isCurrent = saved?.jumpedMs === jumpedMs && Math.abs(reading.wallMs - saved.reading.wallMs) < SAVE_MS;
+    if (!isCurrent) await ifWritable(() => this.#write(this.#state));
+  }
+
+  /** Accepts the present time. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+  async confirm(): Promise<void> {
+    const reading = this.#read();
+    const confirmed: ClockState = { version: 1, reading, jumpedMs: 0, confirmedAtMs: reading.wallMs };
+    await this.#write(confirmed);
+    this.#state = confirmed;
+  }
+
+  #advance(from: ClockState): void {
+    const reading = this.#read();
+    this.#state = { ...from, reading, jumpedMs: jumpAfter(from.jumpedMs, from.reading, reading) };
+  }
+
+  #read(): ClockReading {
+    const clock = this.#clock;
+    return { wallMs: clock.nowMs(), uptimeMs: clock.uptimeMs?.() ?? 0, bootId: clock.bootId?.() ?? '' };
+  }
+
+  #load(): ClockState | undefined {
+    try {
+      return stateSchema.safeParse(tryParseJson(readFileSync(this.#path, 'utf8'))).data;
+    } catch (error) {
+      return unlessMissing(error as NodeJS.ErrnoException);
+    }
+  }
+
+  async #write(state: ClockState): Promise<void> {
+    // Others may read it, because root may confirm the time for a service that runs as another user.
+    await writeFileAtomically(this.#path, utf8(JSON.stringify(state)), 0o644);
+    this.#saved = state;
+  }
+}

@@ -1,0 +1,45 @@
+/** The reasons why a running validator cannot vote, and what its operator can do. */
+import { type Sentence, say } from '../base/sentence.ts';
+
+/** `votes-lost` stands for a mute validator of an older release, and `other` for a reason of a later one. */
+export const voteBlockers = ['clock-jumped', 'clock', 'restore-waiting', 'recovering', 'votes-lost', 'disk', 'behind', 'other'] as const;
+export type VoteBlocker = (typeof voteBlockers)[number];
+
+const texts: Readonly<Record<VoteBlocker, { readonly what: Sentence; readonly remedy: Sentence }>> = {
+  'clock-jumped': {
+    what: say`A validator waits for its operator, because its clock has jumped ahead by more than 60 days.`,
+    remedy: say`Correct that computer's date. If it is right, confirm it there in the app, or with \`vouchsafe clock confirm\`.`,
+  },
+  clock: {
+    what: say`A validator refuses the others' blocks, because its clock differs from theirs.`,
+    remedy: say`Correct that computer's clock, and let it follow a time server.`,
+  },
+  'restore-waiting': {
+    what: say`A restored validator waits, because the others hold its vote for a block that was never finished.`,
+    remedy: say`If no new block comes, every company must restart its node. The validator then continues by itself.`,
+  },
+  recovering: {
+    what: say`A validator must ask the others for its earlier votes, and too few have answered.`,
+    remedy: say`Start or restore the other companies' nodes. The validator then continues by itself.`,
+  },
+  'votes-lost': {
+    what: say`A validator of an older release signs nothing, because it lacks its earlier votes.`,
+    remedy: say`Update Vouchsafe on that computer, and start it again.`,
+  },
+  disk: {
+    what: say`A validator's disk is nearly full, so it may stop at any block.`,
+    remedy: say`Free space on that computer's disk.`,
+  },
+  behind: {
+    what: say`A validator lacks the newest blocks, or reaches no other validator.`,
+    remedy: say`Wait until it has caught up. If it does not, check the firewalls for the validators' port.`,
+  },
+  other: {
+    what: say`A validator cannot vote, for a reason that this release does not know.`,
+    remedy: say`Ask its company to look at the status of its node.`,
+  },
+};
+
+export function voteBlockerText(blocker: VoteBlocker): (typeof texts)[VoteBlocker] {
+  return texts[blocker];
+}
