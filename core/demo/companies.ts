@@ -14,6 +14,7 @@ import { systemClock } from '../adapters/system/system-clock.ts';
 import { isAppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { toHex } from '../base/bytes.ts';
+import type { Clock } from '../base/ports.ts';
 import { createQueue } from '../base/task-queue.ts';
 import type { ChainAccount } from '../crypto/key-derivation.ts';
 import { createMclEngine } from '../crypto/mcl-engine.ts';
@@ -25,6 +26,7 @@ import { networkIn, renewedNetwork } from '../services/network/renewal.ts';
 import { changeAuthorities } from '../services/operator/changes/authorities.ts';
 import { createNetwork, type NetworkPlan } from '../services/operator/founding/creation.ts';
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../services/operator/operator.ts';
+import { systemWorld } from '../services/scheduler/service-scheduler.ts';
 import type { AuthorityCard, Network } from '../sharing/network-file.ts';
 import { ready, spawnService, stopService } from './service-processes.ts';
 
@@ -67,7 +69,8 @@ export class DemoCompanies {
     const onWaiting = () => void mutex(() => this.#approve()).catch(this.#failed.reject);
     const network = await createNetwork({ ...plan, founding: { founders, onWaiting }, signal: this.#stopped.signal });
     const { validators, pkg, proxies } = networkFolders(plan.home, plan);
-    for (const home of [...validators.flat(), ...proxies]) await this.#startHere(home);
+    for (const home of validators.flat()) await this.#startHere(home, { nowMs: () => systemClock.nowMs() + this.#skippedMs });
+    for (const home of proxies) await this.#startHere(home, systemClock);
     await this.#start(pkg);
     this.present.unshift(first);
     return network;
@@ -165,10 +168,9 @@ export class DemoCompanies {
   }
 
   /** Starts a service in this process instead of a child process, so the demo can control the validators' clocks. */
-  async #startHere(home: string): Promise<void> {
+  async #startHere(home: string, clock: Clock): Promise<void> {
     const store = await HomeStore.open(home, this.#plan.lock);
-    const clock = { nowMs: () => systemClock.nowMs() + this.#skippedMs };
-    this.#running.set(home, await startOpened(store, () => undefined, this.#failed.reject, clock));
+    this.#running.set(home, await startOpened(store, () => undefined, this.#failed.reject, { ...systemWorld, clock }));
   }
 
   async #stop(home: string): Promise<void> {

@@ -8,7 +8,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
-import { repeatUntilAborted } from '../../core/adapters/system/polling.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { tryParseJson } from '../../core/base/json.ts';
 import { english, type Sentence, say } from '../../core/base/sentence.ts';
@@ -16,6 +15,7 @@ import { type DaySpans, dayMs, daySpans, type NetworkPart, nearlyUsedQuotas, wit
 import { scheduleView } from '../../core/services/company/backup-schedule.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import type { ProxyStorage } from '../../core/services/proxy/proxy.ts';
+import { ServiceScheduler } from '../../core/services/scheduler/service-scheduler.ts';
 import type { Installation, NetworkRecord } from './installation.ts';
 import { holdsNode, storageNumbersIn } from './node-services.ts';
 import type { UserPlaces } from './places.ts';
@@ -60,7 +60,7 @@ export function watchNetworks(ports: WatchPorts): void {
     }
     for (const key of notifiedAtMs.keys()) if (!held.has(key)) notifiedAtMs.delete(key);
   };
-  void repeatUntilAborted(poll, onFailure, { everyMs: sampleMs, signal: new AbortController().signal });
+  new ServiceScheduler(({ event }) => ports.log(event)).start().repeat('networks-not-watched', sampleMs, poll, { onFailure });
 }
 
 function partsOf({ services, places }: WatchPorts, { id, groups, proxies }: NetworkRecord) {

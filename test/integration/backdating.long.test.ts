@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { startOpened } from '../../core/services/launch/service-home.ts';
+import { systemWorld } from '../../core/services/scheduler/service-scheduler.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
 import { testWallet } from '../kit/ledger-network.ts';
 import { addBlock } from '../kit/lying/story.ts';
@@ -22,7 +23,7 @@ test('after an idle week, the leading group cannot backdate a block, and the cha
   for (const [group, folders] of homes.entries()) {
     const clock = { nowMs: () => Date.now() + (group === 0 ? 0 : IDLE_MS) };
     for (const home of folders) {
-      const validator = await startOpened(await HomeStore.open(home, lock), ignore, ignore, clock);
+      const validator = await startOpened(await HomeStore.open(home, lock), ignore, ignore, { ...systemWorld, clock });
       onTestFinished(() => validator.stop());
     }
   }

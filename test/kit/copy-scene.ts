@@ -4,33 +4,15 @@ import { onTestFinished } from 'vitest';
 import { keySigner } from '../../core/adapters/http/request-signature.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { toHex } from '../../core/base/bytes.ts';
-import type { Timers } from '../../core/base/ports.ts';
 import { proxyClient } from '../../core/services/network/proxy-clients.ts';
 import type { ProxyConfig } from '../../core/services/proxy/proxy.ts';
 import { openProxyKeys } from '../../core/services/proxy/state.ts';
 import { type BucketChoice, moveStorage } from '../../core/services/proxy/storage.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 import { deletionMark } from '../../core/sharing/trade/deletion.ts';
+import { manualWorld } from './manual-world.ts';
 import { MemoryTrade, marketOfOne, type RecordedDataset, recordDataset } from './sale-scene.ts';
 import { createWorld, freshPseudonym, MemoryDocuments, network as place } from './services-scene.ts';
-
-/** `next` ends the pause of a repeated step, and waits for the pause after it. */
-function manualPauses() {
-  let pause = Promise.withResolvers<() => void>();
-  const timers: Timers = {
-    after(_, end) {
-      pause.resolve(end);
-      return () => undefined;
-    },
-  };
-  const next = async () => {
-    const end = await pause.promise;
-    pause = Promise.withResolvers();
-    end();
-    await pause.promise;
-  };
-  return { timers, next, first: pause.promise };
-}
 
 export async function copyScene() {
   const world = await createWorld();
@@ -48,9 +30,10 @@ export async function copyScene() {
     const home = { home: join(world.folder, name), documents: new MemoryDocuments() };
     if (bucket !== undefined) await moveStorage(home, bucket);
     const start = async () => {
-      const { timers, next, first } = manualPauses();
-      const service = await world.startProxy({ ...home, sales, copying: { followed: { network }, timers }, ...change });
-      await first;
+      const { root, endPauses } = manualWorld();
+      const next = () => endPauses(10_000);
+      const service = await world.startProxy({ ...home, sales, copying: { followed: { network } }, world: root.world, ...change });
+      await root.idle();
       return { ...service, next, client: await world.proxyClient(service.url, owner) };
     };
     let running = await start();

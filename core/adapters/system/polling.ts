@@ -1,4 +1,4 @@
-/** Repeats a step with pauses: until it has a result, until it stops failing, or in the background. */
+/** Repeats a step with pauses: until it has a result, or until it stops failing. */
 import type { Timers } from '../../base/ports.ts';
 import { systemTimers } from './system-clock.ts';
 
@@ -65,18 +65,4 @@ export async function retry<Result>(step: () => Promise<Result>, isTransient: (e
   }, pace);
   if (outcome === undefined) throw failure;
   return outcome.result;
-}
-
-/**
- * Calls `step` now and after each pause, until `signal` aborts. A failed step goes to `onFailure`, and the repetition goes on.
- * Resolves when the last step has ended.
- */
-export async function repeatUntilAborted(
-  step: () => Promise<unknown>,
-  onFailure: (error: unknown) => void,
-  pace: Pace & { readonly signal: AbortSignal },
-): Promise<void> {
-  await poll(async () => void (await step().catch(onFailure)), pace).catch((error: unknown) => {
-    if (!pace.signal.aborted) throw error;
-  });
 }

@@ -14,6 +14,7 @@ import { isNode } from '../../services/company/node-folder.ts';
 import { readServiceDescription } from '../../services/hosting/service-description.ts';
 import { copyLongestLedger } from '../../services/launch/longest-ledger.ts';
 import type { Running } from '../../services/launch/service-home.ts';
+import type { ServiceScheduler } from '../../services/scheduler/service-scheduler.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { command } from '../turns.ts';
@@ -75,13 +76,13 @@ async function runnerOf(home: string): Promise<string> {
   throw argumentInvalid(`${home} is neither a network's folder nor the home of a PKG or a storage node`);
 }
 
-/** Follows the schedules of `homes` until `signal` aborts. The longest chain among `running` goes into a network's backup. */
-export async function followSchedules(
+/** Follows the schedules of `homes` until the scheduler closes. The longest chain among `running` goes into a network's backup. */
+export function followSchedules(
   homes: readonly string[],
   running: readonly Running[],
-  { lock, signal, logOf }: { readonly lock: DocumentLock; readonly signal: AbortSignal; logOf(home: string): ServiceLog },
-): Promise<void> {
+  { lock, scheduler, logOf }: { readonly lock: DocumentLock; readonly scheduler: ServiceScheduler; logOf(home: string): ServiceLog },
+): void {
   const copyRunning = (folder: string) => copyLongestLedger(running, folder);
-  const follow = (home: string) => keepBackingUp({ home, open: () => openForBackup(home, lock, copyRunning), log: logOf(home), signal });
-  await Promise.all([...new Set(homes.map((home) => resolve(home)))].map(follow));
+  for (const home of new Set(homes.map((each) => resolve(each))))
+    keepBackingUp(scheduler, { home, open: () => openForBackup(home, lock, copyRunning), log: logOf(home) });
 }

@@ -7,6 +7,7 @@ import { mixesScripts } from '../../base/company-name.ts';
 import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import { readServiceDescription } from '../../services/hosting/service-description.ts';
 import { type Running, startService } from '../../services/launch/service-home.ts';
+import { ServiceScheduler } from '../../services/scheduler/service-scheduler.ts';
 import { chainAt, createValidator } from '../../services/validator/creation.ts';
 import { reasonSchema } from '../../sharing/pkg-messages.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../arguments.ts';
@@ -35,8 +36,7 @@ export async function serveUntilStopped(
   const log: ServiceLog = ({ event, data }) => printEvent(event, data ?? {});
   const logOf = (home: string) => metrics?.counting(home, log) ?? log;
   const backedUp = folder === undefined ? [] : [folder];
-  const stopping = new AbortController();
-  let backingUp: Promise<void> | undefined;
+  const scheduler = new ServiceScheduler(log).start();
   const running: Running[] = [];
   const stopped = Promise.withResolvers<void>();
   let isStopped = false;
@@ -60,13 +60,12 @@ export async function serveUntilStopped(
     };
     for (const home of homes) await start(home);
     if (!isStopped) for (const home of await next()) await start(home);
-    backingUp = import('./schedule-actions.ts')
-      .then(({ followSchedules }) => followSchedules(backedUp, running, { lock, signal: stopping.signal, logOf }))
+    import('./schedule-actions.ts')
+      .then(({ followSchedules }) => followSchedules(backedUp, running, { lock, scheduler, logOf }))
       .catch(stopped.reject);
     await stopped.promise;
   } finally {
-    stopping.abort();
-    await backingUp;
+    await scheduler.close();
     metrics?.close();
     for (const service of running.reverse()) await service.stop();
     for (const signal of stopSignals) process.off(signal, stop);

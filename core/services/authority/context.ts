@@ -4,7 +4,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyRequest } from 'fastify';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
-import type { Clock, Random, Timers } from '../../base/ports.ts';
+import type { Clock, Random } from '../../base/ports.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
 import type { ChainReader } from '../../sharing/chain-reader.ts';
@@ -14,6 +14,7 @@ import type { Markets } from '../../sharing/trade/markets.ts';
 import type { RequestAuthentication } from '../hosting/request-authentication.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
 import type { FollowedNetwork } from '../network/following.ts';
+import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
 import type { Keeper } from './keeper/share-keeper.ts';
 import type { AuthorityKeys } from './keys.ts';
 import type { Applications } from './pkg/state.ts';
@@ -38,6 +39,8 @@ export interface AuthorityBase {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;
+  /** Its tasks begin when the service listens. */
+  readonly scheduler: ServiceScheduler;
   /** This signal is aborted when the service stops. */
   readonly stopped: AbortSignal;
 }
@@ -55,5 +58,4 @@ export interface AuthorityContext extends AuthorityBase {
   readonly authorities: AuthoritiesReader | null;
   /** Sends all transactions of the authority's account. With only one sender, two transactions cannot get the same nonce. */
   readonly outbox: Outbox;
-  readonly timers?: Timers | undefined;
 }

@@ -10,7 +10,7 @@ import { utf8 } from '../../base/bytes.ts';
 import type { AuthorityInfo } from '../../sharing/authorities/address.ts';
 import { type AuthorityCard, readNetworkFile } from '../../sharing/network-file.ts';
 import { Approvals } from './approvals.ts';
-import { addChanges, repeat } from './changes/routes.ts';
+import { addChanges, POLL_MS } from './changes/routes.ts';
 import { addFirstFile, recordedFirstFile } from './first-file.ts';
 import { FoundingDriver } from './founding/driver.ts';
 import { Founder } from './founding/founder.ts';
@@ -45,13 +45,11 @@ export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoine
     driver.addRoutes(app);
     app.get('/v3/info', async (): Promise<AuthorityInfo> => ({ version: 3, card, network: null }));
 
-    let watching: Promise<void> | undefined;
-    const watchFounding = () => {
-      watching = repeat(base, 'founding-not-followed', async () => {
-        const file = await recordedFirstFile(base);
-        if (file !== undefined) await joinNetwork(file);
-      });
-    };
-    return [driver, changes, addNewcomerPlans(app, base, plans), { start: watchFounding, stop: () => watching }];
+    addNewcomerPlans(app, base, plans);
+    base.scheduler.repeat('founding-not-followed', POLL_MS, async () => {
+      const file = await recordedFirstFile(base);
+      if (file !== undefined) await joinNetwork(file);
+    });
+    return [driver, changes];
   });
 }

@@ -7,7 +7,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
-import { repeatUntilAborted } from '../../adapters/system/polling.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -33,7 +32,6 @@ export class Proposals {
   readonly #unreported = new Map<Hex, Promise<CallProgress | null>>();
   /** The expired proposals that the chain has not executed. */
   readonly #lapsed = new Set<Hex>();
-  #rounds: Promise<void> | undefined;
 
   constructor(context: AuthorityContext, approvals: Approvals, signatures: Signatures) {
     this.#context = context;
@@ -65,18 +63,15 @@ export class Proposals {
   }
 
   start(): void {
-    const retryAll = async () => {
+    this.#context.scheduler.repeat('approvals-unreadable', RETRY_MS, async () => {
       for (const approval of (await this.#approvals.list()).filter(isOpen)) await this.#retry(approval);
       this.#sendComments();
       await this.#followClosed();
-    };
-    const { log, stopped } = this.#context;
-    const onFailure = (error: unknown) => log({ event: 'approvals-unreadable', data: { reason: String(error) } });
-    this.#rounds = repeatUntilAborted(retryAll, onFailure, { everyMs: RETRY_MS, signal: stopped });
+    });
   }
 
   async stop(): Promise<void> {
-    await Promise.allSettled([this.#rounds, ...this.#attempts.values(), ...this.#unreported.values()]);
+    await Promise.allSettled([...this.#attempts.values(), ...this.#unreported.values()]);
   }
 
   /** Nobody waits for the comments, because a company may be silent. The next round sends them again. */

@@ -16,6 +16,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { RequestAuthentication } from '../hosting/request-authentication.ts';
+import { ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
 import type { AuthorityBase } from './context.ts';
 import { openAuthorityKeys } from './keys.ts';
 import { issuanceSchema } from './pkg/state.ts';
@@ -25,10 +26,11 @@ export interface ServerConfig
   readonly listen: ListenAddress;
   /** The Ed25519 public key of the authority's operator. */
   readonly operatorKey: Hex;
+  readonly world?: ServiceWorld;
   readonly httpLimits?: Partial<HttpLimits>;
 }
 
-/** Work that a module does in the background, independently of HTTP requests. */
+/** What a module does before the scheduler starts, and after it has closed. */
 export interface BackgroundTask {
   /** Runs after the port is bound. By then it is certain that no other process runs a service from this home. */
   start?(): Promise<void> | void;
@@ -82,21 +84,22 @@ export async function startAuthorityServer(
 ): Promise<RunningService> {
   const { listen, clock, log } = config;
   const database = openServiceDatabase(config.home, 'pkg.sqlite', [`${replayStoreSchema}; ${issuanceSchema}`]);
-  const stopped = new AbortController();
+  const scheduler = new ServiceScheduler(log, config.world);
   let service: RunningService | undefined;
   const stop = async () => {
-    stopped.abort();
-    await (service === undefined ? database.close() : service.stop());
+    await Promise.all([scheduler.close(), service === undefined ? database.close() : service.stop()]);
   };
   try {
     const options = { name: say`PKG`, listen, limits: { ...defaultHttpLimits, ...config.httpLimits }, clock, log, statuses };
     const app = createHttpServer(options);
-    const tasks = await addRoutes(app, await openBase(config, database, stopped.signal));
+    const tasks = await addRoutes(app, await openBase(config, database, scheduler));
     service = await startHttpService(app, options, async () => {
+      await scheduler.close();
       for (const task of tasks) await task.stop?.();
       database.close();
     });
     for (const task of tasks) await task.start?.();
+    scheduler.start();
     return { url: service.url, stop };
   } catch (error) {
     await stop();
@@ -104,7 +107,7 @@ export async function startAuthorityServer(
   }
 }
 
-async function openBase(config: ServerConfig, database: DatabaseSync, stopped: AbortSignal): Promise<AuthorityBase> {
+async function openBase(config: ServerConfig, database: DatabaseSync, scheduler: ServiceScheduler): Promise<AuthorityBase> {
   const { home, rpcUrl, documents, keeper, engine, clock, random, log, operatorKey } = config;
   const authentication = new RequestAuthentication({ serviceName: say`PKG`, clock, replays: createReplayStore(database), signerRate });
   const requireOperator = async (request: FastifyRequest, bodyFollows = false): Promise<void> => {
@@ -119,5 +122,21 @@ async function openBase(config: ServerConfig, database: DatabaseSync, stopped: A
     await authentication.signer(request, keyOf, bodyFollows);
   };
   const keys = await openAuthorityKeys(documents, random, await keeper.accountKey());
-  return { home, rpcUrl, documents, database, engine, keys, keeper, authentication, requireOperator, clock, random, log, stopped };
+  const stopped = scheduler.signal;
+  return {
+    home,
+    rpcUrl,
+    documents,
+    database,
+    engine,
+    keys,
+    keeper,
+    authentication,
+    requireOperator,
+    clock,
+    random,
+    log,
+    scheduler,
+    stopped,
+  };
 }

@@ -12,12 +12,11 @@ import { systemSealing } from '../../adapters/home/argon2id.ts';
 import { lockHome } from '../../adapters/home/home-lock.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { renameDurably, writeFileAtomically, writing } from '../../adapters/system/atomic-file.ts';
-import { repeatUntilAborted } from '../../adapters/system/polling.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { AppError } from '../../base/app-error.ts';
 import { utf8 } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
-import { english, say } from '../../base/sentence.ts';
+import { say } from '../../base/sentence.ts';
 import { openDocument, type PassphraseCost, requireAcceptablePassphrase, sealDocument } from '../../crypto/sealed-document.ts';
 import type { BackupRhythm } from '../../operations/unattended.ts';
 import {
@@ -30,6 +29,7 @@ import {
   writeSchedule,
 } from '../company/backup-schedule.ts';
 import { viewOfError } from '../hosting/link.ts';
+import { failureLog, type ServiceScheduler } from '../scheduler/service-scheduler.ts';
 import { rehearseBackup, saveBackup } from './backup.ts';
 import { homesIn, type OpenHome, type OpenNetwork } from './content.ts';
 
@@ -87,25 +87,16 @@ export async function setSchedule(
   });
 }
 
-/** Makes each backup when it is due, until `signal` aborts. The schedule may be set or changed meanwhile. */
-export function keepBackingUp(work: ScheduledWork): Promise<void> {
+/** Makes each backup when it is due, until the scheduler closes. The schedule may be set or changed meanwhile. */
+export function keepBackingUp(scheduler: ServiceScheduler, work: Omit<ScheduledWork, 'signal' | 'clock'>): void {
   let opened: Opened | undefined;
   // Opening takes half a second for each home, so it is repeated only if the network's homes have changed.
   const open = async () => {
     if (opened === undefined || !(await isWhole(opened))) opened = await work.open();
     return opened;
   };
-  let notified = '';
-  const onFailure = (error: unknown) => {
-    const { code, what } = viewOfError(error);
-    if (!work.signal.aborted && notified !== code) work.log({ event: 'backup-failed', data: { code, reason: english(what) } });
-    notified = code;
-  };
-  const step = async () => {
-    await backUpIfDue({ ...work, open });
-    notified = '';
-  };
-  return repeatUntilAborted(step, onFailure, { everyMs: pollMs, signal: work.signal });
+  const step = (signal: AbortSignal) => backUpIfDue({ ...work, open, signal, clock: scheduler.world.clock });
+  scheduler.repeat('backup-failed', pollMs, step, { onFailure: failureLog(work.log, 'backup-failed') });
 }
 
 /** Makes a backup if one is due. A failure is recorded and thrown. */

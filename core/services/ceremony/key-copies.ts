@@ -2,13 +2,10 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { ArtifactStore } from '../../adapters/proving/artifact-store.ts';
-import { repeatUntilAborted } from '../../adapters/system/polling.ts';
 import type { CeremonyFile } from '../../sharing/ceremony.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { retiredProxies } from '../../sharing/network-proxies.ts';
-import { FOLLOW_MS } from '../network/following.ts';
 import { proxyClients } from '../network/proxy-clients.ts';
 import { keySources } from './hosts.ts';
 
@@ -30,20 +27,8 @@ export function missingKeyFiles(folder: string, network: Network): CeremonyFile[
   );
 }
 
-/** Periodically downloads the files that `folder` lacks. Returns a function that stops the downloads. */
-export function copyKeyFiles(folder: string, followed: { readonly network: Network }, log: ServiceLog): () => Promise<void> {
-  const stopped = new AbortController();
-  const { signal } = stopped;
-  const copy = async ({ network } = followed) => {
-    const sources = [...keySources(network), ...proxyClients(network, retiredProxies(network))];
-    for (const file of missingKeyFiles(folder, network)) await new ArtifactStore(folder, network, sources).file(file, { signal });
-  };
-  const onFailure = (error: unknown) => {
-    if (!signal.aborted) log({ event: 'proving-keys-not-copied', data: { reason: String(error) } });
-  };
-  const copying = repeatUntilAborted(copy, onFailure, { everyMs: FOLLOW_MS, signal });
-  return async () => {
-    stopped.abort();
-    await copying;
-  };
+/** Downloads the files that `folder` lacks. */
+export async function copyKeyFiles(folder: string, network: Network, signal: AbortSignal): Promise<void> {
+  const sources = [...keySources(network), ...proxyClients(network, retiredProxies(network))];
+  for (const file of missingKeyFiles(folder, network)) await new ArtifactStore(folder, network, sources).file(file, { signal });
 }

@@ -179,7 +179,7 @@ export function faultText(error: unknown): string {
     return `fault: unexpected shape at ${error.issues.map(({ code, path }) => `${path.join('.')} (${code})`).join(', ')}`;
   if (!(error instanceof Error)) return 'fault: the thrown value is not an Error';
   const frames = (error.stack ?? '').split('\n').filter((line) => /^\s+at /.test(line));
-  return `fault: ${error.name}${frames
+  return `fault: ${error.name}${'errno' in error && 'code' in error ? ` ${error.code}` : ''}${frames
     .slice(0, faultFramesMax)
     .map((frame) => ` <${frame.trim()}`)
     .join('')}`;

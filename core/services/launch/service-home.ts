@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { providerOf } from '../../adapters/chain/connect.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { EthersTransactionSender } from '../../adapters/chain/ethers-transaction-sender.ts';
@@ -14,32 +14,32 @@ import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { addressFor, type ListenAddress, type RunningService, type ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
-import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import type { ProposedBlocks } from '../../adapters/validator/proposed-blocks.ts';
 import type { OrderingEvent, OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
 import { fromHex } from '../../base/bytes.ts';
-import type { Clock, Timers } from '../../base/ports.ts';
 import type { Verify } from '../../consensus/signing.ts';
 import { createMclEngine } from '../../crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import type { BlockedTask } from '../../operations/blocked-task.ts';
 import type { VerificationView } from '../../operations/network.ts';
 import { withJudges } from '../../sharing/authorities/judges.ts';
 import type { CopyStatus } from '../../sharing/copies.ts';
 import { startKeeper } from '../authority/keeper/keeper-client.ts';
 import type { Keeper } from '../authority/keeper/share-keeper.ts';
 import { copyKeyFiles } from '../ceremony/key-copies.ts';
-import { startRestartable } from '../hosting/restartable.ts';
 import { freshnessOf, serviceChainReader } from '../hosting/service-chain.ts';
 import { readServiceDescription, type ServiceDescription, type ServiceName, type ServicePlace } from '../hosting/service-description.ts';
 import { artifactsOf } from '../network/folders.ts';
-import { FollowedNetwork } from '../network/following.ts';
+import { FOLLOW_MS, FollowedNetwork } from '../network/following.ts';
 import { trustIn } from '../network/home-trust.ts';
 import { networkIn } from '../network/renewal.ts';
 import { servedCertificate } from '../network/served-certificate.ts';
 import { verificationOf } from '../network/verification-view.ts';
 import type { ProxyStorage } from '../proxy/proxy.ts';
+import { keepService } from '../scheduler/kept-service.ts';
+import { ServiceScheduler, type ServiceWorld, systemWorld } from '../scheduler/service-scheduler.ts';
 import { loadSeeds } from '../validator/seeds.ts';
 import type { ValidatorConfig } from '../validator/validator.ts';
 
@@ -56,8 +56,10 @@ export interface Running {
   readonly status?: () => OrderingStatus;
   /** Validators only. Writes a snapshot of the ledger to a new folder. */
   readonly copyLedger?: (folder: string) => Promise<void>;
+  blockedTasks(): BlockedTask[];
   stop(): Promise<void>;
 }
+type Started = Omit<Running, 'blockedTasks'>;
 
 /** Starts the service in `home`. If an error later ends the running service, `onFailure` is called with that error. */
 export async function startService(
@@ -73,25 +75,26 @@ export async function startService(
 /**
  * Starts a service from a home that is already open. This avoids unlocking the home again, which is slow.
  * The home is closed when the service stops.
- * @param blockClock The clock from which a validator takes the timestamps of its blocks.
- * @param timers The timers on which a PKG or proxy follows the network file, judges sales and deletes old data.
  */
 export async function startOpened(
   store: HomeStore,
   log: ServiceLog,
   onFailure: (error: unknown) => void = () => undefined,
-  blockClock: Clock = systemClock,
-  timers?: Timers,
+  parentWorld = systemWorld,
 ): Promise<Running> {
+  const scheduler = new ServiceScheduler(log, parentWorld, basename(store.folder)).start();
+  const { world } = scheduler;
   try {
     const description = await readServiceDescription(store.folder);
     const running =
       description.service === 'validator'
-        ? await startOrderingValidator(description, store, log, onFailure, blockClock)
-        : await startPkgOrProxy(description, store, log, onFailure, timers);
+        ? await startOrderingValidator(description, store, log, onFailure, world)
+        : await startPkgOrProxy(description, store, log, world);
     // With TLS, the service listens on all interfaces, so report the URL with the host name from its certificate.
-    return description.listen.tls === undefined ? running : { ...running, url: addressFor(description.listen) };
+    const url = description.listen.tls === undefined ? running.url : addressFor(description.listen);
+    return { ...running, url, blockedTasks: () => scheduler.blockedTasks(), stop: () => scheduler.close().then(running.stop) };
   } catch (error) {
+    await scheduler.close();
     await store.close();
     throw error;
   }
@@ -107,8 +110,9 @@ async function startOrderingValidator(
   store: HomeStore,
   log: ServiceLog,
   onFailure: (error: unknown) => void,
-  clock: Clock,
-): Promise<Running> {
+  world: ServiceWorld,
+): Promise<Started> {
+  const { clock } = world;
   const home = store.folder;
   // Import on demand, so a process loads only the code of the services that it runs.
   const { start } = await import('../validator/validator.ts');
@@ -127,7 +131,7 @@ async function startOrderingValidator(
     genesis: document,
     clock,
     verify: shared,
-    ...(await listenAddress(listen, store, log)),
+    ...(await listenAddress(listen, store, log, world)),
     log: (line) => log({ event: 'validator', data: { line } }),
     onFailure,
     order: (ledger, { keccak256, store: ledgerStore, copyPlace, onFailure: onOrderingFailure }) => {
@@ -170,13 +174,14 @@ async function listenAddress(
   { host, port, publicHosts, tls, front }: ServicePlace,
   store: HomeStore,
   log: ServiceLog,
+  world: ServiceWorld,
 ): Promise<ListenAddress> {
   return {
     host,
     port,
     front,
     ...(publicHosts && { publicHosts }),
-    ...(tls && { tls: tls === 'sealed' ? await servedCertificate(store, log) : tls }),
+    ...(tls && { tls: tls === 'sealed' ? await servedCertificate(store, log, world) : tls }),
   };
 }
 
@@ -193,25 +198,23 @@ async function startPkgOrProxy(
   description: Exclude<ServiceDescription, { service: 'validator' }>,
   store: HomeStore,
   log: ServiceLog,
-  onFailure: (error: unknown) => void,
-  timers?: Timers,
-): Promise<Running> {
+  world: ServiceWorld,
+): Promise<Started> {
   const kind = description.service === 'pkg' ? { ...description, keeper: startKeeper(store) } : description;
   const stopKeeper = async () => (kind.service === 'pkg' ? kind.keeper.stop() : undefined);
-  const service = await startRestartable(
-    async (restart) => (await startWithoutNetwork(kind, store, log, restart)) ?? startInNetwork(kind, store, log, restart, timers),
-    onFailure,
-  ).catch(async (error: unknown) => {
+  const start = async (_: unknown, restart: () => void) =>
+    (await startWithoutNetwork(kind, store, log, restart, world)) ?? startInNetwork(kind, store, log, restart, world);
+  const service = await keepService({ name: basename(store.folder), log, world, start, mustStart: true }).catch(async (error: unknown) => {
     await stopKeeper();
     throw error;
   });
-  const { name, url, storage } = await service.current();
+  const { name, url, storage } = service.first as Started;
   return {
     name,
     url,
-    verification: async () => (await service.current()).verification?.(),
-    copies: async () => (await service.current()).copies?.(),
-    ...(storage && { storage: async () => ((await service.current()).storage ?? storage)() }),
+    verification: async () => (await service.afterRestart())?.verification?.(),
+    copies: async () => (await service.afterRestart())?.copies?.(),
+    ...(storage && { storage: async () => ((await service.afterRestart())?.storage ?? storage)() }),
     stop: () =>
       service
         .stop()
@@ -226,14 +229,15 @@ async function startWithoutNetwork(
   store: HomeStore,
   log: ServiceLog,
   restart: () => void,
-): Promise<Running | null> {
+  world: ServiceWorld,
+): Promise<Started | null> {
   const home = store.folder;
   if (description.service !== 'pkg' || description.card === undefined || existsSync(join(home, 'network.json'))) return null;
   const { startNewcomer } = await import('../authority/newcomer.ts');
-  const ports = { documents: homeDocuments(store), engine: await createMclEngine(), clock: systemClock, random: systemRandom, log };
+  const ports = { documents: homeDocuments(store), engine: await createMclEngine(), clock: world.clock, random: systemRandom, log };
   // A node's own validator has no chain before the founding or invitation is approved.
   const rpcUrl = description.listen.front === undefined ? description.rpcUrl : undefined;
-  const config = { ...description, ...ports, home, rpcUrl, listen: await listenAddress(description.listen, store, log) };
+  const config = { ...description, ...ports, world, home, rpcUrl, listen: await listenAddress(description.listen, store, log, world) };
   return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
 }
 
@@ -247,8 +251,8 @@ async function startInNetwork(
   store: HomeStore,
   log: ServiceLog,
   restart: () => void,
-  timers?: Timers,
-): Promise<Running> {
+  world: ServiceWorld,
+): Promise<Started> {
   const home = store.folder;
   const rpcUrl = description.service === 'pkg' ? description.rpcUrl : undefined;
   const followed = new FollowedNetwork(home, await networkIn(home), rpcUrl);
@@ -260,7 +264,7 @@ async function startInNetwork(
   const index = new ChainIndex(provider, followed, home);
   const trade = indexedMarkets(index);
   const common = {
-    listen: await listenAddress(description.listen, store, log),
+    listen: await listenAddress(description.listen, store, log, world),
     networkFile: () => followed.text,
     home,
     documents: homeDocuments(store),
@@ -268,28 +272,30 @@ async function startInNetwork(
     chain: serviceChainReader(index),
     freshness: provider.follower === null ? undefined : freshnessOf(provider.follower),
     network: { chainId: BigInt(chainId), ...network.contracts },
-    clock: systemClock,
-    timers,
+    clock: world.clock,
+    world,
     random: systemRandom,
     log,
   };
+  const scheduler = new ServiceScheduler(log, world).start();
   const shutDown = async (running: RunningService): Promise<void> => {
-    await followed.stop();
+    await scheduler.close();
     index.close(); // first, because the service would wait for an index that is being built
     await running.stop();
     provider.destroy();
   };
   const verification = () => verificationOf(provider);
   const abandon = (error: unknown): never => {
+    void scheduler.close();
     index.close();
     provider.destroy();
     throw error;
   };
-  const onRenewed = () => {
+  followed.onRenewed.push(() => {
     provider.adopt(followed.network);
     if (followed.network.agreement !== network.agreement) return restart();
     if (followed.network.contracts.entityRegistry !== network.contracts.entityRegistry) restart();
-  };
+  });
   if (description.service === 'pkg') {
     const { startPkg } = await import('../authority/pkg/pkg.ts');
     const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
@@ -305,7 +311,7 @@ async function startInNetwork(
       keeper: description.keeper,
       rpcUrl,
     }).catch(abandon);
-    followed.start('pkg', log, onRenewed, timers);
+    followed.start('pkg', log, scheduler);
     return { name: 'pkg', url: pkg.url, verification, stop: () => shutDown(pkg) };
   }
   const { startProxy } = await import('../proxy/proxy.ts');
@@ -324,14 +330,14 @@ async function startInNetwork(
     ...(hasMarket && { sales: { trade, index }, copying: { followed } }),
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
   }).catch(abandon);
-  followed.start('proxy', log, onRenewed, timers);
-  const stopCopying = copyKeyFiles(artifactsFolder, followed, log);
+  followed.start('proxy', log, scheduler);
+  scheduler.repeat('proving-keys-not-copied', FOLLOW_MS, (signal) => copyKeyFiles(artifactsFolder, followed.network, signal));
   return {
     name: 'proxy',
     url: proxy.url,
     verification,
     storage: () => proxy.storage(),
     copies: () => proxy.copies(),
-    stop: () => stopCopying().then(() => shutDown(proxy)),
+    stop: () => shutDown(proxy),
   };
 }

@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import type { ChangingCertificate } from '../../adapters/http/certificates/service-certificate.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
-import { repeatUntilAborted } from '../../adapters/system/polling.ts';
 import { isSameIssuer } from '../../sharing/network-certificates.ts';
+import { ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
 import { makeCurrent, type NextCertificate, pendingCertificate, sealedCertificate } from './certificates.ts';
 import { networkAt, networkIn } from './renewal.ts';
 
 const POLL_MS = 3000;
 
 /** @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
-export async function servedCertificate(store: HomeStore, log: ServiceLog): Promise<ChangingCertificate> {
+export async function servedCertificate(store: HomeStore, log: ServiceLog, world: ServiceWorld): Promise<ChangingCertificate> {
   const first = await sealedCertificate(store);
   let polls = 0;
 
@@ -28,7 +28,9 @@ export async function servedCertificate(store: HomeStore, log: ServiceLog): Prom
     ...first,
     watch(onChange, signal) {
       let served = first;
-      const poll = async () => {
+      const scheduler = new ServiceScheduler(log, world).start();
+      signal.addEventListener('abort', () => void scheduler.close());
+      scheduler.repeat('certificate-unusable', POLL_MS, async () => {
         const pending = await pendingCertificate(store);
         if (pending !== undefined && (await isNamed(pending, signal))) await makeCurrent(store, pending);
         const current = await sealedCertificate(store);
@@ -36,12 +38,7 @@ export async function servedCertificate(store: HomeStore, log: ServiceLog): Prom
         onChange(current);
         served = current;
         log({ event: 'certificate-replaced', data: {} });
-      };
-      const onFailure = (error: unknown) => {
-        // A service that stops closes its home under a running poll.
-        if (!signal.aborted) log({ event: 'certificate-unusable', data: { reason: String(error) } });
-      };
-      void repeatUntilAborted(poll, onFailure, { everyMs: POLL_MS, signal });
+      });
     },
   };
 }

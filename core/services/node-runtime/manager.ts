@@ -6,18 +6,17 @@ import { join, resolve } from 'node:path';
 import { lockHome } from '../../adapters/home/home-lock.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
-import { repeatUntilAborted } from '../../adapters/system/polling.ts';
 import { toHex, utf8 } from '../../base/bytes.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { nodeAddress } from '../../sharing/nodes/card.ts';
 import { hasSchedule } from '../company/backup-schedule.ts';
 import { homesOf, type NodeSettings, readNode, roleNames } from '../company/node-folder.ts';
-import { failureLog } from '../node/failures.ts';
 import { homeKeys } from '../node/home-keys.ts';
+import { POLL_MS, type Stoppable } from '../scheduler/kept-service.ts';
+import { failureLog, ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
 import { relayIn } from './relay.ts';
 import { superviseRole } from './role-process.ts';
 import type { RoleLaunch } from './roles/context.ts';
-import { POLL_MS, type Stoppable } from './roles/kept-service.ts';
 import { serveMetrics, startRole } from './roles/role.ts';
 
 interface NodeStart {
@@ -33,6 +32,7 @@ interface NodeStart {
   readonly makesBackups?: boolean;
   /** The manager serves metrics at this port. The validators, the authority and the storage nodes use the next three. */
   readonly metrics?: RoleLaunch['metrics'];
+  readonly world?: ServiceWorld;
 }
 
 export interface RunningNode extends Stoppable {
@@ -45,7 +45,9 @@ export async function startNode(options: NodeStart): Promise<RunningNode> {
   const settings = await readNode(home);
   const held = lockHome(home, 'node.lock');
   const started: Stoppable[] = [];
+  const scheduler = new ServiceScheduler(log, options.world).start();
   const stop = async () => {
+    await scheduler.close();
     for (const part of started.splice(0).reverse()) await part.stop().catch(failureLog(log, 'stop-failed'));
     held.release();
   };
@@ -55,10 +57,9 @@ export async function startNode(options: NodeStart): Promise<RunningNode> {
     await relay();
     const metrics = options.metrics && (await serveMetrics(options.metrics, log, home));
     started.push({ stop: async () => metrics?.close() });
-    started.push(repeating(relay, failureLog(log, 'relay-failed')));
-    for (const launch of launches) started.push(await launchRole(launch, options));
-    for (const name of makesBackups ? ['', 'pkg', ...settings.storage] : [])
-      started.push(repeating((signal) => followSchedule(join(home, name), options, signal), failureLog(log, 'backup-failed')));
+    scheduler.repeat('relay-failed', POLL_MS, relay);
+    for (const launch of launches) started.push(await launchRole(launch, options, scheduler));
+    for (const name of makesBackups ? ['', 'pkg', ...settings.storage] : []) followSchedule(join(home, name), options, scheduler);
   } catch (error) {
     await stop();
     throw error;
@@ -78,9 +79,13 @@ async function launchesOf({ home, lock, metrics }: NodeStart, settings: NodeSett
   return launches;
 }
 
-async function launchRole(launch: RoleLaunch, { roles = 'processes', log }: NodeStart): Promise<Stoppable> {
-  if (roles === 'processes') return superviseRole(launch, log);
-  if (roles === 'inline') return startRole(launch, log);
+async function launchRole(
+  launch: RoleLaunch,
+  { roles = 'processes', log, world }: NodeStart,
+  scheduler: ServiceScheduler,
+): Promise<Stoppable> {
+  if (roles === 'processes') return superviseRole(launch, log, scheduler.world);
+  if (roles === 'inline') return startRole(launch, log, world);
   if (typeof roles === 'function') roles(launch);
   // All units have one user, so the file grants no access. Only systemd can read it, and it removes the folder at the end.
   else await writeFileAtomically(join(roles.keysFolder, launch.role), utf8(JSON.stringify(launch)), 0o000);
@@ -88,21 +93,12 @@ async function launchRole(launch: RoleLaunch, { roles = 'processes', log }: Node
 }
 
 /** The code of backups loads only when there is a schedule. */
-async function followSchedule(home: string, { lock, log }: NodeStart, signal: AbortSignal): Promise<void> {
-  if (!hasSchedule(home)) return;
-  const { openForBackup } = await import('../backup/backup.ts');
-  const { keepBackingUp } = await import('../backup/scheduled-backups.ts');
-  await keepBackingUp({ home, open: () => openForBackup(home, lock), log, signal });
-}
-
-function repeating(step: (signal: AbortSignal) => Promise<void>, onFailure: (error: unknown) => void): Stoppable {
-  const stopping = new AbortController();
-  const { signal } = stopping;
-  const ended = repeatUntilAborted(() => step(signal), onFailure, { everyMs: POLL_MS, signal });
-  return {
-    stop() {
-      stopping.abort();
-      return ended;
-    },
-  };
+function followSchedule(home: string, { lock, log }: NodeStart, scheduler: ServiceScheduler): void {
+  scheduler.repeat('backup-failed', POLL_MS, async () => {
+    if (!hasSchedule(home)) return POLL_MS;
+    const { openForBackup } = await import('../backup/backup.ts');
+    const { keepBackingUp } = await import('../backup/scheduled-backups.ts');
+    keepBackingUp(scheduler, { home, open: () => openForBackup(home, lock), log });
+    return null;
+  });
 }

@@ -12,7 +12,7 @@ import { writing } from '../../adapters/system/atomic-file.ts';
 import { AppError } from '../../base/app-error.ts';
 import { copyLongestLedger } from '../launch/longest-ledger.ts';
 import type { Running } from '../launch/service-home.ts';
-import { failureLog } from './failures.ts';
+import { failureLog } from '../scheduler/service-scheduler.ts';
 
 const NO_VALIDATOR = 'none';
 const copiesIn = (home: string) => join(home, 'validators', 'copies');

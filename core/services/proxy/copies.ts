@@ -2,9 +2,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
 import { keySigner } from '../../adapters/http/request-signature.ts';
-import { repeatUntilAborted } from '../../adapters/system/polling.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
-import type { Timers } from '../../base/ports.ts';
+import { createQueue } from '../../base/task-queue.ts';
 import type { ChainDataRecord } from '../../sharing/chain-reader.ts';
 import type { CopyStatus } from '../../sharing/copies.ts';
 import type { Network } from '../../sharing/network-file.ts';
@@ -12,6 +11,7 @@ import { everyProxy } from '../../sharing/network-proxies.ts';
 import { resultsOf } from '../../sharing/service-ports.ts';
 import { missingKeyFiles } from '../ceremony/key-copies.ts';
 import { proxyClient } from '../network/proxy-clients.ts';
+import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
 import { type CatalogueCopyOptions, entryCopies, listingCopies, previewCopies, termsCopies } from './catalogue-copies.ts';
 import { Copier, type Peer } from './copier.ts';
 import { CopyQueue } from './copy-queue.ts';
@@ -24,14 +24,13 @@ import type { ProxyKeys } from './state.ts';
 export interface Copying {
   /** Holds the current network, which names the other proxies. */
   readonly followed: { readonly network: Network };
-  readonly timers?: Timers;
 }
 
 type CopiesOptions = Copying &
   DatasetCopyOptions &
   CatalogueCopyOptions &
   FileCheckOptions &
-  SaleMarket & { readonly keys: ProxyKeys; readonly artifactsFolder: string | undefined };
+  SaleMarket & { readonly keys: ProxyKeys; readonly artifactsFolder: string | undefined; readonly scheduler: ServiceScheduler };
 
 const ROUND_MS = 10_000;
 /** An owner waits ten seconds for a receipt. */
@@ -40,7 +39,6 @@ const URGENT_COPIES_MAX = 8;
 
 export class ProxyCopies {
   readonly #options: CopiesOptions;
-  readonly #stopping = new AbortController();
   readonly #datasets: DatasetCopies;
   readonly #queue: CopyQueue;
   readonly #copier: Copier;
@@ -49,7 +47,7 @@ export class ProxyCopies {
   #status: CopyStatus;
 
   constructor(options: CopiesOptions) {
-    const { signal } = this.#stopping;
+    const { signal } = options.scheduler;
     this.#options = options;
     this.#datasets = new DatasetCopies(options, signal);
     this.#queue = new CopyQueue(options.database, options.clock);
@@ -73,16 +71,12 @@ export class ProxyCopies {
 
   /** Adds the route of the status, and works for as long as `app` listens. */
   attach(app: FastifyInstance): void {
-    const pace = { everyMs: ROUND_MS, signal: this.#stopping.signal, timers: this.#options.timers };
-    let rounds: Promise<void> | undefined;
     app.get('/v2/copies', async () => ({ version: 2, ...this.#status }));
-    app.addHook('onListen', async () => {
-      rounds = repeatUntilAborted(() => this.#round(), this.#logAs('copy-failed'), pace);
-    });
-    app.addHook('onClose', async () => {
-      this.#stopping.abort();
-      await Promise.all([rounds, ...this.#urgent.values()]);
-    });
+    app.addHook('onClose', () => Promise.all(this.#urgent.values()));
+    // A round repairs what the check before it has found.
+    const pool = createQueue();
+    this.#options.scheduler.repeat('file-check-failed', ROUND_MS, (signal) => checkNextFiles(this.#options, signal), { pool });
+    this.#options.scheduler.repeat('copy-failed', ROUND_MS, () => this.#round(), { pool });
   }
 
   /** Copies a dataset that an offer needs, and waits a few seconds for it. If that is not enough, the owner uploads the file. */
@@ -91,7 +85,7 @@ export class ProxyCopies {
     if (this.#datasets.has(record) || !this.#isListed()) return;
     if (!this.#urgent.has(datasetId) && this.#urgent.size < URGENT_COPIES_MAX) {
       const copy = this.#copyFromFirst(record)
-        .catch(this.#logAs('copy-failed'))
+        .catch(this.#logFailure)
         .finally(() => this.#urgent.delete(datasetId));
       this.#urgent.set(datasetId, copy);
     }
@@ -101,16 +95,15 @@ export class ProxyCopies {
   async #copyFromFirst(record: ChainDataRecord): Promise<void> {
     const peers = this.#peers();
     const ask = ({ client }: Peer, _: number, signal: AbortSignal) =>
-      client.ciphertextSize(record.ciphertextHash, AbortSignal.any([signal, this.#stopping.signal]));
+      client.ciphertextSize(record.ciphertextHash, AbortSignal.any([signal, this.#options.scheduler.signal]));
     for await (const response of resultsOf(peers, ask)) {
       if ('failure' in response || response.value === null) continue;
-      const outcome = await this.#datasets.copy(record, peers[response.position] as Peer).catch(this.#logAs('copy-failed'));
+      const outcome = await this.#datasets.copy(record, peers[response.position] as Peer).catch(this.#logFailure);
       if (outcome === 'settled') return;
     }
   }
 
   async #round(): Promise<void> {
-    await checkNextFiles(this.#options, this.#stopping.signal).catch(this.#logAs('file-check-failed'));
     const { serial } = this.#options.followed.network;
     const peers = this.#peers();
     let read: Peer[] = [];
@@ -145,9 +138,7 @@ export class ProxyCopies {
       .map((proxy) => ({ ...proxy, isRetired: !network.proxies.includes(proxy), client: proxyClient(network, proxy, signer, clock) }));
   }
 
-  #logAs(event: string): (error: unknown) => void {
-    return (error) => {
-      if (!this.#stopping.signal.aborted) this.#options.log({ event, data: { reason: String(error) } });
-    };
-  }
+  readonly #logFailure = (error: unknown): void => {
+    if (!this.#options.scheduler.signal.aborted) this.#options.log({ event: 'copy-failed', data: { reason: String(error) } });
+  };
 }

@@ -21,10 +21,9 @@ import {
 } from '../../adapters/http/server/http-service.ts';
 import { type RateLimit, RateLimiter } from '../../adapters/http/server/rate-limiter.ts';
 import { createReplayStore, replayStoreSchema } from '../../adapters/http/server/replay-store.ts';
-import { repeatUntilAborted } from '../../adapters/system/polling.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
-import type { Clock, Random, Timers } from '../../base/ports.ts';
+import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
@@ -39,6 +38,7 @@ import { ENTRIES_MAX } from '../../sharing/trade/catalogue.ts';
 import { type NodeLimits, tradeMessagesVersion } from '../../sharing/trade/messages.ts';
 import { type EntityTerms, RequestAuthentication } from '../hosting/request-authentication.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
+import { failureLog, ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
 import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './catalogue.ts';
 import { type Copying, ProxyCopies } from './copies.ts';
 import { copyQueueSchema } from './copy-queue.ts';
@@ -104,7 +104,7 @@ export interface ProxyConfig {
   /** With this and `sales`, the proxy keeps names, copies from the other proxies, and checks its files. */
   readonly copying?: Copying;
   readonly clock: Clock;
-  readonly timers?: Timers | undefined;
+  readonly world?: ServiceWorld;
   readonly random: Random;
   readonly log: ServiceLog;
   /** Returns the text of the signed network file, which clients fetch to update their copy. */
@@ -179,6 +179,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
     `${inventorySchema}; ${copyQueueSchema}; ${damagedFileSchema}; ${fileCheckSchema}`,
     nameTables,
   ]);
+  const scheduler = new ServiceScheduler(config.log, config.world);
   try {
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
     database.exec('PRAGMA secure_delete = ON');
@@ -192,40 +193,33 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
       statuses,
     };
     const app = createHttpServer(options);
-    const reports = await addProxy(config, database, app);
+    const reports = await addProxy(config, database, app, scheduler);
+    // Fastify runs this hook before those that were added earlier.
+    app.addHook('onClose', () => scheduler.close());
     const running = await startHttpService(app, options, async () => database.close());
+    scheduler.start();
     return { ...running, ...reports };
   } catch (error) {
+    await scheduler.close();
     database.close();
     throw error;
   }
 }
 
-/** The start does not wait for the first deletion, because its duration grows with the number of trades. */
-function deleteEndedDaily(app: FastifyInstance, holders: readonly { deleteEnded(): Promise<void> }[], { log, timers }: ProxyConfig): void {
-  const stopping = new AbortController();
-  const deleteEnded = () => mapConcurrently(holders, 1, (holder) => holder.deleteEnded());
-  const onFailure = (error: unknown) => {
-    if (stopping.signal.aborted) return;
-    if (isAppError(error, 'CHAIN_UNREACHABLE')) log({ event: 'chain-unreachable', data: { service: 'proxy' } });
-    else log({ event: 'request-failed', data: { service: 'proxy', reason: String(error) } });
-  };
-  app.addHook('onClose', async () => stopping.abort());
-  void repeatUntilAborted(deleteEnded, onFailure, { everyMs: deletionMs, signal: stopping.signal, timers });
+/** Neither the start nor the stop waits for the deletion, because its duration grows with the number of trades. */
+function deleteEndedDaily(scheduler: ServiceScheduler, holders: readonly { deleteEnded(): Promise<void> }[], log: ServiceLog): void {
+  const deleteEnded = async () => void (await mapConcurrently(holders, 1, (holder) => holder.deleteEnded()));
+  const onFailure = (error: unknown) =>
+    failureLog(log, isAppError(error, 'CHAIN_UNREACHABLE') ? 'chain-unreachable' : 'request-failed', { service: 'proxy' })(error);
+  scheduler.repeat('deletion-failed', deletionMs, deleteEnded, { onFailure, isInterruptible: true });
 }
 
-/** Applies the quotas before the proxy listens, and again until it stops. Returns the function that reports their use. */
-async function followQuotas(app: FastifyInstance, { quotas, log }: ProxyConfig, limits: ProxyLimits, uploads: ProxyUploads) {
-  const poll = quotaWatch({ limits, read: async () => (await quotas?.()) ?? {}, storage: () => uploads.storage(), log });
-  await poll();
-  const stopping = new AbortController();
-  const onFailure = (error: unknown) => log({ event: 'request-failed', data: { service: 'proxy', reason: String(error) } });
-  app.addHook('onListen', async () => void repeatUntilAborted(poll, onFailure, { everyMs: quotaPollMs, signal: stopping.signal }));
-  app.addHook('onClose', async () => stopping.abort());
-  return poll;
-}
-
-async function addProxy(config: ProxyConfig, database: DatabaseSync, app: FastifyInstance): Promise<ProxyReports> {
+async function addProxy(
+  config: ProxyConfig,
+  database: DatabaseSync,
+  app: FastifyInstance,
+  scheduler: ServiceScheduler,
+): Promise<ProxyReports> {
   const { clock, random, chain, freshness, network, engine, log } = config;
   const limits = { ...defaultProxyLimits, ...config.limits };
   const keys = await openProxyKeys(config.documents, random);
@@ -265,7 +259,15 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
   const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
   const deletions = new ProxyDeletions({ ...kept, trade: config.sales?.trade, uploads, grants, authenticate });
-  const files = { home: config.home, artifactsFolder: config.artifactsFolder, blobs, hasBucket: bucket !== null, uploads, deletions };
+  const files = {
+    home: config.home,
+    artifactsFolder: config.artifactsFolder,
+    blobs,
+    hasBucket: bucket !== null,
+    uploads,
+    deletions,
+    scheduler,
+  };
   const copies = config.sales && config.copying && new ProxyCopies({ ...common, ...kept, ...files, ...config.sales, ...config.copying });
   copies?.attach(app);
   if (config.sales !== undefined) {
@@ -282,7 +284,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
     sales.addRoutes(app);
   }
   deletions.addRoutes(app);
-  deleteEndedDaily(app, [grants, ...(sales === undefined ? [] : [sales]), deletions], config);
+  deleteEndedDaily(scheduler, [grants, ...(sales === undefined ? [] : [sales]), deletions], log);
 
   const info: ProxyInfo = {
     version: proxyMessagesVersion,
@@ -327,7 +329,9 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   }
   addInventoryRoute(app, { database, random, authenticatePeer });
   if (config.artifactsFolder !== undefined) addArtifactRoutes(app, new DiskBlobStore(config.artifactsFolder));
-  const quotaUse = await followQuotas(app, config, limits, uploads);
+  const quotaUse = quotaWatch({ limits, read: async () => (await config.quotas?.()) ?? {}, storage: () => uploads.storage(), log });
+  await quotaUse();
+  scheduler.repeat('quotas-not-applied', quotaPollMs, async () => void (await quotaUse()));
   return { storage: async () => ({ ...(await quotaUse()), ...grants.storage() }), copies: async () => copies?.status };
 }
 

@@ -1,11 +1,11 @@
-/** Runs all background work of a member's program, and knows how each task is doing (docs/spec/background-work.md). */
+/** Runs all background work of a program, and knows how each task is doing (docs/spec/background-work.md). */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { transientErrors } from '../../sharing/service-ports.ts';
 import { Task, type TaskOptions, type TaskPorts, type TaskStatus } from './task.ts';
 
 export class Scheduler {
   readonly #ports: TaskPorts;
-  readonly #tasks = new Set<Task>();
+  protected readonly tasks = new Set<Task>();
   readonly #runs = new Set<Promise<void>>();
   /** A task that a query wakes must not inherit that query's permission to read an old index. */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
@@ -23,29 +23,33 @@ export class Scheduler {
           .finally(() => this.#runs.delete(ended));
         this.#runs.add(ended);
       },
-      remove: () => this.#tasks.delete(task),
+      remove: () => this.tasks.delete(task),
     });
-    this.#tasks.add(task);
+    this.tasks.add(task);
     return task;
   }
 
   statuses(): TaskStatus[] {
-    return [...this.#tasks].map(({ status }) => status);
+    return [...this.tasks].map(({ status }) => status);
   }
 
   /** Runs the tasks whose pause is over by the clock. */
   checkClock(): void {
-    for (const task of this.#tasks) task.checkClock();
+    for (const task of this.tasks) task.checkClock();
   }
 
   /** Retries the tasks that wait for the network. */
   retryTransient(): void {
-    for (const task of this.#tasks) if (transientErrors.includes(task.blockingError?.code ?? '')) task.wake();
+    for (const task of this.tasks) if (transientErrors.includes(task.blockingError?.code ?? '')) task.wake();
   }
 
   /** Resolves when nothing runs in the background. */
   async idle(): Promise<void> {
-    while (this.#runs.size > 0) await Promise.all(this.#runs);
+    while (this.runs().length > 0) await Promise.all(this.runs());
+  }
+
+  protected runs(): Promise<void>[] {
+    return [...this.#runs];
   }
 
   /** Stops all tasks. Resolves when the home may be closed. */
@@ -54,6 +58,6 @@ export class Scheduler {
       const stopped = task.stop();
       if (!task.options.isInterruptible) await stopped;
     };
-    await Promise.all([...this.#tasks].map(stop));
+    await Promise.all([...this.tasks].map(stop));
   }
 }

@@ -29,6 +29,8 @@ export interface TaskOptions {
   readonly topics?: readonly Topic[];
   /** Sent when failures persist. The errors of such a task also go to the log. */
   readonly notice?: Omit<Notice, 'body'>;
+  /** Replaces the usual reports. It gets each error, unless the run before failed with the same code. */
+  readonly onFailure?: (error: unknown) => void;
   /** Limits how many tasks run at a time. */
   readonly pool?: TaskQueue;
   /** Replaces the usual pause after a failure. */
@@ -65,6 +67,8 @@ export class Task {
   readonly options: TaskOptions;
   /** Runs a step between two runs. */
   readonly mutex = createQueue();
+  /** Set from a failed run until the next success. */
+  failure: { readonly error: ErrorView; readonly failures: number; readonly sinceMs: number } | undefined;
   readonly #ports: TaskPorts;
   readonly #supervisor: Supervisor;
   #phase: 'paused' | 'active' | 'stopped' = 'paused';
@@ -74,7 +78,6 @@ export class Task {
   #timer: { readonly setAtMs: number; readonly dueMs: number; readonly cancel: () => void } | undefined;
   #recheckMs = RECHECK_MS;
   #lastSuccessMs: number | null = null;
-  #failure: { readonly error: ErrorView; readonly count: number } | undefined;
   /** Counts only the failures that may lead to a notification. */
   #reported = 0;
   readonly #notifiedCodes = new Set<string>();
@@ -96,16 +99,16 @@ export class Task {
 
   /** Why the last run failed. */
   get blockingError(): ErrorView | null {
-    return this.#failure?.error ?? null;
+    return this.failure?.error ?? null;
   }
 
   /** The number of runs that have failed in a row. */
   get failures(): number {
-    return this.#failure?.count ?? 0;
+    return this.failure?.failures ?? 0;
   }
 
   get status(): TaskStatus {
-    const resting = this.#failure === undefined ? 'waiting' : 'blocked';
+    const resting = this.failure === undefined ? 'waiting' : 'blocked';
     return {
       name: this.options.name,
       state: this.#isRunning || this.#isLaunched ? 'running' : this.isActive ? resting : 'paused',
@@ -148,7 +151,7 @@ export class Task {
 
   /** Forgets the failures, because the user has changed something. */
   reset(): void {
-    this.#failure = undefined;
+    this.failure = undefined;
     this.#reported = 0;
     this.#notifiedCodes.clear();
   }
@@ -189,7 +192,7 @@ export class Task {
 
   async #attempt(run: TaskOptions['run']): Promise<void> {
     const { clock, closing, changed } = this.#ports;
-    const { retryMs, topics = [] } = this.options;
+    const { retryMs, onFailure, topics = [] } = this.options;
     const earlierCode = this.blockingError?.code;
     this.#clearTimer();
     this.#isDue = false;
@@ -201,7 +204,8 @@ export class Task {
       this.#setTimer(next === 'recheck' ? this.#recheckMs : next);
       if (!this.#isDue) this.#recheckMs = Math.min(2 * this.#recheckMs, SLOW_RETRY_MS);
     } catch (error) {
-      this.#failure = { error: viewOfError(error), count: this.failures + 1 };
+      this.failure = { error: viewOfError(error), failures: this.failures + 1, sinceMs: this.failure?.sinceMs ?? clock.nowMs() };
+      if (this.failure.error.code !== earlierCode && !closing.aborted) onFailure?.(error);
       this.#setTimer(retryMs === undefined ? retryDelayMs(this.failures) : retryMs());
       throw error;
     } finally {
@@ -214,8 +218,8 @@ export class Task {
     const { closing, notify, onFault } = this.#ports;
     const { notice, topics } = this.options;
     // Closing the home interrupts a run. The next start repeats it.
-    if (closing.aborted || this.#failure === undefined) return;
-    const { code, what, remedy } = this.#failure.error;
+    if (closing.aborted || this.failure === undefined || this.options.onFailure) return;
+    const { code, what, remedy } = this.failure.error;
     // Working offline is normal, and every screen shows it.
     if (code === 'CHAIN_UNREACHABLE') return;
     const isOnlyShown = isAppError(error) && topics !== undefined && notice === undefined;

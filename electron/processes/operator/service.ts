@@ -12,14 +12,15 @@ import { path } from '../../../core/operations/shapes.ts';
 import { createAuthorityHome } from '../../../core/services/authority/home.ts';
 import { setOwnNode } from '../../../core/services/authority/own-node.ts';
 import type { CallContext } from '../../../core/services/hosting/link.ts';
-import { viewOfError } from '../../../core/services/hosting/link.ts';
 import { smallestGroups } from '../../../core/services/network/folders.ts';
 import { companyNetwork, networkIn } from '../../../core/services/network/renewal.ts';
 import { completeChange } from '../../../core/services/operator/changes/authorities.ts';
 import { upgradeNetwork } from '../../../core/services/operator/changes/upgrade.ts';
 import { createNetwork, ownChainId } from '../../../core/services/operator/founding/creation.ts';
 import { openOperatorProgram } from '../../../core/services/operator/program.ts';
+import { ServiceScheduler } from '../../../core/services/scheduler/service-scheduler.ts';
 import { contract, type RequestOf } from '../../ipc-contract.ts';
+import { serviceLog } from '../service-log.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { nodeHandlers } from './node-handlers.ts';
 
@@ -36,15 +37,16 @@ const createSchema = contract['ownNetwork.create'].request.extend({
   tls: z.strictObject({ certificate: path, privateKey: path }).exactOptional(),
 });
 
-export async function startOperator(config: unknown, { main, peer, log }: Surroundings): Promise<StartedService> {
+export async function startOperator(config: unknown, surroundings: Surroundings): Promise<StartedService> {
+  const { main, peer, log } = surroundings;
   const { home, key } = configSchema.parse(config);
   const lock = { key };
   const networkHere = async () => {
     requireNetworkFile(home);
     return (await companyNetwork(home)).network;
   };
-  const stopping = new AbortController();
-  const { signal } = stopping;
+  const scheduler = new ServiceScheduler(serviceLog(surroundings, false));
+  const { signal } = scheduler;
   const { handlers, operator } = openOperatorProgram({ home, lock, signal, peer, network: networkHere });
   const changed = () => main.notify('data.changed', { topics: ['operator'] });
   // The windows reload after every action, because a failed one may have left a proposal.
@@ -67,39 +69,27 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
       },
       setNode: ({ url }: Pick<RequestOf<'ownNetwork.setNode'>, 'url'>) => setOwnNode(home, url).finally(changed),
       // The main process calls these two after a start or an unlock, and after a new network file or an enrolment.
-      followNetwork: retried(log, signal, 'following the network file', async () => {
+      followNetwork: retried(scheduler, 'network-not-followed', async () => {
         const { serial } = (await networkIn(join(home, 'pkg'))).network;
         if (serial === followedSerial) return;
         await operator.whileClosed(() => completeChange(home, lock, signal));
         followedSerial = serial;
         changed();
       }),
-      sendStartingCoins: retried(log, signal, 'sending the starting coins', async () => {
+      sendStartingCoins: retried(scheduler, 'starting-coins-not-sent', async () => {
         if ((await operator.use(({ startingCoins }) => startingCoins.send(signal))) > 0) changed();
       }),
     },
     async stop() {
-      stopping.abort();
-      await operator.close();
+      await Promise.all([scheduler.close(), operator.close()]);
     },
   };
 }
 
-/** Wraps background work. A failure is logged, and the work is retried until it succeeds or the process stops. */
-function retried(log: Surroundings['log'], signal: AbortSignal, name: string, work: () => Promise<void>): () => Promise<void> {
-  let retry: NodeJS.Timeout | undefined;
-  signal.addEventListener('abort', () => clearTimeout(retry));
-  const attempt = async (): Promise<void> => {
-    try {
-      await work();
-    } catch (error) {
-      if (signal.aborted) return;
-      log(`${name} failed, will retry: ${english(viewOfError(error).what)}`);
-      clearTimeout(retry);
-      retry = setTimeout(() => void attempt(), RETRY_MS);
-    }
-  };
-  return attempt;
+/** Returns a handler that starts `work` in the background, where it is retried until it succeeds. */
+function retried(scheduler: ServiceScheduler, name: string, work: () => Promise<void>): () => Promise<void> {
+  const task = scheduler.repeat(name, RETRY_MS, () => work().then(() => null));
+  return () => task.start().mutex.idle();
 }
 
 /** Creates the network, or resumes an interrupted creation. */

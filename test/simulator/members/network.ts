@@ -10,6 +10,7 @@ import type { Timers } from '../../../core/base/ports.ts';
 import { startOpened } from '../../../core/services/launch/service-home.ts';
 import { changeProxies } from '../../../core/services/operator/changes/proxies.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
+import { ServiceScheduler } from '../../../core/services/scheduler/service-scheduler.ts';
 import { createCertifiedNetwork } from '../../kit/certified-network.ts';
 import { cheapCost } from '../../kit/cheap-passphrase.ts';
 import type { Story } from './story.ts';
@@ -20,10 +21,9 @@ export const lock = { passphrase: 'a passphrase of the simulator', cost: cheapCo
 /** An authority or a storage node. */
 export class Service {
   readonly name: string;
-  /** The background steps that are running. Each sets its next timer when it ends. */
-  steps = 0;
+  /** The parent of the service's schedulers. */
+  readonly scheduler: ServiceScheduler;
   readonly #home: string;
-  readonly #timers: Timers;
   readonly #story: Story;
   #running: { stop(): Promise<void> } | undefined;
 
@@ -31,15 +31,7 @@ export class Service {
     this.name = basename(home);
     this.#home = home;
     this.#story = story;
-    this.#timers = {
-      after: (ms, callback) => {
-        this.steps = Math.max(0, this.steps - 1);
-        return timers.after(ms, () => {
-          this.steps++;
-          callback();
-        });
-      },
-    };
+    this.scheduler = new ServiceScheduler(({ event }) => story.addFault(event), { clock: systemClock, timers });
   }
 
   get isRunning(): boolean {
@@ -55,15 +47,13 @@ export class Service {
         else if (/judge|verdict/.test(event)) this.#story.add(line);
       },
       (error) => this.#story.addFault(`${this.name} fails: ${error}`),
-      systemClock,
-      this.#timers,
+      this.scheduler.world,
     );
   }
 
   async stop(): Promise<void> {
     await this.#running?.stop();
     this.#running = undefined;
-    this.steps = 0;
   }
 }
 

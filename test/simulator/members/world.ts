@@ -68,7 +68,7 @@ export async function idle({ members, network, time }: World): Promise<void> {
         member = current;
       }
     }
-    while (network.services.some(({ steps }) => steps > 0)) await delay(2);
+    for (const { scheduler } of network.services) await scheduler.idle();
     await nextTurn();
   }
 }

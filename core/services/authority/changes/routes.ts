@@ -6,7 +6,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
-import { repeatUntilAborted } from '../../../adapters/system/polling.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { changeRequestSchema, type Proposal, rounds } from '../../../sharing/authorities/changes/document.ts';
 import { type ChangeProgress, changeProposalSchema } from '../../../sharing/authorities/changes/progress.ts';
@@ -21,7 +20,7 @@ import { ChangeProposer } from './proposer.ts';
 import { finalInvitations, memberSeat, type Newcomer, newcomerSeat, notProposer, type Seat } from './seats.ts';
 
 /** The interval for polling the chain while a change is open. */
-const POLL_MS = 2000;
+export const POLL_MS = 2000;
 /**
  * The interval for polling the chain right after this authority has received a new share.
  * The interval is short, because the new authorities join only after they have seen the final change on the chain.
@@ -34,7 +33,7 @@ const EAGER_POLL_MS = 250;
  */
 const RESPONSE_TIMEOUT_MS = 3000;
 
-type Changes = Required<BackgroundTask> & Pick<ChangeProposer, 'propose' | 'attempt'>;
+type Changes = BackgroundTask & Pick<ChangeProposer, 'propose' | 'attempt'>;
 
 export interface NewcomerChanges extends Changes {
   /**
@@ -77,8 +76,13 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
   const handler = new ChangeHandler(base, seat, approvals, planDecision);
   const proposer = new ChangeProposer(base, { seat, approvals, handler });
   const bodyLimit = CALL_BODY_BYTES_MAX;
-  let settleAtMs = 0;
-  let eagerUntilMs = 0;
+  let eagerPolls = 0;
+  const settling = base.scheduler.repeat('change-not-followed', FOLLOW_MS, async () => {
+    const hasOpen = await handler.settle();
+    if (eagerPolls-- > 0) return EAGER_POLL_MS;
+    return hasOpen ? POLL_MS : FOLLOW_MS;
+  });
+  base.scheduler.repeat('change-not-made', POLL_MS, () => proposer.retry());
 
   const senders = new WeakMap<FastifyRequest, Hex>();
   const knownKey = (keyId: Hex) => {
@@ -94,8 +98,8 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
     const body = readJsonBody(bodyBytes(request), changeRequestSchema);
     if (body.attempt.proposer.requestKey !== senders.get(request)) throw notProposer();
     const piece = await handler.handle(body);
-    settleAtMs = 0;
-    if (rounds[body.pieces.length] === 'part') eagerUntilMs = performance.now() + FOLLOW_MS;
+    settling.wake(EAGER_POLL_MS);
+    if (rounds[body.pieces.length] === 'part') eagerPolls = FOLLOW_MS / EAGER_POLL_MS;
     return { version: 3, piece };
   });
 
@@ -107,29 +111,9 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
     return { version: 3, progress: await Promise.race([latest.progress, delay(RESPONSE_TIMEOUT_MS, { kind: 'running' }, { ref: false })]) };
   });
 
-  const settle = async () => {
-    if (performance.now() < settleAtMs) return;
-    settleAtMs = performance.now() + FOLLOW_MS;
-    if (await handler.settle()) settleAtMs = performance.now() + POLL_MS;
-    if (performance.now() < eagerUntilMs) settleAtMs = 0;
-  };
-  let loops: Promise<void>[] = [];
   return {
     propose: (proposal) => proposer.propose(proposal),
     attempt: (proposal) => proposer.attempt(proposal),
-    start() {
-      loops = [repeat(base, 'change-not-followed', settle, EAGER_POLL_MS), repeat(base, 'change-not-made', () => proposer.retry())];
-    },
-    stop: async () => void (await Promise.allSettled([...loops, latest?.progress])),
+    stop: async () => void (await Promise.allSettled([latest?.progress])),
   };
-}
-
-/** Repeats a step until the service stops. If the step keeps failing with the same error, that error is logged only once. */
-export async function repeat({ stopped, log }: AuthorityBase, event: string, step: () => Promise<void>, pauseMs = POLL_MS): Promise<void> {
-  let logged = '';
-  const onFailure = (error: unknown) => {
-    if (!stopped.aborted && String(error) !== logged) log({ event, data: { reason: String(error) } });
-    logged = String(error);
-  };
-  await repeatUntilAborted(step, onFailure, { everyMs: pauseMs, signal: stopped });
 }

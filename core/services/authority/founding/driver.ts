@@ -3,7 +3,6 @@ import { isDeepStrictEqual } from 'node:util';
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
-import { poll } from '../../../adapters/system/polling.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
@@ -13,6 +12,8 @@ import { nodeAddress } from '../../../sharing/nodes/card.ts';
 import { type FoundingPlan, foundingOrderSchema, foundingPlanSchema } from '../../../sharing/nodes/founding.ts';
 import type { FoundingProgress } from '../../../sharing/nodes/founding-progress.ts';
 import { randomChainId } from '../../founding/new-chain.ts';
+import { failureLog } from '../../scheduler/service-scheduler.ts';
+import type { Task } from '../../scheduler/task.ts';
 import type { Approvals } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
 import type { BackgroundTask } from '../server.ts';
@@ -21,7 +22,7 @@ import { buildNetwork, type FoundingRun, inviteFounders } from './steps.ts';
 
 const INVITE_MS = 1000;
 /** A failed attempt can leave a pending share at each founder, and their number is limited. */
-const attempts = { everyMs: 1000, mostMs: 90_000 };
+const RETRY_MS_MAX = 90_000;
 
 const planDocument = 'authority-founding-plan';
 const planSchema = z.strictObject({ version: z.literal(1), plan: foundingPlanSchema });
@@ -32,7 +33,7 @@ export class FoundingDriver implements BackgroundTask {
   readonly #base: AuthorityBase;
   readonly #parts: DriverParts;
   readonly #mutex = createQueue();
-  #current: { readonly run: FoundingRun; readonly abandon: AbortController; readonly ended: Promise<void> } | undefined;
+  #current: { readonly run: FoundingRun; readonly abandon: AbortController; readonly task: Task } | undefined;
 
   constructor(base: AuthorityBase, parts: DriverParts) {
     this.#base = base;
@@ -63,7 +64,7 @@ export class FoundingDriver implements BackgroundTask {
 
   async stop(): Promise<void> {
     this.#current?.abandon.abort();
-    await this.#current?.ended;
+    await this.#current?.task.stop();
   }
 
   /** Returns the run, unless its proposal has expired or was dropped. */
@@ -110,32 +111,25 @@ export class FoundingDriver implements BackgroundTask {
     const abandon = new AbortController();
     const signal = AbortSignal.any([abandon.signal, this.#base.stopped]);
     const run = { ...this.#parts, base: this.#base, planned, progress, signal, consents: new Map() };
-    this.#current = { run, abandon, ended: this.#drive(run) };
+    let failures = 0;
+    const task = this.#base.scheduler.repeat('founding-not-made', INVITE_MS, () => this.#attempt(run), {
+      retryMs: () => Math.min(INVITE_MS * 2 ** failures++, RETRY_MS_MAX),
+      onFailure: (error) => failureLog(this.#base.log, 'founding-not-made', { stage: progress.stage })(error),
+    });
+    this.#current = { run, abandon, task };
     return run;
   }
 
-  async #drive(run: FoundingRun): Promise<void> {
-    const { signal } = run;
-    await poll(() => this.#attempt(run), { ...attempts, signal }).catch((error: unknown) => {
-      if (!signal.aborted) throw error;
-    });
-  }
-
-  /** Returns undefined if another attempt must follow. */
-  async #attempt(run: FoundingRun): Promise<'ended' | undefined> {
-    const { signal, progress } = run;
-    const gather = async () => {
-      if (!(await this.#isApproved(run))) return 'closed';
-      return (await inviteFounders(run)) ? 'started' : undefined;
-    };
+  /** Returns null if no further attempt must follow. */
+  async #attempt(run: FoundingRun): Promise<number | null> {
     try {
-      if ((await poll(gather, { everyMs: INVITE_MS, signal })) === 'started') await buildNetwork(run);
-      return 'ended';
+      if (!(await this.#isApproved(run))) return null;
+      if (!(await inviteFounders(run))) return INVITE_MS;
+      await buildNetwork(run);
     } catch (error) {
-      signal.throwIfAborted();
-      progress.error = isAppError(error) ? error.sentences.what : String(error);
-      this.#base.log({ event: 'founding-not-made', data: { stage: progress.stage, reason: String(error) } });
-      return undefined;
+      run.progress.error = isAppError(error) ? error.sentences.what : String(error);
+      if (!run.signal.aborted) throw error;
     }
+    return null;
   }
 }

@@ -10,7 +10,6 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { ProxyClient } from '../../../adapters/http/clients/proxy.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
-import { repeatUntilAborted } from '../../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
@@ -37,7 +36,7 @@ import type { Verdicts } from '../verdicts.ts';
 import type { JudgedFile, JudgedSale } from './judge-thread.ts';
 
 export interface JudgeOptions
-  extends Pick<AuthorityContext, 'engine' | 'applications' | 'chain' | 'trade' | 'clock' | 'timers' | 'random' | 'log'> {
+  extends Pick<AuthorityContext, 'engine' | 'applications' | 'chain' | 'trade' | 'clock' | 'scheduler' | 'random' | 'log'> {
   readonly parameters: PublicParameters;
   readonly access: JudgeAccess;
   readonly verdicts: Verdicts;
@@ -90,14 +89,9 @@ export class Judge {
   /** Deletes data left by a crash, then starts polling for sales to judge. */
   async start(): Promise<void> {
     await rm(this.#options.folder, { recursive: true, force: true });
-    const poll = () => {
+    this.#options.scheduler.repeat('judge-tries-again', POLL_MS, () => {
       this.#postponed.clear();
       return this.#polling(() => this.#beginDue());
-    };
-    void repeatUntilAborted(poll, (error) => this.#logRetry(error), {
-      everyMs: POLL_MS,
-      signal: this.#stopped.signal,
-      timers: this.#options.timers,
     });
   }
 

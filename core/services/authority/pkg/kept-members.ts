@@ -23,7 +23,6 @@ import {
 import { panelOf } from '../../../sharing/authorities/panel.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { Approvals } from '../approvals.ts';
-import { repeat } from '../changes/routes.ts';
 import type { AuthorityContext } from '../context.ts';
 import { askPeers } from '../peers.ts';
 import type { Signatures } from '../signatures.ts';
@@ -53,19 +52,17 @@ export class KeptMembers {
   /** The applications that were found on the chain since the list of authorities changed. */
   readonly #enrolled = new Set<Hex>();
   #accounts = '';
-  #dueAtMs = 0;
   #retryMs = POLL_MS;
-  #loop: Promise<void> | undefined;
 
   constructor(context: AuthorityContext, approvals: Approvals, signatures: Signatures, names: PkgNames) {
     this.#context = context;
     this.#approvals = approvals;
     this.#signatures = signatures;
     this.#names = names;
+    const task = context.scheduler.repeat('members-not-compared', COMPARE_MS, () => this.#run(), { retryMs: () => this.#retryMs });
     // The decision may be about this module's proposal, or about a revocation.
-    approvals.onDecided(() => {
-      this.#dueAtMs = 0;
-    });
+    approvals.onDecided(() => task.wake(POLL_MS));
+    context.followed.onRenewed.push(() => task.wake(POLL_MS));
   }
 
   addRoutes(app: FastifyInstance): void {
@@ -82,14 +79,6 @@ export class KeptMembers {
     });
   }
 
-  start(): void {
-    this.#loop = repeat(this.#context, 'members-not-compared', () => this.#compareIfDue(), POLL_MS);
-  }
-
-  async stop(): Promise<void> {
-    await this.#loop;
-  }
-
   /** Only a majority can put a pseudonym on the chain. */
   async #isAdmitted({ applicationId, enrolments, isKept }: Application): Promise<boolean> {
     if (this.#enrolled.has(applicationId) || (isKept && enrolments.length === 0)) return true;
@@ -101,22 +90,20 @@ export class KeptMembers {
     return false;
   }
 
-  async #compareIfDue(): Promise<void> {
+  async #run(): Promise<number> {
     const { followed, keys } = this.#context;
     const accounts = followed.network.authorities?.members.map(({ account }) => account) ?? [];
-    if (!accounts.includes(keys.account.address)) return;
+    if (!accounts.includes(keys.account.address)) return COMPARE_MS;
     if (accounts.join() !== this.#accounts) {
       this.#accounts = accounts.join();
       this.#enrolled.clear();
       this.#retryMs = POLL_MS;
-    } else if (performance.now() < this.#dueAtMs) return;
+    }
     this.#retryMs = Math.min(2 * this.#retryMs, COMPARE_MS);
-    this.#dueAtMs = performance.now() + this.#retryMs;
     await this.#applyDecision();
-    if (!(await this.#compare())) return;
+    if (!(await this.#compare())) return this.#retryMs;
     this.#retryMs = POLL_MS;
-    // A decision may have arrived meanwhile.
-    if (this.#dueAtMs > 0) this.#dueAtMs = performance.now() + COMPARE_MS;
+    return COMPARE_MS;
   }
 
   /** Returns whether all authorities answered. */

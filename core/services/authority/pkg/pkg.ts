@@ -37,7 +37,7 @@ import { Applications } from './state.ts';
 
 export interface PkgConfig
   extends ServerConfig,
-    Pick<AuthorityContext, 'followed' | 'provider' | 'chain' | 'freshness' | 'trade' | 'authorities' | 'timers'> {
+    Pick<AuthorityContext, 'followed' | 'provider' | 'chain' | 'freshness' | 'trade' | 'authorities'> {
   readonly card?: AuthorityCard | undefined;
   readonly sender: TransactionSender;
   readonly limits?: Partial<EnrolmentLimits>;
@@ -48,11 +48,11 @@ export interface PkgConfig
  * @throws AppError if the port or the home is unusable, or if the public parameters on the chain are not those of this authority
  */
 export async function startPkg(config: PkgConfig): Promise<RunningService> {
-  const { followed, provider, chain, freshness, trade, authorities, documents, sender, timers } = config;
+  const { followed, provider, chain, freshness, trade, authorities, documents, sender } = config;
   return startAuthorityServer(config, async (app, base) => {
     const outbox = new Outbox(documents, sender);
     const applications = await Applications.open(documents);
-    return addModules(app, { ...base, followed, provider, chain, freshness, trade, authorities, outbox, applications, timers }, config);
+    return addModules(app, { ...base, followed, provider, chain, freshness, trade, authorities, outbox, applications }, config);
   });
 }
 
@@ -76,9 +76,9 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   await ceremony.load();
   addCeremonyRoutes(app, context, ceremony);
   signatures.addPolicy(networkFilePolicy(context, proposedKeysCheck(ceremony)));
-  tasks.push(startingPayments, keptMembers, proposals, ceremony);
+  tasks.push(startingPayments, proposals, ceremony);
   const changes = addMemberChanges(app, context, approvals, signatures, planDecision(plans, context));
-  tasks.push(changes, ...addMemberPlans(app, context, { store: plans, signatures, changes }));
+  tasks.push(changes, addMemberPlans(app, context, { store: plans, signatures, changes }));
 
   new PkgEnrolments(context, config.limits).addRoutes(app);
   addRoleRoutes(app, context);

@@ -9,7 +9,6 @@ import type { Hex } from '../../../base/bytes.ts';
 import { STARTING_COINS_UNTIL, startingCoinsSchema } from '../../../sharing/authorities/approvals.ts';
 import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
 import type { Approvals } from '../approvals.ts';
-import { repeat } from '../changes/routes.ts';
 import type { AuthorityContext } from '../context.ts';
 import type { Proposals } from '../proposals.ts';
 import type { Application } from './state.ts';
@@ -23,8 +22,6 @@ export class StartingPayments {
   readonly #context: AuthorityContext;
   readonly #approvals: Approvals;
   readonly #proposals: Proposals;
-  readonly #retryAtMs = new Map<Hex, number>();
-  #loop: Promise<void> | undefined;
 
   constructor(context: AuthorityContext, approvals: Approvals, proposals: Proposals) {
     this.#context = context;
@@ -42,11 +39,7 @@ export class StartingPayments {
   }
 
   start(): void {
-    this.#loop = repeat(this.#context, 'starting-coins-not-proposed', () => this.#proposeDue(), POLL_MS);
-  }
-
-  async stop(): Promise<void> {
-    await this.#loop;
+    this.#context.scheduler.repeat('starting-coins-not-proposed', POLL_MS, () => this.#proposeDue(), { retryMs: () => RETRY_MS });
   }
 
   /** Whether a stored proposal has paid starting coins to this account, or to another pseudonym of its member. */
@@ -60,18 +53,22 @@ export class StartingPayments {
 
   async #proposeDue(): Promise<void> {
     const { applications, stopped } = this.#context;
+    const failures: unknown[] = [];
     for (const { applicationId, state, enrolments, startingCoins } of applications.all()) {
       const account = enrolments[0]?.enrolment.pseudonym;
       const isOwed = state === 'approved' && startingCoins !== undefined && startingCoins.wei !== '0' && startingCoins.stage !== 'proposed';
       if (!isOwed || account === undefined || stopped.aborted) continue;
-      // A payment that fails waits, so that it does not hold up the others.
-      if (performance.now() < (this.#retryAtMs.get(applicationId) ?? 0)) continue;
-      this.#retryAtMs.set(applicationId, performance.now() + RETRY_MS);
-      const { wei } = await this.#update(applicationId, (known) => ({ ...known, stage: 'due' }));
-      if (!(await this.isPaid(account)))
-        await this.#proposals.propose({ ...paymentEffect(account, BigInt(wei)), until: STARTING_COINS_UNTIL });
-      await this.#update(applicationId, (known) => ({ ...known, stage: 'proposed' }));
+      // A payment that fails must not hold up the others.
+      await this.#propose(applicationId, account).catch((error: unknown) => failures.push(error));
     }
+    if (failures.length > 0) throw failures[0];
+  }
+
+  async #propose(applicationId: Hex, account: Hex): Promise<void> {
+    const { wei } = await this.#update(applicationId, (known) => ({ ...known, stage: 'due' }));
+    if (!(await this.isPaid(account)))
+      await this.#proposals.propose({ ...paymentEffect(account, BigInt(wei)), until: STARTING_COINS_UNTIL });
+    await this.#update(applicationId, (known) => ({ ...known, stage: 'proposed' }));
   }
 
   #update(applicationId: Hex, next: (known: Grant) => Grant): Promise<Grant> {

@@ -63,7 +63,7 @@ export class PlanDriver {
       } catch (error) {
         if (!isAppError(error) || this.#context.stopped.aborted) throw error;
         const turn = this.#turns.get(stored);
-        if (turn !== undefined && performance.now() - turn.sinceMs < QUIET_MS) continue;
+        if (turn !== undefined && this.#context.clock.nowMs() - turn.sinceMs < QUIET_MS) continue;
         const isNew = stored.stepFailure === undefined || english(stored.stepFailure) !== error.text.what;
         if (isNew) this.#context.log({ event: 'plan-delayed', data: { id: stored.id, reason: error.text.what } });
         stored.stepFailure = sentenceOf(error.sentences.what);
@@ -77,12 +77,13 @@ export class PlanDriver {
     if (step.kind === 'done' || step.kind === 'overtaken') return store.end(stored, step.kind);
     if (!isAgreed(stored)) return;
     const turn = this.#turnAt(stored, step);
-    if (!store.isApproved(stored) || performance.now() < turn.dueMs) return;
+    if (!store.isApproved(stored) || this.#context.clock.nowMs() < turn.dueMs) return;
     if (step.kind === 'authorities' && !maySignFinalFile(stored.effects, toHex(this.#context.keys.requestKey.publicKey))) return;
     try {
       await this.#perform(stored, step, file);
     } catch (error) {
-      turn.dueMs = performance.now() + Math.min(RETRY_MS_MAX, (performance.now() - turn.sinceMs) / 5);
+      const nowMs = this.#context.clock.nowMs();
+      turn.dueMs = nowMs + Math.min(RETRY_MS_MAX, (nowMs - turn.sinceMs) / 5);
       throw error;
     }
     turn.hasSucceeded = true;
@@ -92,12 +93,14 @@ export class PlanDriver {
     const { id, effects, record } = stored;
     stored.step = stepWords(effects, step);
     const last = this.#turns.get(stored);
-    if (last?.step === english(stored.step)) return last;
+    const sinceMs = this.#context.clock.nowMs();
+    // A clock that was set back begins the turn again.
+    const longestWaitMs = effects.start.authorities.members.length * TAKE_OVER_MS;
+    if (last?.step === english(stored.step) && last.dueMs <= sinceMs + longestWaitMs) return last;
     const members = effects.start.authorities.members.map(({ account }) => account);
     const own = this.#context.keys.account.address;
     const approvers = members.filter((account) => record.consents.some(({ author }) => author === account));
     const rank = last?.hasSucceeded ? 0 : [...new Set([effects.plan.proposer, ...approvers, own])].indexOf(own);
-    const sinceMs = performance.now();
     const turn = { step: english(stored.step), sinceMs, dueMs: sinceMs + rank * TAKE_OVER_MS, hasSucceeded: false };
     this.#turns.set(stored, turn);
     stored.stepFailure = undefined;

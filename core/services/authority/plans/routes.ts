@@ -5,7 +5,6 @@ import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-serv
 import { planRequestSchema } from '../../../sharing/nodes/plan.ts';
 import { assignDuties } from '../../company/duties.ts';
 import { requireSignedBody } from '../../hosting/request-authentication.ts';
-import { repeat } from '../changes/routes.ts';
 import type { AuthorityBase, AuthorityContext } from '../context.ts';
 import type { BackgroundTask } from '../server.ts';
 import { CALL_BODY_BYTES_MAX } from '../signatures.ts';
@@ -20,14 +19,14 @@ const POLL_MS = 1000;
 const SEND_MS = 3000;
 
 /** Adds the routes for an authority that has no network yet. It only receives plans. */
-export function addNewcomerPlans(app: FastifyInstance, base: AuthorityBase, store: PlanStore): BackgroundTask {
+export function addNewcomerPlans(app: FastifyInstance, base: AuthorityBase, store: PlanStore): void {
   addListRoute(app, base, store);
   // A newcomer knows no other authority's key. The operators authenticate the plan by its code.
   addConsentRoute(app, base, store, { authenticate: (request) => base.authentication.signer(request, (keyId) => keyId, true) });
-  return inBackground(base, [upkeepOf(base, store)]);
+  followPlans(base, store, [upkeepOf(base, store)]);
 }
 
-export function addMemberPlans(app: FastifyInstance, context: AuthorityContext, parts: DriverParts): BackgroundTask[] {
+export function addMemberPlans(app: FastifyInstance, context: AuthorityContext, parts: DriverParts): BackgroundTask {
   const { store, signatures } = parts;
   const exchange = new ConsentExchange(context, store);
   const driver = new PlanDriver(context, parts);
@@ -44,8 +43,8 @@ export function addMemberPlans(app: FastifyInstance, context: AuthorityContext, 
     await Promise.race([exchange.idle(), delay(SEND_MS, undefined, { ref: false })]);
     return { version: 3, progress: stored && progressOf(stored) };
   });
-  const loops = inBackground(context, [upkeepOf(context, store), async () => exchange.start(), () => driver.advance()]);
-  return [loops, { stop: () => exchange.idle() }];
+  followPlans(context, store, [upkeepOf(context, store), async () => exchange.start(), () => driver.advance()]);
+  return { stop: () => exchange.idle() };
 }
 
 function addListRoute(app: FastifyInstance, base: AuthorityBase, store: PlanStore): void {
@@ -72,12 +71,14 @@ function upkeepOf({ home }: AuthorityBase, store: PlanStore): () => Promise<void
   };
 }
 
-function inBackground(base: AuthorityBase, steps: readonly (() => Promise<void>)[]): BackgroundTask {
-  let loops: Promise<void>[] = [];
-  return {
-    start() {
-      loops = steps.map((step) => repeat(base, 'plan-not-followed', step, POLL_MS));
-    },
-    stop: async () => void (await Promise.all(loops)),
-  };
+/** Repeats each step while a plan is open, and once more after its end. */
+function followPlans({ scheduler }: AuthorityBase, store: PlanStore, steps: readonly (() => Promise<void>)[]): void {
+  for (const step of steps) {
+    const task = scheduler.repeat('plan-not-followed', POLL_MS, async () => {
+      const hasOpen = store.all().some(({ record }) => record.ending === undefined);
+      await step();
+      return hasOpen ? POLL_MS : null;
+    });
+    store.onAdded.push(() => task.wake(POLL_MS));
+  }
 }

@@ -48,6 +48,7 @@ export interface StoredPlan {
 type StoreBase = Pick<AuthorityBase, 'documents' | 'keys' | 'clock' | 'log'>;
 
 export class PlanStore {
+  readonly onAdded: (() => void)[] = [];
   readonly #base: StoreBase;
   readonly #approvals: Approvals;
   readonly #plans = new Map<Hex, StoredPlan>();
@@ -104,6 +105,7 @@ export class PlanStore {
       await this.#ask(added);
       await this.#save(added, {});
       this.#plans.set(added.id, added);
+      for (const listener of this.onAdded) listener();
       return added;
     });
   }

@@ -6,6 +6,7 @@ import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { roleNames } from '../../company/node-folder.ts';
 import type { Metrics } from '../../launch/metrics.ts';
 import type { Running } from '../../launch/service-home.ts';
+import type { ServiceScheduler } from '../../scheduler/service-scheduler.ts';
 
 export const launchSchema = z.strictObject({
   role: z.enum(roleNames),
@@ -21,6 +22,8 @@ export interface RoleContext {
   readonly home: string;
   readonly names: readonly string[];
   readonly log: ServiceLog;
+  /** It closes before the role stops. */
+  readonly scheduler: ServiceScheduler;
   readonly metrics: Metrics | undefined;
   /** The services that run now, by the name of their home. */
   readonly services: Map<string, Running>;

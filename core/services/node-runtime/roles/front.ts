@@ -7,10 +7,10 @@ import { assert } from '../../../base/assert.ts';
 import { jsonIn, textIn } from '../../company/files.ts';
 import { frontListenOf, hostnameOf, LOOPBACK, type NodePlace } from '../../company/node-place.ts';
 import { certificatesIn } from '../../node/certificates.ts';
-import { failureLog } from '../../node/failures.ts';
 import { frontFile, frontSchema } from '../../node/role-files.ts';
+import { keepService, type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
+import { failureLog } from '../../scheduler/service-scheduler.ts';
 import type { RoleContext } from './context.ts';
-import { keepService, type Stoppable, stopAll } from './kept-service.ts';
 
 const SYSTEMD_FD = 3;
 
@@ -23,7 +23,7 @@ export function startFrontRole(context: RoleContext): Promise<Stoppable> {
     hasStarted = true;
     return ports;
   };
-  return keepService({ name: 'front', log: context.log, settings, start, mustStart: true });
+  return keepService({ name: 'front', log: context.log, world: context.scheduler.world, settings, start, mustStart: true });
 }
 
 /** A socket unit can open a port that the front may not open itself, such as 443. The socket's name is its port. */

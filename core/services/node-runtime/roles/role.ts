@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { ServiceLog } from '../../../adapters/http/server/http-service.ts';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
+import { type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
+import { ServiceScheduler, type ServiceWorld } from '../../scheduler/service-scheduler.ts';
 import type { RoleContext, RoleLaunch } from './context.ts';
-import type { Stoppable } from './kept-service.ts';
 
 type RunningRole = Stoppable & Pick<RoleContext, 'services'>;
 
@@ -15,16 +16,23 @@ const starters = {
   storage: async () => (await import('./services.ts')).startStorage,
 };
 
-export async function startRole({ role, home, keys, metrics: address }: RoleLaunch, log: ServiceLog): Promise<RunningRole> {
+export async function startRole(launch: RoleLaunch, log: ServiceLog, world?: ServiceWorld): Promise<RunningRole> {
+  const { role, home, keys, metrics: address } = launch;
   const start = await starters[role]();
   const metrics = address && (await serveMetrics(address, log));
   const open = (name: string) => HomeStore.openWithKey({ folder: join(home, name), key: fromHex(keys[name] as Hex) });
   const services: RoleContext['services'] = new Map();
+  const scheduler = new ServiceScheduler(log, world, role).start();
+  const started: Stoppable[] = [];
+  const stop = async () => {
+    await scheduler.close();
+    await stopAll(started).finally(() => metrics?.close());
+  };
   try {
-    const running = await start({ home, names: Object.keys(keys), log, metrics, services, open });
-    return { services, stop: () => running.stop().finally(() => metrics?.close()) };
+    started.push(await start({ home, names: Object.keys(keys), log, scheduler, metrics, services, open }));
+    return { services, stop };
   } catch (error) {
-    metrics?.close();
+    await stop();
     throw error;
   }
 }

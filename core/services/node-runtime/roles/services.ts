@@ -4,8 +4,8 @@ import { readNetworkFile } from '../../../sharing/network-file.ts';
 import { textIn } from '../../company/files.ts';
 import { readServiceDescription } from '../../hosting/service-description.ts';
 import { type Running, startOpened } from '../../launch/service-home.ts';
+import { keepService, type ServicePlan, type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
 import type { RoleContext } from './context.ts';
-import { keepService, type ServicePlan, type Stoppable, stopAll } from './kept-service.ts';
 
 export function startAuthority(context: RoleContext): Promise<Stoppable> {
   return keepService(serviceIn(context, 'pkg'));
@@ -17,7 +17,7 @@ export async function startStorage(context: RoleContext): Promise<Stoppable> {
   for (const name of context.names) {
     const plan = serviceIn(context, name);
     const settings = async () => {
-      const own = await plan.settings();
+      const own = await plan.settings?.();
       const file = await textIn(join(context.home, name, 'network.json'));
       return file && `${readNetworkFile(file).network.chain.genesisHash} ${own}`;
     };
@@ -26,16 +26,17 @@ export async function startStorage(context: RoleContext): Promise<Stoppable> {
   return { stop: () => stopAll(kept) };
 }
 
-export function serviceIn({ home, log: roleLog, metrics, services, open }: RoleContext, name: string): ServicePlan<Running> {
+export function serviceIn({ home, log: roleLog, metrics, services, scheduler, open }: RoleContext, name: string): ServicePlan<Running> {
   const folder = join(home, name);
   const log = metrics?.counting(folder, roleLog) ?? roleLog;
   return {
     name,
     log,
+    world: scheduler.world,
     // A storage node reads its quotas while it runs.
     settings: async () => JSON.stringify({ ...(await readServiceDescription(folder)), quotas: undefined }),
     async start(onFailure) {
-      const service = await startOpened(await open(name), log, onFailure);
+      const service = await startOpened(await open(name), log, onFailure, scheduler.world);
       await metrics?.add(folder, service);
       services.set(name, service);
       log({ event: 'ready', data: { service: service.name, home: name } });

@@ -5,17 +5,15 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { repeatUntilAborted } from '../../../adapters/system/polling.ts';
 import { groupMembersMin } from '../../../consensus/limits.ts';
 import { listedValidatorSchema } from '../../../ledger/validators.ts';
 import { type ChainState, chainStateFile, dutiesIn } from '../../company/duties.ts';
 import { jsonIn, putJson } from '../../company/files.ts';
 import { endpointHome, validatorHomes } from '../../company/node-folder.ts';
 import type { Running } from '../../launch/service-home.ts';
-import { failureLog } from '../../node/failures.ts';
 import { serveLedgerCopies } from '../../node/ledger-copies.ts';
+import { keepService, POLL_MS, type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
 import type { RoleContext } from './context.ts';
-import { keepService, POLL_MS, type Stoppable, stopAll } from './kept-service.ts';
 import { serviceIn } from './services.ts';
 import { chainHashIn, chainSource, prepareValidator } from './validator-chain.ts';
 
@@ -35,40 +33,36 @@ export async function startValidators(context: RoleContext): Promise<Stoppable> 
 
 class Validators {
   readonly #context: RoleContext;
-  readonly #stopping = new AbortController();
   readonly #kept = new Map<string, Stoppable & { current(): Running | undefined }>();
   /** The consensus key, the genesis hash and the time of the last use of each home. */
   readonly #keys = new Map<string, string>();
   readonly #chains = new Map<string, string | undefined>();
   readonly #neededAtMs = new Map<string, number>();
   #copies: Stoppable | undefined;
-  #reconciling: Promise<void> | undefined;
 
   constructor(context: RoleContext) {
     this.#context = context;
   }
 
   async start(): Promise<void> {
-    const { home, names, log } = this.#context;
+    const { home, names, log, scheduler } = this.#context;
     for (const name of names) {
       const listed = await jsonIn(join(home, name, 'validator.json'), listedValidatorSchema);
       if (listed !== undefined) this.#keys.set(name, listed.key);
       if (!validatorHomes.includes(name) || existsSync(join(home, name, 'genesis.json'))) await this.#run(name);
     }
     this.#copies = await serveLedgerCopies(home, () => this.#running(), log);
-    const pace = { everyMs: POLL_MS, signal: this.#stopping.signal };
-    this.#reconciling = repeatUntilAborted(() => this.#reconcile(), failureLog(log, 'validators-waiting'), pace);
+    scheduler.repeat('validators-waiting', POLL_MS, () => this.#reconcile());
   }
 
   async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#reconciling;
     await this.#copies?.stop();
     await stopAll([...this.#kept.values()]);
   }
 
   async #reconcile(): Promise<void> {
-    const { home, open } = this.#context;
+    const { home, open, scheduler } = this.#context;
+    const nowMs = scheduler.world.clock.nowMs();
     const listed = await this.#listedKeys();
     const duties = await dutiesIn(join(home, 'validators'));
     const source = chainSource(duties);
@@ -76,7 +70,7 @@ class Validators {
     const wanted = [...source.founders, ...(duties.validators ?? []), ...(listed ?? [])];
     for (const [position, name] of validatorHomes.entries()) {
       const isNeeded = position < groupMembersMin || wanted.includes(this.#keys.get(name) as string);
-      if (isNeeded || listed === undefined) this.#neededAtMs.set(name, performance.now());
+      if (isNeeded || listed === undefined) this.#neededAtMs.set(name, nowMs);
       if (this.#kept.has(name) && this.#chains.get(name) !== source.hash) await this.#end(name);
       if (isNeeded && !this.#kept.has(name)) {
         const chain = await source.fetch();
@@ -84,7 +78,8 @@ class Validators {
         await prepareValidator(store, chain).finally(() => store.close());
         await this.#run(name);
       }
-      if (this.#kept.has(name) && performance.now() > (this.#neededAtMs.get(name) as number) + RETIRE_MS) await this.#retire(name);
+      if (!isNeeded && this.#kept.has(name) && Math.abs(nowMs - (this.#neededAtMs.get(name) as number)) > RETIRE_MS)
+        await this.#retire(name);
     }
   }
 
@@ -104,7 +99,7 @@ class Validators {
 
   async #run(name: string): Promise<void> {
     this.#chains.set(name, await chainHashIn(join(this.#context.home, name)));
-    this.#neededAtMs.set(name, performance.now());
+    this.#neededAtMs.set(name, this.#context.scheduler.world.clock.nowMs());
     this.#kept.set(name, await keepService(serviceIn(this.#context, name)));
   }
 

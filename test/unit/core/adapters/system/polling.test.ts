@@ -1,7 +1,7 @@
 /** Tests the pauses, limits and cancelling of repeated steps. */
 
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { poll, repeatUntilAborted, retry } from '../../../../../core/adapters/system/polling.ts';
+import { poll, retry } from '../../../../../core/adapters/system/polling.ts';
 import { systemTimers } from '../../../../../core/adapters/system/system-clock.ts';
 
 /** The pauses that were asked for. A pause of less than an hour takes no real time, and only moves the clock. */
@@ -55,17 +55,4 @@ test('throws another error at once, and the last passing error when the time is 
   await expect(retry(failing('broken'), isBusy, { everyMs: 1 })).rejects.toThrow('broken');
   expect(pauses).toEqual([]);
   await expect(retry(failing('busy 1', 'busy 2', 'busy 3', 'busy 4'), isBusy, { everyMs: 5, forMs: 10 })).rejects.toThrow('busy 3');
-});
-
-test('keeps doing a step after it failed, and ends only when the last step has ended', async () => {
-  const stop = new AbortController();
-  const seen: string[] = [];
-  const step = async () => {
-    if (seen.length === 0) throw new Error('first');
-    stop.abort();
-    await new Promise(setImmediate);
-    seen.push('ended');
-  };
-  await repeatUntilAborted(step, (error) => seen.push(String(error)), { everyMs: 1, signal: stop.signal });
-  expect(seen).toEqual(['Error: first', 'ended']);
 });

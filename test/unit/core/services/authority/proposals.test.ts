@@ -11,6 +11,7 @@ import { StartingPayments } from '../../../../../core/services/authority/pkg/sta
 import { Applications } from '../../../../../core/services/authority/pkg/state.ts';
 import { Proposals } from '../../../../../core/services/authority/proposals.ts';
 import { Signatures } from '../../../../../core/services/authority/signatures.ts';
+import { ServiceScheduler } from '../../../../../core/services/scheduler/service-scheduler.ts';
 import { deadlineAfter, STARTING_COINS_UNTIL } from '../../../../../core/sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/calls.ts';
 import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
@@ -26,6 +27,8 @@ const payment = { ...paymentEffect(alder.account, 5n), until: deadlineAfter(now)
 async function authority() {
   const documents = new MemoryDocuments();
   const stop = new AbortController();
+  const scheduler = new ServiceScheduler(() => undefined).start();
+  stop.signal.addEventListener('abort', () => void scheduler.close());
   const isMade = vi.fn(async (_: AuthoritiesCall) => false);
   const context = {
     documents,
@@ -33,6 +36,7 @@ async function authority() {
     clock: { nowMs: () => now * 1000 },
     log: () => undefined,
     stopped: stop.signal,
+    scheduler,
     followed: readNetworkFile(foundedState([alder, birch]).file),
     authorities: { state: async () => state, isMade },
     provider: { getBalance: async () => 100n },

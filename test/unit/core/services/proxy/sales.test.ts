@@ -13,7 +13,6 @@ import { ServiceConnection } from '../../../../../core/adapters/http/connection/
 import { pseudonymSigner } from '../../../../../core/adapters/http/request-signature.ts';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
-import type { Timers } from '../../../../../core/base/ports.ts';
 import { say } from '../../../../../core/base/sentence.ts';
 import { encodeSourceContext } from '../../../../../core/crypto/context.ts';
 import { formatIdentity } from '../../../../../core/crypto/identity.ts';
@@ -22,11 +21,13 @@ import { headerHash } from '../../../../../core/crypto/scheme-hashes.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
 import type { ProxyConfig } from '../../../../../core/services/proxy/proxy.ts';
 import { ProxyShares } from '../../../../../core/services/proxy/shares.ts';
+import { systemWorld } from '../../../../../core/services/scheduler/service-scheduler.ts';
 import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
 import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
 import type { SaleState } from '../../../../../core/sharing/trade/market.ts';
 import { isReceiptOf } from '../../../../../core/sharing/trade/messages.ts';
 import { PREVIEW_BOX_BYTES_MAX } from '../../../../../core/sharing/trade/preview-claim.ts';
+import { manualWorld } from '../../../../kit/manual-world.ts';
 import { pkgNetwork } from '../../../../kit/pkg-network.ts';
 import {
   type AskedRequest,
@@ -61,8 +62,8 @@ describe('a proxy', () => {
   let asked: AskedRequest;
   let client: ProxyClient;
 
-  const start = (limits: ProxyConfig['limits'] = {}, timers?: Timers) =>
-    world.startProxy({ timers, sales: { trade: trade.readerOf(market), index: { reading: async (work) => work() } }, limits });
+  const start = (limits: ProxyConfig['limits'] = {}, time = systemWorld) =>
+    world.startProxy({ world: time, sales: { trade: trade.readerOf(market), index: { reading: async (work) => work() } }, limits });
   beforeEach(async () => {
     service = await start();
     const anybody = await world.proxyClient(service.url);
@@ -259,15 +260,14 @@ describe('a proxy', () => {
   });
 
   test('deletes an expired share within a day, without a restart', async () => {
-    const after = vi.fn<Timers['after']>(() => () => undefined);
+    const { root, endPauses } = manualWorld();
     await service.stop();
-    service = await start({}, { after });
+    service = await start({}, root.world);
     client = await world.proxyClient(service.url, dataset.owner);
     await uploadFiles();
     await sign();
     trade.now += 7n * DAY + 1n;
-    expect(after).toHaveBeenCalledExactlyOnceWith(Number(DAY) * 1000, expect.any(Function));
-    after.mock.lastCall?.[1]();
+    await endPauses(Number(DAY) * 1000);
     await expect.poll(() => codeOf(client.saleGrant(offerIdOf()))).toBe('PROXY_GRANT_UNKNOWN');
   });
 

@@ -1,0 +1,92 @@
+/** Runs a server's background work. A service's scheduler has its role's as parent, which thus knows all tasks of the process. */
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { systemClock, systemTimers } from '../../adapters/system/system-clock.ts';
+import { isAppError } from '../../base/app-error.ts';
+import type { Clock, Timers } from '../../base/ports.ts';
+import type { BlockedTask } from '../../operations/blocked-task.ts';
+import { faultText, viewOfError } from '../hosting/link.ts';
+import { retryDelayMs } from './retry-policy.ts';
+import { Scheduler } from './scheduler.ts';
+import type { Task, TaskOptions } from './task.ts';
+
+/** What a server gets from outside. The simulator passes its own. */
+export interface ServiceWorld {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly parent?: ServiceScheduler;
+}
+
+export const systemWorld: ServiceWorld = { clock: systemClock, timers: systemTimers };
+
+/** A step may return its next pause, or null to wait for a wake. */
+type Step = (signal: AbortSignal) => Promise<number | null | undefined> | Promise<void>;
+
+export class ServiceScheduler extends Scheduler {
+  /** Schedulers that get this world are children of this one. */
+  readonly world: ServiceWorld;
+  /** Aborts when the scheduler closes. */
+  readonly signal: AbortSignal;
+  readonly #log: ServiceLog;
+  readonly #home: string;
+  readonly #closing: AbortController;
+  readonly #children = new Set<ServiceScheduler>();
+  readonly #siblings: Set<ServiceScheduler> | undefined;
+  #isStarted = false;
+  #closed: Promise<void> | undefined;
+
+  constructor(log: ServiceLog, world = systemWorld, home?: string) {
+    const closing = new AbortController();
+    super({
+      ...world,
+      closing: closing.signal,
+      changed: () => undefined,
+      notify: () => undefined,
+      onFault: failureLog(log, 'task-failed'),
+    });
+    this.world = { ...world, parent: this };
+    this.signal = closing.signal;
+    this.#log = log;
+    this.#home = home ?? (world.parent ? world.parent.#home : '');
+    this.#closing = closing;
+    if (world.parent) this.#siblings = world.parent.#children.add(this);
+  }
+
+  /** Repeats `step` once the scheduler has started. Its failures are logged as the event `name`, and never lengthen the pause. */
+  repeat(name: string, everyMs: number, step: Step, options: Partial<TaskOptions> = {}): Task {
+    const run = (signal: AbortSignal) => step(signal).then((next) => (next === undefined ? everyMs : next));
+    const retryMs = () => Math.min(everyMs, retryDelayMs(task.failures));
+    const task: Task = this.add({ name, run, retryMs, onFailure: failureLog(this.#log, name), ...options });
+    return this.#isStarted ? task.start() : task;
+  }
+
+  start(): this {
+    this.#isStarted = true;
+    for (const task of this.tasks) task.start();
+    return this;
+  }
+
+  /** Includes the children's tasks. */
+  blockedTasks(): BlockedTask[] {
+    const own = [...this.tasks].flatMap(({ failure, options }) => (failure ? { home: this.#home, name: options.name, ...failure } : []));
+    return [...own, ...[...this.#children].flatMap((child) => child.blockedTasks())];
+  }
+
+  protected override runs(): Promise<void>[] {
+    return [...super.runs(), ...[...this.#children].flatMap((child) => child.runs())];
+  }
+
+  /** Each child is closed by its owner. */
+  override close(): Promise<void> {
+    this.#closing.abort();
+    this.#siblings?.delete(this);
+    this.#closed ??= super.close();
+    return this.#closed;
+  }
+}
+
+export function failureLog(log: ServiceLog, event: string, data: Readonly<Record<string, string>> = {}): (error: unknown) => void {
+  return (error) => {
+    const reason = isAppError(error) ? `${error.text.what} ${error.text.remedy}` : faultText(error);
+    log({ event, data: { ...data, code: viewOfError(error).code, reason } });
+  };
+}
