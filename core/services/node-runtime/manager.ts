@@ -10,6 +10,7 @@ import { toHex, utf8 } from '../../base/bytes.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { nodeAddress } from '../../sharing/nodes/card.ts';
 import { hasSchedule } from '../company/backup-schedule.ts';
+import { serveBlockedTasks } from '../company/blocked-tasks.ts';
 import { homesOf, type NodeSettings, readNode, roleNames } from '../company/node-folder.ts';
 import { homeKeys } from '../node/home-keys.ts';
 import { POLL_MS, type Stoppable } from '../scheduler/kept-service.ts';
@@ -57,6 +58,7 @@ export async function startNode(options: NodeStart): Promise<RunningNode> {
     await relay();
     const metrics = options.metrics && (await serveMetrics(options.metrics, log, home));
     started.push({ stop: async () => metrics?.close() });
+    started.push(await serveBlockedTasks(home, scheduler, log));
     scheduler.repeat('relay-failed', POLL_MS, relay);
     for (const launch of launches) started.push(await launchRole(launch, options, scheduler));
     for (const name of makesBackups ? ['', 'pkg', ...settings.storage] : []) followSchedule(join(home, name), options, scheduler);

@@ -53,7 +53,10 @@ export class ServiceScheduler extends Scheduler {
 
   /** Repeats `step` once the scheduler has started. Its failures are logged as the event `name`, and never lengthen the pause. */
   repeat(name: string, everyMs: number, step: Step, options: Partial<TaskOptions> = {}): Task {
-    const run = (signal: AbortSignal) => step(signal).then((next) => (next === undefined ? everyMs : next));
+    const run = async (signal: AbortSignal) => {
+      const next = await step(signal);
+      return typeof next === 'number' || next === null ? next : everyMs;
+    };
     const retryMs = () => Math.min(everyMs, retryDelayMs(task.failures));
     const task: Task = this.add({ name, run, retryMs, onFailure: failureLog(this.#log, name), ...options });
     return this.#isStarted ? task.start() : task;

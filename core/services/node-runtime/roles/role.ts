@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { ServiceLog } from '../../../adapters/http/server/http-service.ts';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
+import { serveBlockedTasks } from '../../company/blocked-tasks.ts';
 import { type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
 import { ServiceScheduler, type ServiceWorld } from '../../scheduler/service-scheduler.ts';
 import type { RoleContext, RoleLaunch } from './context.ts';
@@ -29,7 +30,9 @@ export async function startRole(launch: RoleLaunch, log: ServiceLog, world?: Ser
     await stopAll(started).finally(() => metrics?.close());
   };
   try {
-    started.push(await start({ home, names: Object.keys(keys), log, scheduler, metrics, services, open }));
+    const names = Object.keys(keys);
+    started.push(await start({ home, names, log, scheduler, metrics, services, open }));
+    started.push(await serveBlockedTasks(join(home, names[0] as string), scheduler, log));
     return { services, stop };
   } catch (error) {
     await stop();

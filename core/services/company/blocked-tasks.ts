@@ -1,0 +1,51 @@
+/** Each process of a node reports its blocked tasks at a local socket. A file would outlive a crash, and fail on a full disk. */
+import { join } from 'node:path';
+import { connectToHome, listenInHome } from '../../adapters/home/home-socket.ts';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { setResponseTimeout } from '../../adapters/system/timeout.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { tryParseJson } from '../../base/json.ts';
+import { type BlockedTask, blockedTask } from '../../operations/blocked-task.ts';
+import { keepService, type Stoppable } from '../scheduler/kept-service.ts';
+import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
+import { homesOf, type RoleName, readNode, roleNames } from './node-folder.ts';
+
+const RESPONSE_MS = 5000;
+const RESPONSE_LENGTH_MAX = 1 << 20;
+
+/** The manager listens in the node's folder, and a role in the first of its homes. */
+export function serveBlockedTasks(folder: string, scheduler: ServiceScheduler, log: ServiceLog): Promise<Stoppable> {
+  const start = async () => {
+    const { close } = await listenInHome(folder, (socket) => socket.resume().end(JSON.stringify(scheduler.blockedTasks())));
+    return { stop: close };
+  };
+  return keepService({ name: 'status', log, world: scheduler.world, start });
+}
+
+/** `tasks` is null if the process does not answer. This needs no key and takes no lock. @throws AppError `NODE_*` */
+export async function blockedTasksOf(home: string): Promise<{ process: 'manager' | RoleName; tasks: BlockedTask[] | null }[]> {
+  const settings = await readNode(home);
+  return Promise.all(
+    (['manager', ...roleNames] as const).map(async (process) => {
+      const name = process === 'manager' ? '' : (homesOf(process, home, settings)[0] as string);
+      return { process, tasks: await blockedTasksAt(join(home, name)) };
+    }),
+  );
+}
+
+async function blockedTasksAt(folder: string): Promise<BlockedTask[] | null> {
+  const socket = await connectToHome(folder).catch((error: unknown) => {
+    if (isAppError(error, 'RUN_SOCKET_FAILED')) return null;
+    throw error;
+  });
+  if (socket === null || socket.destroyed) return null;
+  const timer = setResponseTimeout(() => socket.destroy(), RESPONSE_MS);
+  let text = '';
+  socket.setEncoding('utf8').on('data', (piece) => {
+    text += piece;
+    if (text.length > RESPONSE_LENGTH_MAX) socket.destroy();
+  });
+  await new Promise((resolve) => socket.once('close', resolve));
+  clearTimeout(timer);
+  return blockedTask.array().safeParse(tryParseJson(text)).data ?? null;
+}
