@@ -36,6 +36,7 @@ import { mapConcurrently } from '../../base/task-queue.ts';
 import { type DocumentLock, openDocument, type PassphraseCost, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { type KnownBackup, noteBackup } from '../authority/pkg/backups.ts';
+import { noteLastBackup, shareIn } from '../company/backup-notes.ts';
 import { isNode } from '../company/node-folder.ts';
 import { networkFolders } from '../network/folders.ts';
 import { canReplaceValidators, renewValidators } from '../node/restore.ts';
@@ -108,6 +109,8 @@ export async function saveBackup(
   requireAcceptablePassphrase(passphrase);
   const { signal, ciphertexts = true, cost } = options;
   const createdAtMs = systemClock.nowMs();
+  // Read first, so a share that arrives during the backup does not count as saved.
+  const share = await shareIn(opened.folder);
   const staging = join(tmpdir(), `vouchsafe-backup-${randomUUID()}`);
   try {
     const { owner, documents, sources: found } = await contentOf(opened, staging);
@@ -129,6 +132,8 @@ export async function saveBackup(
       onProgress: stepOf('write', options),
     });
     await notePkgBackup(kind, opened.folder, { path: options.knownAs ?? path, savedAtMs: createdAtMs });
+    if (options.knownAs === undefined && (kind === 'pkg' || kind === 'network'))
+      await noteLastBackup(opened.folder, 'manual', { savedAtMs: createdAtMs, share });
     return { bytes, summary: summaryOf(kind, { createdAtMs, files: inputs }) };
   } finally {
     await rm(staging, { recursive: true, force: true });

@@ -19,6 +19,7 @@ import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import { openDocument, type PassphraseCost, requireAcceptablePassphrase, sealDocument } from '../../crypto/sealed-document.ts';
 import type { BackupRhythm } from '../../operations/unattended.ts';
+import { lastBackup, noteLastBackup, shareIn } from '../company/backup-notes.ts';
 import {
   dueAtMs,
   type MadeBackup,
@@ -107,7 +108,8 @@ export async function backUpIfDue(work: ScheduledWork): Promise<void> {
   const lock = lockHome(home, 'backup-schedule.lock');
   try {
     const atMs = clock.nowMs();
-    if (dueAtMs(schedule, await readRecord(home, schedule), atMs) > atMs) return;
+    const { hasOldShare } = await lastBackup(home, 'scheduled');
+    if (dueAtMs(schedule, await readRecord(home, schedule), atMs, hasOldShare) > atMs) return;
     await backUp(work, schedule, atMs).catch(async (error: unknown) => {
       const failure = { atMs, revision: schedule.revision, error: viewOfError(error) };
       if (!work.signal.aborted) await writeRecord(home, { ...(await readRecord(home, schedule)), failure });
@@ -136,6 +138,7 @@ async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Pr
           .slice(0, 60);
   const time = new Date(atMs).toISOString().replaceAll(/:|\.\d+/g, '');
   const name = `${label}-${time}-${randomBytes(4).toString('hex')}.vouchsafe-backup`;
+  const share = await shareIn(home);
   let record = await readRecord(home, schedule);
   // On a full disk, fail here. A failure that cannot be recorded is retried at once, and must not cost a whole backup each time.
   await writeRecord(home, record);
@@ -149,6 +152,7 @@ async function backUp(work: ScheduledWork, schedule: Schedule, atMs: number): Pr
   } finally {
     await writing(unverified, () => rm(unverified, { force: true }));
   }
+  await noteLastBackup(home, 'scheduled', { savedAtMs: atMs, share });
   record = { ...record, last: { atMs, revision }, failure: null };
   await writeRecord(home, record);
   log({ event: 'backup-saved', data: { file: join(folder, name), savedAtMs: atMs } });

@@ -14,6 +14,7 @@ import { utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { errorView, path } from '../../operations/shapes.ts';
 import { backupRhythm, type ScheduleView } from '../../operations/unattended.ts';
+import { lastBackup } from './backup-notes.ts';
 
 const hourMs = 3_600_000;
 /** A backup is overdue this long after it was due. Until then it may still be running. */
@@ -85,11 +86,12 @@ export function writeRecord(home: string, record: BackupRecord): Promise<void> {
 }
 
 /** Returns the time of the next backup. An attempt in the future means that the clock was set back, so the next one is due now. */
-export function dueAtMs({ everyHours, revision }: Schedule, { last, failure }: BackupRecord, nowMs: number): number {
+export function dueAtMs({ everyHours, revision }: Schedule, { last, failure }: BackupRecord, nowMs: number, hasOldShare = false): number {
   const latest = failure ?? last;
   if (latest === null || latest.revision !== revision || latest.atMs > nowMs) return nowMs;
   // If only the removal failed, the backup itself is there. More backups would only fill the folder sooner.
-  return latest.atMs + (latest.atMs === last?.atMs ? everyHours * hourMs : retryMs);
+  if (latest.atMs !== last?.atMs) return latest.atMs + retryMs;
+  return hasOldShare ? nowMs : latest.atMs + everyHours * hourMs;
 }
 
 /** Returns null without a schedule. This needs no key. */
@@ -105,7 +107,7 @@ export async function scheduleView(home: string, nowMs: number): Promise<Schedul
     keep,
     lastAtMs,
     kept: record.made.length,
-    nextAtMs: dueAtMs(schedule, record, nowMs),
+    nextAtMs: dueAtMs(schedule, record, nowMs, (await lastBackup(home, 'scheduled')).hasOldShare),
     isOverdue: nowMs > (lastAtMs === null ? sinceMs : lastAtMs + everyHours * hourMs) + graceMs,
     failure: record.failure?.revision === schedule.revision ? record.failure.error : null,
   };

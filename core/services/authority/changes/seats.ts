@@ -29,6 +29,7 @@ import type { FoundingProposal } from '../../../sharing/authorities/founding-fil
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
 import { hexUpTo } from '../../../sharing/enrolment.ts';
 import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+import { noteShare } from '../../company/backup-notes.ts';
 import type { Freshness } from '../../hosting/service-chain.ts';
 import { requireKnownContracts } from '../../network/renewal.ts';
 import type { AuthorityBase, AuthorityContext } from '../context.ts';
@@ -60,15 +61,17 @@ export interface Seat {
   make?(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void>;
 }
 
-export function memberSeat({ followed, freshness, authorities, keeper }: AuthorityContext, signatures: Signatures): Seat {
+export function memberSeat({ home, followed, freshness, authorities, keeper }: AuthorityContext, signatures: Signatures): Seat {
   const present = () => followed.network.authorities?.members ?? [];
   const isBehind = ({ networkFile }: AuthoritiesState) => networkFile !== null && networkFile !== networkFileHash(followed.text);
   const otherNetwork = () => changeInvalid(say`This authority already belongs to the network "${followed.network.name}".`);
   const follow = async () => {
     if (authorities === null) return undefined;
     const now = await authorities.state();
-    await keeper.currentTwins(now); // As a side effect, this call deletes the shares that a change has replaced.
+    const twins = await keeper.currentTwins(now); // As a side effect, this call deletes the shares that a change has replaced.
     if (isBehind(now)) await followed.refresh();
+    // The note causes a scheduled backup, which must hold the new network file too.
+    if (twins !== null && !isBehind(now)) await noteShare(home, now.changes);
     return now;
   };
   const state = async (proposal: Proposal) => {

@@ -1,0 +1,40 @@
+/** Notes which key share an authority holds, and which one its last backups hold. The notes are public, and no backup includes them. */
+import { join } from 'node:path';
+import { z } from 'zod';
+import { ifWritable, writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { tryParseJson } from '../../base/json.ts';
+import { putJson, textIn } from './files.ts';
+
+/** A share has the number of the change of authorities that made it. Without a note, it counts as the founding's. */
+const FIRST_SHARE = 1;
+const shareFile = 'share-number.json';
+const noteFiles = { manual: 'last-manual-backup.json', scheduled: 'last-scheduled-backup.json' };
+const noteSchema = z.object({ savedAtMs: z.int(), share: z.int() });
+type BackupNote = z.infer<typeof noteSchema>;
+type BackupOrigin = keyof typeof noteFiles;
+
+/** The authority calls this once the share is stored, and the one before it is deleted. */
+export function noteShare(pkgHome: string, share: number): Promise<void> {
+  return ifWritable(() => putJson(join(pkgHome, shareFile), share));
+}
+
+/** `folder` is an authority's home, or holds one. */
+export async function shareIn(folder: string): Promise<number> {
+  return (await read(join(folder, 'pkg', shareFile), z.int())) ?? (await read(join(folder, shareFile), z.int())) ?? FIRST_SHARE;
+}
+
+/** A backup must succeed on a full disk too. The note is readable by all, because root may save the backup of another user's node. */
+export function noteLastBackup(folder: string, origin: BackupOrigin, note: BackupNote): Promise<void> {
+  return ifWritable(() => writeFileAtomically(join(folder, noteFiles[origin]), utf8(JSON.stringify(note)), 0o644));
+}
+
+export async function lastBackup(folder: string, origin: BackupOrigin): Promise<{ savedAtMs: number | null; hasOldShare: boolean }> {
+  const note = await read(join(folder, noteFiles[origin]), noteSchema);
+  return { savedAtMs: note?.savedAtMs ?? null, hasOldShare: (note?.share ?? FIRST_SHARE) < (await shareIn(folder)) };
+}
+
+/** A damaged note counts as missing, because it must not prevent the backup that replaces it. */
+async function read<Value>(path: string, schema: z.ZodType<Value>): Promise<Value | undefined> {
+  return schema.safeParse(tryParseJson((await textIn(path)) ?? '')).data;
+}
