@@ -125,3 +125,12 @@ test('the background work renews an ended membership', async () => {
   await program.begin();
   await expect.poll(async () => Math.min(...(await dates())), { timeout: 60_000 }).toBeGreaterThan(Date.now() / 1000);
 });
+
+test('a chain that is two years ahead of all clocks takes renewals and new pseudonyms', async () => {
+  await net.wait(730 * DAY);
+  await owner.index.catchUp();
+  await renewIfDue(program.member, 0);
+  await setCoins(5, STARTING_WEI);
+  await program.call('identity.enrol', { count: 1 });
+  expect((await dates()).filter((date) => date > Date.now() / 1000 + 1090 * DAY)).toHaveLength(6);
+});

@@ -32,7 +32,8 @@ export function pkgNetwork(home: string, contracts: Partial<Network['contracts']
   const followed = new FollowedNetwork(home, { ...file, network, text });
   const provider = new OfflineProvider(network.chain.rpcUrls, network.chain.chainId);
   const sender = new EthersTransactionSender(provider, network.contracts, 0);
-  return { home, followed, provider, sender, trade: indexedMarkets(new ChainIndex(provider, followed, null)), authorities: null };
+  const trade = { ...indexedMarkets(new ChainIndex(provider, followed, null)), timeSeconds: async () => 0n };
+  return { home, followed, provider, sender, trade, authorities: null };
 }
 
 /** Stores the secrets of a version 1 PKG, unless they are already stored. Returns the PKG's entry for the network file. */

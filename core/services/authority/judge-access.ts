@@ -3,6 +3,7 @@
  * This module finds the sales that the judge is currently allowed to check, and fetches the keys of the sold datasets.
  * The module also signs the judge's requests to the proxies.
  */
+
 import { Wallet } from 'ethers';
 import { KeyCollector } from '../../adapters/http/clients/key-collector.ts';
 import { PanelClient } from '../../adapters/http/clients/panel.ts';
@@ -21,6 +22,7 @@ import { entityRoles } from '../../sharing/chain-reader.ts';
 import { contractDomain, enrolmentTypes } from '../../sharing/enrolment.ts';
 import type { TradeOffer } from '../../sharing/trade/market.ts';
 import type { AuthorityContext } from './context.ts';
+import { enrolmentTimeMs } from './enrolment-time.ts';
 import type { KeyIssuer } from './key-issuer.ts';
 import { comparisonId } from './key-rights.ts';
 import { publicKeysOf } from './keys.ts';
@@ -111,9 +113,9 @@ export class JudgeAccess {
 
   /** Enrols the PKG's account if its enrolment is missing or expires soon. */
   async #enrol(): Promise<void> {
-    const { chain, clock, followed, keys, outbox, stopped } = this.#context;
+    const { chain, followed, keys, outbox, stopped } = this.#context;
     const { account: pseudonym, ...publicKeys } = publicKeysOf(keys);
-    const nowSeconds = Math.floor(clock.nowMs() / 1000);
+    const nowSeconds = Math.floor((await enrolmentTimeMs(this.#context)) / 1000);
     if (((await chain.entity(pseudonym))?.expiry ?? 0n) >= BigInt(nowSeconds + ENROLMENT_SECONDS / 10)) return;
     const expiry = nowSeconds + ENROLMENT_SECONDS;
     const enrolment = { pseudonym, ...publicKeys, roles: entityRoles.arbiter, expiry, secretCommitment: '0' };

@@ -34,6 +34,7 @@ import {
   updateNeeded,
 } from '../../../sharing/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
+import { enrolmentTimeMs } from '../enrolment-time.ts';
 import { type Application, newApplication } from './state.ts';
 
 export interface EnrolmentLimits {
@@ -206,14 +207,15 @@ export class PkgEnrolments {
   }
 
   async #enrol(request: FastifyRequest): Promise<{ version: 1; enrolments: SignedEnrolment[] }> {
-    const { applications, limits, clock, log } = this.#options;
+    const { applications, limits, log } = this.#options;
     const applicantKey = await applicantOf(this.#options, request);
     const { applicationId, pseudonyms, expiry: proposed } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
     // Each pseudonym comes with a signature by its own key (a proof of possession), and each signature takes a millisecond to verify.
     // So first check that the application is approved. Otherwise anybody could keep the PKG busy with verifying signatures.
     const { roleRequest } = this.#approvedApplication(applicationId, applicantKey);
     for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
-    const widened = await this.#expiriesForNewRole(roleRequest?.state === 'approved' ? pseudonyms : []);
+    const nowMs = await enrolmentTimeMs(this.#options);
+    const widened = await this.#expiriesForNewRole(roleRequest?.state === 'approved' ? pseudonyms : [], nowMs);
     return applications.exclusively(async () => {
       const application = this.#approvedApplication(applicationId, applicantKey);
       const response: SignedEnrolment[] = [];
@@ -221,7 +223,6 @@ export class PkgEnrolments {
       for (const { possession: _, ...pseudonym } of pseudonyms) {
         this.#requireEnrollable(pseudonym, application);
         const earlier = kept.get(pseudonym.pseudonym);
-        const nowMs = clock.nowMs();
         const seconds = limits.enrolmentSeconds;
         const own =
           widened.get(pseudonym.pseudonym) ??
@@ -250,13 +251,13 @@ export class PkgEnrolments {
    * Returns the new expiry of each enrolled pseudonym that gains a role. The registry takes only a later date than it has.
    * The date follows from the chain, so an authority that missed the earlier enrolment signs the same one as the others.
    */
-  async #expiriesForNewRole(pseudonyms: readonly Pseudonym[]): Promise<Map<Hex, number>> {
-    const { chain, clock, limits } = this.#options;
+  async #expiriesForNewRole(pseudonyms: readonly Pseudonym[], nowMs: number): Promise<Map<Hex, number>> {
+    const { chain, limits } = this.#options;
     const expiries = new Map<Hex, number>();
     for (const { pseudonym, roles } of pseudonyms) {
       const held = await chain.entity(pseudonym);
       if (held !== null && (roles & ~held.roles) !== 0)
-        expiries.set(pseudonym, nextExpiry(Number(held.expiry), clock.nowMs(), limits.enrolmentSeconds));
+        expiries.set(pseudonym, nextExpiry(Number(held.expiry), nowMs, limits.enrolmentSeconds));
     }
     return expiries;
   }

@@ -163,7 +163,8 @@ export async function renewIfDue(participant: Participant, record: DelegateRecor
   const entity = await participant.chain.entity(record.address);
   if (entity === null || entity.revoked) return;
   const { privateKey } = participant.keysOf(record.pseudonymIndex).account;
-  if (participant.clock.nowMs() / 1000 < renewalSeconds(privateKey, Number(entity.expiry)) - EARLIER_SECONDS) return;
+  const nowSeconds = Math.max(participant.clock.nowMs() / 1000, participant.index.status().blockSeconds ?? 0);
+  if (nowSeconds < renewalSeconds(privateKey, Number(entity.expiry)) - EARLIER_SECONDS) return;
   if (BigInt(await enrol(participant, record, signal)) <= entity.expiry) throw clocksDiffer();
 }
 

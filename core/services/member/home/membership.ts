@@ -43,6 +43,7 @@ interface MembershipParts {
   readonly chain: Pick<ChainReader, 'entity'>;
   readonly outbox: Outbox;
   readonly clock: Clock;
+  readonly index: { status(): { readonly blockSeconds: number | null } };
   readonly keysOf: (index: number) => PseudonymKeys;
   readonly trade: { timeSeconds(): Promise<bigint> };
   balances(accounts: readonly Hex[]): Promise<readonly { readonly coins: bigint }[]>;
@@ -237,7 +238,8 @@ export class Membership {
     // A delegate's member renews it.
     if (this.#identity.phrase === null) return [];
     const { clock, documents, keysOf } = this.#parts;
-    const nowSeconds = clock.nowMs() / 1000;
+    // An enrolment ends by the chain's time, which may be ahead of every clock.
+    const nowSeconds = Math.max(clock.nowMs() / 1000, this.#parts.index.status().blockSeconds ?? 0);
     const count = this.#identity.pseudonyms.length;
     const next = await documents.load(nextDocument, nextSchema).catch((error: unknown) => {
       // The chain has the same dates, and the document is written again below.
