@@ -1,8 +1,10 @@
 /** Nodes that run all their roles in the test's process, with a cheap passphrase hash. */
+
 import { join } from 'node:path';
 import type { ServiceLog } from '../../core/adapters/http/server/http-service.ts';
 import { createNode } from '../../core/services/node/creation.ts';
 import { type RunningNode, startNode } from '../../core/services/node-runtime/manager.ts';
+import { systemWorld } from '../../core/services/scheduler/service-scheduler.ts';
 import { cheapCost } from './cheap-passphrase.ts';
 
 export const nodePassphrase = 'the passphrase of a node';
@@ -10,13 +12,18 @@ export const nodePassphrase = 'the passphrase of a node';
 export type TestNode = Awaited<ReturnType<typeof startTestNode>>;
 
 /** Creates or starts the node in `folder/name`, in lower case. It speaks TLS on free ports of 127.0.0.1. */
-export async function startTestNode(folder: string, name: string, options: Partial<Parameters<typeof createNode>[0]> = {}) {
+export async function startTestNode(
+  folder: string,
+  name: string,
+  options: Partial<Parameters<typeof createNode>[0]> = {},
+  world = systemWorld,
+) {
   const { home = join(folder, name.toLowerCase()), lock = { passphrase: nodePassphrase, cost: cheapCost } } = options;
   const { card, address } = await createNode({ name, host: '127.0.0.1', port: 0, validatorPort: 0, ...options, home, lock });
   const events: Parameters<ServiceLog>[0][] = [];
   let running: RunningNode | undefined;
   const start = async () => {
-    running ??= await startNode({ home, lock, log: (event) => events.push(event), roles: 'inline' });
+    running ??= await startNode({ home, lock, log: (event) => events.push(event), roles: 'inline', world });
   };
   const stop = async () => {
     await running?.stop();

@@ -1,5 +1,6 @@
 /** Sets the clock of a test's process and of all processes that it starts. The clock keeps running. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
 
 /** Makes `Date` continue from `nowMs`. */
 export function setClock(nowMs: number): void {
@@ -35,8 +36,15 @@ function runInChildren(call: string): void {
   process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=data:text/javascript,${encodeURIComponent(preload)}`;
 }
 
-/** Shifts `Date` in this process only. */
+/** Lets time pass in this process only. The uptime moves too, so the program sees no jump. */
 export function shiftDate(shiftMs: number | (() => number)): void {
+  const { uptime } = os;
+  os.uptime = () => uptime() + (typeof shiftMs === 'number' ? shiftMs : shiftMs()) / 1000;
+  jumpDate(shiftMs);
+}
+
+/** Sets `Date` wrong in this process only. */
+export function jumpDate(shiftMs: number | (() => number)): void {
   const unshifted = Date.now;
   const now = () => unshifted() + (typeof shiftMs === 'number' ? shiftMs : shiftMs());
   globalThis.Date = new Proxy(Date, {

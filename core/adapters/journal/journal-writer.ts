@@ -158,11 +158,10 @@ export class JournalWriter {
     throw error;
   }
 
-  /** Applies the retention by age. Call it about once a minute. */
-  tidy(): void {
+  /** Applies the retention by age. Call it about once a minute, with a time that leaves out the clock's jumps. */
+  tidy(trustedMs = this.#clocks.wallMs()): void {
     if (this.#open !== null && this.#clocks.steadyMs() - this.#open.sinceMs >= HOUR_MS) this.finishSegment();
-    // If the clock is set ahead, the readings must not count as old.
-    const oldestMs = Math.min(this.#clocks.wallMs(), this.#unjumpedMs()) - this.retention.keepDays * 24 * HOUR_MS;
+    const oldestMs = trustedMs - this.retention.keepDays * 24 * HOUR_MS;
     this.#dropWhile((writtenMs) => writtenMs < oldestMs);
   }
 

@@ -3,7 +3,9 @@
  * A process that explorer-child.ts starts has no journal, and only looks around in a machine.
  * Invariant: it gets no secrets but the key of this journal and the login at this machine. It exits when its parent exits.
  */
+
 import { mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { isAppError } from '../../base/app-error.ts';
 import type { LocalizedText } from '../../base/sentence.ts';
 import { lockHome } from '../home/home-lock.ts';
@@ -11,7 +13,9 @@ import { JournalWriter, type Retention } from '../journal/journal-writer.ts';
 import type { JournalPlace } from '../journal/segment.ts';
 import type { SeriesSettings } from '../journal/series-register.ts';
 import { writing } from '../system/atomic-file.ts';
+import { ClockWatch } from '../system/clock-watch.ts';
 import { retry } from '../system/polling.ts';
+import { systemClock } from '../system/system-clock.ts';
 import { type Question, type Reply, replyTo } from './exploring.ts';
 import { loadKind, type SourceKindName } from './kinds.ts';
 import type { PinnedChoice } from './pins.ts';
@@ -94,9 +98,11 @@ async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
     report('journal', null);
     arrived();
   };
+  // The member's program saves the readings of the clock, in the home above the journals.
+  const watch = new ClockWatch(dirname(dirname(place.folder)), systemClock);
   const tidy = () => {
     try {
-      journal.tidy();
+      journal.tidy(watch.trustedMs());
     } catch (error) {
       report('journal', error);
     }

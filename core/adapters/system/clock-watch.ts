@@ -58,6 +58,11 @@ export class ClockWatch {
     return this.#clock.nowMs() - this.jumpedMs();
   }
 
+  /** Limits a time of the chain during a jump, because the validators may share this computer's clock. */
+  trustedSeconds(chainSeconds: bigint): bigint {
+    return this.jumpedMs() === 0 ? chainSeconds : BigInt(Math.min(Number(chainSeconds), Math.floor(this.trustedMs() / 1000)));
+  }
+
   /** Call it regularly. It writes once an hour, and when the jump changes. A full disk leaves the older reading, which errs safely. */
   async save(): Promise<void> {
     if (this.#clock.uptimeMs === undefined) return;

@@ -71,7 +71,7 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
   if (isNode(options.home) && (options.sameValidators || !(await canReplaceValidators(options.home))))
     printMessage(
       'The validators keep their keys, because the chain cannot replace them without this node.',
-      'Before you start it, every other company must restart its node. If the log shows `votes-lost`, do that and restore again.',
+      'Start it only while every node that was not lost is running. It learns the newer blocks and its own votes from them.',
     );
   printMessage(kinds[summary.kind].next(options.home));
 }

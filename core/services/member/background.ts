@@ -1,5 +1,8 @@
 /** The jobs and the background work of a member's program. A command that only reads never loads this module. */
 
+import { ClockWatch } from '../../adapters/system/clock-watch.ts';
+import { say } from '../../base/sentence.ts';
+import { checkClock } from '../hosting/clock-jumps.ts';
 import type { Task } from '../scheduler/task.ts';
 import { scheduleNewKeys } from './ceremony/new-keys.ts';
 import { watchChain } from './chain-watch.ts';
@@ -23,7 +26,14 @@ export async function beginWork(member: Member): Promise<Task> {
     return null;
   };
   scheduler.add({ name: 'proving keys', run: fetchNewKeys }).start();
+  watchClock(member);
   keepMembership(member);
   keepRoles(member);
   return watchChain(member);
+}
+
+function watchClock({ participant, scheduler }: Member): void {
+  const watch = new ClockWatch(participant.home, participant.clock);
+  const notice = { about: { kind: 'membership', id: '', side: 'owner' }, title: say`Check this computer's date` } as const;
+  scheduler.add({ name: 'clock', run: () => checkClock(watch), notice }).start();
 }

@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { ClockWatch } from '../../../adapters/system/clock-watch.ts';
 import { say } from '../../../base/sentence.ts';
 import { type Calendar, calendarOf } from '../../../sharing/listings/calendar.ts';
 import type { PeriodPromise } from '../../../sharing/listings/coverage.ts';
@@ -42,6 +43,7 @@ export class Feed {
   readonly open: OpenPeriods;
   /** Only a feed with a deadline has one. */
   readonly recorder: Recorder | undefined;
+  readonly #clockWatch: ClockWatch;
   readonly #ports: FeedPorts;
   #stored: StoredFeed;
   #kept: KeptListing;
@@ -52,6 +54,7 @@ export class Feed {
 
   private constructor(ports: FeedPorts, stored: StoredFeed, kept: KeptListing, closed: ClosedPeriods) {
     this.#ports = ports;
+    this.#clockWatch = new ClockWatch(ports.member.participant.home, ports.member.participant.clock);
     this.#stored = stored;
     this.#kept = kept;
     this.#calendar = this.#calendarOf(kept);
@@ -241,10 +244,11 @@ export class Feed {
 
   async #retain(): Promise<void> {
     const { member } = this.#ports;
-    const { clock, index } = member.participant;
-    if (clock.nowMs() < (this.#stored.keepAllUntilMs ?? 0)) return;
-    // A clock that jumps ahead must not delete anything, so the chain's time has to agree.
-    const expired = await this.closed.expired(this.#stored, Math.min(clock.nowMs(), 1000 * (index.status().blockSeconds ?? 0)));
+    const trustedMs = this.#clockWatch.trustedMs();
+    if (trustedMs < (this.#stored.keepAllUntilMs ?? 0)) return;
+    // The watch cannot see every jump, so the chain's time has to agree too.
+    const chainMs = 1000 * (member.participant.index.status().blockSeconds ?? 0);
+    const expired = await this.closed.expired(this.#stored, Math.min(trustedMs, chainMs));
     const newest = expired.at(-1);
     if (newest === undefined) return;
     await this.#save({ ...this.#stored, goneBefore: Math.max(this.#stored.goneBefore, newest + 1) });

@@ -2,23 +2,28 @@
  * Runs a node's validators. They wait for a founding or an invitation, and then follow the chain as learners until it lists them.
  * A validator runs while its home has `genesis.json`. Every layout uses the first three, and the others run only when needed.
  */
+
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { groupMembersMin } from '../../../consensus/limits.ts';
 import { listedValidatorSchema } from '../../../ledger/validators.ts';
+import { readNetworkFile } from '../../../sharing/network-file.ts';
 import { type ChainState, chainStateFile, dutiesIn } from '../../company/duties.ts';
 import { jsonIn, putJson } from '../../company/files.ts';
 import { endpointHome, validatorHomes } from '../../company/node-folder.ts';
+import { confirmClock } from '../../hosting/clock-jumps.ts';
 import type { Running } from '../../launch/service-home.ts';
 import { serveLedgerCopies } from '../../node/ledger-copies.ts';
 import { keepService, POLL_MS, type Stoppable, stopAll } from '../../scheduler/kept-service.ts';
+import { companiesAgree } from './company-clocks.ts';
 import type { RoleContext } from './context.ts';
 import { serviceIn } from './services.ts';
 import { chainHashIn, chainSource, prepareValidator } from './validator-chain.ts';
 
 /** A replaced validator keeps running for this long, because a peer that missed the change may know only this one. */
 const RETIRE_MS = 60_000;
+const COMPARE_MS = 5_000;
 
 export async function startValidators(context: RoleContext): Promise<Stoppable> {
   const validators = new Validators(context);
@@ -52,6 +57,7 @@ class Validators {
       if (!validatorHomes.includes(name) || existsSync(join(home, name, 'genesis.json'))) await this.#run(name);
     }
     this.#copies = await serveLedgerCopies(home, () => this.#running(), log);
+    scheduler.repeat('clocks-not-compared', COMPARE_MS, () => this.#compareClocks());
     scheduler.repeat('validators-waiting', POLL_MS, () => this.#reconcile());
   }
 
@@ -91,6 +97,16 @@ class Validators {
     const state: ChainState = { groups: status.groups, own: [...new Set([...this.#keys.values(), ...running])] };
     await putJson(join(this.#context.home, chainStateFile), state);
     return status.groups.flat();
+  }
+
+  async #compareClocks(): Promise<void> {
+    const { home, scheduler } = this.#context;
+    const { clock } = scheduler.world;
+    const asking = [...this.#kept].filter(([, kept]) => kept.current()?.status?.().cannotVote === 'clock-jumped');
+    if (asking.length === 0) return;
+    const { networkFile } = await dutiesIn(join(home, 'validators'));
+    if (networkFile === undefined || !(await companiesAgree(readNetworkFile(networkFile).network, [...this.#keys.values()], clock))) return;
+    for (const [name] of asking) await confirmClock(join(home, name), clock);
   }
 
   #running(): Running[] {

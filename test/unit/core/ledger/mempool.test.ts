@@ -263,3 +263,20 @@ describe('the mempool', () => {
     expect(mempool.size).toBe(mempoolTransactionsMax);
   });
 });
+
+it('counts the wait of the oldest executable transaction, and none behind a nonce gap', () => {
+  let nowMs = 0;
+  const mempool = new Mempool(
+    () => ({ nonce: 0, balance: fundedWeiMin }),
+    () => nowMs,
+  );
+  const oldest = transaction(2, 0);
+  const waits = [transaction(1, 5), oldest, transaction(3, 0), transaction(2, 1)].map((next) => {
+    mempool.add(next);
+    nowMs += 10;
+    return mempool.waitingMs();
+  });
+  expect(waits).toEqual([0, 10, 20, 30]);
+  mempool.remove(oldest.hash);
+  expect(mempool.waitingMs()).toBe(20);
+});

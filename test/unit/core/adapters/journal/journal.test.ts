@@ -1,10 +1,12 @@
 /** Tests the journal's writer and reader on real files. */
+
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { Journal } from '../../../../../core/adapters/journal/journal-reader.ts';
 import { JournalWriter, type Retention } from '../../../../../core/adapters/journal/journal-writer.ts';
+import { ClockWatch } from '../../../../../core/adapters/system/clock-watch.ts';
 import { randomKey } from '../../../../../core/adapters/system/keyed-file.ts';
 import type { ReadingValue } from '../../../../../core/dataset/readings/readings.ts';
 
@@ -121,17 +123,19 @@ test('reads only the segments of the wanted hours, reports a changed one, and re
 
 test('drops old readings unless a feed needs them, and is not fooled by a clock that jumps', async () => {
   const { write, writer, clock, values, reader } = scene();
+  const watch = new ClockWatch(root, { nowMs: () => clock.wall, uptimeMs: () => clock.steady });
   await write(['a', 0, 1]);
   const { cursor } = await reader.arrivals([], 0);
   writer.finishSegment();
   clock.wall = 0;
   await write(['b', DAY, 2]);
   clock.wall = T + 400 * DAY;
-  writer.tidy();
+  writer.tidy(watch.trustedMs());
   expect([await values(), await values('b')]).toEqual([[1], [2]]);
   clock.steady += 31 * DAY;
+  clock.wall += 31 * DAY;
   writer.retention = { ...writer.retention, neededFrom: cursor };
-  writer.tidy();
+  writer.tidy(watch.trustedMs());
   expect([await values(), await values('b')]).toEqual([[], [2]]);
   await write(['a', 0, 'now a text']);
   expect(await values()).toEqual(['now a text']);

@@ -1,0 +1,113 @@
+/** Tests how a home finds the jumps of its clock, and how a user confirms them. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { ClockWatch, clockFile } from '../../../../../core/adapters/system/clock-watch.ts';
+import { ValidatorClock } from '../../../../../core/adapters/validator/validator-clock.ts';
+import type { BlockHeader } from '../../../../../core/ledger/block.ts';
+import { checkClock, confirmClock, jumpedDaysIn } from '../../../../../core/services/hosting/clock-jumps.ts';
+
+const DAY = 86_400_000;
+const START = Date.UTC(2030, 0);
+
+function computer() {
+  const folder = mkdtempSync(join(tmpdir(), 'clock-watch-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const home = join(folder, 'validators', 'validator-1');
+  mkdirSync(home, { recursive: true });
+  const now = { wall: START, uptime: DAY, boot: 1 };
+  const clock = { nowMs: () => now.wall, uptimeMs: () => now.uptime, bootId: () => String(now.boot) };
+  /** An event is `run`, `set` or `off`, and a number of days. */
+  const play = (event: string) => {
+    const [kind, days] = event.split(' ');
+    now.wall += Number(days) * DAY;
+    if (kind === 'run') now.uptime += Number(days) * DAY;
+    if (kind === 'off') Object.assign(now, { uptime: 0, boot: now.boot + 1 });
+  };
+  return { folder, home, clock, play };
+}
+
+test.each([
+  ['a long run or sleep', 'run 400', 0],
+  ['a corrected zone', 'set 0.5', 0],
+  ['holidays', 'off 59, run 1, off 59', 0],
+  ['months switched off', 'off 61', 61],
+  ['a jump, also after restarts', 'set 30, run 5, off 3, off 40', 30],
+  ['two jumps', 'set 40, set 40', 80],
+  ['a corrected jump', 'set 730, run 2, set -730', 0],
+  ['a corrected jump after a weekend', 'off 733, set -730', 0],
+  ['a half-corrected jump', 'set 730, set -365', 365],
+  ['an empty battery', 'off -20000, set 20003', 0],
+  ['a jump after the clock was set back', 'set -730, run 9, set 365', 365],
+])('judges %s', async (_, events, days) => {
+  const { home, clock, play } = computer();
+  const running = new ClockWatch(home, clock);
+  await running.save();
+  for (const event of events.split(', ')) {
+    play(event);
+    running.jumpedMs();
+    await new ClockWatch(home, clock).save();
+  }
+  for (const watch of [running, new ClockWatch(home, clock)]) expect(watch.trustedMs()).toBe(clock.nowMs() - days * DAY);
+});
+
+test('a running service takes a confirmation, which does not cover the next jump', async () => {
+  const { folder, home, clock, play } = computer();
+  const watch = new ClockWatch(home, clock);
+  await checkClock(watch);
+  for (const _ of [1, 2]) {
+    const before = BigInt(clock.nowMs() / 1000);
+    play('set 365');
+    expect(await jumpedDaysIn(folder, { clock, onlySeen: true })).toBe(0);
+    await expect(checkClock(watch)).rejects.toMatchObject({ code: 'CLOCK_JUMPED' });
+    expect(await jumpedDaysIn(folder, { clock, onlySeen: true })).toBe(365);
+    expect(watch.trustedSeconds(2n * before)).toBe(before);
+    await confirmClock(folder, clock);
+    await checkClock(watch);
+    expect(watch.trustedSeconds(2n * before)).toBe(2n * before);
+  }
+});
+
+function validator(height: number) {
+  const made = computer();
+  const head = { header: { height, timestampSeconds: START / 1000 } as BlockHeader, hash: '0x' as const };
+  return { ...made, head, start: () => new ValidatorClock(made.home, { head: () => head }, made.clock) };
+}
+
+test('a validator without a usable reading goes by its newest block, until a quorum signs its time', async () => {
+  const { home, clock, head, play, start } = validator(5);
+  writeFileSync(join(home, clockFile), '{"vers');
+  play('off 61');
+  const time = start();
+  await time.save();
+  expect(time.hasJumped()).toBe(true);
+  head.header = { ...head.header, timestampSeconds: clock.nowMs() / 1000 };
+  await time.save();
+  expect([time.hasJumped(), start().hasJumped()]).toEqual([false, false]);
+});
+
+test('a new validator of an old network asks only after a jump of over 60 days', () => {
+  const { play, start } = validator(0);
+  play('off 900');
+  const time = start();
+  play('set 60');
+  expect(time.hasJumped()).toBe(false);
+  play('set 2');
+  expect(time.hasJumped()).toBe(true);
+});
+
+test('a validator blames its clock only if the refused block becomes final, and until the clock is corrected', () => {
+  const { head, play, start } = validator(5);
+  const time = start();
+  const next = { ...head.header, height: 6 };
+  play('set 0.125');
+  time.onRefused(next);
+  expect(time.differsFromQuorum()).toBe(false);
+  head.header = next;
+  time.onCommitted();
+  play('run 3');
+  expect(time.differsFromQuorum()).toBe(true);
+  play('set -0.125');
+  expect(time.differsFromQuorum()).toBe(false);
+});
