@@ -3,6 +3,7 @@
  * Invariants: the proxy stores the order first, and from then on accepts no upload for the dataset and signs no receipt for it.
  * It deletes nothing while a buyer may need the data. An order that has to wait, or that a crash interrupts, is finished later.
  */
+import type { ClockWatch } from '../../adapters/system/clock-watch.ts';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { inTransaction } from '../../adapters/home/service-database.ts';
@@ -23,6 +24,7 @@ import type { ProxyUploads } from './uploads.ts';
 
 interface DeletionsOptions {
   readonly database: DatabaseSync;
+  readonly watch: ClockWatch;
   readonly orders: DeletionOrders;
   readonly chain: ChainReader;
   readonly freshness?: Freshness | undefined;
@@ -142,7 +144,7 @@ export class ProxyDeletions {
   }
 
   async #sales({ datasetId, owner, ciphertextHash }: Omit<DatasetOrder, 'mark'>, clock: 'timeSeconds' | 'blockSeconds'): Promise<Sales> {
-    const { database, trade } = this.#options;
+    const { database, trade, watch } = this.#options;
     if (trade === undefined) return { offerIds: [], times: [] };
     // Any owner can record any hash. Another owner's offers must not hold the deletion up, and this owner's other datasets need the file.
     const offerIds = database
@@ -150,7 +152,7 @@ export class ProxyDeletions {
       .all(ciphertextHash)
       .filter(({ context }) => parseIdentity(decodeGrantContext(context as Uint8Array).ownerIdentity).pseudonym === owner)
       .map(({ offer_id }) => String(offer_id));
-    const now = await trade[clock]();
+    const now = watch.trustedSeconds(await trade[clock]());
     const times: bigint[] = [];
     for (const offerId of new Set([...offerIds.map(BigInt), ...(await trade.offerIds({ datasetId }))])) {
       const offer = await trade.offer(offerId);

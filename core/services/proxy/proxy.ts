@@ -4,6 +4,8 @@
  * The proxy makes a fragment only if the state of the chain permits the delivery. It also serves the files needed for proofs (artifacts).
  */
 
+import { ClockWatch } from '../../adapters/system/clock-watch.ts';
+import { CLOCK_POLL_MS, checkClock } from '../hosting/clock-jumps.ts';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -245,9 +247,13 @@ async function addProxy(
   const { requireKept, requireFileKept } = orders;
   const usage = new StorageUsage(database, limits);
   const common = { database, clock, limits, usage, damaged, log, authenticateOwner, authenticateReader, requireKept, requireFileKept };
+  const watch = new ClockWatch(config.home, clock);
+  const trustedClock = { nowMs: () => watch.trustedMs() };
+  scheduler.repeat('clock-jumped', CLOCK_POLL_MS, () => checkClock(watch));
   let sales: ProxySales | undefined;
   const uploads = await ProxyUploads.open({
     ...common,
+    clock: trustedClock,
     folder: join(config.home, 'uploads'),
     blobs,
     authenticateUploader: authenticated({ ...liveOwner, bodyFollows: true }),
@@ -255,8 +261,8 @@ async function addProxy(
   });
   const headers = new ProxyHeaders({ ...common, engine, network, requireFreeDisk: () => uploads.requireFreeDisk(0) });
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
-  const kept = { database, log, engine, headers, shares, chain, freshness, network, keys, orders, authenticateReceiver };
-  const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
+  const kept = { database, log, engine, headers, shares, chain, freshness, network, keys, orders, watch, authenticateReceiver };
+  const grants = new ProxyGrants({ ...kept, clock: trustedClock, authenticateParty });
   const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
   const deletions = new ProxyDeletions({ ...kept, trade: config.sales?.trade, uploads, grants, authenticate });
   const files = {

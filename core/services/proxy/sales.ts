@@ -6,6 +6,7 @@
  * The proxy makes fragments only for the buyer, and only after the sale is final.
  */
 
+import type { ClockWatch } from '../../adapters/system/clock-watch.ts';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
@@ -44,6 +45,7 @@ export interface SaleMarket {
 
 interface SalesOptions extends SaleMarket {
   readonly database: DatabaseSync;
+  readonly watch: ClockWatch;
   readonly engine: PairingEngine;
   readonly headers: ProxyHeaders;
   readonly shares: ProxyShares;
@@ -166,11 +168,11 @@ export class ProxySales {
    * Returns null if the proxy may delete the data. No later block can undo that, so an old block is safe here.
    */
   async #boundUntil({ offer_id, request_id }: SaleIds): Promise<bigint | null> {
-    const { trade } = this.#options;
+    const { trade, watch } = this.#options;
     // Read the time first and the offer second.
     // In the opposite order, the offer could be sold between the two reads, just before the deadline.
     // The proxy would then see an unsold offer after its deadline, and would delete the data.
-    const now = await trade.blockSeconds();
+    const now = watch.trustedSeconds(await trade.blockSeconds());
     const offer = await trade.offer(BigInt(offer_id));
     if (offer?.state === 'sold') return offer.dueAt + KEPT_SECONDS;
     if (offer?.state === 'paid') return now <= offer.dueAt + KEPT_SECONDS ? offer.dueAt + KEPT_SECONDS : null;

@@ -4,6 +4,8 @@
  * With a receipt, a proxy confirms that it stores the dataset's file and the proxy's share for an offer.
  */
 
+import { ClockWatch } from '../../../../../core/adapters/system/clock-watch.ts';
+import { confirmClock } from '../../../../../core/services/hosting/clock-jumps.ts';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -314,6 +316,24 @@ describe('a proxy', () => {
       expect(await remove()).toBe('no error');
     });
     expect(await codeOf(sign()).finally(() => check.mockRestore())).toBe('PROXY_FILE_MISSING');
+  });
+
+  test('keeps its promise while its clock and the chain have jumped, until the operator confirms the date', async () => {
+    Object.assign(world.clock, { offsetMs: 1000 * Number(trade.now) - Date.now(), uptimeMs: () => 0 });
+    await service.stop();
+    const home = join(world.folder, 'proxy');
+    await new ClockWatch(home, world.clock).save();
+    service = await start();
+    client = await world.proxyClient(service.url, dataset.owner);
+    world.enrolOnChain(dataset.owner, entityRoles.owner);
+    await uploadFiles();
+    await sign();
+    trade.now += 365n * DAY;
+    world.clock.offsetMs += 365_000 * Number(DAY);
+    world.enrolOnChain(dataset.owner, entityRoles.owner);
+    expect(await remove()).toBe('PROXY_FILE_PROMISED');
+    await confirmClock(home, world.clock);
+    expect(await remove()).toBe('no error');
   });
 
   test('does not delete a file that gets a new receipt while older receipts are being checked', async () => {
