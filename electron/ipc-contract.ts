@@ -6,13 +6,14 @@
  */
 
 import { z } from 'zod';
-import { authoritiesMax, networkNameMax, proxiesMax } from '../core/base/limits.ts';
+import { networkNameMax, proxiesMax } from '../core/base/limits.ts';
 import { importOptionsSchema } from '../core/dataset/import/options.ts';
 import { delegateName, delegateView } from '../core/operations/delegates.ts';
+import { authorityAddresses, host, nodePorts, port } from '../core/operations/founding.ts';
 import { roleRequestView } from '../core/operations/identity.ts';
 import { listingName } from '../core/operations/listings.ts';
-import { type Operation, operationsIn, operator } from '../core/operations/operation.ts';
-import { authorityAddresses, operatorOperations } from '../core/operations/operator.ts';
+import { type Operation, operationsIn } from '../core/operations/operation.ts';
+import { operatorOperations } from '../core/operations/operator.ts';
 import { listedValidatorView } from '../core/operations/operator-views.ts';
 import { dryRunView, requirementWordsView } from '../core/operations/requests.ts';
 import {
@@ -85,13 +86,6 @@ export type PendingInvitationView = z.infer<typeof pendingInvitationView>;
 const linkRef = z.strictObject({ id: localId });
 const name = shortName;
 const networkRef = z.strictObject({ networkId: localId });
-const host = line(253).trim().min(1);
-/** The port 0 means a free port. In a move, it means the present one. */
-const port = z.int().min(0).max(65_535);
-const nodePorts = { port, validatorPort: port };
-const planRef = networkRef.extend({ locksOutOlderMembers: z.boolean() });
-/** `isProposed` is false if the change is already in effect. */
-const proposed = z.strictObject({ isProposed: z.boolean() });
 const validatorRef = z.strictObject({ validatorId: localId });
 const groupRef = z.strictObject({ networkId: localId, group: z.int().min(0).max(63) });
 
@@ -262,14 +256,6 @@ export const contract = {
   'ownNetwork.createNode': main.task(z.strictObject({ name, host, ...nodePorts }), networkRef, { cancellable: false }),
   /** Turns an authority, or a network that was created here, into a node. Only a network's sole authority can choose a name. */
   'ownNetwork.becomeNode': main.task(networkRef.extend({ name: name.exactOptional(), ...nodePorts }), done, { cancellable: false }),
-  /** These three only propose. After the approvals, the nodes do the rest, also while the app is locked. */
-  'ownNetwork.found': operator.task(networkRef.extend({ name, addresses: authorityAddresses.min(1) }), done),
-  'ownNetwork.changeNodes': operator.task(
-    planRef.extend({ add: authorityAddresses, remove: z.array(name).max(authoritiesMax), handsOver: z.boolean().optional() }),
-    proposed,
-    { cancellable: false },
-  ),
-  'ownNetwork.move': operator.task(planRef.extend({ host, ...nodePorts }), proposed, { cancellable: false }),
 
   /** Creates and starts only an authority, for a network without nodes. */
   'ownNetwork.createAuthority': main.task(z.strictObject({ name, host, port }), networkRef, { cancellable: false }),

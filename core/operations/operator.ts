@@ -8,6 +8,7 @@ import { authoritiesMax } from '../base/limits.ts';
 import { isVisibleName } from '../base/names.ts';
 import { currencyCode, moneyText, rateChange, ratesSchema } from '../sharing/rates.ts';
 import { noteLengthMax } from '../sharing/settlement.ts';
+import { authorityAddresses, foundingOperations } from './founding.ts';
 import { ceremonyView } from './network.ts';
 import { nodeStatusView } from './node-status.ts';
 import { noWindow, operator } from './operation.ts';
@@ -51,7 +52,6 @@ const validatorChange = z.discriminatedUnion('kind', [
 ]);
 /** `checkpointError` says why the network file did not get the next checkpoint. The change is final in any case. */
 const changedValidators = final.extend({ epoch: z.int(), checkpointError: errorView.nullable() });
-export const authorityAddresses = z.array(line(400)).max(authoritiesMax);
 /**
  * `name` gives this company's authority a new name.
  * `renew` gives all authorities new shares of the master secret, even if the list of authorities does not change.
@@ -65,6 +65,7 @@ const authoritiesChange = z.strictObject({
 const storageNodes = z.array(z.int().min(1).max(99)).min(1).max(99);
 
 export const operatorOperations = {
+  ...foundingOperations,
   'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView)),
   'ownNetwork.decide': operator.task(decision, views.applicationView, { cancellable: false }),
   /** The request repeats the name, because the member may have replaced it during the operator's check. */

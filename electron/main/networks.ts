@@ -10,13 +10,13 @@ import { textFile } from '../../core/adapters/system/text-file.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { english, say } from '../../core/base/sentence.ts';
+import type { OperatorRequest } from '../../core/operations/operator.ts';
 import { progressView } from '../../core/operations/shapes.ts';
 import { hasSchedule } from '../../core/services/company/backup-schedule.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { firstProxies } from '../../core/sharing/network-proxies.ts';
 import type { RequestOf } from '../ipc-contract.ts';
-import type { NewNode } from '../processes/operator/node-handlers.ts';
 import { type OwnNetworkView, ownNetworkView } from '../views.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Installation, NetworkRecord } from './installation.ts';
@@ -103,7 +103,7 @@ export class Networks {
       let network: unknown;
       try {
         await services.start(this.#operator(id, plan.proxies));
-        network = await services.call(operatorId(id), 'create', plan, context);
+        network = await services.call(operatorId(id), 'ownNetwork.init', plan, context);
       } finally {
         // Stop the operator process, because it now has the keys of all services in memory. At its next start, it loads only its own keys.
         await services.stop(operatorId(id));
@@ -124,12 +124,12 @@ export class Networks {
   }
 
   /** Creates and starts a company's node. `finish` is the last step of the creation. */
-  createNode(node: NewNode & { readonly name: string }, finish?: OperatorStep): Promise<string> {
-    return this.#createCompany('createNode', node, finish);
+  createNode(node: OperatorRequest<'ownNetwork.initNode'> & { readonly name: string }, finish?: OperatorStep): Promise<string> {
+    return this.#createCompany('ownNetwork.initNode', node, finish);
   }
 
   createAuthority(plan: RequestOf<'ownNetwork.createAuthority'>): Promise<string> {
-    return this.#createCompany('createAuthority', plan);
+    return this.#createCompany('ownNetwork.initAuthority', plan);
   }
 
   /** A failure leaves no files. */
@@ -148,13 +148,13 @@ export class Networks {
   }
 
   /** Turns a network's folder into a node. The services start again in any case. */
-  async becomeNode(id: string, node: NewNode): Promise<void> {
+  async becomeNode(id: string, node: OperatorRequest<'ownNetwork.initNode'>): Promise<void> {
     const { services, installation } = this.#ports;
     const ended = Promise.withResolvers<void>();
     this.#conversions.set(id, ended.promise);
     try {
       await this.#stopServices(id);
-      await this.#inNewOperator(id, (operator) => services.call(operator, 'createNode', node));
+      await this.#inNewOperator(id, (operator) => services.call(operator, 'ownNetwork.initNode', node));
       // Earlier backups lack the node's keys.
       installation.updateNetwork(id, { lastBackupAtMs: null });
     } finally {
@@ -286,7 +286,7 @@ export class Networks {
     if ((await networkOf(await this.networkFile(id))).network.markets.length > 0) return false;
     const { services, installation } = this.#ports;
     const operator = await this.operatorOf(id);
-    const { proxies } = upgraded.parse(await services.call(operator, 'upgrade', {}));
+    const { proxies } = upgraded.parse(await services.call(operator, 'ownNetwork.upgrade', {}));
     // The operator process must restart to see the new network file and the new number of proxies.
     await services.stop(operator);
     installation.updateNetwork(id, { proxies });

@@ -106,7 +106,7 @@ describe('a network hosted in the app', () => {
   test('can be created after a cancelled attempt', async () => {
     const plan = { name: 'Ours', proxies: proxyCount, threshold: 2 };
     const cancelling = new AbortController();
-    const cancelled = operator.link.call('create', plan, {
+    const cancelled = operator.link.call('ownNetwork.init', plan, {
       signal: cancelling.signal,
       onProgress: (value) => {
         if (progressView.parse(value).step === 'network-contracts') cancelling.abort(new Error('cancelled by the user'));
@@ -117,7 +117,7 @@ describe('a network hosted in the app', () => {
 
     const steps: string[] = [];
     let fraction = 0;
-    const made = await operator.link.call('create', plan, {
+    const made = await operator.link.call('ownNetwork.init', plan, {
       onProgress: (value) => {
         const progress = progressView.parse(value);
         if (!steps.includes(progress.step)) steps.push(progress.step);
@@ -127,7 +127,7 @@ describe('a network hosted in the app', () => {
     });
     expect(made).toEqual({ name: 'Ours', development: true, groups: [3, 3, 3, 3], proxies: proxyCount, threshold: 2 });
     expect(steps).toEqual(['network-keys', 'network-circuits', 'network-chain', 'network-contracts', 'network-file']);
-    await expect(operator.link.call('create', plan)).rejects.toMatchObject({ code: 'NETWORK_EXISTS' });
+    await expect(operator.link.call('ownNetwork.init', plan)).rejects.toMatchObject({ code: 'NETWORK_EXISTS' });
   });
 
   test('starts each service only from a home that was made for that kind of service', async () => {

@@ -1,23 +1,18 @@
-/** Implements `vouchsafe authorities init` and `authorities node`. */
-import { createAuthorityHome } from '../../services/authority/home.ts';
 import { ownNodeOf, setOwnNode } from '../../services/authority/own-node.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
+import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, printFields } from '../output.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, newLockOf } from '../unlock.ts';
 
 export async function init(options: HomeOptions & ReachOptions & { readonly name: string; readonly port: string }): Promise<void> {
   const { home, name } = options;
-  const { card, address } = await createAuthorityHome({
-    home,
-    name,
-    port: wholeNumber(options.port, '--port'),
-    reach: reachOf(options),
-    lock: await newLockOf(options, 'New passphrase for the folder of the company: '),
-  });
-  addResult<'authorities init'>({ name: card.name, address, account: card.account });
-  printFields({ company: card.name, address });
+  const plan = { name, port: wholeNumber(options.port, '--port'), ...reachOf(options) };
+  await newLockOf(options, 'New passphrase for the folder of the company: ');
+  const authority = await withOperator(options, (call) => call('ownNetwork.initAuthority', plan));
+  addResult<'authorities init'>(authority);
+  printFields({ company: authority.name, address: authority.address });
   print('', `Run the authority with: ${command('network start', home)}`);
   print('Then give the whole address to the company that invites you.');
   print(`List its invitation with: ${command('authorities approve', home)}`);

@@ -6,15 +6,14 @@ import { providerOf } from '../../adapters/chain/connect.ts';
 import { recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { isAppError } from '../../base/app-error.ts';
-import { english, say } from '../../base/sentence.ts';
-import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { say } from '../../base/sentence.ts';
+import type { ProgressView } from '../../operations/shapes.ts';
 import { addressOf, hasJoined } from '../../services/authority/home.ts';
 import { isNode } from '../../services/company/node-folder.ts';
 import { networkFolders } from '../../services/network/folders.ts';
 import { companyNetwork } from '../../services/network/renewal.ts';
-import { isUpgraded, upgradeNetwork } from '../../services/operator/changes/upgrade.ts';
-import { createNetwork, networkShape } from '../../services/operator/founding/creation.ts';
-import type { Founding } from '../../services/operator/founding/founding.ts';
+import { isUpgraded } from '../../services/operator/changes/upgrade.ts';
+import { networkShape } from '../../services/operator/founding/creation.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { retiredProxies } from '../../sharing/network-proxies.ts';
 import { signerCode } from '../../sharing/signer-code.ts';
@@ -26,7 +25,7 @@ import { serveUntilStopped } from '../hosting/service-actions.ts';
 import { isoTime } from '../json-views.ts';
 import { addEntries, addResult, formatSeconds, print, printError, printFields, printMessage, warnIgnored } from '../output.ts';
 import { command } from '../turns.ts';
-import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
+import { type HomeOptions, newLockOf } from '../unlock.ts';
 import { chainIdOf } from './network-source.ts';
 import { withOperator } from './with-operator.ts';
 
@@ -48,50 +47,36 @@ interface CreateOptions extends HomeOptions, ReachOptions {
 /** Makes a network. */
 export async function create(options: CreateOptions): Promise<void> {
   const reach = reachOf(options);
-  const founding = foundingOf(options);
+  const { founders, company } = options;
+  if (founders === undefined && company !== undefined) throw argumentInvalid('--company needs --founders');
+  const founding = founders === undefined ? undefined : { company, founders: founders.split(',').map((address) => address.trim()) };
   warnIgnored('--templates', options.templates, 'every network supports all conditions');
-  const created = await createNetwork({
-    home: options.home,
-    lock: await newLockOf(options, 'New passphrase for the homes of the network: '),
+  await newLockOf(options, 'New passphrase for the homes of the network: ');
+  const plan = {
     name: options.name,
     chainId: options.chain === undefined ? wholeNumber(options.chainId, '--chain-id') : await chainIdOf(options.chain),
     groups: new Array<number>(wholeNumber(options.groups, '--groups')).fill(wholeNumber(options.members, '--members')),
     proxies: wholeNumber(options.proxies, '--proxies'),
     threshold: wholeNumber(options.threshold, '--threshold'),
     firstPort: wholeNumber(options.firstPort, '--first-port'),
-    ...(reach === undefined ? {} : { reach }),
-    ...(founding && { founding }),
+    ...reach,
+    founding,
     ...(options.chain
       ? { externalChain: { rpcUrl: options.chain, confirmations: wholeNumber(options.confirmations, '--confirmations') } }
       : {}),
-    onStep: (step) => printMessage(`made: ${english(step)}`),
-    onProvingKeys: (text) => printMessage(text),
-  });
+  };
+  const hint = 'They approve with `vouchsafe authorities approve`. You can interrupt this command and repeat it later.';
+  const onProgress = ({ step }: ProgressView) => step === 'network-founders' && printMessage(hint);
+  const created = await withOperator(options, (call) => call('ownNetwork.init', plan, { onProgress }));
   addResult<'network create'>({ name: created.name, home: options.home, file: join(options.home, 'network.json') });
   print('', `The network "${created.name}" is ready. Give this file to everyone who joins: ${join(options.home, 'network.json')}`);
   print(`Run its services with: ${command('network start', options.home)}`);
-}
-
-function foundingOf({ founders, company }: CreateOptions): Founding | undefined {
-  if (founders === undefined) {
-    if (company !== undefined) throw argumentInvalid('--company needs --founders');
-    return undefined;
-  }
-  return {
-    company,
-    founders: founders.split(',').map((address) => address.trim()),
-    onWaiting(names, code) {
-      printMessage(`Waiting for the approval of ${names.join(', ')}. Tell their operators the code ${code}, for example by phone.`);
-      printMessage('They approve with `vouchsafe authorities approve`. You can interrupt this command and repeat it later.');
-    },
-  };
 }
 
 /** Runs the services in a network's folder. A version 1 network is upgraded to version 2 as soon as its chain is running. */
 export async function start(options: HomeOptions & MetricsOptions): Promise<void> {
   const { home } = options;
   if (isNode(home)) return (await import('../node/up-action.ts')).up(options);
-  const lock = await lockOf(options);
   const address = await addressOf(home);
   if (address !== null && !hasJoined(home)) {
     printMessage(`This authority has not joined a network yet. Its address: ${address}`);
@@ -110,16 +95,16 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   // Homes can be missing after a validator was replaced, or after a partial restore.
   if (absent.length > 0) printMessage(`Not in this folder, and not started: ${absent.map((folder) => basename(folder)).join(', ')}`);
   await serveUntilStopped(validators.filter(existsSync), options, async () => {
-    if (absent.length === 0 && validators.length > 0 && !(await isUpgraded(home))) await upgradeWhileStarting(home, lock);
+    if (absent.length === 0 && validators.length > 0 && !(await isUpgraded(home))) await upgradeWhileStarting(options);
     const { pkg, proxies } = networkFolders(home, await networkShape(home));
     return [pkg, ...proxies].filter(existsSync);
   });
 }
 
 /** Upgrades the network. If the upgrade fails, this function prints the error, and the network keeps running unchanged. */
-async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<void> {
+async function upgradeWhileStarting(options: HomeOptions): Promise<void> {
   try {
-    await upgradeHere(home, lock);
+    await upgradeHere(options);
   } catch (error) {
     if (!isAppError(error)) throw error;
     printError(error);
@@ -134,19 +119,14 @@ export async function upgrade(options: ChangeOptions): Promise<void> {
   addResult<'network upgrade'>({ upgraded: false });
   if ((options.proxy ?? options.retire ?? options.threshold) !== undefined) return change(options);
   if (await isUpgraded(options.home)) return print('The network is already at version 2.');
-  await upgradeHere(options.home, await lockOf(options));
+  await upgradeHere(options);
   addResult<'network upgrade'>({ upgraded: true });
   printMessage('Restart its PKG and its storage nodes, so that they read the new network file.');
 }
 
-async function upgradeHere(home: string, lock: DocumentLock): Promise<void> {
+async function upgradeHere(options: HomeOptions): Promise<void> {
   printMessage('Upgrading the network to version 2. Open trades keep the rules of version 1.');
-  await upgradeNetwork({
-    home,
-    lock,
-    onStep: (step) => printMessage(`made: ${english(step)}`),
-    onProvingKeys: (text) => printMessage(text),
-  });
+  await withOperator(options, (call) => call('ownNetwork.upgrade', {}));
 }
 
 /** Sends coins from the treasury. */

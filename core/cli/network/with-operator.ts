@@ -1,23 +1,27 @@
 /** Lets a command call an operator's operations. */
 import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../../operations/operator.ts';
 import type { ProgressView } from '../../operations/shapes.ts';
-import { latestNetwork } from '../../services/operator/as-operator.ts';
 import { openOperatorProgram } from '../../services/operator/program.ts';
+import { printMessage } from '../output.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
 
-type Call = <Name extends OperatorOperation>(
+type Call = <Name extends OperatorOperation, Progress = ProgressView>(
   name: Name,
   request: OperatorRequest<Name>,
-  caller?: { onProgress(progress: ProgressView): void },
+  caller?: { onProgress(progress: Progress): void },
 ) => Promise<OperatorResponse<Name>>;
 
 /** Opens the operator's program for `work`, and always closes it. */
-export async function withOperator<Result>(options: HomeOptions, work: (call: Call) => Promise<Result>): Promise<Result> {
+export async function withOperator<Result>(
+  options: HomeOptions,
+  work: (call: Call) => Promise<Result>,
+  signal = new AbortController().signal,
+): Promise<Result> {
   const { home } = options;
-  const { signal } = new AbortController();
+  const network = async () => (await import('../../services/operator/as-operator.ts')).latestNetwork(home);
   const lock = await lockOf(options);
-  const { handlers, operator } = openOperatorProgram({ home, lock, signal, peer: null, network: () => latestNetwork(home) });
+  const { handlers, operator } = openOperatorProgram({ home, lock, signal, peer: null, network, log: printMessage });
   const call: Call = (name, request, caller) =>
-    handlers[name](request, { signal, isCommand: true, onProgress: (progress) => caller?.onProgress(progress as ProgressView) }) as never;
+    handlers[name](request, { signal, isCommand: true, onProgress: (progress) => caller?.onProgress(progress as never) }) as never;
   return work(call).finally(() => operator.close());
 }

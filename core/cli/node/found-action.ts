@@ -1,28 +1,22 @@
 /** Implements `vouchsafe node found`. */
 import { join } from 'node:path';
-import { isAppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
-import { isFoundedWith, proposeFounding, waitUntilFounded } from '../../services/node/founding.ts';
-import { type FoundingProgress, foundingStep } from '../../sharing/nodes/founding-progress.ts';
+import { foundingStep } from '../../sharing/nodes/founding-progress.ts';
+import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, printMessage } from '../output.ts';
-import { type HomeOptions, lockOf } from '../unlock.ts';
+import type { HomeOptions } from '../unlock.ts';
+import { progressPrinter } from './plan-actions.ts';
 
 interface FoundOptions extends HomeOptions {
   readonly name?: string;
   readonly wait: boolean;
 }
 
-export async function found(addresses: readonly string[], options: FoundOptions): Promise<void> {
+export async function found(addresses: string[], options: FoundOptions): Promise<void> {
   const { home, name } = options;
-  const lock = await lockOf(options);
-  const onProgress = progressPrinter();
+  const onProgress = progressPrinter(foundingStep, 'Your node keeps trying.');
   addResult<'node found'>({ id: null, code: null, words: null, founded: false, file: null });
-  const order = { home, lock, addresses, name, onProvingKeys: (text: string) => printMessage(text) };
-  const progress = await proposeFounding(order).catch(async (error: unknown) => {
-    // The founding has ended, before or during this command.
-    if (isAppError(error) && (await isFoundedWith(home, addresses))) return null;
-    throw error;
-  });
+  const progress = await withOperator(options, (call) => call('ownNetwork.found', { name, addresses }));
   if (progress !== null) {
     const { id, code } = progress;
     const words = english(progress.words);
@@ -32,20 +26,9 @@ export async function found(addresses: readonly string[], options: FoundOptions)
     onProgress(progress);
     if (!options.wait) return;
   }
-  const network = await waitUntilFounded({ home, lock, onProgress });
+  const network = await withOperator(options, (call) => call('ownNetwork.awaitFounding', {}, { onProgress }));
   const file = join(home, 'network.json');
   addResult<'node found'>({ founded: true, file });
   print(`The network "${network.name}" is running. Give this file to everyone who joins: ${file}`);
   print('Each company should now save a backup of its node.');
-}
-
-function progressPrinter(): (progress: FoundingProgress) => void {
-  let printed = '';
-  return (progress) => {
-    const { error } = progress;
-    const doing = english(foundingStep(progress));
-    const line = error === null ? doing : `${doing} ${english(error)} Your node keeps trying.`;
-    if (line !== printed) printMessage(line);
-    printed = line;
-  };
 }

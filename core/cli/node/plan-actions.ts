@@ -1,9 +1,8 @@
 /** Implements `vouchsafe node add`, `remove` and `move`. */
-import { english } from '../../base/sentence.ts';
-import type { DocumentLock } from '../../crypto/sealed-document.ts';
-import { proposeMove, proposePlan, waitForPlan } from '../../services/node/plans.ts';
-import { openOwnAuthority } from '../../services/operator/operator.ts';
+import { english, type LocalizedText } from '../../base/sentence.ts';
+import type { FoundingProgress } from '../../sharing/nodes/founding-progress.ts';
 import { type PlanProgress, planStep } from '../../sharing/nodes/plan-progress.ts';
+import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, printMessage } from '../output.ts';
 import { abortingOnStop } from '../stop-signals.ts';
 import { type HomeOptions, lockOf } from '../unlock.ts';
@@ -15,27 +14,27 @@ interface PlanOptions extends HomeOptions {
   readonly wait: boolean;
 }
 
-type Propose = (common: { home: string; lock: DocumentLock; locksOutOlderMembers: boolean }) => Promise<PlanProgress | null>;
+type Propose = (plan: { locksOutOlderMembers: boolean }) => Promise<PlanProgress | null>;
 
-export function add(addresses: readonly string[], options: PlanOptions): Promise<void> {
-  return run(options, (common) => proposePlan({ ...common, add: addresses, handsOver: options.handOver }));
+export function add(addresses: string[], options: PlanOptions, leaving: string[] = []): Promise<void> {
+  const change = { add: addresses, remove: leaving, handsOver: options.handOver };
+  return run(options, (plan) => withOperator(options, (call) => call('ownNetwork.changeNodes', { ...plan, ...change })));
 }
 
-export function remove(company: string, options: PlanOptions & { readonly successor?: readonly string[] }): Promise<void> {
-  return run(options, (common) => proposePlan({ ...common, add: options.successor, remove: [company], handsOver: options.handOver }));
+export function remove(company: string, options: PlanOptions & { readonly successor?: string[] }): Promise<void> {
+  return add(options.successor ?? [], options, [company]);
 }
 
-export function move(options: PlanOptions & PlaceFlags & { readonly newCertificate?: boolean }): Promise<void> {
-  const place = placeFrom(options);
-  return run(options, (common) =>
-    abortingOnStop((signal) => proposeMove({ ...common, ...place, newCertificate: options.newCertificate, signal })),
+export async function move(options: PlanOptions & PlaceFlags & { readonly newCertificate?: boolean }): Promise<void> {
+  const place = { ...placeFrom(options), newCertificate: options.newCertificate };
+  await lockOf(options); // A stop signal must still end the prompt for the passphrase.
+  await run(options, (plan) =>
+    abortingOnStop((signal) => withOperator(options, (call) => call('ownNetwork.move', { ...plan, ...place }), signal)),
   );
 }
 
 async function run(options: PlanOptions, propose: Propose): Promise<void> {
-  const { home, lockOutOlderMembers = false } = options;
-  const lock = await lockOf(options);
-  const proposed = await propose({ home, lock, locksOutOlderMembers: lockOutOlderMembers });
+  const proposed = await propose({ locksOutOlderMembers: options.lockOutOlderMembers === true });
   if (proposed === null) {
     addResult<'node add'>({ id: null, code: null, words: null, state: 'done', missing: [] });
     return print('The change is already in effect.');
@@ -47,23 +46,26 @@ async function run(options: PlanOptions, propose: Propose): Promise<void> {
   if (state === 'approvals')
     print('The other companies compare the code, and run:', `  vouchsafe authorities approve ${id} --home FOLDER`, '');
   printMessage('The nodes do the rest by themselves, also without this command. Repeat the command to see the progress.');
-  const onProgress = progressPrinter();
+  const onProgress = progressPrinter(planStep, 'The nodes keep trying.');
   onProgress(proposed);
   if (!options.wait) return;
-  await waitForPlan(await openOwnAuthority(home, lock), id, { onProgress });
+  await withOperator(options, (call) => call('ownNetwork.awaitPlan', { id }, { onProgress }));
   addResult<'node add'>({ state: 'done', missing: [] });
   print('The change is in effect. Give new members only the new network.json.');
   print('Every company should now make a new backup and destroy its old ones.');
   print('Before a node is switched off, check with `vouchsafe node status` that the others have its files.');
 }
 
-function progressPrinter(): (progress: PlanProgress) => void {
+export function progressPrinter<Progress extends PlanProgress | FoundingProgress>(
+  stepOf: (progress: Progress) => LocalizedText,
+  retrying: string,
+) {
   let printed = '';
-  return (progress) => {
-    const { state, error } = progress;
-    if (state === 'done') return;
-    const doing = english(planStep(progress));
-    const line = error === null ? doing : `${doing} ${english(error)} The nodes keep trying.`;
+  return (progress: Progress) => {
+    const { error } = progress;
+    if ('state' in progress && progress.state === 'done') return;
+    const doing = english(stepOf(progress));
+    const line = error === null ? doing : `${doing} ${english(error)} ${retrying}`;
     if (line !== printed) printMessage(line);
     printed = line;
   };

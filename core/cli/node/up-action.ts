@@ -5,7 +5,7 @@ import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { keepHeapSmall } from '../../adapters/system/small-heap.ts';
 import { bareHost } from '../../base/hosts.ts';
 import { textIn } from '../../services/company/files.ts';
-import { createNode } from '../../services/node/creation.ts';
+import { ownNodeCard } from '../../services/company/node-folder.ts';
 import { membershipOf } from '../../services/node/membership.ts';
 import { startNode } from '../../services/node-runtime/manager.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
@@ -13,6 +13,7 @@ import { type NodeCard, nodeAddress } from '../../sharing/nodes/card.ts';
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import type { MetricsOptions } from '../hosting/metrics-option.ts';
 import { type ReachOptions, reachOf } from '../hosting/reach-options.ts';
+import { withOperator } from '../network/with-operator.ts';
 import { addResult, print, printEvent, printFields, printLog } from '../output.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
 import { nextStep } from './next-step.ts';
@@ -38,8 +39,9 @@ export async function up(options: UpOptions): Promise<void> {
   const exists = await HomeStore.exists(join(home, 'operator'));
   if (!exists && name === undefined) throw argumentInvalid(`there is no node in ${home}; to create one, specify --name and --host`);
   const lock = await (exists ? lockOf(options) : newLockOf(options, 'New passphrase for the node: '));
-  const { card, address } = await createNode({ home, lock, name, ...place });
-  const result = { name: card.authority.name, address };
+  await withOperator(options, (call) => call('ownNetwork.initNode', { name, ...place }));
+  const card = await ownNodeCard(home);
+  const result = { name: card.authority.name, address: nodeAddress(card) };
   if (options.start === false) {
     addResult<'node up'>(result);
     return describe(home, card);

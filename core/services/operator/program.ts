@@ -3,11 +3,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { retry } from '../../adapters/system/polling.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { companyName } from '../../base/company-name.ts';
+import { english } from '../../base/sentence.ts';
 import { SharedResource } from '../../base/shared-resource.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { clockComplaint } from '../../ledger/block-time.ts';
@@ -25,7 +27,7 @@ import { findCeremony } from '../ceremony/hosts.ts';
 import { ownDestination } from '../company/authority-cards.ts';
 import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
 import { networkIn } from '../network/renewal.ts';
-import { type NetworkOperator, type OperatedApplication, openNetworkOperator, openOwnAuthority } from './operator.ts';
+import type { NetworkOperator, OperatedApplication } from './operator.ts';
 import { viewOfProposal, withReason } from './proposals.ts';
 
 const BLOCKS_PER_PAGE = 50;
@@ -40,6 +42,7 @@ interface OperatorHost {
   /** Connects to a storage node that the host runs. */
   readonly peer: ((name: string) => Promise<Link>) | null;
   network(): Promise<Network>;
+  log(line: string): void;
 }
 
 type OperatorHandlers = {
@@ -50,8 +53,8 @@ type OperatorHandlers = {
 };
 
 /** The host validates requests, and closes `operator` at its end. Handlers load what few calls need, so commands start quickly. */
-export function openOperatorProgram({ home, lock, signal, peer, network }: OperatorHost) {
-  const operator = new SharedResource(async () => openNetworkOperator(home, await network(), lock));
+export function openOperatorProgram({ home, lock, signal, peer, network, log }: OperatorHost) {
+  const operator = new SharedResource(async () => (await import('./operator.ts')).openNetworkOperator(home, await network(), lock));
   let authority: AuthorityOperatorClient | undefined;
   let genesis: GenesisDocument | undefined;
 
@@ -60,7 +63,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
     const isShared = !isCommand && (await import('../authority/home.ts')).hasJoined(home);
     authority ??= await (isShared
       ? operator.use(async (open) => open.authority)
-      : operator.whileClosed(() => openOwnAuthority(home, lock)));
+      : operator.whileClosed(async () => (await import('./operator.ts')).openOwnAuthority(home, lock)));
     // A node's authority can move while this program runs.
     return new AuthorityOperatorClient(await ownDestination(home), authority.signer);
   }
@@ -90,7 +93,48 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
 
   const mustSplit = async () => (await import('./changes/pkg-split.ts')).needsSplit((await networkIn(home)).network);
 
+  const own = { home, lock, signal };
+  const founding = () => import('../node/founding.ts');
+  const plans = () => import('../node/plans.ts');
+
   const handlers: OperatorHandlers = {
+    'ownNetwork.init': async (plan, context) => (await import('./founding/init.ts')).initNetwork({ ...plan, home, lock }, log, context),
+    'ownNetwork.initNode': async (node, context) => {
+      const { createNode } = await import('../node/creation.ts');
+      await operator.whileClosed(() => createNode({ ...node, ...own, host: publicHost(node, context) }));
+      return {};
+    },
+    'ownNetwork.initAuthority': async ({ tls, ...plan }, context) => {
+      const host = publicHost(plan, context);
+      const reach = host === undefined ? undefined : { host, ...(tls && { tls }) };
+      const { card, address } = await (await import('../authority/home.ts')).createAuthorityHome({ ...plan, home, lock, reach });
+      return { name: card.name, address, account: card.account };
+    },
+    'ownNetwork.upgrade': async () => {
+      const { upgradeNetwork } = await import('./changes/upgrade.ts');
+      const upgrade = () => upgradeNetwork({ home, lock, onStep: (step) => log(`made: ${english(step)}`), onProvingKeys: log });
+      return { proxies: (await operator.whileClosed(upgrade)).proxies.length };
+    },
+    'ownNetwork.found': async (order, context) => {
+      const { proposeFounding, isFoundedWith } = await founding();
+      const onProvingKeys = (text: string, fraction: number) => {
+        log(text);
+        context.onProgress({ step: 'network-proving-keys', fraction });
+      };
+      return proposeFounding({ ...order, ...own, signal: context.signal, onProvingKeys }).catch(async (error: unknown) => {
+        // The founding has ended, before or during this call.
+        if (isAppError(error) && (await isFoundedWith(home, order.addresses))) return null;
+        throw error;
+      });
+    },
+    'ownNetwork.changeNodes': (change) => operator.whileClosed(async () => (await plans()).proposePlan({ ...change, ...own })),
+    'ownNetwork.move': (move) => operator.whileClosed(async () => (await plans()).proposeMove({ ...move, ...own })),
+    'ownNetwork.awaitFounding': async (_, { onProgress }) => {
+      const { name } = await (await founding()).waitUntilFounded({ ...own, onProgress });
+      return { name };
+    },
+    'ownNetwork.awaitPlan': async ({ id }, context) => (await plans()).waitForPlan(await ownAuthority(context), id as Hex, context),
+
     // Commands print no addresses, and a PKG of version 1 does not list them.
     'ownNetwork.applications': (_, { isCommand }) =>
       operator.use(async (open) => {
@@ -242,6 +286,11 @@ export function openOperatorProgram({ home, lock, signal, peer, network }: Opera
     },
   };
   return { handlers, operator };
+}
+
+/** A window always names a host. Its loopback host means what a command without `--host` means. */
+function publicHost({ host }: { readonly host?: string | undefined }, { isCommand }: CallContext): string | undefined {
+  return !isCommand && loopbackHosts.includes(host ?? '') ? undefined : host;
 }
 
 /** What members have asked for after joining. */

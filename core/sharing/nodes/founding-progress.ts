@@ -1,24 +1,14 @@
 /** What the first founder's authority reports to its operator. */
 import { z } from 'zod';
 import { authoritiesMax } from '../../base/limits.ts';
-import { localizedTextShape } from '../../base/localized-text-shape.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { hexOfLength } from '../enrolment.ts';
+import { planProgressSchema } from './plan-progress.ts';
 
-const localizedText = localizedTextShape(z.string().max(20_000), 8);
-
-const foundingProgressSchema = z.object({
-  id: hexOfLength(32),
-  code: z.string(),
+export const foundingProgressSchema = planProgressSchema.pick({ id: true, code: true, words: true, missing: true, error: true }).extend({
   /** The network's name, and the addresses of all founders. */
   name: z.string(),
   addresses: z.array(z.string()).max(authoritiesMax),
-  words: localizedText,
   stage: z.enum(['approvals', 'chain', 'secret', 'contracts', 'file']),
-  /** The companies that have not approved. */
-  missing: z.array(z.string()).max(authoritiesMax),
-  /** Why the last attempt failed. The authority tries again. */
-  error: localizedText.nullable(),
 });
 export type FoundingProgress = z.infer<typeof foundingProgressSchema>;
 

@@ -8,8 +8,8 @@ import { reveal } from '../catalogue/decision-dialog.tsx';
 
 interface PlanProps {
   readonly title: string;
-  /** Null disables the button. */
-  readonly onPropose: ((locksOutOlderMembers: boolean) => Promise<{ readonly isProposed: boolean }>) | null;
+  /** Returns the proposal, or null if nothing changes. Without this function, the button is disabled. */
+  readonly onPropose: ((locksOutOlderMembers: boolean) => Promise<object | null>) | null;
   readonly onClose: () => void;
   readonly isDanger?: boolean;
   readonly children: ReactNode;
@@ -23,7 +23,7 @@ export function PlanDialog({ title, onPropose, onClose, isDanger = false, childr
   const propose = async () => {
     try {
       const outcome = await onPropose?.(isConfirmed);
-      toast({ text: t(outcome?.isProposed ? 'proposed' : 'unchanged') });
+      toast({ text: t(outcome ? 'proposed' : 'unchanged') });
       onClose();
     } catch (error) {
       const { code, what } = errorViewOf(error);

@@ -1,0 +1,53 @@
+/** The operations that create a network or a node, and that change the nodes. They are part of the operator's table. */
+import { z } from 'zod';
+import { authoritiesMax } from '../base/limits.ts';
+import { foundingProgressSchema } from '../sharing/nodes/founding-progress.ts';
+import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
+import { noWindow, operator } from './operation.ts';
+import { address, done, id32, line, nothing, path, shortName } from './shapes.ts';
+
+export const authorityAddresses = z.array(line(400)).max(authoritiesMax);
+export const host = line(253).trim().min(1);
+/** The port 0 means a free port. In a move, it means the present one. */
+export const port = z.int().min(0).max(65_535);
+export const nodePorts = { port, validatorPort: port };
+
+const reach = z.strictObject({ host, tls: z.strictObject({ certificate: path, privateKey: path }) }).partial();
+const place = reach.extend({ ...nodePorts, listen: z.strictObject({ host, port }), reverseProxy: line(45), direct: z.boolean() }).partial();
+const plan = z.strictObject({ locksOutOlderMembers: z.boolean() });
+const shape = z.strictObject({ name: z.string(), proxies: z.int(), threshold: z.int() });
+const newNetwork = reach.extend({
+  ...shape.shape,
+  groups: z.array(z.int()).exactOptional(),
+  chainId: z.int().optional(),
+  firstPort: port.exactOptional(),
+  externalChain: z.strictObject({ rpcUrl: z.string(), confirmations: z.int() }).exactOptional(),
+  founding: z.strictObject({ company: shortName.optional(), founders: authorityAddresses }).optional(),
+});
+
+export const foundingOperations = {
+  'ownNetwork.init': noWindow.task(newNetwork, shape.extend({ development: z.boolean(), groups: z.array(z.int()) })),
+  'ownNetwork.initNode': noWindow.task(place.extend({ name: shortName.optional() }), done),
+  'ownNetwork.initAuthority': noWindow.task(
+    reach.extend({ name: shortName, port }),
+    z.strictObject({ name: shortName, address: line(400), account: address }),
+  ),
+  'ownNetwork.upgrade': noWindow.task(nothing, shape.pick({ proxies: true })),
+  /** These three only propose, and the nodes do the rest. Null means that the change is already in effect. */
+  'ownNetwork.found': operator.task(
+    z.strictObject({ name: shortName.optional(), addresses: authorityAddresses.min(1) }),
+    foundingProgressSchema.nullable(),
+  ),
+  'ownNetwork.changeNodes': operator.task(
+    plan.extend({ add: authorityAddresses, remove: z.array(shortName).max(authoritiesMax), handsOver: z.boolean().optional() }),
+    planProgressSchema.nullable(),
+    { cancellable: false },
+  ),
+  'ownNetwork.move': operator.task(plan.extend({ ...place.shape, newCertificate: z.boolean().optional() }), planProgressSchema.nullable(), {
+    cancellable: false,
+    windowRequest: () => plan.extend({ host, ...nodePorts }),
+  }),
+  /** The progress of these two has the form that the proposal returned. */
+  'ownNetwork.awaitFounding': noWindow.task(nothing, shape.pick({ name: true })),
+  'ownNetwork.awaitPlan': noWindow.task(z.strictObject({ id: id32 }), planProgressSchema),
+} as const;
