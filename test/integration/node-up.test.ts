@@ -2,6 +2,7 @@
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { ValidatorClient } from '../../core/adapters/chain/validator-client.ts';
 import { createGenesisDocument } from '../../core/ledger/genesis.ts';
@@ -9,6 +10,7 @@ import { infoAt } from '../../core/services/company/authority-cards.ts';
 import { putJson } from '../../core/services/company/files.ts';
 import { nodeCardAt } from '../../core/services/company/node-cards.ts';
 import { roleNames, validatorHomes } from '../../core/services/company/node-folder.ts';
+import { openOperatorHome } from '../../core/services/company/operator-keys.ts';
 import { createNode } from '../../core/services/node/creation.ts';
 import { startNode } from '../../core/services/node-runtime/manager.ts';
 import { validatorLayout } from '../../core/sharing/nodes/layout.ts';
@@ -36,6 +38,12 @@ test('`node up` replaces a killed role, and its roles end with it', async () => 
   await expect(nodeCardAt(card.url)).rejects.toThrow('not the address of a node');
   expect((await vouchsafe(['node', 'up', '--home', home, '--no-start', '--json'], { passphrase })).output).toContain(address);
   await expect(startNode({ home, lock, log: () => undefined })).rejects.toMatchObject({ code: 'HOME_IN_USE' });
+  const operator = await openOperatorHome(home, lock);
+  expect((await vouchsafe(['node', 'status', '--home', home], { passphrase })).output).toContain(address);
+  const waiting = openOperatorHome(home, lock);
+  await delay(10);
+  await operator.close();
+  await (await waiting).close();
 
   process.kill(Number(/"role":"front","process":(\d+)/.exec(node.transcript())?.[1]), 'SIGKILL');
   await node.says('"role":"front"', 2);

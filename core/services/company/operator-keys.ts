@@ -1,12 +1,19 @@
-/** Stores the keys of a network's operator. */
+/** Opens the home of a network's operator, and stores its keys. */
+
+import { join } from 'node:path';
 import { z } from 'zod';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
-import type { HomeStore } from '../../adapters/home/home-store.ts';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { retry } from '../../adapters/system/polling.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
+import { isAppError } from '../../base/app-error.ts';
 import { toHex } from '../../base/bytes.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 
 const operatorDocument = 'operator';
+/** A command waits this long for another one that has the operator's home open. */
+const HOME_WAIT_MS = 15_000;
 
 const operatorSchema = z.strictObject({
   version: z.literal(1),
@@ -29,4 +36,20 @@ export async function openOperatorKeys(store: HomeStore): Promise<OperatorKeys> 
   const made = { version: 1 as const, networkKey: key(), decisionKey: key(), treasuryKey: key() };
   await documents.save(operatorDocument, operatorSchema, made);
   return made;
+}
+
+/** Opens and locks the operator's home in the folder `home`. @throws AppError `HOME_*`, `SEALED_*` */
+export function openOperatorHome(home: string, lock: DocumentLock): Promise<HomeStore> {
+  const open = () => HomeStore.open(join(home, 'operator'), lock);
+  return retry(open, (error) => isAppError(error, 'HOME_IN_USE'), { everyMs: 100, forMs: HOME_WAIT_MS });
+}
+
+/** Loads the keys without locking the home, so that other commands can use it meanwhile. */
+export async function readOperatorKeys(home: string, lock: DocumentLock): Promise<OperatorKeys> {
+  const reader = await HomeStore.openToRead(join(home, 'operator'), lock);
+  const known = await reader.read(operatorDocument, operatorSchema).finally(() => reader.close());
+  if (known !== null) return known;
+  // An interrupted creation has left no keys, and making them needs the lock.
+  const store = await openOperatorHome(home, lock);
+  return openOperatorKeys(store).finally(() => store.close());
 }

@@ -1,7 +1,6 @@
 /** The operator's side of `node found`. The node's authority carries the founding out, so the operator may leave at any time. */
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { HomeStore } from '../../adapters/home/home-store.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { makeMissingCircuits } from '../../adapters/proving/circuit-artifacts.ts';
 import { poll } from '../../adapters/system/polling.ts';
@@ -20,7 +19,7 @@ import { hasJoined } from '../authority/home.ts';
 import { infoAt } from '../company/authority-cards.ts';
 import { nodeCardAt } from '../company/node-cards.ts';
 import { ownNodeCard } from '../company/node-folder.ts';
-import { openOperatorKeys } from '../company/operator-keys.ts';
+import { readOperatorKeys } from '../company/operator-keys.ts';
 import { ownAuthority } from '../company/own-authority.ts';
 import { networkCircuits } from '../founding/deployment.ts';
 import { waitUntilJoined } from '../founding/first-file.ts';
@@ -140,9 +139,7 @@ export async function foundingAt({ connection, signer }: AuthorityOperatorClient
 
 /** Leaves the operator's home unlocked, because other commands need it while this one waits. */
 async function authorityOf({ home, lock }: OwnNode): Promise<AuthorityOperatorClient> {
-  const store = await HomeStore.openToRead(join(home, 'operator'), lock);
-  const { decisionKey } = await openOperatorKeys(store).finally(() => store.close());
-  return ownAuthority(home, decisionKey);
+  return ownAuthority(home, (await readOperatorKeys(home, lock)).decisionKey);
 }
 
 function foundingEnded(): AppError {

@@ -1,6 +1,3 @@
-/** Lets an operator propose a change of the nodes, and watch it. The authorities carry it out (core/services/authority/plans). */
-import { join } from 'node:path';
-import { HomeStore } from '../../adapters/home/home-store.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { poll, retry } from '../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -15,7 +12,7 @@ import type { PlanProgress } from '../../sharing/nodes/plan-progress.ts';
 import { hasJoined } from '../authority/home.ts';
 import { nodeCardAt } from '../company/node-cards.ts';
 import { ownNodeCard } from '../company/node-folder.ts';
-import { openOperatorKeys } from '../company/operator-keys.ts';
+import { readOperatorKeys } from '../company/operator-keys.ts';
 import { ownAuthority } from '../company/own-authority.ts';
 import { handOver } from '../founding/hand-over.ts';
 import { companyNetwork } from '../network/renewal.ts';
@@ -52,8 +49,7 @@ interface NodeChange extends Proposing {
 export async function proposePlan(change: NodeChange): Promise<PlanProgress | null> {
   const { home, lock, add = [], remove = [], locksOutOlderMembers = false, signal } = change;
   const { own, content } = await joinedNode(home);
-  const operator = await HomeStore.open(join(home, 'operator'), lock);
-  const keys = await openOperatorKeys(operator).finally(() => operator.close());
+  const keys = await readOperatorKeys(home, lock);
   const cards = await Promise.all([...new Set(add)].map((address) => nodeCardAt(address, signal)));
   const hasOthers = cards.some(({ authority }) => authority.account !== own.authority.account);
   if (content.authorities.members.length === 1 && !hasOthers)

@@ -4,7 +4,7 @@
  * If this step is interrupted, the operator can revoke the member again to submit the remaining revocations.
  */
 
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { chainFailure } from '../../adapters/chain/chain-failure.ts';
 import { providerOf } from '../../adapters/chain/connect.ts';
@@ -14,7 +14,7 @@ import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { changeRefused } from '../../adapters/chain/membership-orders.ts';
 import { type RecordedMisbehaviour, recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
-import { HomeStore } from '../../adapters/home/home-store.ts';
+import type { HomeStore } from '../../adapters/home/home-store.ts';
 import { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { PkgClient } from '../../adapters/http/clients/pkg.ts';
 import type { Destination } from '../../adapters/http/connection/outgoing.ts';
@@ -38,7 +38,7 @@ import type { Network } from '../../sharing/network-file.ts';
 import { type ApplicationList, applicationUnknown } from '../../sharing/pkg-messages.ts';
 import type { ComparisonResponse, JudgementResponse } from '../../sharing/trade/messages.ts';
 import { ownDestination } from '../company/authority-cards.ts';
-import { type OperatorKeys, openOperatorKeys } from '../company/operator-keys.ts';
+import { type OperatorKeys, openOperatorHome, openOperatorKeys, readOperatorKeys } from '../company/operator-keys.ts';
 import { ownAuthority } from '../company/own-authority.ts';
 import { trustIn } from '../network/home-trust.ts';
 import { entryViews } from '../network/statement-entries.ts';
@@ -108,19 +108,14 @@ export interface NetworkOperator {
   close(): Promise<void>;
 }
 
-/** Connects to the company's authority, even if it has not joined a network yet. Closes the operator's home before returning. */
+/** Connects to the company's authority, even if it has not joined a network yet. It does not lock the operator's home. */
 export async function openOwnAuthority(home: string, lock: DocumentLock): Promise<AuthorityOperatorClient> {
-  const store = await HomeStore.open(join(home, 'operator'), lock);
-  try {
-    return await ownAuthority(home, (await openOperatorKeys(store)).decisionKey);
-  } finally {
-    await store.close();
-  }
+  return ownAuthority(home, (await readOperatorKeys(home, lock)).decisionKey);
 }
 
 /** Opens the operator's home inside the network folder `home`. */
 export async function openNetworkOperator(home: string, network: Network, lock: DocumentLock): Promise<NetworkOperator> {
-  const store = await HomeStore.open(join(home, 'operator'), lock);
+  const store = await openOperatorHome(home, lock);
   try {
     return operate(store, await openOperatorKeys(store), network, await ownDestination(home, network));
   } catch (error) {

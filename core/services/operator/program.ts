@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { retry } from '../../adapters/system/polling.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
@@ -24,7 +24,8 @@ import type { Network } from '../../sharing/network-file.ts';
 import type { RequestedRole } from '../../sharing/role-requests.ts';
 import { ceremonyWatch } from '../ceremony/call-watch.ts';
 import { findCeremony } from '../ceremony/hosts.ts';
-import { ownDestination } from '../company/authority-cards.ts';
+import { type OperatorKeys, readOperatorKeys } from '../company/operator-keys.ts';
+import { ownAuthority as connectAuthority } from '../company/own-authority.ts';
 import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
 import { networkIn } from '../network/renewal.ts';
 import type { NetworkOperator, OperatedApplication } from './operator.ts';
@@ -55,17 +56,14 @@ type OperatorHandlers = {
 /** The host validates requests, and closes `operator` at its end. Handlers load what few calls need, so commands start quickly. */
 export function openOperatorProgram({ home, lock, signal, peer, network, log }: OperatorHost) {
   const operator = new SharedResource(async () => (await import('./operator.ts')).openNetworkOperator(home, await network(), lock));
-  let authority: AuthorityOperatorClient | undefined;
+  let keys: OperatorKeys | undefined;
   let genesis: GenesisDocument | undefined;
 
   /** Works before the authority has joined a network, too. */
-  async function ownAuthority({ isCommand }: CallContext) {
-    const isShared = !isCommand && (await import('../authority/home.ts')).hasJoined(home);
-    authority ??= await (isShared
-      ? operator.use(async (open) => open.authority)
-      : operator.whileClosed(async () => (await import('./operator.ts')).openOwnAuthority(home, lock)));
+  async function ownAuthority() {
+    keys ??= await readOperatorKeys(home, lock);
     // A node's authority can move while this program runs.
-    return new AuthorityOperatorClient(await ownDestination(home), authority.signer);
+    return connectAuthority(home, keys.decisionKey);
   }
 
   async function inspection() {
@@ -133,7 +131,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       const { name } = await (await founding()).waitUntilFounded({ ...own, onProgress });
       return { name };
     },
-    'ownNetwork.awaitPlan': async ({ id }, context) => (await plans()).waitForPlan(await ownAuthority(context), id as Hex, context),
+    'ownNetwork.awaitPlan': async ({ id }, context) => (await plans()).waitForPlan(await ownAuthority(), id as Hex, context),
 
     // Commands print no addresses, and a PKG of version 1 does not list them.
     'ownNetwork.applications': (_, { isCommand }) =>
@@ -248,7 +246,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       return {};
     },
 
-    'ownNetwork.status': async (_, context) => (await import('../node/status.ts')).nodeStatus(home, () => ownAuthority(context)),
+    'ownNetwork.status': async () => (await import('../node/status.ts')).nodeStatus(home, ownAuthority),
     'ownNetwork.address': async () => (await import('../authority/home.ts')).addressOf(home),
     'ownNetwork.authorities': async () => {
       const survey = await (await import('./inspection/authorities.ts')).surveyAuthorities(home);
@@ -271,9 +269,9 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       const { network: _, ...changed } = change.renew && !first.isNew && !isCommand ? await propose() : first;
       return changed;
     },
-    'ownNetwork.proposals': async (_, context) => (await (await ownAuthority(context)).history()).map(viewOfProposal),
-    'ownNetwork.decideProposal': async ({ id, outcome, reason }, context) =>
-      viewOfProposal(await (await ownAuthority(context)).decide(id as Hex, outcome, reason)),
+    'ownNetwork.proposals': async () => (await (await ownAuthority()).history()).map(viewOfProposal),
+    'ownNetwork.decideProposal': async ({ id, outcome, reason }) =>
+      viewOfProposal(await (await ownAuthority()).decide(id as Hex, outcome, reason)),
 
     'ownNetwork.ceremony': async () => (await findCeremony((await networkIn(home)).network))?.open ?? null,
     'ownNetwork.beginCeremony': ({ path, isRehearsal = false }, context) =>

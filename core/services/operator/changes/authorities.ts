@@ -1,6 +1,5 @@
 /** Lets an operator add, remove and replace authorities (docs/spec/authorities.md, "Changing the list"). */
 
-import { join } from 'node:path';
 import { Wallet } from 'ethers';
 import { z } from 'zod';
 import { providerOf } from '../../../adapters/chain/connect.ts';
@@ -12,7 +11,7 @@ import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.t
 import { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../../adapters/chain/index/indexed-trade.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
-import { HomeStore } from '../../../adapters/home/home-store.ts';
+import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { poll } from '../../../adapters/system/polling.ts';
 import { AppError } from '../../../base/app-error.ts';
@@ -28,7 +27,7 @@ import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
 import { type AuthorityCard, authorityCard, type Network, signNetworkFile } from '../../../sharing/network-file.ts';
 import { runChange } from '../../authority/changes/run-change.ts';
 import { cardAt, infoAt, ownDestination } from '../../company/authority-cards.ts';
-import { openOperatorKeys } from '../../company/operator-keys.ts';
+import { openOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { JUDGE_WEI } from '../../founding/deployment.ts';
 import { handOver, hasDeployed, requireUpdatedValidators } from '../../founding/hand-over.ts';
 import { trustIn } from '../../network/home-trust.ts';
@@ -79,7 +78,7 @@ export async function changeAuthorities(
   change: AuthoritiesChange,
   signal?: AbortSignal,
 ): Promise<ChangedAuthorities> {
-  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const operator = await openOperatorHome(home, lock);
   try {
     const { network } = await renewedNetwork(home);
     const provider = providerOf(network, { trust: trustIn(home) });
@@ -96,7 +95,7 @@ export async function changeAuthorities(
 export async function completeChange(home: string, lock: DocumentLock, signal?: AbortSignal): Promise<void> {
   const { network } = await renewedNetwork(home);
   if (network.authorities === undefined) return;
-  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const operator = await openOperatorHome(home, lock);
   const keys = await openOperatorKeys(operator).finally(() => operator.close());
   const provider = providerOf(network, { trust: trustIn(home) });
   try {

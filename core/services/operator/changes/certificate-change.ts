@@ -17,6 +17,7 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { certifiedUrls, isSameIssuer, issuerCode, lacksCheckpoint } from '../../../sharing/network-certificates.ts';
 import type { Network, NetworkAuthority } from '../../../sharing/network-file.ts';
 import { isNode } from '../../company/node-folder.ts';
+import { openOperatorHome } from '../../company/operator-keys.ts';
 import { readServiceDescription } from '../../hosting/service-description.ts';
 import { sealNextCertificates, switchCertificates } from '../../network/certificates.ts';
 import { networkFolders } from '../../network/folders.ts';
@@ -47,7 +48,7 @@ interface Renewal {
 export async function renewCertificates(home: string, lock: DocumentLock, onSealed: (code: string) => void): Promise<Renewal> {
   if (isNode(home))
     refuse(say`Each node has its own certificate.`, say`To replace yours, run \`vouchsafe node move --host HOST --new-certificate\`.`);
-  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const operator = await openOperatorHome(home, lock);
   const stores: HomeStore[] = [];
   try {
     const known = await renewedNetwork(home);

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Network } from '../../../sharing/network-file.ts';
+import { openOperatorHome } from '../../company/operator-keys.ts';
 import { type NodeChange, nextAgreement, nextNodes, requireServingNodes } from '../../network/chain-nodes.ts';
 import { networkIn, renewedNetwork } from '../../network/renewal.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
@@ -22,7 +22,7 @@ export async function listNodes(home: string): Promise<Network> {
  * @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`
  */
 export async function changeNodes(home: string, lock: DocumentLock, change: NodeChange): Promise<{ network: Network; isNew: boolean }> {
-  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const operator = await openOperatorHome(home, lock);
   try {
     const known = await renewedNetwork(home);
     requireUpgraded(known);

@@ -1,12 +1,10 @@
-/** Publishes a network file whose checkpoint is the block before the current epoch. */
-import { join } from 'node:path';
 import { providerOf } from '../../../adapters/chain/connect.ts';
-import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Checkpoint, Network } from '../../../sharing/network-file.ts';
+import { openOperatorHome } from '../../company/operator-keys.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
 import { surveyCheckpoint } from '../inspection/checkpoint.ts';
@@ -14,7 +12,7 @@ import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
 /** Safe to repeat. @throws AppError `CHECKPOINT_*`, `AUTHORITIES_WAITING`, `CHAIN_*` */
 export async function publishCheckpoint(home: string, lock: DocumentLock): Promise<{ isNew: boolean }> {
-  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const operator = await openOperatorHome(home, lock);
   try {
     const known = await renewedNetwork(home);
     const checkpoint = await nextCheckpoint(home, known.network);

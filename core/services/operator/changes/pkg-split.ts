@@ -9,7 +9,7 @@ import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from 
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
 import { adoptMembers } from '../../../adapters/chain/registry-adoption.ts';
-import { HomeStore } from '../../../adapters/home/home-store.ts';
+import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { poll } from '../../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { fromHex } from '../../../base/bytes.ts';
@@ -19,7 +19,7 @@ import { changeInvalid } from '../../../sharing/authorities/changes/document.ts'
 import { type AuthorityCard, MARKETS_MAX, type Network, type NetworkContent, type TradeMarket } from '../../../sharing/network-file.ts';
 import { type KnownBackup, knownBackups } from '../../authority/pkg/backups.ts';
 import { infoAt, ownDestination } from '../../company/authority-cards.ts';
-import { openOperatorKeys } from '../../company/operator-keys.ts';
+import { openOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { requireUpdatedValidators } from '../../founding/hand-over.ts';
 import { FOLLOW_MS } from '../../network/following.ts';
 import { trustIn } from '../../network/home-trust.ts';
@@ -50,7 +50,7 @@ export async function splitPkg(
   split: PkgSplit,
   signal?: AbortSignal,
 ): Promise<ChangedAuthorities & { readonly backups: readonly KnownBackup[] }> {
-  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const operator = await openOperatorHome(home, lock);
   await moveToNewContracts(home, operator, split, signal).finally(() => operator.close());
   const changed = await changeAuthorities(home, lock, split, signal).catch(explainWaiting);
   // Wait until the services have the new network file.

@@ -3,10 +3,9 @@
  * The list of proxies in a deployed market cannot change, so each change deploys an additional market.
  */
 
-import { join } from 'node:path';
 import { providerOf } from '../../../adapters/chain/connect.ts';
 import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
-import { HomeStore } from '../../../adapters/home/home-store.ts';
+import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { poll } from '../../../adapters/system/polling.ts';
 import { assert } from '../../../base/assert.ts';
@@ -15,7 +14,7 @@ import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../../../sharing/network-file.ts';
 import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
-import { openOperatorKeys } from '../../company/operator-keys.ts';
+import { openOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { FOLLOW_MS } from '../../network/following.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { refuseChange, requireReachable } from '../../network/proxy-clients.ts';
@@ -38,7 +37,7 @@ type ProxyGroup = Pick<TradeMarket, 'proxies' | 'threshold'>;
  * @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*`
  */
 export async function changeProxies(home: string, lock: DocumentLock, change: ProxyChange): Promise<{ network: Network; isNew: boolean }> {
-  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const operator = await openOperatorHome(home, lock);
   try {
     // Update the network file first, because a folder restored from a backup may have an older file than the services.
     const known = await renewedNetwork(home);

@@ -1,10 +1,8 @@
-/** Sets and removes rates. Each change is a new network file, so several authorities must approve it like any other. */
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Network } from '../../../sharing/network-file.ts';
 import { changedRates, type RateChange } from '../../../sharing/rates.ts';
+import { openOperatorHome } from '../../company/operator-keys.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
 import { noSettlement } from '../settlement.ts';
@@ -15,7 +13,7 @@ import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
  * @throws AppError `RATE_REFUSED`, `SETTLEMENT_NOT_NEEDED`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`
  */
 export async function changeRate(home: string, lock: DocumentLock, change: RateChange): Promise<{ network: Network; isNew: boolean }> {
-  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const operator = await openOperatorHome(home, lock);
   try {
     const known = await renewedNetwork(home);
     if (known.network.chain.genesisHash === null) throw noSettlement();
