@@ -29,6 +29,11 @@ export function typedHex(text: string, byteLength: number): Hex | null {
   return isHex(hex) && hex.length === 2 + 2 * byteLength ? hex : null;
 }
 
+/** Returns the digits of a typed id or of its beginning, in lower case. `0x` is optional. Returns null for any other text. */
+export function typedHexDigits(text: string): string | null {
+  return /^(?:0x)?([0-9a-f]+)$/.exec(typedValue(text).toLowerCase())?.[1] ?? null;
+}
+
 /**
  * Splits a recovery phrase into words. Accepts tabs, line breaks, numbering, commas and capitals.
  * If every word has its own number, the numbers give the order, because a phrase that is written in columns gets copied row by row.

@@ -93,6 +93,18 @@ export function id32(text: string, kind: 'dataset' | 'request'): Hex {
   return hexArgument(text, 32, `the id of a ${kind}`);
 }
 
+/** A shorter prefix could be a slip, such as the number of a row. */
+const PREFIX_DIGITS_MIN = 4;
+
+/** Returns the only listed id that begins with `digits`. */
+export async function idByPrefix(digits: string, noun: string, list: () => Promise<readonly string[]>): Promise<string> {
+  if (digits.length < PREFIX_DIGITS_MIN) throw argumentInvalid(`the id of the ${noun} needs at least ${PREFIX_DIGITS_MIN} digits`);
+  const [found, other] = new Set((await list()).filter((id) => id.startsWith(`0x${digits}`)));
+  if (found === undefined) throw argumentInvalid(`no listed ${noun} has an id that begins with 0x${digits}`);
+  if (other !== undefined) throw argumentInvalid(`several ids begin with 0x${digits}, such as ${found}, ${other}. Give more digits`);
+  return found;
+}
+
 export function addressArgument(text: string): Hex {
   return hexArgument(text, 20, 'an address');
 }

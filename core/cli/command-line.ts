@@ -12,6 +12,7 @@ import { feedCommand } from './feeds/feed-commands.ts';
 import { groupCommands } from './help.ts';
 import { expandHomeFolder } from './home-folder.ts';
 import { serviceCommands } from './hosting/service-commands.ts';
+import { completeIds } from './id-prefixes.ts';
 import { invocation, type Terminal, withTerminal } from './invocation.ts';
 import type { CommandName } from './json-fields.ts';
 import { errorView } from './json-views.ts';
@@ -70,6 +71,7 @@ export function commandLine(): Command {
     if (command.optsWithGlobals().json) chooseJson();
     const { onSlowService } = await import('../adapters/http/connection/slow-services.ts');
     onSlowService((notice) => warn(english(notice)));
+    await completeIds(command);
   });
   return program;
 }

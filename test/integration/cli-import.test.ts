@@ -140,7 +140,7 @@ test('shows a dataset, and pauses it', async () => {
     file: { name: 'tank.csv' },
     columns: [{ kind: 'time' }, { kind: 'number', unit: 'm' }],
   });
-  expect(await does('dataset', 'pause', datasetId)).toContain(`vouchsafe dataset publish ${datasetId}`);
+  expect(await does('dataset', 'pause', datasetId.slice(0, 12))).toContain(`vouchsafe dataset publish ${datasetId}`);
 });
 
 test('sets, shows and ends the watched folder', async () => {

@@ -81,7 +81,9 @@ describe('two people with two homes', () => {
     const applications = await network(`pkg list --network-home ${at('network')}`);
     const decide = async (step: string, name: string, state: string) => {
       const id = new RegExp(`^(0x[0-9a-f]{32})  pending .*${name}`, 'm').exec(applications)?.[1];
-      expect(await network(`pkg ${step} ${id} --network-home ${at('network')}`)).toBe(`${id} is ${state}\n`);
+      expect(await network(`pkg ${step} ${step === 'refuse' ? id?.slice(0, 10) : id} --network-home ${at('network')}`)).toBe(
+        `${id} is ${state}\n`,
+      );
     };
     for (const name of ['Ada', 'Carl']) await decide('approve', name, 'approved');
     await decide('refuse', 'Rita', 'refused');
@@ -99,7 +101,7 @@ describe('two people with two homes', () => {
       /^--scale has no effect: .*\n$/,
     );
     const requirement = /^requirement (0x[0-9a-f]{64})$/m.exec(published)?.[1] as string;
-    expect(await carl.does(`requirement continue ${requirement}`)).toMatch(/^Open since block \d+\./m);
+    expect(await carl.does(`requirement continue ${requirement.slice(0, 8)}`)).toMatch(/^Open since block \d+\./m);
     expect(await carl.does('requirement list')).toMatch(
       new RegExp(`^${requirement}  published  value: .*the mean at least 50.*; time: .*\n$`),
     );
@@ -117,7 +119,7 @@ describe('two people with two homes', () => {
     const dataset = /^dataset (0x[0-9a-f]{64})$/m.exec(imported)?.[1] as string;
     await ada.isRefused(`offer make ${requirement} ${dataset}`, 'DATASET_NOT_READY');
     expect(await ada.does(`dataset publish ${dataset}`)).toContain('Every reading is proved');
-    expect(await ada.does(`offer check ${requirement} ${dataset}`)).toContain('The data meets the requirement.');
+    expect(await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`)).toContain('The data meets the requirement.');
     const made = await ada.does(
       `offer make ${requirement} ${dataset} --short-windows`,
       moreThanAsked('--short-windows has no effect: .*\n'),

@@ -3,13 +3,13 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { english, verbatim } from '../../base/sentence.ts';
-import { typedHex } from '../../base/typed-text.ts';
+import { typedHexDigits } from '../../base/typed-text.ts';
 import { Zone } from '../../dataset/import/time/zones.ts';
 import type { ShareChoice } from '../../operations/shares.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/member.ts';
 import { invitationIn } from '../../sharing/listings/invitation.ts';
-import { argumentInvalid, endArgument, parseCoins, timeArgument } from '../arguments.ts';
+import { argumentInvalid, endArgument, idByPrefix, parseCoins, timeArgument } from '../arguments.ts';
 import { everyOf, positionOf } from '../datasets/cut-action.ts';
 import { currentId } from '../datasets/dataset-actions.ts';
 import { columnsOf, nameOf, secondsOf } from '../feeds/feed-options.ts';
@@ -80,7 +80,8 @@ async function choiceOf(call: Call, data: string, options: AddOptions): Promise<
 /** `zone` is the one in which the data's days count. */
 async function subjectOf(call: Call, data: string, options: AddOptions): Promise<ShareChoice & { readonly zone: string | null }> {
   const { columns, period, every, home } = options;
-  const feed = (await call('feed.list', {})).find(({ name, listingId, state }) => [name, listingId].includes(data) && state !== 'ended');
+  const feeds = (await call('feed.list', {})).filter(({ state }) => state !== 'ended');
+  const feed = feeds.find(({ name, listingId }) => [name, listingId].includes(data));
   const hasSourceOptions = (columns ?? period ?? every) !== undefined;
   if (feed !== undefined && !hasSourceOptions) return { feed: feed.name, zone: feed.cadence.zone };
   const source = (await call('source.list', {})).find(({ name }) => [name, `source:${name}`].includes(data))?.name;
@@ -88,8 +89,13 @@ async function subjectOf(call: Call, data: string, options: AddOptions): Promise
   if (feed !== undefined && !(feed.partnersOnly && feed.source === source))
     throw argumentInvalid(`a feed has its columns, period and rows; to choose others, share source:${feed.source}`);
   if (source !== undefined) return { source, series: columns && (await columnsOf(call, source, columns, {})), zone: null };
-  if (typedHex(data, 32) === null) throw argumentInvalid(`"${data}" is neither the id of a dataset, nor the name of a feed or source`);
-  const datasetId = await currentId(call, data, home);
+  const digits = typedHexDigits(data);
+  if (digits === null) throw argumentInvalid(`"${data}" is neither the id of a dataset, nor the name of a feed or source`);
+  if (digits.length < 64) {
+    const ids = async () => [...(await call('dataset.stored', {})).map((each) => each.datasetId), ...feeds.map((each) => each.listingId)];
+    return subjectOf(call, await idByPrefix(digits, 'dataset or feed', ids), options);
+  }
+  const datasetId = await currentId(call, `0x${digits}`, home);
   const dataset = await call('dataset.get', { datasetId });
   return { datasetId, columns: columns?.map((name) => positionOf(dataset.columns, name, '--columns')), zone: dataset.zone ?? null };
 }

@@ -1,0 +1,55 @@
+/** Completes the ids that the user has shortened, before a command runs. The name of a value in the help says which kind of id it is. */
+import type { Command } from 'commander';
+import { mapConcurrently } from '../base/task-queue.ts';
+import { typedHexDigits } from '../base/typed-text.ts';
+import type { IdKind } from './listed-ids.ts';
+
+const kindOfName: Readonly<Record<string, IdKind>> = {
+  dataset: 'dataset',
+  datasets: 'dataset',
+  request: 'request',
+  listing: 'listing',
+  application: 'application',
+  proposal: 'proposal',
+  key: 'validator',
+};
+
+/** The commands whose names for their values do not tell the kind. An operator has no list of datasets. */
+const exceptions: Readonly<Record<string, Readonly<Record<string, IdKind>>>> = {
+  'catalogue show': { dataset: 'entry' },
+  'catalogue remove': { dataset: 'ownEntry' },
+  'catalogue approve': { listing: 'ownEntry' },
+  'terms show': { id: 'dataset' },
+  'view dataset': { id: 'dataset' },
+  'pkg compare': {},
+};
+
+const approvals = ['authorities approve', 'pkg approve', 'pkg name', 'pkg role'];
+/** Another party chooses what is approved, and could search for a second id with the same short prefix. */
+const APPROVAL_DIGITS = 32;
+
+export async function completeIds(command: Command): Promise<void> {
+  const name = command.name() === 'view' ? `view ${command.processedArgs[0]}` : `${command.parent?.name()} ${command.name()}`;
+  const kinds = exceptions[name] ?? kindOfName;
+  const options = command.opts();
+
+  async function completed(value: unknown, placeholder = ''): Promise<unknown> {
+    if (Array.isArray(value)) return mapConcurrently(value, 1, (item) => completed(item, placeholder));
+    const kind = kinds[placeholder];
+    const digits = typeof value === 'string' ? typedHexDigits(value) : null;
+    if (kind === undefined || digits === null) return value;
+    if (digits.length >= (kind === 'application' ? 32 : 64)) return `0x${digits}`;
+    const { argumentInvalid, idByPrefix } = await import('./arguments.ts');
+    if (approvals.includes(name) && !options.refuse && digits.length < APPROVAL_DIGITS)
+      throw argumentInvalid(`an approval needs ${APPROVAL_DIGITS} digits of the id, but "${value}" has only ${digits.length}`);
+    const { noun, ids } = (await import('./listed-ids.ts')).listedIds[kind];
+    return idByPrefix(digits, noun, () => ids({ ...options, home: options.networkHome ?? options.home }, `0x${digits}`));
+  }
+
+  for (const [position, argument] of command.registeredArguments.entries())
+    command.processedArgs[position] = await completed(command.processedArgs[position], argument.name());
+  for (const option of command.options) {
+    const key = option.attributeName();
+    if (typeof options[key] === 'string') options[key] = await completed(options[key], /<(\w+)>/.exec(option.flags)?.[1]);
+  }
+}
