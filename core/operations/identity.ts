@@ -75,6 +75,8 @@ export const identityOperations = {
   'identity.addRole': noWindow.task(z.strictObject({ role: roleName, again: z.boolean().optional() }), roleRequestView),
   /** Returns all of the member's pseudonyms. */
   'identity.enrol': vault.task(z.strictObject({ count: z.int() }), z.strictObject({ pseudonyms: z.array(pseudonymView).readonly() })),
+  /** The amount that most authorities grant, and whether they are a majority. Null if no authority reports a grant. */
+  'identity.startingCoins': noWindow.query(nothing, z.strictObject({ wei, isAgreed: z.boolean() }).nullable()),
   /** Renews one pseudonym or all. An enrolment with more than half of its time left stays as it is. */
   'identity.renew': vault.task(
     z.strictObject({ pseudonymIndex: z.int().min(0).optional() }),

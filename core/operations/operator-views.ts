@@ -258,6 +258,8 @@ export const proposalView = z.object({
   words: localizedTextShape(line(20_000), sentenceDepth),
   proposer: line(80),
   signed: z.array(line(80)),
+  /** The other companies whose approval is missing. In the state `waiting`, the operator's own is missing too. */
+  waitsFor: z.array(line(80)),
   needed: z.int(),
   untilMs: z.int(),
   state: z.enum(['waiting', 'approved', 'refused', 'done', 'dropped', 'expired']),

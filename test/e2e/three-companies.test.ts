@@ -137,6 +137,7 @@ test('a payment needs the approval of a second company, which can first refuse t
   await press('Send coins');
   await says(alder, 'Other companies must approve');
   await says(birch, /^Approved by: Alder\. 2 approvals are needed/);
+  await says(birch, 'Waiting for: you, Cedar.');
   await open('Authorities');
   await press('Add a reason');
   await type({ 'Reason (optional)': 'Invoice 17' });

@@ -82,6 +82,7 @@ test('one command of each company admits and funds a member, also after a restar
   for (const company of [a, b]) expect((await decide(company, 'approve', mia, '--coins', '40')).output).toContain('Starting coins: 40.');
   await net.stop(b.pkg);
   await net.start(b.pkg);
+  expect(await mia.pkg.startingCoins()).toEqual({ wei: String(40n * 10n ** 18n), isAgreed: true });
   await getEnrolment(mia);
   await expect.poll(() => coinsOf(mia), patiently).toBe('40');
   expect(JSON.parse((await decide(a, 'approve', mia, '--coins', '50', '--json')).output)).toMatchObject({
@@ -94,9 +95,10 @@ test('different amounts wait for a decision, and only one of them is paid', { ti
   max = await apply('Max');
   await decide(a, 'approve', max, '--coins', '11');
   await decide(b, 'approve', max, '--coins', '12');
+  expect(await max.pkg.startingCoins()).toMatchObject({ isAgreed: false });
   await getEnrolment(max);
   const remarks = ['According to Company A, the account belongs to "Max".'];
-  await expect.poll(() => proposal(c, 'Pay 11 '), patiently).toMatchObject({ state: 'waiting', remarks });
+  await expect.poll(() => proposal(c, 'Pay 11 '), patiently).toMatchObject({ state: 'waiting', remarks, waitsFor: ['Company B'] });
   await expect.poll(() => proposal(c, 'Pay 12 '), patiently).toBeDefined();
   await approve(c, (await proposal(c, 'Pay 11 '))?.id as string);
   expect((await approve(c, (await proposal(c, 'Pay 12 '))?.id as string)).errors).toContain('has already received starting coins');
@@ -109,12 +111,13 @@ test('a proposal shows its reason, who refused it, and that the others carried i
   expect((await run(a, ...payment, 'two\nlines')).errors).toContain('--reason must be one line');
   const id = await propose(a, ...payment, 'Invoice 17');
   await expect.poll(() => proposal(b, id), patiently).toMatchObject({ remarks: ['Reason given by Company A: "Invoice 17"'] });
-  await approve(b, id, '--refuse', '--reason', 'Not due');
+  expect((await approve(b)).output).toContain('Waiting for: you, Company C.');
+  await approve(b, id.slice(0, 10), '--refuse', '--reason', 'Not due');
   await expect
     .poll(async () => (await approve(a)).output, patiently)
     .toContain('  Company B refused.\n  Reason given by Company B: "Not due"');
-  await approve(c, id);
-  await expect.poll(() => proposal(b, id), patiently).toMatchObject({ state: 'done' });
+  await approve(c, id.slice(0, 34));
+  await expect.poll(() => proposal(b, id), patiently).toMatchObject({ state: 'done', waitsFor: [] });
 });
 
 test('only authorities get the list of members or may comment', async () => {

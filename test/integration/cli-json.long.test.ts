@@ -68,7 +68,9 @@ test('enrols members, and keeps their recovery phrases out of standard error', a
     onTestFinished(() => waiting.end('SIGTERM'));
     await waiting.says('Waiting for the member to enrol');
     await vi.waitFor(() => operator('pkg list'), 60_000);
-    const [{ address }] = (await person('identity enrol --count 1')).pseudonyms;
+    const { pseudonyms, startingCoins } = await person('identity enrol --count 1');
+    expect(startingCoins).toBe('5');
+    const [{ address }] = pseudonyms;
     await waiting.says('The starting coins were sent.');
     await waiting.end('SIGTERM');
     expect(await person('identity show')).toMatchObject({ pseudonyms: [{ coins: '5' }] });
@@ -138,14 +140,14 @@ test('gives each amount of a listing in wei and in coins, and names both prices 
   const listing = await ada(`catalogue add ${ids.datasetId} --price 2.5 --check-on-delivery`);
   expect(listing).toMatchObject({ ...price, earned: '0', earnedCoins: '0' });
   expect(await carl('catalogue list')).toMatchObject([price]);
-  expect(await carl(`catalogue show ${listing.listingId}`)).toMatchObject(price);
+  expect(await carl(`catalogue show ${listing.listingId.slice(0, 8)}`)).toMatchObject(price);
   expect(await ada('catalogue deposits --limit 3')).toEqual({
     limit: '3000000000000000000',
     limitCoins: '3',
     locked: '0',
     lockedCoins: '0',
   });
-  const { error } = await carl(`catalogue buy ${listing.listingId} --price 2`, 1);
+  const { error } = await carl(`catalogue buy ${listing.listingId.slice(0, 8)} --price 2`, 1);
   expect(error).toMatchObject({ code: 'LISTING_CHANGED', what: 'The listing costs 2.5 coins, but you accepted 2.' });
 });
 

@@ -37,17 +37,29 @@ export async function approve(
   if (!approvals.some(({ state }) => state === 'waiting')) print('No proposal needs your decision.');
 }
 
-function show({ id, state, words, proposer, signed, needed, untilMs, remarks }: ProposalView): void {
+function show({ id, state, words, proposer, signed, waitsFor, needed, untilMs, remarks }: ProposalView): void {
   print(`${id}  ${stateWords[state]}`);
   for (const line of english(words).split('\n')) print(`  ${line}`);
   const terms = `${needed} ${needed === 1 ? 'approval' : 'approvals'} by ${formatSeconds(secondsOf(untilMs))}`;
   const progress = ` It ${state === 'expired' ? 'needed' : 'needs'} ${terms}. Approved by: ${signed.join(', ') || 'nobody'}.`;
   print(`  Proposed by ${proposer}.${state === 'done' || state === 'dropped' ? '' : progress}`);
+  const awaited = state === 'waiting' ? ['you', ...waitsFor] : waitsFor;
+  if (awaited.length > 0) print(`  Waiting for: ${awaited.join(', ')}.`);
   for (const remark of remarks) print(`  ${english(remark)}`);
 }
 
-function viewOf({ id, state, words, proposer, signed, needed, untilMs, remarks }: ProposalView) {
-  return { id, state, words: english(words), proposer, signed, needed, until: isoTime(secondsOf(untilMs)), remarks: remarks.map(english) };
+function viewOf({ id, state, words, proposer, signed, waitsFor, needed, untilMs, remarks }: ProposalView) {
+  return {
+    id,
+    state,
+    words: english(words),
+    proposer,
+    signed,
+    waitsFor,
+    needed,
+    until: isoTime(secondsOf(untilMs)),
+    remarks: remarks.map(english),
+  };
 }
 
 function secondsOf(ms: number): bigint {

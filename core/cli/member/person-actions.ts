@@ -117,15 +117,25 @@ export async function show(options: HomeOptions): Promise<void> {
 /** Enrols pseudonyms. */
 export async function enrol(options: HomeOptions & { readonly count: string }): Promise<void> {
   await withMember(options, async (call) => {
-    const { pseudonyms } = await call('identity.enrol', { count: wholeNumber(options.count, '--count') }).catch((error: unknown) => {
+    const count = wholeNumber(options.count, '--count');
+    const isFirst = (await call('identity.stored', {})).pseudonyms.length === 0;
+    const granted = isFirst ? await call('identity.startingCoins', {}) : null;
+    const startingCoins = granted?.isAgreed ? formatCoins(BigInt(granted.wei)) : null;
+    const coming =
+      startingCoins === null
+        ? 'Your starting coins are coming once a majority of the companies agrees on the amount.'
+        : `Your starting coins are coming: ${startingCoins} for your first pseudonym.`;
+    const { pseudonyms } = await call('identity.enrol', { count }).catch((error: unknown) => {
       if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
       addResult<'identity enrol'>({ needCoins: String(error.data.accounts).split(' ') });
+      if (granted !== null) printMessage(coming);
       printMessage(`When the coins have arrived, run: ${commandLine(`identity enrol --count ${error.data.left}`, options.home)}`);
       throw error;
     });
-    addResult<'identity enrol'>({ pseudonyms });
+    addResult<'identity enrol'>({ pseudonyms, startingCoins });
     for (const { index, address } of pseudonyms) print(`pseudonym ${index}  ${address}`);
-    print('Trading needs coins. Ask the operator to send some to your pseudonym (vouchsafe network fund).');
+    if (granted !== null) print(coming, `See your balance with: ${commandLine('identity show', options.home)}`);
+    else print('Trading needs coins. Ask the operator to send some to your pseudonym (vouchsafe network fund).');
   });
 }
 

@@ -19,6 +19,7 @@ import {
   type Comment,
   supportSchema,
 } from '../../sharing/authorities/approvals.ts';
+import type { AuthorityCard } from '../../sharing/network-file.ts';
 import type { AuthorityBase } from './context.ts';
 
 /** The next two limits apply to each proposing company. One company therefore cannot fill the store and block the others' proposals. */
@@ -38,6 +39,13 @@ type ApprovalsBase = Pick<AuthorityBase, 'documents' | 'clock' | 'log' | 'requir
 
 export function isOpen({ state }: Approval): boolean {
   return state === 'waiting' || state === 'approved';
+}
+
+/** Returns a proposal's `awaited`: the names of the companies that can approve it, apart from this one. */
+export function othersAmong(approvers: readonly AuthorityCard[], { keys }: Pick<AuthorityBase, 'keys'>): string[] {
+  const names = new Map(approvers.toReversed().map(({ account, name }) => [account, name]));
+  names.delete(keys.account.address);
+  return [...names.values()].sort();
 }
 
 export class Approvals {
@@ -78,8 +86,9 @@ export class Approvals {
    */
   async ask(proposal: Omit<StoredApproval, 'state'>): Promise<Approval['state']> {
     const { state } = await this.#update(proposal.id, (known, all) => {
+      const { needed, awaited } = proposal;
       if (known !== undefined && this.#isCurrent(known))
-        return { ...known, needed: proposal.needed, signed: [...new Set([...known.signed, ...proposal.signed])] };
+        return { ...known, needed, ...(awaited && { awaited }), signed: [...new Set([...known.signed, ...proposal.signed])] };
       const untilMs = Math.min(proposal.untilMs, this.#base.clock.nowMs() + APPROVAL_SECONDS * 1000);
       const added = { ...proposal, untilMs, state: 'waiting' as const };
       const others = all.filter((other) => other !== known && other.untilMs > this.#base.clock.nowMs());

@@ -5,11 +5,12 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
+import type { Hex } from '../../base/bytes.ts';
 import { COMMENTS_MAX, commentListSchema } from '../../sharing/authorities/approvals.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
-import { askPeers } from './peers.ts';
+import { askPeers, peersOf } from './peers.ts';
 import type { Signatures } from './signatures.ts';
 
 const COMMENT_BYTES_MAX = 4096;
@@ -37,4 +38,12 @@ export async function sendComments(context: AuthorityContext, approvals: Approva
     }))
     .slice(-COMMENTS_MAX);
   if (comments.length > 0) await askPeers(context, { method: 'POST', path: '/v3/comments', value: { version: 3, comments } }, z.object({}));
+}
+
+/** Whether the authority with this account is known to run 0.1.0, the only release without comments. */
+export async function lacksComments(context: AuthorityContext, account: Hex | undefined): Promise<boolean> {
+  const peers = peersOf(context).filter((peer) => peer.account === account);
+  const request = { method: 'POST', path: '/v3/comments', value: { version: 3, comments: [] } };
+  const { responses, hasFailures } = await askPeers(context, request, z.object({}), peers);
+  return responses.length < peers.length && !hasFailures;
 }

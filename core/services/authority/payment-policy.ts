@@ -3,21 +3,23 @@ import { asking } from '../../adapters/chain/contract-events.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { formatCoins } from '../../base/coins.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
-import { STARTING_COINS_UNTIL } from '../../sharing/authorities/approvals.ts';
+import { paysStartingCoins } from '../../sharing/authorities/approvals.ts';
 import { addressOf } from '../../sharing/chain.ts';
 import type { AuthorityContext } from './context.ts';
-import type { StartingPayments } from './pkg/starting-payments.ts';
 import type { CallPolicy } from './signatures.ts';
+import type { StartingSignatures } from './starting-signatures.ts';
 
-export function paymentPolicy(context: AuthorityContext, starting: StartingPayments): CallPolicy {
+export function paymentPolicy(context: AuthorityContext, starting: StartingSignatures): CallPolicy {
   const { followed, provider, applications } = context;
   const treasuryWei = asking(() => provider.getBalance(addressOf(followed.network.contracts, 'authorities')));
   return {
-    async rule({ target, value, data, until }) {
+    beforeSigning: (call) => starting.reserve(call),
+    async rule(call, _support, _state, proposer) {
+      const { target, value, data } = call;
       if (data !== '0x') return null;
-      const isStarting = until === STARTING_COINS_UNTIL;
-      if (isStarting && (await starting.isPaid(target)))
-        return { kind: 'refuse', reason: say`the member has already received starting coins` };
+      const isStartingCoins = await starting.covers(call, proposer);
+      const reason = await starting.refusal(call);
+      if (isStartingCoins && reason !== null) return { kind: 'refuse', reason };
       if (BigInt(value) > (await treasuryWei())) return { kind: 'refuse', reason: say`the treasury does not hold enough coins` };
       const coins = formatCoins(BigInt(value));
       const owner = ownerOf(context, target);
@@ -26,12 +28,13 @@ export function paymentPolicy(context: AuthorityContext, starting: StartingPayme
         coins === '1' ? say`Pay 1 coin from the treasury to ${recipient}.` : say`Pay ${coins} coins from the treasury to ${recipient}.`,
       ];
       if (owner === undefined) words.push(say`Your authority has no record of its owner.`);
-      if (isStarting)
+      if (isStartingCoins)
         words.push(
-          say`The payment is proposed as starting coins.`,
-          say`Your approval never expires. If you also approve another payment to this member, both can be paid.`,
+          say`These are starting coins. Your authority signs them once for each member, after a majority has approved the amount.`,
         );
-      return { kind: 'ask', words: listed(words, ' '), member: applications.byPseudonym(target)?.name };
+      else if (reason !== null) words.push(say`The member gets this in addition to its starting coins.`);
+      if (paysStartingCoins(call)) words.push(say`That signature never expires.`);
+      return { kind: 'ask', words: listed(words, ' '), member: applications.byPseudonym(target)?.name, isStartingCoins };
     },
   };
 }

@@ -12,14 +12,18 @@ interface PeerRequest {
   readonly responseBytesMax?: number;
 }
 
+export function peersOf({ followed, keys }: Pick<AuthorityContext, 'followed' | 'keys'>) {
+  return followed.network.authorities?.members.filter(({ account }) => account !== keys.account.address) ?? [];
+}
+
 /** Logs each failure. An authority whose release lacks the route gives no response, but does not count as failed. */
 export async function askPeers<Response>(
   { followed, keys, log, stopped }: AuthorityContext,
   request: PeerRequest,
   schema: z.ZodType<Response>,
+  peers = peersOf({ followed, keys }),
 ) {
   const { network } = followed;
-  const peers = network.authorities?.members.filter(({ account }) => account !== keys.account.address) ?? [];
   const signed = { ...request, signer: keySigner(keys.requestKey), signal: stopped };
   let hasFailures = false;
   const asked = peers.map(async (peer) => {

@@ -20,6 +20,7 @@ import {
   type Approval,
   type CallProgress,
   outlivesProposal,
+  paysStartingCoins,
   signatureRequestSchema,
   signatureResponseSchema,
 } from '../../sharing/authorities/approvals.ts';
@@ -35,6 +36,7 @@ import type { AuthoritiesReader, AuthoritiesState } from '../../sharing/authorit
 import { type AuthorityCard, NETWORK_FILE_BYTES_MAX } from '../../sharing/network-file.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
 import type { Approvals } from './approvals.ts';
+import { othersAmong } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 
 /** The size limit of a request that contains a call and its `support`: data needed to check the call, such as a network file. */
@@ -55,6 +57,7 @@ export type Ruling =
       readonly member?: string | undefined;
       /** Whether an earlier decision covers the call. It is then listed only if this company proposes it. */
       readonly isApproved?: boolean;
+      readonly isStartingCoins?: boolean;
     }
   /** `reason` is a clause without a full stop. */
   | { readonly kind: 'refuse'; readonly reason: Sentence };
@@ -65,7 +68,7 @@ export interface CallPolicy {
    * Decides about a call. Returns null if this policy does not handle that kind of call.
    * The method must check the call's target, value and data. It must return within a few seconds.
    */
-  rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState): Promise<Ruling | null>;
+  rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState, proposer?: Hex): Promise<Ruling | null>;
   /** Runs before the authority signs any call, including the calls that other policies handle. */
   beforeSigning?(call: AuthoritiesCall, support: string | undefined): Promise<void>;
   /** Runs after any approved call is final, including the calls that other policies handle. The method must be safe to repeat. */
@@ -98,7 +101,8 @@ export class Signatures {
       const { call, support, signatures } = readJsonBody(bodyBytes(request), signatureRequestSchema);
       const state = await this.consider(call, support, senders.get(request) as AuthorityCard, signatures);
       if (state === 'refused') throw callRefused(say`the operator refused the proposal`);
-      return { version: 3, signature: state === 'approved' ? await this.#sign(call, support) : null };
+      const isApproved = state === 'approved';
+      return { version: 3, signature: isApproved ? await this.#sign(call, support) : null, isApproved };
     });
   }
 
@@ -117,15 +121,18 @@ export class Signatures {
     signatures: readonly Hex[],
   ): Promise<Approval['state'] | 'checking'> {
     const state = await this.#reader.state();
-    const ruling = await this.#rule(call, support, state);
+    const ruling = await this.#rule(call, support, state, proposer.account);
     if (ruling.kind === 'refuse') throw callRefused(ruling.reason);
     if (ruling.kind !== 'ask') return ruling.kind === 'sign' ? 'approved' : 'checking';
-    if (proposer.account !== this.#context.keys.account.address) {
+    const isOwn = proposer.account === this.#context.keys.account.address;
+    if (!isOwn) {
       if (outlivesProposal(call, this.#nowSeconds(state))) throw callRefused(say`its deadline is more than 7 days away`);
       if (ruling.isApproved) return 'approved';
     }
     const id = this.idOf(call);
     const signers = signatures.map((signature) => signerOf(id, signature));
+    // An authority asks only for calls that it has approved, also while it holds its own signature back.
+    if (!isOwn && ruling.isStartingCoins) signers.push(proposer.account);
     const signed = this.#namesOf(signers, state);
     const terms = { needed: state.threshold, untilMs: call.until * 1000 };
     // Only a network file is checked. Other text would be passed on in this company's name, and fill its room at the other authorities.
@@ -136,8 +143,10 @@ export class Signatures {
       member: ruling.member,
       proposer: proposer.name,
       signed,
+      awaited: othersAmong(this.#members(state), this.#context),
       ...terms,
       call,
+      isStartingCoins: ruling.isStartingCoins,
       support: namesFile ? support : undefined,
     });
   }
@@ -152,32 +161,37 @@ export class Signatures {
     const state = await this.#reader.state();
     const id = this.idOf(call);
     const own = await this.#sign(call, support);
-    const signed = new Map([[this.#context.keys.account.address, own]]);
+    const { address } = this.#context.keys.account;
+    const signed = new Map(own === null ? [] : [[address, own]]);
+    const approvers = new Set([address]);
     const valid = () => orderedSignatures(id, [...signed.values()], state.accounts);
-    const unsigned = () => this.#members(state).filter(({ account }) => !signed.has(account));
+    const undecided = () => this.#members(state).filter(({ account }) => !approvers.has(account));
     const majority = Promise.withResolvers<void>();
     const ended = new AbortController();
     const waiting = new Set<ServiceConnection>();
-    const asked = unsigned().map(async (member) => {
+    const asked = undecided().map(async (member) => {
       const connection = authorityConnection(member, this.#context.followed.network);
       waiting.add(connection);
-      const signature = await this.#ask(member, connection, { call, support, signatures: [own] });
+      const { signature, isApproved } = await this.#ask(member, connection, { call, support, signatures: own === null ? [] : [own] });
       waiting.delete(connection);
       // The operator waits for this result. A silent minority is asked again in the next round.
       if (waiting.size === state.accounts.length - state.threshold) for (const other of waiting) other.giveUpIfSilent(ended.signal);
+      const isSigned = signature !== null && signerOf(id, signature) === member.account;
+      if (isSigned || (signature === null && isApproved)) approvers.add(member.account);
       if (signature === null) return;
-      if (signerOf(id, signature) === member.account) signed.set(member.account, signature);
+      if (isSigned) signed.set(member.account, signature);
       else this.#context.log({ event: 'signature-invalid', data: { authority: member.account, call: id } });
       if (signed.size >= state.threshold && valid().length >= state.threshold) majority.resolve();
     });
     await Promise.race([majority.promise, Promise.all(asked)]).finally(() => ended.abort());
     const signatures = valid();
     const approval = await this.#approvals.find(id);
-    if (approval !== undefined) await this.#approvals.ask({ ...approval, signed: this.#namesOf([...signed.keys()], state) });
+    if (approval !== undefined) await this.#approvals.ask({ ...approval, signed: this.#namesOf([...approvers], state) });
     if (signatures.length < state.threshold) {
+      if (own === null && !(await this.#awaitsMajority(call))) return this.collect(call, support);
       // Another authority may have sent the call to the chain in the meantime.
       const isMade = await this.isMade(call);
-      return { isMade, missing: isMade ? [] : unsigned().map(({ name }) => name) };
+      return { isMade, missing: isMade ? [] : undecided().map(({ name }) => name) };
     }
     await this.make(call, signatures.slice(0, state.threshold));
     return { isMade: true, missing: [] };
@@ -251,30 +265,42 @@ export class Signatures {
     return Math.max(blockSeconds, this.#context.clock.nowMs() / 1000);
   }
 
-  async #rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState): Promise<Ruling> {
+  async #rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState, proposer: Hex): Promise<Ruling> {
     if (call.until <= this.#nowSeconds(state)) return { kind: 'refuse', reason: say`the proposal has expired` };
     for (const policy of this.#policies) {
-      const ruling = await policy.rule(call, support, state);
+      const ruling = await policy.rule(call, support, state, proposer);
       if (ruling !== null) return ruling;
     }
     return { kind: 'refuse', reason: say`this version of Vouchsafe does not know what the proposal would do` };
   }
 
-  async #sign(call: AuthoritiesCall, support: string | undefined): Promise<Hex> {
+  /** An authority signs a member's starting coins only once, so it must not spend that signature on an amount without a majority. */
+  async #awaitsMajority(call: AuthoritiesCall): Promise<boolean> {
+    if (call.data !== '0x') return false;
+    const approval = await this.#approvals.find(this.idOf(call));
+    if (!paysStartingCoins(call) && !approval?.isStartingCoins) return false;
+    const state = await this.#reader.state();
+    const others = othersAmong(this.#members(state), this.#context).filter((name) => approval?.signed.includes(name));
+    return others.length + 1 < state.threshold;
+  }
+
+  /** Signs an approved call. Returns null while the signature is held back. */
+  async #sign(call: AuthoritiesCall, support: string | undefined): Promise<Hex | null> {
+    if (await this.#awaitsMajority(call)) return null;
     for (const policy of this.#policies) await policy.beforeSigning?.(call, support);
     return signCall(this.#context.keys.account, this.#domain, call);
   }
 
-  /** Asks another authority for its signature. Returns null if that authority has not decided yet, refuses, or does not answer. */
-  async #ask(member: AuthorityCard, connection: ServiceConnection, body: object): Promise<Hex | null> {
+  /** Asks another authority for its signature. It is null if that authority has not decided yet, refuses, or does not answer. */
+  async #ask(member: AuthorityCard, connection: ServiceConnection, body: object) {
     const { keys, log, stopped: signal } = this.#context;
     const request = { method: 'POST', path: '/v3/signatures', value: { version: 3, ...body }, signer: keySigner(keys.requestKey), signal };
     try {
-      return (await connection.requestJson(request, signatureResponseSchema)).signature;
+      return await connection.requestJson(request, signatureResponseSchema);
     } catch (error) {
       if (!isAppError(error)) throw error;
       log({ event: 'signature-missing', data: { authority: member.account, reason: error.text.what } });
-      return null;
+      return { signature: null, isApproved: false };
     }
   }
 }

@@ -7,7 +7,7 @@ import type { ProposalView } from '../../operations/operator-views.ts';
 import type { Approval } from '../../sharing/authorities/approvals.ts';
 
 export function viewOfProposal(approval: Approval): ProposalView {
-  const { id, words, proposer, signed, needed, untilMs, state, outcome, comments = [] } = approval;
+  const { id, words, proposer, signed, needed, untilMs, state, outcome, comments = [], awaited = [] } = approval;
   const remarks: LocalizedText[] = outcome === undefined ? [] : [outcome];
   // JSON's quotes keep another company's text from passing for a statement of this program.
   const quoted = JSON.stringify;
@@ -18,7 +18,9 @@ export function viewOfProposal(approval: Approval): ProposalView {
     if (reason !== '') remarks.push(say`Reason given by ${company}: ${quoted(reason)}`);
   }
   if (approval.reason) remarks.push(say`Your reason: ${quoted(approval.reason)}`);
-  return { id, words, proposer, signed, needed, untilMs, state, remarks };
+  const isOpen = state === 'waiting' || state === 'approved' || state === 'refused';
+  const waitsFor = isOpen ? awaited.filter((company) => !signed.includes(company)) : [];
+  return { id, words, proposer, signed, waitsFor, needed, untilMs, state, remarks };
 }
 
 /** Waits for an action. If the action leaves a proposal open, the other companies see `reason` beside it. */

@@ -31,7 +31,7 @@ const promiseSchema = z.strictObject({
 });
 
 interface StartingCoinsPorts extends TransferPorts {
-  readonly authority: Pick<AuthorityOperatorClient, 'grantStartingCoins'>;
+  readonly authority: Pick<AuthorityOperatorClient, 'grantStartingCoins' | 'announceStartingCoins'>;
   /** Whether the network has several authorities. */
   readonly isShared: boolean;
   /** The queue of all transactions of the treasury. */
@@ -65,6 +65,7 @@ export class StartingCoins {
       return authority.grantStartingCoins(applicationId, wei);
     }
     await documents.save(name, promiseSchema, { version: 1, wei: String(wei), transfer: null, isSent: wei === 0n });
+    await authority.announceStartingCoins(applicationId, wei);
     return wei;
   }
 

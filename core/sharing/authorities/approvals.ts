@@ -28,10 +28,13 @@ export function deadlineAfter(nowSeconds: number): number {
  */
 export const STARTING_COINS_UNTIL = 253_402_300_799;
 
+export function paysStartingCoins({ data, until }: AuthoritiesCall): boolean {
+  return data === '0x' && until === STARTING_COINS_UNTIL;
+}
+
 /** Whether a signature would stay valid after the operator sees the proposal expire. The proposer's clock may be in the next day. */
-export function outlivesProposal({ data, until }: AuthoritiesCall, nowSeconds: number): boolean {
-  const paysStartingCoins = data === '0x' && until === STARTING_COINS_UNTIL;
-  return !paysStartingCoins && until > deadlineAfter(nowSeconds + DAY_SECONDS);
+export function outlivesProposal(call: AuthoritiesCall, nowSeconds: number): boolean {
+  return !paysStartingCoins(call) && call.until > deadlineAfter(nowSeconds + DAY_SECONDS);
 }
 
 const version = z.literal(3);
@@ -64,6 +67,8 @@ export const approvalSchema = z.object({
   proposer: company,
   /** The companies that are known to have approved. */
   signed: companies,
+  /** The other companies whose approval counts. Some of them may be in `signed`. */
+  awaited: companies.optional(),
   needed: z.int().positive(),
   untilMs: z.int(),
   state: z.enum(['waiting', 'approved', 'refused', 'done', 'dropped', 'expired']),
@@ -77,6 +82,8 @@ export const approvalSchema = z.object({
   comments: z.array(commentSchema.extend({ company })).optional(),
   /** Set if the proposal is a call of the contract `Authorities`. */
   call: callSchema.optional(),
+  /** The authority signs such a call only after a majority has approved it. */
+  isStartingCoins: z.boolean().optional(),
 });
 /** A proposal, and the decision of one operator about it. */
 export type Approval = z.infer<typeof approvalSchema>;
@@ -94,6 +101,9 @@ export const approvalDecisionSchema = z.strictObject({
 /** `POST /v3/starting-coins`, signed by the operator. The response has the same fields, with the amount that applies. */
 export const startingCoinsSchema = z.strictObject({ version, applicationId: hexOfLength(16), wei: callSchema.shape.value });
 
+/** `GET /v3/granted-coins`, signed by the applicant. */
+export const grantedCoinsSchema = z.object({ version, wei: callSchema.shape.value });
+
 /** `POST /v3/proposals`, signed by the operator. */
 export const proposalSchema = z.strictObject({ version, call: callSchema, support: supportSchema });
 const progressSchema = z.object({ isMade: z.boolean(), missing: companies });
@@ -104,8 +114,8 @@ export const proposalResponseSchema = z.object({ version, progress: progressSche
 
 /** `POST /v3/signatures`, signed by an authority. */
 export const signatureRequestSchema = proposalSchema.extend({ signatures: z.array(hexOfLength(65)).max(authoritiesMax) });
-/** `signature` is null while the authority waits for its operator's decision, or is still checking the call. */
-export const signatureResponseSchema = z.object({ version, signature: hexOfLength(65).nullable() });
+/** `signature` is null while the authority waits for its operator's decision, checks the call, or waits for a majority. */
+export const signatureResponseSchema = z.object({ version, signature: hexOfLength(65).nullable(), isApproved: z.boolean().optional() });
 
 /** Returns the error for an action that other companies have not approved yet. */
 export function approvalsMissing(names: readonly string[], id?: Hex): AppError {

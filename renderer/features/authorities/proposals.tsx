@@ -46,8 +46,9 @@ function Proposal({ networkId, proposal }: { readonly networkId: string; readonl
   const deciding = useTask('ownNetwork.decideProposal');
   const [asked, setAsked] = useState<'approve' | 'refuse' | 'explain' | null>(null);
   const [reason, setReason] = useState('');
-  const { id, state, proposer, signed, needed, untilMs, remarks } = proposal;
+  const { id, state, proposer, signed, waitsFor, needed, untilMs, remarks } = proposal;
   const isOpen = state === 'waiting' || state === 'approved' || state === 'refused';
+  const awaited = state === 'waiting' ? [t('proposal.you'), ...waitsFor] : waitsFor;
   const words = <p className={styles.words}>{inWords(proposal.words)}</p>;
   const askButton = (step: NonNullable<typeof asked>) => (
     <Button kind={step === 'approve' ? 'secondary' : 'quiet'} onPress={() => setAsked(step)}>
@@ -73,6 +74,7 @@ function Proposal({ networkId, proposal }: { readonly networkId: string; readonl
         </Row>
         {words}
         {remarks.length > 0 && <p className={styles.words}>{remarks.map((remark) => inWords(remark)).join('\n')}</p>}
+        {awaited.length > 0 && <Text>{t('proposal.waitsFor', { names: awaited.join(', ') })}</Text>}
         {isOpen && (
           <Text tone="quiet">
             {signed.length > 0 && t('proposal.signed', { names: signed.join(', ') })}{' '}

@@ -123,6 +123,17 @@ export class AuthorityOperatorClient {
     return BigInt((await this.connection.requestJson(request, startingCoinsSchema)).wei);
   }
 
+  /** Lets the authority tell a member about starting coins that the operator's own program pays. */
+  async announceStartingCoins(applicationId: Hex, wei: bigint): Promise<void> {
+    const value = { version: 3, applicationId, wei: String(wei) };
+    try {
+      await this.connection.requestJson({ method: 'POST', path: '/v3/granted-coins', signer: this.signer, value }, startingCoinsSchema);
+    } catch (error) {
+      // An older authority lacks the route. The coins are paid anyway.
+      if (!isAppError(error, 'NOT_FOUND')) throw error;
+    }
+  }
+
   /**
    * Approves or refuses a proposal, and returns the proposal's new state.
    * If the proposal is a contract call that now has enough approvals, this method waits until the call is final on the chain.

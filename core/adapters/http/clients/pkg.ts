@@ -13,6 +13,7 @@ import { openBox } from '../../../crypto/message-box.ts';
 import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
 import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import { decodeIdentityKey } from '../../../crypto/scheme-encodings.ts';
+import { grantedCoinsSchema } from '../../../sharing/authorities/approvals.ts';
 import { signerOf } from '../../../sharing/authorities/calls.ts';
 import { type KeyPartRequest, type KeyPartResponse, keyPartResponseSchema } from '../../../sharing/authorities/key-part-messages.ts';
 import { entityRolesAll } from '../../../sharing/chain-reader.ts';
@@ -253,6 +254,12 @@ export class PkgClient {
     return this.#connection.requestJson(request, roleStatusSchema).catch((error: unknown) => {
       throw isAppError(error, 'NOT_FOUND') ? rolesUnsupported() : error;
     });
+  }
+
+  /** Returns the starting coins that this authority's operator has granted to the applicant, in wei. */
+  async grantedCoins(applicant: RequestSigner, signal?: AbortSignal): Promise<bigint> {
+    const request = { method: 'GET', path: '/v3/granted-coins', signer: applicant, signal };
+    return BigInt((await this.#connection.requestJson(request, grantedCoinsSchema)).wei);
   }
 
   /** Returns a pseudonym with the proof that the applicant holds the private key of its account. */

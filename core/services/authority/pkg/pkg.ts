@@ -28,7 +28,9 @@ import { PlanStore } from '../plans/store.ts';
 import { Proposals } from '../proposals.ts';
 import { type BackgroundTask, type ServerConfig, startAuthorityServer } from '../server.ts';
 import { Signatures } from '../signatures.ts';
+import { StartingSignatures } from '../starting-signatures.ts';
 import { type EnrolmentLimits, PkgEnrolments } from './enrolments.ts';
+import { addGrantedCoinsRoutes } from './granted-coins.ts';
 import { KeptMembers } from './kept-members.ts';
 import { PkgNames } from './names.ts';
 import { addRoleRoutes } from './roles.ts';
@@ -64,13 +66,14 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   const approvals = new Approvals(context);
   const signatures = new Signatures(context, approvals);
   const proposals = new Proposals(context, approvals, signatures);
-  const startingPayments = new StartingPayments(context, approvals, proposals);
+  const startingSignatures = new StartingSignatures(context, approvals);
+  const startingPayments = new StartingPayments(context, startingSignatures, proposals);
   const names = await PkgNames.open(context);
   const keptMembers = new KeptMembers(context, approvals, signatures, names);
   for (const module of [approvals, signatures, proposals, startingPayments, names, keptMembers]) module.addRoutes(app);
   const plans = await PlanStore.open(context, approvals);
   signatures.addPolicy(planPolicy(context, plans));
-  signatures.addPolicy(paymentPolicy(context, startingPayments));
+  signatures.addPolicy(paymentPolicy(context, startingSignatures));
   for (const policy of [revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
   const ceremony = new CeremonyHost(context);
   await ceremony.load();
@@ -82,6 +85,7 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
 
   new PkgEnrolments(context, config.limits).addRoutes(app);
   addRoleRoutes(app, context);
+  addGrantedCoinsRoutes(app, context);
   const issuer = await KeyIssuer.open(context, approvals);
   issuer.addRoutes(app);
   if (context.followed.network.markets.length > 0) tasks.push(addJudge(app, context, issuer, signatures));

@@ -1,6 +1,6 @@
 /**
  * Proposes the starting coins that the operator has granted, as soon as the member has a pseudonym. The operator can be away.
- * Invariant: the authority approves at most one call for each member by itself. A second payment needs a company that signs both.
+ * Invariant: the authority approves at most one call for each member by itself.
  */
 import type { FastifyInstance } from 'fastify';
 import { paymentEffect } from '../../../adapters/chain/call-effects.ts';
@@ -8,9 +8,9 @@ import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-serv
 import type { Hex } from '../../../base/bytes.ts';
 import { STARTING_COINS_UNTIL, startingCoinsSchema } from '../../../sharing/authorities/approvals.ts';
 import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
-import type { Approvals } from '../approvals.ts';
 import type { AuthorityContext } from '../context.ts';
 import type { Proposals } from '../proposals.ts';
+import type { StartingSignatures } from '../starting-signatures.ts';
 import type { Application } from './state.ts';
 
 const POLL_MS = 1000;
@@ -20,12 +20,12 @@ type Grant = NonNullable<Application['startingCoins']>;
 
 export class StartingPayments {
   readonly #context: AuthorityContext;
-  readonly #approvals: Approvals;
+  readonly #signatures: StartingSignatures;
   readonly #proposals: Proposals;
 
-  constructor(context: AuthorityContext, approvals: Approvals, proposals: Proposals) {
+  constructor(context: AuthorityContext, signatures: StartingSignatures, proposals: Proposals) {
     this.#context = context;
-    this.#approvals = approvals;
+    this.#signatures = signatures;
     this.#proposals = proposals;
   }
 
@@ -40,15 +40,6 @@ export class StartingPayments {
 
   start(): void {
     this.#context.scheduler.repeat('starting-coins-not-proposed', POLL_MS, () => this.#proposeDue(), { retryMs: () => RETRY_MS });
-  }
-
-  /** Whether a stored proposal has paid starting coins to this account, or to another pseudonym of its member. */
-  async isPaid(account: Hex): Promise<boolean> {
-    const { applications, authorities } = this.#context;
-    const accounts = applications.byPseudonym(account)?.enrolments.map(({ enrolment }) => enrolment.pseudonym) ?? [account];
-    for (const { call } of await this.#approvals.history())
-      if (call?.until === STARTING_COINS_UNTIL && accounts.includes(call.target) && (await authorities?.isMade(call))) return true;
-    return false;
   }
 
   async #proposeDue(): Promise<void> {
@@ -66,8 +57,8 @@ export class StartingPayments {
 
   async #propose(applicationId: Hex, account: Hex): Promise<void> {
     const { wei } = await this.#update(applicationId, (known) => ({ ...known, stage: 'due' }));
-    if (!(await this.isPaid(account)))
-      await this.#proposals.propose({ ...paymentEffect(account, BigInt(wei)), until: STARTING_COINS_UNTIL });
+    const call = { ...paymentEffect(account, BigInt(wei)), until: STARTING_COINS_UNTIL };
+    if ((await this.#signatures.refusal(call)) === null) await this.#proposals.propose(call);
     await this.#update(applicationId, (known) => ({ ...known, stage: 'proposed' }));
   }
 

@@ -13,7 +13,7 @@ import { effectsOf, type PlanEffects, withAccount } from '../../../sharing/nodes
 import type { PlanProgress } from '../../../sharing/nodes/plan-progress.ts';
 import { approversOf, missingApprovals } from '../../../sharing/nodes/plan-steps.ts';
 import { planWords, proposerOf } from '../../../sharing/nodes/plan-words.ts';
-import { type Approvals, approvalsFull } from '../approvals.ts';
+import { type Approvals, approvalsFull, othersAmong } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
 
 /** Limits on the open plans that the operator has not approved. Fifteen companies together cannot reach the second. */
@@ -177,6 +177,7 @@ export class PlanStore {
       words: planWords(effects),
       proposer: proposerOf(effects),
       signed: consents.flatMap(({ author }) => withAccount(approversOf(effects), author)?.name ?? []),
+      awaited: othersAmong(missingApprovals(effects, consents).companies, this.#base),
       needed: consents.length + missingApprovals(effects, consents).count,
       untilMs: effects.plan.until * 1000,
     });

@@ -83,6 +83,7 @@ export function identityHandlers(member: Member): Handlers<'identity.'> {
       return { ...applied, pseudonyms, ...(delegate && { delegate }) };
     },
     'identity.application': () => membership.application(),
+    'identity.startingCoins': () => participant.pkg.startingCoins(),
     'identity.apply': async ({ realName, contact, roles }) => {
       const admission = await membership.apply({
         name: realName,

@@ -96,6 +96,15 @@ export class MemberAuthorities implements TradePkg {
     return (await authorities.ask((client, _, signal) => client.info(signal))).values.size >= authorities.panel.threshold;
   }
 
+  /** Returns the starting coins that most authorities grant. An authority that is offline or older counts as granting none. */
+  async startingCoins(): Promise<{ wei: string; isAgreed: boolean } | null> {
+    const authorities = this.listed();
+    const { values } = await authorities.ask((client, _, signal) => client.grantedCoins(this.#options.applicant, signal));
+    const granted = [...values.values()].filter((wei) => wei > 0n);
+    const same = largestGroup(granted, String);
+    return same.length === 0 ? null : { wei: String(same[0]), isAgreed: same.length >= authorities.panel.threshold };
+  }
+
   /** Sends the application to every authority. A majority must answer. Safe to repeat. */
   async apply(person: Applicant): Promise<Admission> {
     const { applicant, documents } = this.#options;

@@ -7,10 +7,10 @@ import { ChangeHandler, outcomeOf } from '../../../../../core/services/authority
 import type { Seat } from '../../../../../core/services/authority/changes/seats.ts';
 import type { AuthorityContext } from '../../../../../core/services/authority/context.ts';
 import { paymentPolicy } from '../../../../../core/services/authority/payment-policy.ts';
-import { StartingPayments } from '../../../../../core/services/authority/pkg/starting-payments.ts';
 import { Applications } from '../../../../../core/services/authority/pkg/state.ts';
 import { Proposals } from '../../../../../core/services/authority/proposals.ts';
 import { Signatures } from '../../../../../core/services/authority/signatures.ts';
+import { StartingSignatures } from '../../../../../core/services/authority/starting-signatures.ts';
 import { ServiceScheduler } from '../../../../../core/services/scheduler/service-scheduler.ts';
 import { deadlineAfter, STARTING_COINS_UNTIL } from '../../../../../core/sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/calls.ts';
@@ -47,7 +47,7 @@ async function authority() {
   const signatures = new Signatures(context, approvals);
   const collect = vi.spyOn(signatures, 'collect').mockResolvedValue({ isMade: false, missing: [] });
   const proposals = new Proposals(context, approvals, signatures);
-  signatures.addPolicy(paymentPolicy(context, new StartingPayments(context, approvals, proposals)));
+  signatures.addPolicy(paymentPolicy(context, new StartingSignatures(context, approvals)));
   const changes = new ChangeHandler(context, { follow: async () => state } as unknown as Seat, approvals, async () => undefined);
   const receive = (call: AuthoritiesCall, support?: string) => signatures.consider(call, support, alder.card.authority, []);
   return { approvals, signatures, proposals, changes, receive, collect, isMade, stop };

@@ -20,7 +20,7 @@ async function memberOwed(wei: bigint | null) {
   const majority = vi.fn<ConstructorParameters<typeof StartingCoins>[0]['majority']>(async () => null);
   const grantStartingCoins = vi.fn(async (_: Hex, granted: bigint) => granted);
   const coins = new StartingCoins({
-    authority: { grantStartingCoins },
+    authority: { grantStartingCoins, announceStartingCoins: vi.fn() },
     isShared: false,
     documents: new MemoryDocuments(),
     mutex: createQueue(),

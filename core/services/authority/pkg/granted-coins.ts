@@ -1,0 +1,28 @@
+/** Tells a member which starting coins the operator has granted. No payment depends on these routes. */
+import type { FastifyInstance } from 'fastify';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { startingCoinsSchema } from '../../../sharing/authorities/approvals.ts';
+import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
+import type { AuthorityContext } from '../context.ts';
+import { applicantOf } from './enrolments.ts';
+
+const documentOf = (applicationId: Hex) => `announced-coins-${applicationId.slice(2)}`;
+
+export function addGrantedCoinsRoutes(app: FastifyInstance, context: AuthorityContext): void {
+  const { applications, documents, requireOperator } = context;
+  // A sole operator's own program pays, so the authority knows that amount only from this announcement.
+  app.post('/v3/granted-coins', async (request) => {
+    await requireOperator(request);
+    const announced = readJsonBody(bodyBytes(request), startingCoinsSchema);
+    if (applications.byId(announced.applicationId) === undefined) throw applicationUnknown(announced.applicationId);
+    await documents.save(documentOf(announced.applicationId), startingCoinsSchema, announced);
+    return announced;
+  });
+  app.get('/v3/granted-coins', async (request) => {
+    const member = applications.byApplicant(await applicantOf(context, request));
+    if (member?.state !== 'approved') return { version: 3, wei: '0' };
+    const grant = member.startingCoins ?? (await documents.load(documentOf(member.applicationId), startingCoinsSchema));
+    return { version: 3, wei: grant?.wei ?? '0' };
+  });
+}

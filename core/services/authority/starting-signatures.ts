@@ -1,0 +1,78 @@
+/**
+ * Lets an authority sign only one payment of starting coins for each member (docs/spec/authorities.md).
+ * Invariant: the chosen call is on disk before its signature exists. It stays for good, because the signature never expires.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Hex } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { createQueue } from '../../base/task-queue.ts';
+import { APPROVAL_SECONDS, type Approval, paysStartingCoins } from '../../sharing/authorities/approvals.ts';
+import { type AuthoritiesCall, callSchema } from '../../sharing/authorities/calls.ts';
+import type { Approvals } from './approvals.ts';
+import { lacksComments } from './comments.ts';
+import type { AuthorityContext } from './context.ts';
+import { callRefused } from './signatures.ts';
+
+const documentOf = (account: Hex) => `signed-starting-coins-${account.slice(2)}`;
+
+export class StartingSignatures {
+  readonly #context: AuthorityContext;
+  readonly #approvals: Approvals;
+  readonly #mutex = createQueue();
+
+  constructor(context: AuthorityContext, approvals: Approvals) {
+    this.#context = context;
+    this.#approvals = approvals;
+  }
+
+  /** Whether a payment counts as starting coins. Release 0.1.0 proposes them as an ordinary payment, so its sender and time decide. */
+  async covers(call: AuthoritiesCall, proposer: Hex | undefined): Promise<boolean> {
+    if (paysStartingCoins(call)) return true;
+    const known = (await this.#approvals.list()).find((approval) => isDeepStrictEqual(approval.call, call));
+    if (known !== undefined) return known.isStartingCoins === true;
+    return (await this.#isInFirstWeek(call)) && lacksComments(this.#context, proposer);
+  }
+
+  /** Returns why the authority cannot sign these starting coins, or null if it can. */
+  async refusal(call: AuthoritiesCall): Promise<Sentence | null> {
+    const { documents, authorities } = this.#context;
+    const others = (calls: (AuthoritiesCall | undefined)[]) => calls.flatMap((one) => (isDeepStrictEqual(one, call) ? [] : (one ?? [])));
+    const signed = others(await Promise.all(this.#accountsOf(call).map((account) => documents.load(documentOf(account), callSchema))));
+    const proposed = others((await this.#proposalsBeside(call)).map((approval) => approval.call));
+    for (const other of [...signed, ...proposed])
+      if (await authorities?.isMade(other)) return say`the member has already received starting coins`;
+    return signed.length > 0 ? say`it has already signed other starting coins for this member` : null;
+  }
+
+  /** Runs before any call is signed. @throws AppError `CALL_REFUSED` */
+  async reserve(call: AuthoritiesCall): Promise<void> {
+    if (call.data !== '0x') return;
+    await this.#mutex(async () => {
+      const isProposed = (await this.#proposalsBeside(call)).some((approval) => isDeepStrictEqual(approval.call, call));
+      if (!isProposed && !paysStartingCoins(call)) return;
+      const refusal = await this.refusal(call);
+      if (refusal !== null) throw callRefused(refusal);
+      await this.#context.documents.save(documentOf(call.target), callSchema, call);
+    });
+  }
+
+  /** Whether the call was made before the first proposal of the member's starting coins expired. */
+  async #isInFirstWeek(call: AuthoritiesCall): Promise<boolean> {
+    const [first] = await this.#proposalsBeside(call);
+    if (first !== undefined) return (call.until - APPROVAL_SECONDS) * 1000 <= first.untilMs;
+    const grant = this.#context.applications.byPseudonym(call.target)?.startingCoins;
+    return grant !== undefined && grant.wei !== '0' && grant.stage !== 'proposed';
+  }
+
+  /** Returns the stored proposals of starting coins for the member whom `payment` pays. */
+  async #proposalsBeside(payment: AuthoritiesCall): Promise<Approval[]> {
+    const accounts = this.#accountsOf(payment);
+    return (await this.#approvals.history()).filter(
+      ({ call, isStartingCoins }) => call !== undefined && (isStartingCoins || paysStartingCoins(call)) && accounts.includes(call.target),
+    );
+  }
+
+  #accountsOf({ target }: AuthoritiesCall): Hex[] {
+    return this.#context.applications.byPseudonym(target)?.enrolments.map(({ enrolment }) => enrolment.pseudonym) ?? [target];
+  }
+}

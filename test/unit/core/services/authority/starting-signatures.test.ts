@@ -1,0 +1,118 @@
+/** Birch's authority decides when to sign starting coins. Three of the four companies are a majority, and their responses are scripted. */
+import { expect, it, vi } from 'vitest';
+import { paymentEffect } from '../../../../../core/adapters/chain/call-effects.ts';
+import { AppError } from '../../../../../core/base/app-error.ts';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+import { english } from '../../../../../core/base/sentence.ts';
+import { Approvals } from '../../../../../core/services/authority/approvals.ts';
+import type { AuthorityContext } from '../../../../../core/services/authority/context.ts';
+import { paymentPolicy } from '../../../../../core/services/authority/payment-policy.ts';
+import { Signatures } from '../../../../../core/services/authority/signatures.ts';
+import { StartingSignatures } from '../../../../../core/services/authority/starting-signatures.ts';
+import { viewOfProposal } from '../../../../../core/services/operator/proposals.ts';
+import { deadlineAfter, STARTING_COINS_UNTIL } from '../../../../../core/sharing/authorities/approvals.ts';
+import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/calls.ts';
+import { readNetworkFile } from '../../../../../core/sharing/network-file.ts';
+import { repeated } from '../../../../kit/network-file.ts';
+import { foundedState, paperCompany } from '../../../../kit/plan-scene.ts';
+import { MemoryDocuments } from '../../../../kit/services-scene.ts';
+
+const respond = vi.hoisted(() => vi.fn());
+vi.mock('../../../../../core/adapters/http/clients/authority.ts', async (original) => ({
+  ...(await original<object>()),
+  authorityConnection: ({ name }: { name: string }) => ({ requestJson: (sent: object) => respond(name, sent), giveUpIfSilent: vi.fn() }),
+}));
+
+const alder = paperCompany('Alder');
+const birch = paperCompany('Birch');
+/** This company runs 0.1.0. */
+const elder = paperCompany('Elder');
+const companies = [alder, birch, paperCompany('Cedar'), elder];
+const followed = readNetworkFile(foundedState(companies).file);
+const start = 2_000_000_000;
+const first = repeated('a1', 20);
+const second = repeated('a2', 20);
+const starting = (wei: bigint, to = first) => ({ ...paymentEffect(to, wei), until: STARTING_COINS_UNTIL });
+
+function authority(documents = new MemoryDocuments(), day = 0) {
+  const now = start + day * 86_400;
+  const state = { changes: 1, accounts: companies.map(({ account }) => account), threshold: 3, blockSeconds: now };
+  const enrolments = [first, second].map((pseudonym) => ({ enrolment: { pseudonym } }));
+  const context = {
+    documents,
+    followed,
+    keys: birch.keys,
+    clock: { nowMs: () => now * 1000 },
+    log: () => undefined,
+    authorities: { state: async () => state, isMade: async () => false },
+    provider: { getBalance: async () => 100n },
+    applications: { byPseudonym: () => ({ name: 'Mia', enrolments, startingCoins: { wei: '11', stage: 'granted' } }) },
+  } as unknown as AuthorityContext;
+  const approvals = new Approvals(context);
+  const signatures = new Signatures(context, approvals);
+  signatures.addPolicy(paymentPolicy(context, new StartingSignatures(context, approvals)));
+  const approving = new Set<string>();
+  /** The amounts whose signature has left the authority. */
+  const signed = new Set<string>();
+  respond.mockImplementation(async (name: string, { value }: { value: { call?: AuthoritiesCall; signatures: Hex[] } }) => {
+    if (value.call === undefined && name === 'Elder') throw new AppError('NOT_FOUND', { what: 'No.', consequence: 'No.', remedy: 'No.' });
+    if (value.call !== undefined && value.signatures.length > 0) signed.add(value.call.value);
+    return { signature: null, isApproved: approving.has(name) };
+  });
+  const approve = async (call: AuthoritiesCall, proposer = alder) => {
+    await signatures.consider(call, undefined, proposer.card.authority, []);
+    await approvals.decide(signatures.idOf(call), 'approved');
+    return signatures.collect(call);
+  };
+  const ordinary = (wei: bigint) => ({ ...paymentEffect(first, wei), until: deadlineAfter(now) });
+  return { documents, approvals, approving, signed, approve, ordinary };
+}
+
+it('signs no amount until a majority has approved it, and says whom it waits for', async () => {
+  const { approve, approving, approvals, signed } = authority();
+  await approve(starting(11n), birch);
+  await approve(starting(12n));
+  expect([...signed]).toEqual([]);
+  const awaited = (await approvals.list()).map((approval) => viewOfProposal(approval).waitsFor.join());
+  expect(awaited).toEqual(['Alder,Cedar,Elder', 'Cedar,Elder']);
+  approving.add('Cedar');
+  await approve(starting(12n));
+  expect([...signed]).toEqual(['12']);
+});
+
+it('signs only one of two amounts that get a majority at the same moment', async () => {
+  const { approve, approving, signed } = authority();
+  approving.add('Cedar');
+  await Promise.allSettled([approve(starting(11n)), approve(starting(12n))]);
+  expect(signed.size).toBe(1);
+});
+
+it('refuses another amount or pseudonym, also after a restart a year later', async () => {
+  const { approve, approving, documents } = authority();
+  approving.add('Cedar');
+  await approve(starting(11n));
+  for (const call of [starting(12n), starting(11n, second)])
+    await expect(authority(documents, 365).approve(call)).rejects.toThrow('already signed other starting coins');
+});
+
+it('takes the early payment of a company with 0.1.0 for the starting coins', async () => {
+  const { approve, approving, ordinary, signed } = authority();
+  await approve(ordinary(12n), elder);
+  expect([...signed]).toEqual([]);
+  approving.add('Cedar');
+  await approve(ordinary(12n), elder);
+  await expect(approve(starting(11n))).rejects.toThrow('already signed other starting coins');
+});
+
+it('signs further payments of an updated company at once, and those of 0.1.0 after a week', async () => {
+  const { approve, approving, approvals, ordinary, documents, signed } = authority();
+  approving.add('Cedar');
+  await approve(starting(11n));
+  await expect(approve(ordinary(5n), elder)).rejects.toThrow('already signed other starting coins');
+  await approve(ordinary(5n));
+  expect([...signed]).toEqual(['11', '5']);
+  expect(english((await approvals.list())[1]!.words)).toContain('in addition to its starting coins');
+  const later = authority(documents, 8);
+  await later.approve(later.ordinary(6n), elder);
+  expect([...later.signed]).toEqual(['6']);
+});
