@@ -114,6 +114,8 @@ export const contract = {
     z.strictObject({ links: z.array(pendingLinkView), invitations: z.array(pendingInvitationView) }),
   ),
   'app.discardLink': mainEvenLocked.action(linkRef, done),
+  'clock.show': main.query(nothing, z.strictObject({ jumpedDays: z.int() })),
+  'clock.confirm': main.action(nothing, done),
   'link.openFile': main.action(z.strictObject({ file: fileToken }), done),
   /** Selects the network file that an invitation carries. */
   'link.networkFile': main.query(linkRef, fileView),

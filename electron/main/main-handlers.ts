@@ -18,6 +18,7 @@ import { chosenLanguage } from '../language.ts';
 import type { AppView, SettingsView } from '../views.ts';
 import type { Backups } from './backups.ts';
 import type { MainHandlers } from './call-routing.ts';
+import { clockHandlers } from './clock-handlers.ts';
 import type { Collecting } from './collecting.ts';
 import { readLink } from './deep-links.ts';
 import type { Delegates } from './delegates.ts';
@@ -98,6 +99,7 @@ const filtersOf: Record<RequestOf<'file.choose'>['kind'], Electron.FileFilter[]>
 export function mainHandlers(parts: HandlerParts): MainHandlers {
   return {
     ...appHandlers(parts),
+    ...clockHandlers(parts),
     ...linkHandlers(parts),
     ...lockHandlers(parts),
     ...profileHandlers(parts),

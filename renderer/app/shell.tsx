@@ -12,6 +12,7 @@ import { OperatorLink } from '../features/network/operator-link.tsx';
 import { MissingRole } from '../features/roles/add-role.tsx';
 import { TasksDrawer } from '../features/tasks/index.tsx';
 import { clearToasts, NetworkRates, Page, PageHeader, Skeleton } from '../ui/index.ts';
+import { ClockJump } from './clock-jump.tsx';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailingServices } from './failing-services.tsx';
 import { MembershipProblem } from './membership-problem.tsx';
@@ -93,6 +94,7 @@ function Frame() {
       <main ref={main} tabIndex={-1} className={styles.main}>
         <SandboxWarning />
         <FailingServices />
+        <ClockJump />
         {trader !== null && <OldData />}
         {trader !== null && <MembershipProblem key={trader.id} />}
         <PendingLinks />
