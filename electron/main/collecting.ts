@@ -7,7 +7,7 @@ import type { Services } from './supervisor.ts';
 
 export interface CollectingPorts {
   readonly installation: Pick<Installation, 'state' | 'update'>;
-  readonly services: Pick<Services, 'stateOf'>;
+  readonly services: Pick<Services, 'stateOf' | 'isFailing'>;
   readonly power: Pick<Electron.PowerSaveBlocker, 'start' | 'stop'>;
   /** Called once when the supervisor gives up on a profile's delegate. */
   onFailing(profile: string): void;
@@ -58,7 +58,7 @@ export class Collecting {
     }
     for (const profile of this.#reports.keys()) {
       const state = services.stateOf(delegateId(profile));
-      if (state === 'running') this.#failing.delete(profile);
+      if (state === 'running' && !services.isFailing(delegateId(profile))) this.#failing.delete(profile);
       if (state !== 'failing' || this.#failing.has(profile)) continue;
       this.#failing.add(profile);
       onFailing(profile);

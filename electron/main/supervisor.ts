@@ -1,9 +1,11 @@
 /**
  * The supervisor starts, configures and connects the utility processes (services), and restarts them after a crash.
- * It stops restarting a service that keeps crashing.
  * Invariant: a call to an unavailable service fails with a clear error and never hangs.
  */
+
+import { systemTimers } from '../../core/adapters/system/system-clock.ts';
 import { AppError, isAppError } from '../../core/base/app-error.ts';
+import { Restarter } from '../../core/base/restarter.ts';
 import { english, say, sentenceOf } from '../../core/base/sentence.ts';
 import { type ErrorView, errorView } from '../../core/operations/shapes.ts';
 import { type Handlers, Link, type Port, viewOfError } from '../../core/services/hosting/link.ts';
@@ -51,14 +53,10 @@ export interface ServicePlan {
   readonly onEvent?: (event: string, value: unknown) => void;
 }
 
-/** The supervisor stops restarting a service after this many crashes within {@link deathsWindowMs}. */
+/** After this many crashes in a row, calls fail at once instead of waiting for the next restart. */
 const deathsMax = 4;
-const deathsWindowMs = 60_000;
-const restartDelayMs = { first: 250, max: 8_000 } as const;
 /** If a service has not stopped after this time, the supervisor kills it. */
 const stopMsMax = 10_000;
-/** The error code of a service that crashed too often. */
-const failingCode = 'SERVICE_FAILING';
 /** The events that services send, apart from log lines. */
 const eventNames = [
   ...operatorEvents,
@@ -81,12 +79,13 @@ interface Service {
   state: State;
   restarts: number;
   error: ErrorView | null;
-  deathsAtMs: number[];
+  readonly restarter: Restarter;
+  /** Whether the last start followed a crash. Only then is a failed start retried, because no user waits for its error. */
+  isAutomatic: boolean;
   process: ServiceProcess | undefined;
   link: Link | undefined;
   /** Resolves when the service has started and accepts calls. */
   ready: PromiseWithResolvers<Link>;
-  timer: NodeJS.Timeout | undefined;
   ended: PromiseWithResolvers<void> | undefined;
 }
 
@@ -118,9 +117,14 @@ export class Services {
     return this.#services.get(id)?.state ?? 'stopped';
   }
 
+  /** Also true for the short runs between repeated crashes. */
+  isFailing(id: string): boolean {
+    return this.stateOf(id) === 'failing' || (this.#services.get(id)?.restarter.failures ?? 0) >= deathsMax;
+  }
+
   /**
    * Starts a service if it is not running, and resolves when the service accepts calls.
-   * If the service's last start failed, this method tries again. If the service crashed too often, use {@link restart} instead.
+   * If the service's last start failed, this method tries again. Only {@link restart} shortens the pause after a crash.
    * @throws the AppError that prevents the service from running
    */
   async start(plan: ServicePlan): Promise<void> {
@@ -130,7 +134,7 @@ export class Services {
       await known.ended?.promise;
       return this.start(plan);
     }
-    if (known !== undefined && (known.state !== 'failing' || known.error?.code === failingCode)) {
+    if (known !== undefined && (known.state !== 'failing' || known.isAutomatic)) {
       await known.ready.promise;
       return;
     }
@@ -139,11 +143,11 @@ export class Services {
       state: 'starting',
       restarts: 0,
       error: null,
-      deathsAtMs: [],
+      restarter: new Restarter(systemTimers, () => this.#launch(service, true)),
+      isAutomatic: false,
       process: undefined,
       link: undefined,
       ready: newReady(),
-      timer: undefined,
       ended: undefined,
     };
     this.#services.set(plan.id, service);
@@ -172,16 +176,15 @@ export class Services {
   async restart(id: string): Promise<void> {
     const service = this.#services.get(id);
     if (service === undefined) throw notRunning(id);
-    // A restart by the user resets the crash count.
-    service.deathsAtMs = [];
-    if (service.state !== 'failing') {
-      // `#ended` starts the service again when the process exits.
-      service.process?.kill();
-      return;
-    }
+    if (service.state === 'stopped') return;
+    service.restarter.reset();
+    // `#ended` starts the service again when the process exits.
+    if (service.state === 'running') return void service.process?.kill();
+    if (service.state === 'failing') service.ready = newReady();
+    service.state = service.restarts > 0 ? 'restarting' : 'starting';
     service.error = null;
-    service.ready = newReady();
-    this.#launch(service);
+    if (service.process === undefined) this.#launch(service);
+    else service.process.kill();
     await service.ready.promise;
   }
 
@@ -197,7 +200,7 @@ export class Services {
   async stop(id: string): Promise<void> {
     const service = this.#services.get(id);
     if (service === undefined) return;
-    clearTimeout(service.timer);
+    service.restarter.reset();
     service.state = 'stopped';
     service.ready.reject(notRunning(id));
     this.#changed();
@@ -217,16 +220,17 @@ export class Services {
     await Promise.all(ids.map((id) => this.stop(id)));
   }
 
-  #launch(service: Service): void {
+  #launch(service: Service, isAutomatic = false): void {
     const { plan } = service;
-    service.state = service.restarts > 0 ? 'restarting' : 'starting';
+    service.isAutomatic = false;
     let configuration: unknown;
     try {
       configuration = plan.configuration();
     } catch (error) {
-      this.#giveUp(service, viewOfError(error), error);
+      this.#showFailure(service, error);
       return;
     }
+    service.isAutomatic = isAutomatic;
     const child = this.#ports.fork(plan.program ?? plan.kind, plan.id);
     const link = new Link(child, { ...this.#ports.handlers, ...plan.handlers });
     service.process = child;
@@ -245,6 +249,7 @@ export class Services {
     link.call('start', configuration).then(
       () => {
         if (service.process !== child || service.state === 'stopped') return;
+        if (service.state === 'failing') service.ready = newReady();
         service.state = 'running';
         service.error = null;
         this.#logs.add(plan.id, 'started');
@@ -254,8 +259,7 @@ export class Services {
       },
       (error: unknown) => {
         if (service.process !== child || service.state === 'stopped' || isAppError(error, 'SERVICE_ENDED')) return;
-        // Do not restart a service that reported a startup error, because it would fail in the same way.
-        this.#giveUp(service, viewOfError(error), error);
+        this.#showFailure(service, error);
         child.kill();
       },
     );
@@ -267,7 +271,8 @@ export class Services {
     this.#logs.add(service.plan.id, `fatal error: ${error === undefined ? 'no reason given' : `${error.code}: ${english(error.what)}`}`);
   }
 
-  #giveUp(service: Service, view: ErrorView, error: unknown): void {
+  #showFailure(service: Service, error: unknown): void {
+    const view = viewOfError(error);
     service.state = 'failing';
     service.error = view;
     this.#logs.add(service.plan.id, `cannot start: ${view.code}: ${english(view.what)}`);
@@ -282,24 +287,18 @@ export class Services {
     service.link = undefined;
     service.plan.onEvent?.('ended', null);
     service.ended?.resolve();
-    if (service.state === 'stopped' || service.state === 'failing') return;
-    const nowMs = Date.now();
+    if (service.state === 'stopped' || (service.state === 'failing' && !service.isAutomatic)) return;
     this.#logs.add(service.plan.id, `ended unexpectedly with code ${code}`);
-    service.deathsAtMs = [...service.deathsAtMs.filter((atMs) => nowMs - atMs < deathsWindowMs), nowMs];
-    const deaths = service.deathsAtMs.length;
+    service.restarts++;
+    service.restarter.failed();
+    if (service.state === 'failing') return;
     // If the service was running, `ready` is already resolved. Replace it, so that new calls wait for the restart.
     // If the service was still starting, keep `ready`, because callers are already waiting on it.
     if (service.state === 'running') service.ready = newReady();
-    if (deaths >= deathsMax) {
-      const error = failing(service.plan.kind, deaths, service.error);
-      this.#giveUp(service, viewOfError(error), error);
-      return;
-    }
-    service.restarts++;
     service.state = 'restarting';
-    this.#changed();
-    const delayMs = Math.min(restartDelayMs.max, restartDelayMs.first * 2 ** (deaths - 1));
-    service.timer = setTimeout(() => this.#launch(service), delayMs);
+    const { failures } = service.restarter;
+    if (failures >= deathsMax) this.#showFailure(service, failing(service.plan.kind, failures, service.error));
+    else this.#changed();
   }
 
   /** Connects `service` to a peer, if that peer is running. */
@@ -334,9 +333,9 @@ function ended(kind: ServiceKind): AppError {
 
 function failing(kind: ServiceKind, deaths: number, reason: ErrorView | null): AppError {
   return new AppError(
-    failingCode,
+    'SERVICE_FAILING',
     {
-      what: say`A background service of Vouchsafe (${serviceWords(kind)}) ended ${deaths} times within a minute, so it is not restarted.${reason === null ? '' : say` ${sentenceOf(reason.what)}`}`,
+      what: say`A background service of Vouchsafe (${serviceWords(kind)}) ended ${deaths} times in a row. Vouchsafe keeps trying to start it.${reason === null ? '' : say` ${sentenceOf(reason.what)}`}`,
       consequence: 'Only the features that need this service are unavailable. Your saved data is safe.',
       remedy:
         'Open "Services and logs" in Settings and start this service again. If it still fails, save the diagnostics under "About" and report the fault.',

@@ -98,7 +98,9 @@ async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Se
     isOverdue: false,
   }));
   return [
-    ...(parts.some(({ state }) => state === 'failing') ? [say`A part of your network is down`] : []),
+    ...(parts.some(({ state, service }) => state === 'failing' || ports.services.isFailing(service))
+      ? [say`A part of your network is down`]
+      : []),
     ...(full.includes(true) ? [say`A storage node has used 80 % of a quota`] : []),
     ...(schedule?.failure ? [say`A scheduled backup failed`] : []),
     ...(schedule?.isOverdue && !schedule.failure ? [say`A backup is overdue`] : []),

@@ -24,26 +24,28 @@ export async function killService(app: ElectronApplication, service: ServiceKind
   for (const pid of pids) process.kill(pid, 'SIGKILL');
 }
 
-/** Kills a service after each restart, until the app's supervisor stops restarting it. Returns the number of kills. */
-export async function killAtEachStart({ app, window }: RunningApp, id: string): Promise<number> {
-  const killed = new Set<number>();
+/** Kills a service now and at each start, and waits until it counts as failing. Returns a function that ends the killing. */
+export async function killAtEachStart({ app, window }: RunningApp, id: string): Promise<() => Promise<void>> {
+  const killing = await app.evaluateHandle(({ utilityProcess }, name) => {
+    const { fork } = utilityProcess;
+    const state = { isOn: true };
+    utilityProcess.fork = (program, args, options) => {
+      const child = fork.call(utilityProcess, program, args, options);
+      if (state.isOn && options?.serviceName === name) child.once('spawn', () => process.kill(child.pid as number, 'SIGKILL'));
+      return child;
+    };
+    return state;
+  }, `vouchsafe-${id}`);
+  await killService(app, id);
   await until(
-    `the supervisor to stop restarting ${id}`,
-    async () => {
-      for (const pid of await pidsOf(app, id)) {
-        if (killed.has(pid)) continue;
-        killed.add(pid);
-        try {
-          process.kill(pid, 'SIGKILL');
-        } catch {
-          killed.delete(pid); // the process has already exited
-        }
-      }
-      return (await ask(window, 'app.services', {})).find((service) => service.id === id)?.state;
-    },
-    (state) => state === 'failing',
+    `${id} to count as failing`,
+    () => ask(window, 'app.services', {}),
+    (services) => services.some((service) => service.id === id && service.state === 'failing'),
   );
-  return killed.size;
+  return () =>
+    killing.evaluate((state) => {
+      state.isOn = false;
+    });
 }
 
 /**

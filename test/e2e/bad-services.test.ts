@@ -9,7 +9,7 @@ import { start as startValidator, type Validator } from '../../core/services/val
 import { alone } from '../kit/local-proposer.ts';
 import { alertOf } from './alert.ts';
 import { launch, picture } from './app.ts';
-import { killAtEachStart, pidsOf } from './app-processes.ts';
+import { killAtEachStart } from './app-processes.ts';
 import { ask, until } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { launchSample, type SampleApp } from './sample-app.ts';
@@ -35,13 +35,13 @@ describe('a service that crashes at each start', () => {
     const { window, app } = running;
     const id = `vault-${sample.owner}`;
     const before = await ask(window, 'dataset.list', {});
-    expect(await killAtEachStart(running, id)).toBe(4);
+    const endKilling = await killAtEachStart(running, id);
     // The error appears at the top of every screen, even a screen with cached data. Calls from the window do not restart the vault.
     await open('My data');
     expect(await alertOf(window, 'SERVICE_FAILING')).toMatch(/ended 4 times.*Your saved data is safe.*Services and logs/s);
     await picture(app, 'service-failing');
     for (let question = 0; question < 5; question++) await expect(ask(window, 'dataset.list', {})).rejects.toThrow('SERVICE_FAILING');
-    expect(await pidsOf(app, id)).toEqual([]);
+    expect(await stateOf(id)).toMatchObject({ state: 'failing' });
     // Another profile works meanwhile.
     await ask(window, 'profile.switch', { profileId: sample.consumer });
     expect((await ask(window, 'network.status', {})).online).toBe(true);
@@ -51,6 +51,7 @@ describe('a service that crashes at each start', () => {
     await alertOf(window, 'SERVICE_FAILING');
     await picture(app, 'service-failing-settings');
     await window.getByRole('button', { name: 'Restart', exact: true }).click();
+    await endKilling();
     await until(
       'the vault',
       () => stateOf(id),
@@ -62,11 +63,12 @@ describe('a service that crashes at each start', () => {
 
   test('if the data process keeps crashing, the app shows a clear error, and other features keep working', async () => {
     const { window } = running;
-    expect(await killAtEachStart(running, 'data')).toBe(4);
+    const endKilling = await killAtEachStart(running, 'data');
     const { token } = await ask(window, 'file.sample', {});
     await expect(ask(window, 'file.inspect', { file: token })).rejects.toThrow('SERVICE_FAILING');
     expect((await ask(window, 'network.status', {})).online).toBe(true);
     await window.getByRole('alert').filter({ hasText: 'SERVICE_FAILING' }).getByRole('button', { name: 'Try again' }).click();
+    await endKilling();
     await until(
       'the process',
       () => stateOf('data'),
@@ -78,12 +80,13 @@ describe('a service that crashes at each start', () => {
   test('the network is shown as partly running while a proxy fails, and a button restarts the proxy', async () => {
     const { window } = running;
     const id = `proxy-${network}-1`;
-    await killAtEachStart(running, id);
+    const endKilling = await killAtEachStart(running, id);
     await handsAt(window).become('Operator');
     await window.getByText('SERVICE_FAILING').first().waitFor();
     await window.getByText('If one more storage node fails, nobody can make an offer.').waitFor();
     await picture(running.app, 'proxy-failing');
     await window.getByRole('button', { name: 'Start all parts' }).click();
+    await endKilling();
     await until(
       'the proxy',
       () => stateOf(id),

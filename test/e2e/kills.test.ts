@@ -119,7 +119,7 @@ describe('kill -9', () => {
     const more = await importFewRows(running, 'More rows', 45);
     const sharing = interrupted(ask(window, 'dataset.publish', { datasetId: more }));
     await at('dataset.publish', ({ progress }) => progress !== null);
-    await killAtEachStart(running, group);
+    const endKilling = await killAtEachStart(running, group);
     await sharing;
     await recorded(window, more);
     const { recordedInBlock } = await ask(window, 'dataset.get', { datasetId: more });
@@ -128,6 +128,7 @@ describe('kill -9', () => {
     await record(window, await importFewRows(running, 'Rows that three groups record', 46));
     expect((await ask(window, 'app.services', {})).find(({ id }) => id === group)?.state).toBe('failing');
     await picture(app, 'killed-group');
+    await endKilling();
     await ask(window, 'app.restartService', { id: group });
     for (const member of [1, 2, 3])
       await until(

@@ -2,13 +2,12 @@
 
 import type { ChildProcess } from 'node:child_process';
 import type { AppError } from '../../base/app-error.ts';
+import { Restarter } from '../../base/restarter.ts';
 import type { LocalizedText } from '../../base/sentence.ts';
 import { startOwnProcess } from '../system/own-process.ts';
+import { systemTimers } from '../system/system-clock.ts';
 import { errorOf } from './source-fault.ts';
 import type { SourceNews, SourceOrder } from './source-process.ts';
-
-const PAUSE_MS = 500;
-const PAUSE_MS_MAX = 60_000;
 
 export interface SourceWatch {
   onArrival(): void;
@@ -30,8 +29,7 @@ export class SourceChild {
   /** For each order that is not yet answered, those who wait for it. Before the process is ready, all wait for its first order. */
   #waiting: (() => void)[][] = [];
   #exited = Promise.resolve();
-  #restart: NodeJS.Timeout | undefined;
-  #pauseMs = PAUSE_MS;
+  readonly #restarter = new Restarter(systemTimers, () => this.#start());
 
   constructor(order: SourceOrder, watch: SourceWatch) {
     this.#order = order;
@@ -53,7 +51,7 @@ export class SourceChild {
   /** Kills the process. That loses nothing, because a source acknowledges only what is on disk. */
   stop(): Promise<void> {
     this.isStopped = true;
-    clearTimeout(this.#restart);
+    this.#restarter.reset();
     this.#child?.kill('SIGKILL');
     return this.#exited;
   }
@@ -63,7 +61,6 @@ export class SourceChild {
   }
 
   #start(): void {
-    const sinceMs = performance.now();
     const child = startOwnProcess('source', [], ['ignore', 'ignore', 'ignore', 'ipc']);
     this.#child = child;
     this.#waiting = [[]];
@@ -94,10 +91,8 @@ export class SourceChild {
         this.#isReady = false;
         this.facts = [];
         if (!this.isStopped) {
+          this.#restarter.failed();
           this.#show(false, (this.isRunning ? null : reported) ?? errorOf({ fault: reason || String(signal ?? code) }));
-          if (performance.now() - sinceMs > PAUSE_MS_MAX) this.#pauseMs = PAUSE_MS;
-          this.#restart = setTimeout(() => this.#start(), this.#pauseMs);
-          this.#pauseMs = Math.min(2 * this.#pauseMs, PAUSE_MS_MAX);
         }
         for (const waiting of this.#waiting.splice(0).flat()) waiting();
         resolve();

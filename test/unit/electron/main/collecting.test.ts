@@ -22,7 +22,12 @@ function setUp() {
     state: { profiles: [{ id: 'ada', delegate: '0x11' }], waiting: {} } as InstallationState,
     update: (change: object): void => void Object.assign(installation.state, change),
   };
-  const collecting = new Collecting({ installation, services: { stateOf: () => state }, power, onFailing });
+  const collecting = new Collecting({
+    installation,
+    services: { stateOf: () => state, isFailing: () => state === 'failing' },
+    power,
+    onFailing,
+  });
   const become = (next: typeof state, entries?: HealthEntryView[], trades = none) => {
     state = next;
     if (entries !== undefined) collecting.note('ada', { ...trades, ...reportOf(entries) });

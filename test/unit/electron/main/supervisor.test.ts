@@ -131,25 +131,49 @@ test('a pending call fails with a clear error if its service crashes', async () 
   await failed;
 });
 
-test('a service is not restarted after its fourth crash, and other services continue', async () => {
-  const { services, forked, logs } = supervisor((kind) => (kind === 'prover' ? dying : obedient));
+test('a service counts as failing after its fourth crash, and recovers by itself while others continue', async () => {
+  let behaviour = dying;
+  const { services, forked, logs } = supervisor((kind) => (kind === 'prover' ? behaviour : obedient));
   await services.start(plan());
   const failed = expect(services.start(plan({ id: 'prover', kind: 'prover' }))).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
-  await vi.advanceTimersByTimeAsync(120_000);
+  await vi.advanceTimersByTimeAsync(2000);
   await failed;
   expect(forked.length).toBe(1 + 4);
   expect(services.stateOf('prover')).toBe('failing');
   expect(services.views()[1]?.error?.code).toBe('SERVICE_FAILING');
   await expect(services.call('prover', 'perform', {})).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
   expect(await services.call('data', 'file.try', {})).toBe('file.try');
-  // Calls from a window do not restart a failed service. Only an explicit restart does.
+  // Calls from a window do not restart a failed service. Only an explicit restart shortens the pause.
   await expect(services.start(plan({ id: 'prover', kind: 'prover' }))).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
   expect(forked.length).toBe(1 + 4);
   const failedAgain = expect(services.startAnew(plan({ id: 'prover', kind: 'prover' }))).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
-  await vi.advanceTimersByTimeAsync(120_000);
+  await vi.advanceTimersByTimeAsync(2000);
   await failedAgain;
   expect(forked.length).toBe(1 + 4 + 4);
   expect(logs.lines('prover').length).toBeGreaterThan(3);
+  await vi.advanceTimersByTimeAsync(3_600_000);
+  expect(services.stateOf('prover')).toBe('failing');
+  expect(forked.length).toBeLessThan(140);
+  behaviour = obedient;
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(await services.call('prover', 'perform', {})).toBe('perform');
+  expect(services.isFailing('prover')).toBe(false);
+});
+
+test('a start-up error after a crash is retried until the service runs or is stopped', async () => {
+  let behaviour = obedient;
+  const { services, forked } = supervisor(() => behaviour);
+  await services.start(plan());
+  behaviour = refusing;
+  forked[0]?.die();
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(services.views()).toMatchObject([{ state: 'failing', error: { code: 'HOME_IN_USE' } }]);
+  behaviour = obedient;
+  await vi.advanceTimersByTimeAsync(30_000);
+  expect(services.views()).toMatchObject([{ state: 'running', error: null }]);
+  forked.at(-1)?.die();
+  await services.stop('data');
+  expect(vi.getTimerCount()).toBe(0);
 });
 
 test('crashes that are far apart do not mark a service as failed', async () => {
@@ -210,11 +234,11 @@ test('the error of a failed service includes the reason that the service reporte
     const process = forked.at(-1);
     process?.notify('failed', { code: 'DISK_FULL', what: 'The disk is full.', consequence: 'None.', remedy: 'Make room.', data: {} });
     process?.die();
-    await vi.advanceTimersByTimeAsync(10_000);
+    await vi.advanceTimersByTimeAsync(1500);
   }
   const error = services.views()[0]?.error;
   expect(error?.code).toBe('SERVICE_FAILING');
-  expect(english(error?.what ?? '')).toMatch(/not restarted\. The disk is full\.$/);
+  expect(english(error?.what ?? '')).toMatch(/trying to start it\. The disk is full\.$/);
   await expect(services.call('data', 'file.try', {})).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
 });
 

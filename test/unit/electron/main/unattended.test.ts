@@ -15,7 +15,7 @@ test("notifies of a nearly used quota of a node's second storage node", async ()
   });
   const notice = Promise.withResolvers<{ title: Sentence }>();
   watchNetworks({
-    services: { stateOf: () => 'running', call },
+    services: { stateOf: () => 'running', isFailing: () => false, call },
     installation: { state: { networks: [{ id: 'forest', name: 'Forest', wanted: true, stage: 'ready' }] } },
     places: { network: () => home },
     notify: notice.resolve,
