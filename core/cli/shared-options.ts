@@ -7,6 +7,7 @@ export const passphraseFileVariable = 'VOUCHSAFE_PASSPHRASE_FILE';
 
 const passphraseFiles = {
   passphrase: `read the passphrase from the first line of this file (env: ${passphraseFileVariable})`,
+  'new-passphrase': 'read the new passphrase from the first line of this file',
   'backup-passphrase': "read the backup's passphrase from the first line of this file",
   'delegate-passphrase': "read the delegate's passphrase from the first line of this file",
 };

@@ -10,7 +10,7 @@ import { chmod, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { z } from 'zod';
-import { AppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { fromHex, type Hex, isHex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -22,13 +22,24 @@ import {
   type SealingPorts,
   sealDocument,
 } from '../../crypto/sealed-document.ts';
-import { clearPartialFiles, flushFolder, ifWritable, partialSuffix, writeFileAtomically, writing } from '../system/atomic-file.ts';
+import {
+  clearPartialFiles,
+  flushFolder,
+  ifWritable,
+  partialSuffix,
+  renameDurably,
+  writeFileAtomically,
+  writing,
+} from '../system/atomic-file.ts';
 import { subkey } from '../system/keyed-file.ts';
 import { systemSealing } from './argon2id.ts';
+import { clearStaging } from './backup-staging.ts';
 import { DocumentMemory } from './document-memory.ts';
 import { type HomeLock, lockFileName, lockHome } from './home-lock.ts';
 
 const homeKeyName = 'home-key';
+/** The home key under a new passphrase, while that is being changed. No document can have this name. */
+const nextKeyName = 'home-key.next';
 const suffix = '.sealed';
 /** The maximum number of attempts to read a consistent snapshot while another process writes to the home. */
 const readingsMax = 1000;
@@ -116,6 +127,7 @@ export class HomeStore {
     return HomeStore.#locked(folder, async (homeLock) => {
       const key = await readHomeKey(folder, ports, lock);
       await ifWritable(() => clearPartialFiles(folder));
+      await clearStaging(folder);
       return new HomeStore(folder, ports, homeLock, key);
     });
   }
@@ -125,6 +137,7 @@ export class HomeStore {
     await requireHome(folder);
     return HomeStore.#locked(folder, async (homeLock) => {
       await ifWritable(() => clearPartialFiles(folder));
+      await clearStaging(folder);
       return new HomeStore(folder, systemSealing, homeLock, key.slice());
     });
   }
@@ -315,6 +328,24 @@ export async function shareHomeKey(source: string, folder: string): Promise<void
   await writeFileAtomically(pathOf(folder, homeKeyName), await sealedHomeKey(source));
 }
 
+/**
+ * Seals the keys of these homes with `next`. The caller must hold their locks, and `current` must open them all.
+ * Invariant: at every moment, one of the two opens all homes. No old key file is replaced until every home has its new one.
+ */
+export async function resealHomeKeys(folders: readonly string[], current: DocumentLock, next: DocumentLock): Promise<void> {
+  const homes: { readonly folder: string; readonly key: Hex; readonly name: string }[] = [];
+  for (const folder of folders) homes.push({ folder, ...(await openHomeKey(folder, systemSealing, current)) });
+  const finish = (folder: string) => writing(folder, () => renameDurably(pathOf(folder, nextKeyName), pathOf(folder, homeKeyName)));
+  // After an interrupted change, `current` may depend on the files that this change overwrites.
+  for (const { folder, name } of homes) if (name === nextKeyName) await finish(folder);
+  // Homes that share a key also share its sealed form, which then opens once for all.
+  for (const [key, sharing] of Map.groupBy(homes, (home) => home.key)) {
+    const sealed = await sealDocument(systemSealing, homeKeyName, next, { version: 1, key });
+    for (const { folder } of sharing) await writeFileAtomically(pathOf(folder, nextKeyName), sealed);
+  }
+  for (const folder of folders) await finish(folder);
+}
+
 /** Returns the file name of a document. */
 export function documentFile(name: string): string {
   return name + suffix;
@@ -341,7 +372,7 @@ async function requireOwnFolder(folder: string): Promise<void> {
   );
 }
 
-async function requireHome(folder: string): Promise<void> {
+export async function requireHome(folder: string): Promise<void> {
   if (await HomeStore.exists(folder)) return;
   throw new AppError(
     'HOME_MISSING',
@@ -420,9 +451,24 @@ async function writeHomeKey(folder: string, ports: SealingPorts, lock: DocumentL
 }
 
 async function readHomeKey(folder: string, ports: SealingPorts, lock: DocumentLock): Promise<Uint8Array> {
-  const sealed = readOrNull(folder, homeKeyName);
+  return fromHex((await openHomeKey(folder, ports, lock)).key);
+}
+
+/** Also returns the name of the file that `lock` has opened. */
+async function openHomeKey(
+  folder: string,
+  ports: SealingPorts,
+  lock: DocumentLock,
+  name = homeKeyName,
+): Promise<{ key: Hex; name: string }> {
+  const sealed = readOrNull(folder, name);
   assert(sealed !== null, 'the home key must still exist');
-  return fromHex(parseDocument(homeKeyName, homeKeyDocument, await openDocument(ports, homeKeyName, lock, sealed)).key);
+  try {
+    return { key: parseDocument(homeKeyName, homeKeyDocument, await openDocument(ports, homeKeyName, lock, sealed)).key as Hex, name };
+  } catch (error) {
+    if (name === nextKeyName || !isAppError(error, 'SEALED_WRONG_PASSPHRASE') || !existsSync(pathOf(folder, nextKeyName))) throw error;
+    return openHomeKey(folder, ports, lock, nextKeyName);
+  }
 }
 
 /** Returns the paths of the invalid fields. Zod's own message is not used, because it may quote a secret value. */

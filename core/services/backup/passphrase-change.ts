@@ -1,0 +1,53 @@
+/** Changes the passphrase of a home, or of all homes of a node or network. Their keys stay the same. */
+import { realpath } from 'node:fs/promises';
+import { dirname, join, relative, sep } from 'node:path';
+import { isNetworkHome } from '../../adapters/home/backup-manifest.ts';
+import { type HomeLock, lockHome } from '../../adapters/home/home-lock.ts';
+import { HomeStore, requireHome, resealHomeKeys } from '../../adapters/home/home-store.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { type DocumentLock, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
+import { isNode } from '../company/node-folder.ts';
+import { homesIn } from './content.ts';
+
+/**
+ * Returns the number of homes. The same call finishes a change that was interrupted.
+ * @throws AppError `HOME_MISSING`, `HOME_IN_USE`, `HOME_PART_OF_NODE`, `SEALED_*`, `PASSPHRASE_*`, `DISK_*`
+ */
+export async function changePassphrase(folder: string, current: DocumentLock, next: DocumentLock): Promise<number> {
+  if ('passphrase' in next) requireAcceptablePassphrase(next.passphrase);
+  const homes = await homesAt(folder);
+  const locks: HomeLock[] = [];
+  try {
+    // A running program keeps the old passphrase, and would fail when it next opens a home.
+    if (isNode(folder)) locks.push(lockHome(folder, 'node.lock'));
+    for (const home of homes) locks.push(lockHome(home));
+    await resealHomeKeys(homes, current, next).catch((error: unknown) => {
+      if (!isAppError(error, 'SEALED_WRONG_PASSPHRASE')) throw error;
+      // An interrupted change may have come so far that only the new passphrase opens all homes.
+      return resealHomeKeys(homes, next, next);
+    });
+    return homes.length;
+  } finally {
+    for (const lock of locks) lock.release();
+  }
+}
+
+async function homesAt(folder: string): Promise<string[]> {
+  const homes: string[] = [];
+  for (const name of await homesIn(folder)) if (await HomeStore.exists(join(folder, name))) homes.push(join(folder, name));
+  if (homes.length > 0 && !(await HomeStore.exists(folder))) return homes;
+  await requireHome(folder);
+  const home = await realpath(folder);
+  for (const parent of [dirname(home), dirname(dirname(home))])
+    if (isNode(parent) && isNetworkHome(relative(parent, home).replaceAll(sep, '/'))) throw partOfNode(parent);
+  return [folder];
+}
+
+function partOfNode(node: string): AppError {
+  return new AppError('HOME_PART_OF_NODE', {
+    what: say`This home belongs to the node in ${node}, whose homes share one passphrase.`,
+    consequence: 'Nothing was changed.',
+    remedy: "Repeat the command with the node's folder.",
+  });
+}
