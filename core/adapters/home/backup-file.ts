@@ -518,7 +518,7 @@ function sourceChanged(path: string): AppError {
     {
       what: say`The file ${path} changed while the backup was being written.`,
       consequence: 'No backup was made. An existing backup with this name is unchanged.',
-      remedy: 'Save the backup again. If this repeats, the disk of the home is failing.',
+      remedy: 'Save the backup again. If this repeats, stop the programs that use the home during the backup.',
     },
     { data: { path } },
   );

@@ -1,14 +1,14 @@
 /** A temporary file for sorting rows. The file is encrypted with a key that exists only in memory, so a crash leaves no readable data. */
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Scratch } from '../../dataset/import/rows/scratch.ts';
 import { KeyedFile, randomKey } from '../system/keyed-file.ts';
+import { largeTemporaryFolder } from '../system/temporary-folder.ts';
 
 /** @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export async function withScratchFile(work: (scratch: Scratch) => Promise<void>, signal: AbortSignal | undefined): Promise<void> {
-  const path = join(tmpdir(), `vouchsafe-sort-${randomUUID()}`);
+  const path = join(largeTemporaryFolder(), `vouchsafe-sort-${randomUUID()}`);
   const file = await KeyedFile.create(path, randomKey());
   try {
     // Delete the file at once. The open file stays usable, and the system frees its disk space even if the process is killed.

@@ -3,7 +3,6 @@
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdtemp, rm, stat } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -11,6 +10,7 @@ import { hasSocket } from '../../adapters/home/home-socket.ts';
 import type { InputFile } from '../../adapters/import/input-file.ts';
 import { partialSuffix } from '../../adapters/system/atomic-file.ts';
 import { KeyedFile, randomKey } from '../../adapters/system/keyed-file.ts';
+import { largeTemporaryFolder } from '../../adapters/system/temporary-folder.ts';
 import { cancelled } from '../../dataset/import/refusals.ts';
 import { stopSignals } from '../stop-signals.ts';
 
@@ -37,7 +37,7 @@ export async function withFiles<Result>(
     stopped.abort(cancelled());
   };
   for (const signal of stopSignals) process.once(signal, stop);
-  const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-'));
+  const folder = await mkdtemp(join(largeTemporaryFolder(), 'vouchsafe-'));
   // A home removes leftover files with such names when it is opened.
   const copies = paths.map(() => resolve(home !== undefined && hasSocket(home) ? home : folder, `.piped.${randomUUID()}${partialSuffix}`));
   try {

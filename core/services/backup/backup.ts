@@ -5,10 +5,8 @@
  * Invariant: a restore writes to a temporary folder, and gives that folder its final name only after verifying all of the content.
  */
 
-import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, rmdir, statfs } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { systemSealing } from '../../adapters/home/argon2id.ts';
 import { type BackupOptions, type BackupSink, readBackup, writeBackup } from '../../adapters/home/backup-file.ts';
@@ -22,6 +20,7 @@ import {
   keyOfDocuments,
   kindOfBackup,
 } from '../../adapters/home/backup-manifest.ts';
+import { Staging } from '../../adapters/home/backup-staging.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { documentFile, HomeStore, shareHomeKey } from '../../adapters/home/home-store.ts';
 import { restoringSuffix } from '../../adapters/home/interrupted-restores.ts';
@@ -29,7 +28,7 @@ import { behindLinks, flushFolder, renameDurably, writeFileAtomically, writing }
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
-import { AppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
@@ -105,13 +104,14 @@ export async function saveBackup(
     /** Where the backup will be kept, if `path` is temporary. */
     readonly knownAs?: string;
   } = {},
+  attemptsLeft = 2,
 ): Promise<{ bytes: number; summary: BackupSummary }> {
   requireAcceptablePassphrase(passphrase);
   const { signal, ciphertexts = true, cost } = options;
   const createdAtMs = systemClock.nowMs();
   // Read first, so a share that arrives during the backup does not count as saved.
   const share = await shareIn(opened.folder);
-  const staging = join(tmpdir(), `vouchsafe-backup-${randomUUID()}`);
+  const staging = new Staging(opened.folder, dirname(await behindLinks(resolve(path))));
   try {
     const { owner, documents, sources: found } = await contentOf(opened, staging);
     const { kind } = owner;
@@ -135,9 +135,13 @@ export async function saveBackup(
     if (options.knownAs === undefined && (kind === 'pkg' || kind === 'network'))
       await noteLastBackup(opened.folder, 'manual', { savedAtMs: createdAtMs, share });
     return { bytes, summary: summaryOf(kind, { createdAtMs, files: inputs }) };
+  } catch (error) {
+    const hasChanged = isAppError(error) && ['BACKUP_SOURCE_CHANGED', 'FILE_NOT_READABLE'].includes(error.code);
+    if (!hasChanged || !staging.hasLooseFiles || attemptsLeft === 0) throw error;
   } finally {
-    await rm(staging, { recursive: true, force: true });
+    await staging.remove();
   }
+  return saveBackup(opened, path, passphrase, options, attemptsLeft - 1);
 }
 
 /** Reads only the manifest of a backup. @throws the errors of {@link readBackup} */

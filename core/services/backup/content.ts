@@ -1,16 +1,17 @@
 /**
  * Selects the files for the backup of a home, or of all homes of a network.
- * Files that can change during the backup are copied first, so that the backup is consistent.
+ * Files that can change during the backup are linked or copied first, so that the backup is consistent.
  */
 import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { existsSync, statSync } from 'node:fs';
+import { readdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
+import { setImmediate as breathe, setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import { systemSealing } from '../../adapters/home/argon2id.ts';
 import type { BackupInput, BackupOwner } from '../../adapters/home/backup-file.ts';
 import { delegateBackup, type HomeKind, isNetworkHome, isValidatorHome } from '../../adapters/home/backup-manifest.ts';
+import type { Staging } from '../../adapters/home/backup-staging.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import { copyServiceDatabase } from '../../adapters/home/service-database.ts';
 import { copyLedger, openLedgerFolder } from '../../adapters/ledger/ledger-folder.ts';
@@ -72,14 +73,16 @@ const settleAttempts = 50;
 const importSuffix = '.import';
 
 /**
- * Lists the files to save. Files that can change are copied to the new folder `staging`.
+ * Lists the files to save. Later changes of the homes do not affect them.
  * @throws AppError `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`
  */
-export function contentOf(opened: OpenHome | OpenNetwork, staging: string): Promise<Content> {
+export function contentOf(opened: OpenHome | OpenNetwork, staging: Staging): Promise<Content> {
   return 'homes' in opened ? contentOfNetwork(opened, staging) : contentOfHome(opened, staging);
 }
 
-async function contentOfHome(home: OpenHome, staging: string): Promise<Content> {
+async function contentOfHome(home: OpenHome, staging: Staging): Promise<Content> {
+  // The documents and the database may name a file that is deleted a moment after they were read.
+  const before = await pinned(await personsFiles(home.folder, new Map()), staging);
   const { key, documents } = await home.snapshot();
   try {
     const kind = await kindOfHome(home.folder, documents);
@@ -94,23 +97,38 @@ async function contentOfHome(home: OpenHome, staging: string): Promise<Content> 
         bytes: () => [sealed],
       });
     }
-    const sources = await (kind === 'person' ? personsFiles(home.folder, documents) : servicesFiles(home.folder, kind, staging));
-    return { owner: { kind, homeKey: toHex(key) }, documents: inputs, sources };
+    const listed = await (kind === 'person' ? personsFiles(home.folder, documents) : servicesFiles(home.folder, kind, staging));
+    // A restored storage node removes the files that its database does not list.
+    const named = before.filter(({ path }) => kind === 'proxy' || documents.has(`dataset-${path.split('/')[1]}`));
+    const sources = new Map([...named, ...(await pinned(listed, staging))].map((source) => [source.path, source]));
+    return { owner: { kind, homeKey: toHex(key) }, documents: inputs, sources: [...sources.values()] };
   } finally {
     key.fill(0);
   }
+}
+
+/** Leaves out the files that were deleted since they were listed. */
+async function pinned(sources: readonly Source[], staging: Staging): Promise<Source[]> {
+  const kept: Source[] = [];
+  for (const [index, { path, place }] of sources.entries()) {
+    if (index % 1000 === 999) await breathe();
+    // A dataset's folder is deleted as a whole, so no link may lie in it.
+    const link = await staging.pin(place, path.split('/').length > 2 ? dirname(dirname(place)) : dirname(place));
+    if (link !== null) kept.push({ path, place: link });
+  }
+  return kept;
 }
 
 /**
  * Lists the files to save for a whole network. Each home gets its own folder in the backup.
  * Three things are saved only once, at the top level: the ledger, the proving keys, and the operator's copy of the network's files.
  */
-async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, staging: string): Promise<Content> {
+async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, staging: Staging): Promise<Content> {
   const keys: Record<string, Hex> = {};
   const documents: BackupInput[] = [];
   const sources = new Map<string, Source>();
   for (const [name, home] of homes) {
-    const content = await contentOfHome(home, join(staging, name));
+    const content = await contentOfHome(home, staging);
     keys[name] = content.owner.homeKey;
     for (const input of content.documents) documents.push({ ...input, path: `${name}/${input.path}` });
     for (const { path, place } of content.sources) {
@@ -119,14 +137,15 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
       sources.set(shared, { path: shared, place });
     }
   }
-  for (const source of existing(folder, ['node.json', chainStateFile])) sources.set(source.path, source);
+  for (const source of await pinned(existing(folder, ['node.json', chainStateFile]), staging)) sources.set(source.path, source);
   const validators = [...homes.keys()].filter((name) => isValidatorHome(name) && sources.has(`${name}/genesis.json`));
   if (validators.length > 0) {
     // Copy the ledger last, so that it contains every block that the saved services have seen.
-    const ledger = join(staging, 'ledger');
+    const ledgers = await Promise.all(validators.map((name) => filesIn(join(folder, name), 'ledger')));
+    const ledger = await staging.placeFor(Math.max(...ledgers.map(bytesOf)));
     const isCopied = (await copyNodeLedger(folder, ledger)) || (await copyRunning(ledger));
     if (!isCopied) await copyStopped(folder, validators, ledger);
-    for (const source of await filesIn(staging, 'ledger')) sources.set(source.path, source);
+    for (const name of await namesIn(ledger)) sources.set(`ledger/${name}`, { path: `ledger/${name}`, place: join(ledger, name) });
   }
   return { owner: { kind: 'network', homeKey: keys.operator as Hex, homes: keys }, documents, sources: [...sources.values()] };
 }
@@ -214,11 +233,12 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
   return found;
 }
 
-/**
- * Lists the files of an operator's or service's home, excluding the sealed documents.
- * Files that can change are first copied to the new folder `staging`.
- */
-async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 'validator' | 'front', staging: string): Promise<Source[]> {
+/** Lists the files of an operator's or service's home, excluding the sealed documents. Its database is copied first. */
+async function servicesFiles(
+  home: string,
+  kind: 'operator' | 'pkg' | 'proxy' | 'validator' | 'front',
+  staging: Staging,
+): Promise<Source[]> {
   if (kind === 'front') return [];
   // The operator's home has only sealed documents. The network's files are normally in the home's parent folder.
   if (kind === 'operator')
@@ -227,12 +247,12 @@ async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 
       return place === undefined ? [] : [{ path, place }];
     });
   if (kind === 'validator') return existing(home, [serviceFile, 'genesis.json']);
-  await writing(staging, () => mkdir(staging, { recursive: true, mode: 0o700 }));
   const found = existing(home, [networkFile]);
   const database = `${kind}.sqlite`;
   if (existsSync(join(home, database))) {
-    await copyServiceDatabase(join(home, database), join(staging, database));
-    found.push({ path: database, place: join(staging, database) });
+    const place = await staging.placeFor(bytesOf(existing(home, [database])));
+    await copyServiceDatabase(join(home, database), place);
+    found.push({ path: database, place });
   }
   const description = await descriptionIn(home);
   const { artifactsFolder, card } = description;
@@ -245,13 +265,18 @@ async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 
   }
   // A restored proxy keeps the proving keys inside its own home, so the saved `service.json` must point to that folder.
   const restored = artifactsFolder === undefined ? description : { ...description, artifactsFolder: 'artifacts' };
-  await writing(staging, () => writeFile(join(staging, serviceFile), `${JSON.stringify(restored, null, 2)}\n`));
-  return [...found, { path: serviceFile, place: join(staging, serviceFile) }, ...(await filesIn(home, 'ciphertexts'))];
+  const place = await staging.placeFor(0);
+  await writing(place, () => writeFile(place, `${JSON.stringify(restored, null, 2)}\n`));
+  return [...found, { path: serviceFile, place }, ...(await filesIn(home, 'ciphertexts'))];
 }
 
 /** A node's spare validators and storage nodes have no genesis document or network file. */
 function existing(folder: string, paths: readonly string[]): Source[] {
   return paths.map((path) => ({ path, place: join(folder, path) })).filter(({ place }) => existsSync(place));
+}
+
+function bytesOf(sources: readonly Source[]): number {
+  return sources.reduce((sum, { place }) => sum + (statSync(place, { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
 /** Lists the homes in the folder of a network or a node. */

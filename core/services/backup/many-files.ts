@@ -21,7 +21,7 @@ export async function inputsOf(
   signal: AbortSignal | undefined,
   onProgress: (done: number, total: number) => void,
 ): Promise<BackupInput[]> {
-  const sizes = sources.map(({ place }) => statSync(place).size);
+  const sizes = sources.map(({ place }) => statSync(place, { throwIfNoEntry: false })?.size ?? 0);
   const total = sizes.reduce((sum, size) => sum + size, 0);
   const inputs: BackupInput[] = [];
   let done = 0;

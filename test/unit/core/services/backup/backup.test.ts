@@ -197,6 +197,54 @@ describe('a backup', () => {
     expect(readdirSync(folder).sort()).toEqual(['backup', 'home']);
   });
 
+  const deleteDataset = () => {
+    for (const name of [`datasets/${dataset}`, `ciphertexts/${dataset}`, `dataset-${dataset}.sealed`])
+      rmSync(at('home', name), { recursive: true, force: true });
+  };
+
+  test.each(['read', 'write'])('keeps the files that are deleted or replaced during the step "%s"', async (when) => {
+    const saved = contents(at('home', 'datasets'));
+    const onProgress = ({ step }: { step: string }) => {
+      if (step !== when) return;
+      deleteDataset();
+      writeFileSync(at('newer'), 'another network file');
+      renameSync(at('newer'), at('home', 'network.json'));
+    };
+    await save({ onProgress });
+    expect(await restore()).toMatchObject({ documents: 3, ciphertexts: 1 });
+    expect(contents(at('restored', 'datasets'))).toEqual(saved);
+    expect(readdirSync(at('home'))).not.toContain('.vouchsafe-staging');
+  });
+
+  test.each([
+    ['before', { documents: 2, datasets: 0, ciphertexts: 0 }],
+    ['after', { documents: 3, datasets: 1, ciphertexts: 1, files: 10 }],
+  ])('has the files of its documents if a dataset is deleted just %s they are read', async (when, expected) => {
+    const snapshot = () => {
+      if (when === 'before') deleteDataset();
+      return home.snapshot().finally(deleteDataset);
+    };
+    expect((await saveBackup({ folder: home.folder, snapshot }, at('backup'), passphrase, { cost })).summary).toMatchObject(expected);
+  });
+
+  test('starts again after a deletion if it can make no links', async () => {
+    writeFileSync(at('home', '.vouchsafe-staging'), '');
+    await save({ onProgress: deleteDataset });
+    expect(await restore()).toMatchObject({ documents: 2, datasets: 0, received: 1 });
+  });
+
+  test("loses a killed backup's links when the home opens, but not a running one's", async () => {
+    const killed = at('home', '.vouchsafe-staging', 'killed');
+    const snapshot = async () => {
+      mkdirSync(killed);
+      await home.close();
+      home = await HomeStore.open(at('home'), lock);
+      expect(existsSync(killed)).toBe(false);
+      return home.snapshot();
+    };
+    expect((await saveBackup({ folder: home.folder, snapshot }, at('backup'), passphrase, { cost })).summary.files).toBe(10);
+  });
+
   test('leaves no files if saving or restoring is cancelled', async () => {
     const stopAt = (share: number) => {
       const controller = new AbortController();

@@ -7,7 +7,9 @@ import { HomeStore } from '../../../../../core/adapters/home/home-store.ts';
 import { systemClock } from '../../../../../core/adapters/system/system-clock.ts';
 import * as backups from '../../../../../core/services/backup/backup.ts';
 import { backUpIfDue, setSchedule } from '../../../../../core/services/backup/scheduled-backups.ts';
+import { noteShare } from '../../../../../core/services/company/backup-notes.ts';
 import { endSchedule, scheduleView } from '../../../../../core/services/company/backup-schedule.ts';
+import { backupState } from '../../../../../core/services/company/backup-state.ts';
 import { signNetworkFile } from '../../../../../core/sharing/network-file.ts';
 import { cheapCost } from '../../../../kit/cheap-passphrase.ts';
 import { operatorKey, paperNetwork } from '../../../../kit/network-file.ts';
@@ -62,6 +64,18 @@ test('makes a backup when one is due, keeps the newest, and stores no plain pass
   expect(await backups.rehearseBackup(join(folder, files()[1] as string), passphrase)).toMatchObject({ kind: 'operator' });
   expect(await view()).toMatchObject({ kept: 2, lastAtMs: nowMs, isOverdue: false, failure: null });
   expect(readFileSync(join(home.folder, 'backup-schedule.json'), 'utf8')).not.toContain(passphrase);
+});
+
+test('makes one backup at once after a new key share, and calls the last one outdated until then', async () => {
+  const state = async () => (await backupState(home.folder, nowMs)).state;
+  expect(await backupState(root, nowMs)).toEqual({ state: 'missing', lastAtMs: null });
+  await noteShare(home.folder, 2);
+  expect(await state()).toBe('outdated');
+  await after(0.5);
+  await after(1);
+  expect(await backupState(home.folder, nowMs)).toEqual({ state: 'current', lastAtMs: nowMs - hourMs });
+  nowMs += 25 * hourMs;
+  expect(await state()).toBe('overdue');
 });
 
 test('removes nothing if the new backup fails its verification, warns, and tries again', async () => {
