@@ -389,6 +389,7 @@ export const jsonFields = {
   'proxy storage disk': moved,
   judge: object({ offerId, asRecorded: flag, ...operator.judgementView.shape, decided: flag }),
 
+  'passphrase change': object({ home: text, homes: int }, '`homes` counts the homes that have the new passphrase.'),
   'backup save': object(backup),
   'backup check': object(backup),
   'backup schedule set': object(schedule),

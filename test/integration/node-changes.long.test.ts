@@ -13,6 +13,7 @@ import { surveyAuthorities } from '../../core/services/operator/inspection/autho
 import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import { serve, vouchsafe } from '../kit/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../kit/nodes.ts';
+import { backupState } from '../../core/services/company/backup-state.ts';
 
 /** Up to 24 validators share this process, which may get only a part of a core. */
 const patience = { timeout: 1_800_000, interval: 500 };
@@ -152,12 +153,15 @@ describe('three companies', () => {
   afterAll(stopAll);
 
   it('replace a lost node by a successor with the same name and ports', async () => {
+    const stateOfBackup = async () => (await backupState(birch.home, Date.now())).state;
+    expect(await stateOfBackup()).toBe('current');
     await cedar.stop();
     cedar = await start('Cedar', { port: Number(new URL(cedar.card.url).port), validatorPort: cedar.card.validators[0]?.port });
     const { id } = await run(alder, 'node', 'remove', 'Cedar', '--successor', cedar.address, '--no-wait');
     await approve(id, birch, cedar);
     await untilDone(id, alder, birch, cedar);
     expect(await layoutAt(cedar)).toEqual({ shares: 'ABC', storage: 'AABBC', groups: 'ABC ABC ABC ABC' });
+    await expect.poll(stateOfBackup, { timeout: 60_000 }).toBe('outdated');
   });
 
   it('give a node from an old backup new validator keys and a new share', async () => {

@@ -19,6 +19,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'share accept': ['invitation.consent', 'link.openFile', 'link.networkFile', 'link.accept', 'link.handOver'],
   'share leave': ['invitation.remove'],
   demo: ['profile.trySample'],
+  'passphrase change': ['lock.changePassphrase'],
   'backup save': ['backup.save', 'ownNetwork.saveBackup'],
   'backup schedule set': ['ownNetwork.setSchedule'],
   'backup schedule show': ['ownNetwork.schedule'],

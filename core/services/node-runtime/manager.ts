@@ -3,6 +3,7 @@
  * It knows the passphrase, so it talks to no other machine.
  */
 import { join, resolve } from 'node:path';
+import { clearStaging } from '../../adapters/home/backup-staging.ts';
 import { lockHome } from '../../adapters/home/home-lock.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
@@ -54,6 +55,7 @@ export async function startNode(options: NodeStart): Promise<RunningNode> {
   };
   try {
     const launches = await launchesOf(options, settings);
+    await clearStaging(home);
     const relay = relayIn(home, log);
     await relay();
     const metrics = options.metrics && (await serveMetrics(options.metrics, log, home));
