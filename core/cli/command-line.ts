@@ -18,6 +18,7 @@ import type { CommandName } from './json-fields.ts';
 import { errorView } from './json-views.ts';
 import { backupCommand, identityRestoreCommand } from './member/backup-commands.ts';
 import { addFeesCommand } from './member/fees-command.ts';
+import { passphraseCommand } from './member/passphrase-command.ts';
 import { personCommands } from './member/person-commands.ts';
 import { runCommand } from './member/run-command.ts';
 import { addStatementCommand } from './member/statement-command.ts';
@@ -53,6 +54,7 @@ export function commandLine(): Command {
   program.addCommand(ceremonyCommand());
   program.addCommand(verifyCommand());
   program.addCommand(backupCommand());
+  program.addCommand(passphraseCommand());
   for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])
     program.addCommand(command);
   for (const command of [sourceCommand(), feedCommand(), subscriptionCommand(), shareCommand(), delegateCommand()])

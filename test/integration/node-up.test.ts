@@ -1,5 +1,5 @@
 /** Runs nodes that have no network yet. */
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -7,6 +7,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { ValidatorClient } from '../../core/adapters/chain/validator-client.ts';
 import { createGenesisDocument } from '../../core/ledger/genesis.ts';
 import { infoAt } from '../../core/services/company/authority-cards.ts';
+import { blockedTasksOf } from '../../core/services/company/blocked-tasks.ts';
 import { putJson } from '../../core/services/company/files.ts';
 import { nodeCardAt } from '../../core/services/company/node-cards.ts';
 import { roleNames, validatorHomes } from '../../core/services/company/node-folder.ts';
@@ -49,10 +50,18 @@ test('`node up` replaces a killed role, and its roles end with it', async () => 
   await node.says('"role":"front"', 2);
   expect(await nodeCardAt(address)).toEqual(card);
 
+  const blocked = async () => (await blockedTasksOf(home)).map(({ tasks }) => tasks?.map((task) => task.home));
+  const description = join(home, 'proxy-2', 'service.json');
+  renameSync(description, `${description}.away`);
+  await expect.poll(blocked, patiently).toEqual([[], [], [], [], ['proxy-2']]);
+  renameSync(`${description}.away`, description);
+  await expect.poll(blocked, patiently).toEqual([[], [], [], [], []]);
+
   await node.end('SIGKILL');
   const again = await startTestNode(folder, 'Cedar', { home, host: undefined });
   await again.stop();
   expect(again.events.map(({ event }) => event)).not.toContain('service-failed');
+  expect((await blockedTasksOf(home)).map(({ tasks }) => tasks)).toEqual([null, null, null, null, null]);
 });
 
 test('each role gets only the keys of its own homes', async () => {
