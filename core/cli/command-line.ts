@@ -11,6 +11,7 @@ import { delegateCommand } from './delegates/delegate-commands.ts';
 import { feedCommand } from './feeds/feed-commands.ts';
 import { groupCommands } from './help.ts';
 import { expandHomeFolder } from './home-folder.ts';
+import { clockCommand } from './hosting/clock-commands.ts';
 import { serviceCommands } from './hosting/service-commands.ts';
 import { completeIds } from './id-prefixes.ts';
 import { invocation, type Terminal, withTerminal } from './invocation.ts';
@@ -54,6 +55,7 @@ export function commandLine(): Command {
   program.addCommand(ceremonyCommand());
   program.addCommand(verifyCommand());
   program.addCommand(backupCommand());
+  program.addCommand(clockCommand());
   program.addCommand(passphraseCommand());
   for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])
     program.addCommand(command);

@@ -21,7 +21,7 @@ export const commandGroups = [
   },
   {
     heading: 'For every member:',
-    names: ['share', 'view', 'history', 'activity', 'statement', 'people', 'outbox', 'fees', 'backup', 'passphrase'],
+    names: ['share', 'view', 'history', 'activity', 'statement', 'people', 'outbox', 'fees', 'clock', 'backup', 'passphrase'],
     example: 'statement 2026-03 --out march.csv --home ada',
   },
   {

@@ -390,6 +390,8 @@ export const jsonFields = {
   judge: object({ offerId, asRecorded: flag, ...operator.judgementView.shape, decided: flag }),
 
   'passphrase change': object({ home: text, homes: int }, '`homes` counts the homes that have the new passphrase.'),
+  'clock show': object({ time, jumpedDays: int }),
+  'clock confirm': object({ time, jumpedDays: int }),
   'backup save': object(backup),
   'backup check': object(backup),
   'backup schedule set': object(schedule),

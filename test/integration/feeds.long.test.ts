@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { english } from '../../core/base/sentence.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
+import { confirmClock } from '../../core/services/hosting/clock-jumps.ts';
 import { feedDocument, feedSchema } from '../../core/services/member/feeds/stored.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
@@ -12,7 +13,7 @@ import { datasetWorkSchema } from '../../core/sharing/dataset-record.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { sendLines } from '../kit/line-protocol.ts';
-import { shiftDate } from '../kit/shifted-clock.ts';
+import { jumpDate } from '../kit/shifted-clock.ts';
 import { freePortsInARow } from '../kit/story-network.ts';
 import { startTradeNetwork, type TradeNetwork } from '../kit/trade-network.ts';
 
@@ -194,15 +195,19 @@ test('a restored backup adopts the records of the lost home, and closes no perio
   expect(faults.filter((line) => !line.startsWith('The owner has changed this feed.'))).toEqual([]);
 });
 
-test('the retention ignores a clock that jumps, and then leaves nothing of a period', async () => {
+test('the retention ignores a clock that jumps until the owner confirms it, and then leaves nothing of a period', async () => {
   await buyer.close();
   buyer = await openProgram(await net.reopen('buyer'), host);
   await owner.call('feed.pause', { name });
-  shiftDate(60 * DAY_MS);
+  jumpDate(60 * DAY_MS);
+  await net.wait(60 * 86_400);
+  await owner.member.participant.index.catchUp();
   await owner.call('feed.pause', { name });
   await owner.call('feed.end', { name });
   expect(await states(2)).toEqual(['waiting', 'outside']);
-  await net.wait(60 * 86_400);
+  const { output } = await vouchsafe(['clock', 'confirm', '--home', join(net.folder, 'restored'), '--json']);
+  expect(JSON.parse(output)).toMatchObject({ jumpedDays: 60 });
+  for (const home of net.services.proxies) await confirmClock(home);
   const files = (folder: string) => readdirSync(join(net.folder, 'restored', folder));
   const left = () => files('.').filter((file) => /^(period|delet|dataset|lineage|sale|preview)\w*-/.test(file));
   await vi.waitFor(() => expect(left().map((file) => file.split('-')[0])).toEqual(['dataset', 'lineage']), patiently);

@@ -12,6 +12,7 @@ import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender
 import { onSlowService } from '../../core/adapters/http/connection/slow-services.ts';
 import { english } from '../../core/base/sentence.ts';
 import { type Running, startService } from '../../core/services/launch/service-home.ts';
+import { vouchsafe } from '../kit/command-line.ts';
 import { testWallet } from '../kit/ledger-network.ts';
 import { makeValidators } from '../kit/validators.ts';
 
@@ -21,10 +22,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-describe('a clock that was an hour ahead', () => {
+describe('a clock that was ahead', () => {
   afterEach(() => void vi.useRealTimers());
 
-  test('can be set back without stopping the chain, and the validators log the time difference', async () => {
+  test('can be set back without stopping the chain, and makes no block after a long jump until it is confirmed', async () => {
     const lock = { key: new Uint8Array(32).fill(7) };
     const network = await makeValidators({ folder, groups: [3, 3, 3, 3], lock, wallets: [testWallet(0)] });
     const running: Running[] = [];
@@ -45,6 +46,18 @@ describe('a clock that was an hour ahead', () => {
       await expect
         .poll(() => lines.filter((line) => /clock of this machine is 3\d{3} seconds behind the chain/.test(line)))
         .toHaveLength(12);
+
+      const height = await provider.getBlockNumber();
+      vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 730 * 86_400_000, shouldAdvanceTime: true });
+      const held = transfer();
+      const statuses = () => running.map((service) => service.status?.());
+      await expect.poll(() => statuses().every((status) => (status?.waitingMs ?? 0) > 1000)).toBe(true);
+      expect(statuses()).toMatchObject(running.map(() => ({ cannotVote: 'clock-jumped', height })));
+      for (const home of network.homes.flat()) {
+        expect((await vouchsafe(['clock', 'show', '--home', home])).output).toContain('about 730 days');
+        expect(JSON.parse((await vouchsafe(['clock', 'confirm', '--home', home, '--json'])).output)).toMatchObject({ jumpedDays: 730 });
+      }
+      expect(await held).toBeGreaterThan(ahead + 729 * 86_400);
     } finally {
       provider.destroy();
       for (const service of running) await service.stop();

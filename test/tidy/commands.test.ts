@@ -20,6 +20,8 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'share leave': ['invitation.remove'],
   demo: ['profile.trySample'],
   'passphrase change': ['lock.changePassphrase'],
+  'clock show': ['clock.show'],
+  'clock confirm': ['clock.confirm'],
   'backup save': ['backup.save', 'ownNetwork.saveBackup'],
   'backup schedule set': ['ownNetwork.setSchedule'],
   'backup schedule show': ['ownNetwork.schedule'],

@@ -1,0 +1,34 @@
+/** Implements `vouchsafe clock`. */
+import { join } from 'node:path';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { confirmClock, jumpedDaysIn } from '../../services/hosting/clock-jumps.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { addResult, print } from '../output.ts';
+import { command } from '../turns.ts';
+
+interface ClockOptions {
+  readonly home: string;
+}
+
+export async function show({ home }: ClockOptions): Promise<void> {
+  const { time, jumpedDays } = await clockOf(home);
+  addResult<'clock show'>({ time, jumpedDays });
+  print(`This computer's time is ${time}.`);
+  if (jumpedDays === 0) return print('No jump waits for a confirmation.');
+  print(`The clock has jumped ahead by about ${jumpedDays} days, or Vouchsafe was off for that long.`);
+  print(`If the date is wrong, correct it. If it is right, run: ${command('clock confirm', home)}`);
+}
+
+export async function confirm({ home }: ClockOptions): Promise<void> {
+  const { time, jumpedDays } = await clockOf(home);
+  await confirmClock(home);
+  addResult<'clock confirm'>({ time, jumpedDays });
+  print(`The time ${time} is confirmed. Nothing needs a restart.`);
+}
+
+async function clockOf(home: string) {
+  if (!(await HomeStore.exists(home)) && !(await HomeStore.exists(join(home, 'operator'))))
+    throw argumentInvalid(`--home must be a home, or the folder of a node or a network, but ${home} is neither`);
+  return { time: new Date(systemClock.nowMs()).toISOString(), jumpedDays: await jumpedDaysIn(home) };
+}
