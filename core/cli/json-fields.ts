@@ -31,6 +31,7 @@ import { operatorOperations } from '../operations/operator.ts';
 import * as operator from '../operations/operator-views.ts';
 import { previewOperations, previewView } from '../operations/previews.ts';
 import { leftOutReasons } from '../operations/purchases.ts';
+import { reconciliationView, unpaidView } from '../operations/reconciliation.ts';
 import { matchView, requirementView } from '../operations/requests.ts';
 import { wei } from '../operations/shapes.ts';
 import { invitationView, shareView } from '../operations/shares.ts';
@@ -317,6 +318,15 @@ export const jsonFields = {
     { home: text, ...verification, ...pick(verificationView, 'anchor', 'conflict') },
     '`anchor` is the newest verified block. `conflict` has the blocks of a fork with their votes; save it before `--reset`.',
   ),
+  'network reconcile': object(
+    {
+      ...pick(reconciliationView, 'state', 'olderFile', 'lost', 'lostOffers'),
+      foundAt: time.nullable(),
+      unpaid: list({ ...omit(unpaidView, 'startMs', 'endMs'), start: time.nullable(), end: time.nullable() }),
+      problem: textOrNull,
+    },
+    '`unpaid` is the data that has arrived, and whose payment the network has lost. Its `price` is in wei.',
+  ),
   'network settlement': list({ ...omit(settledMonthView, 'lines'), ...settled }),
   'network letterhead': object({ issuer: text, closing: text, recipients: list({ applicationId: text, address: text }) }),
   'network rate': object(
@@ -444,6 +454,7 @@ export const jsonFields = {
       ...status,
       ...freshness,
       ...verification,
+      reconciliation: reconciliationView.shape.state,
       authorities: texts,
       needed: int,
       warnings: list({ company: text, warning: text, time }),

@@ -107,19 +107,10 @@ export function withMember<Result>(options: HomeOptions, work: (call: Call) => P
 
 /** Opens the home's program for one command, and always closes it. */
 async function withOwnProgram<Result>(home: string, lock: DocumentLock, work: (call: Call) => Promise<Result>): Promise<Result> {
-  const { openParticipant, withLatestNetwork } = await import('../services/member/home/participant-home.ts');
-  const { openProgram, prepareForCommand } = await import('../services/member/program.ts');
+  const { withCommandProgram } = await import('../services/member/running/command-program.ts');
   const { expectFewSignatures } = await import('../crypto/request-key.ts');
   expectFewSignatures();
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
   const config = { home, lock, onUnreadable: printError, onFaultyAuthority, onSealing: showSealing };
-  const participant = await withLatestNetwork(await openParticipant(config), config, printError);
-  const program = await openProgram(participant, { notify: () => undefined, log: warn, translate: english });
-  try {
-    await participant.prepareFolders();
-    await prepareForCommand(program.member);
-    return await work((name, request, caller) => program.call(name, request, { ...caller, isCommand: true }));
-  } finally {
-    await program.close();
-  }
+  return withCommandProgram(config, { warn, onError: printError }, work);
 }

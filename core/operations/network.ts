@@ -49,8 +49,8 @@ export const verificationView = z.strictObject({
 });
 export type VerificationView = z.infer<typeof verificationView>;
 /** The app's delegate has a home, and so an anchor, of its own. */
-const whichHome = z.strictObject({ ofDelegate: z.boolean().optional() });
-const inChosenHome = { inDelegate: ({ ofDelegate }: Record<string, unknown>) => ofDelegate === true };
+export const whichHome = z.strictObject({ ofDelegate: z.boolean().optional() });
+export const inChosenHome = { inDelegate: ({ ofDelegate }: Record<string, unknown>) => ofDelegate === true };
 export const networkStatusView = z.strictObject({
   name: line(80),
   development: z.boolean(),

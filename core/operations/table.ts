@@ -21,6 +21,7 @@ import { networkOperations } from './network.ts';
 import { offerOperations } from './offers.ts';
 import { partOperations } from './parts.ts';
 import { purchaseOperations } from './purchases.ts';
+import { reconciliationOperations } from './reconciliation.ts';
 import { requestOperations } from './requests.ts';
 import { invitationOperations, shareOperations } from './shares.ts';
 import { sourceOperations } from './sources.ts';
@@ -52,6 +53,7 @@ export const operations = {
   ...identityOperations,
   ...namingOperations,
   ...networkOperations,
+  ...reconciliationOperations,
   ...feeOperations,
   ...statementOperations,
   ...version1Operations,

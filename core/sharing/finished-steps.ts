@@ -44,6 +44,14 @@ export class FinishedSteps {
     }
   }
 
+  keep(isKept: (step: FinishedStep) => Promise<boolean>): Promise<void> {
+    return this.#mutex(async () => {
+      const kept = [];
+      for (const step of await this.all()) if (await isKept(step)) kept.push(step);
+      await this.#documents.save(document, stepsSchema, kept);
+    });
+  }
+
   add(steps: readonly FinishedStep[]): Promise<void> {
     return this.#mutex(async () => {
       const names = new Set(steps.map(({ name }) => name));

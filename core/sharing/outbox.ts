@@ -94,7 +94,7 @@ export class Outbox {
    */
   async finish(signal?: AbortSignal): Promise<void> {
     await this.#clearEnded();
-    const finishing = (await this.#allPending()).map(({ name, from }) =>
+    const finishing = (await this.pendingTransactions()).map(({ name, from }) =>
       this.#mutex(from, async () => {
         // Load the entry again, because an earlier task in the queue may have completed this transaction.
         const entry = await this.#load(name);
@@ -112,7 +112,13 @@ export class Outbox {
 
   /** Returns the names of the steps whose transactions are signed but not final. */
   async pending(): Promise<string[]> {
-    return (await this.#allPending()).map(({ name }) => name);
+    return (await this.pendingTransactions()).map(({ name }) => name);
+  }
+
+  /** Forgets the finished steps that `isKept` refuses, so that they can be done again. */
+  async keepFinished(isKept: (step: FinishedStep) => Promise<boolean>): Promise<void> {
+    await this.#clearEnded();
+    await this.#finished.keep(isKept);
   }
 
   /** Returns the latest finished steps, oldest first. */
@@ -135,7 +141,7 @@ export class Outbox {
       if (!transaction) {
         const done = times === 'once' ? (await this.finished()).find((step) => step.name === name) : undefined;
         if (done !== undefined) return { hash: done.hash, blockNumber: done.blockNumber, gasUsed: BigInt(done.gasUsed) };
-        const stored = (await this.#allPending()).filter(({ from }) => from === account.address);
+        const stored = (await this.pendingTransactions()).filter(({ from }) => from === account.address);
         const next = await this.#sender.nextNonce(account.address, stored);
         // A guard must see the effects of everything that this home has signed.
         await this.#finishBelow(guard === undefined ? next : Number.POSITIVE_INFINITY, account, signal);
@@ -167,7 +173,7 @@ export class Outbox {
 
   /** Completes the account's interrupted transactions before `nonce`. If one of them needs a higher fee, it blocks all later ones. */
   async #finishBelow(nonce: number, { address, privateKey }: Account, signal: AbortSignal | undefined): Promise<void> {
-    for (const { name, ...transaction } of await this.#allPending())
+    for (const { name, ...transaction } of await this.pendingTransactions())
       if (transaction.from === address && transaction.nonce < nonce) await this.#settle(name, transaction, privateKey, signal);
   }
 
@@ -203,7 +209,7 @@ export class Outbox {
   }
 
   /** Returns the pending transactions in the order of their nonces. */
-  async #allPending(): Promise<(SignedTransaction & { readonly name: string })[]> {
+  async pendingTransactions(): Promise<(SignedTransaction & { readonly name: string })[]> {
     const pending = (await this.#entries()).flatMap(({ name, entry }) => (entry?.final === null ? { ...entry, name } : []));
     return pending.sort((left, right) => left.nonce - right.nonce);
   }

@@ -28,7 +28,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   health: ['health.'],
   people: ['person.'],
   identity: ['identity.', 'naming.'],
-  network: ['network.', 'statement.rates'],
+  network: ['network.', 'reconciliation.', 'statement.rates'],
   outbox: ['outbox.'],
   ceremony: ['ceremony.'],
   operator: ['ownNetwork.'],

@@ -17,6 +17,7 @@ export function OldData() {
   const { state = 'current', checkedAtMs = null, fraction = null } = useCall('network.freshness', {}, { everyMs: 1000 }).data ?? {};
   const isOld = state !== 'current';
   const verification = useCall('network.verification', {}, { everyMs: 5000, enabled: isOld }).data?.state;
+  const restore = useCall('reconciliation.get', {}, { enabled: isOld }).data?.state;
   const [isLasting, setLasting] = useState(false);
   useEffect(() => {
     setLasting(false);
@@ -30,6 +31,8 @@ export function OldData() {
         <Notice kind="danger">{t('old.stopped')}</Notice>
       </div>
     );
+  // The notice of the restore gives the reason.
+  if (restore === 'checking' || restore === 'needs-consent') return null;
   const age =
     checkedAtMs === null
       ? t('old.never')

@@ -1,7 +1,10 @@
 /** Honest nodes can look like liars. A member, a storage node and an authority must finish their work, and accuse nobody. */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { Participant } from '../../core/services/member/home/participant.ts';
+import { prepare } from '../../core/services/member/reconciliation/preparation.ts';
+import { stepBack } from '../../core/services/member/reconciliation/step-back.ts';
 import { FOLLOW_MS } from '../../core/services/network/following.ts';
 import { replaceValidator } from '../kit/certified-proposer.ts';
 import { releasedValidator } from '../kit/lies.ts';
@@ -51,6 +54,9 @@ test.each([0, 10])('the network is restored from a backup, and makes %i blocks b
   for (let block = 0; block < blocks; block++) await addBlock(ask);
   story.setLies(ask);
   story.skip(STALE_MS);
+  await expect(buyer.index.catchUp()).rejects.toThrow('The network was restored');
+  await prepare(buyer, new AbortController().signal);
+  await stepBack(buyer);
   await expectWorking(buyer, ask);
 });
 

@@ -1,4 +1,5 @@
 /** The index on a network's own chain, behind one node that may lie. Each opening lacks a sealed anchor, so the index is ahead of it. */
+
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,13 +10,16 @@ import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { ChainIndex, indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
+import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import type { Hex } from '../../core/base/bytes.ts';
+import { ChainMemory } from '../../core/services/member/home/chain-memory.ts';
 import { start } from '../../core/services/validator/validator.ts';
 import type { TradeMarket } from '../../core/sharing/network-file.ts';
 import { certified, certifiedGenesis, replaceValidator } from '../kit/certified-proposer.ts';
 import { feedNetwork, feedOwner } from '../kit/feed-events.ts';
 import { testWallet } from '../kit/ledger-network.ts';
 import { askerOf, changing, down, honest, type Lie, type LyingNode, startLyingNode, without } from '../kit/lying-node.ts';
+import { MemoryDocuments } from '../kit/services-scene.ts';
 
 const genesis = certifiedGenesis();
 const root = mkdtempSync(join(tmpdir(), 'verified-index-'));
@@ -39,7 +43,7 @@ async function addMarket(): Promise<void> {
 
 const placesOf = (count: number) => markets.slice(0, count).map(({ address: _, ...place }) => place);
 
-async function indexedEvents(count = markets.length) {
+async function indexedEvents(count = markets.length, memory?: ChainMemory) {
   const chain = { ...feedNetwork.chain, genesisHash: ledger.genesisHash, rpcUrls: [node.url] };
   const network = {
     ...feedNetwork,
@@ -47,7 +51,7 @@ async function indexedEvents(count = markets.length) {
     firstBlock: 0,
     markets: markets.slice(0, count).map(({ address }) => ({ address }) as TradeMarket),
   };
-  const index = new ChainIndex(providerOf(network), { network }, home);
+  const index = new ChainIndex(providerOf(network), { network }, home, systemClock, memory);
   try {
     return (await index.events({ about: [feedOwner] })).items.reverse();
   } finally {
@@ -121,4 +125,25 @@ test('drops events only after the shorter chain has made a new block', async () 
   node.lie = askerOf(restored.rpcUrl);
   expect(await indexedEvents()).toMatchObject(placesOf(2));
   expect(await askerOf(restored.rpcUrl)({ method: 'eth_blockNumber', params: [] })).toBe('0x4');
+});
+
+test('a home without its index finds a loss, but not through a node that only lags', async () => {
+  const documents = new MemoryDocuments();
+  const readAfterStart = async () => {
+    const memory = new ChainMemory(documents, systemClock, () => true);
+    await memory.load(undefined);
+    rmSync(join(home, indexFileName), { force: true });
+    return indexedEvents(markets.length, memory);
+  };
+  await readAfterStart();
+  const restored = await startLedger('backup');
+  onTestFinished(() => restored.stop());
+  const ask = askerOf(restored.rpcUrl);
+  node.lie = (call) => (call.method === 'eth_sendRawTransaction' ? down : ask(call));
+  await expect(readAfterStart()).rejects.toThrow('have not confirmed a new block');
+  node.lie = honest;
+  expect(await readAfterStart()).toMatchObject(placesOf(3));
+  node.lie = ask;
+  await expect(readAfterStart()).rejects.toThrow('The network was restored');
+  expect(documents.texts.get('chain-memory')).toContain('"isPrepared":false');
 });

@@ -160,6 +160,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   verify: ['ownNetwork.block', 'ownNetwork.checkBlock'],
   'network members list': ['ownNetwork.validators'],
   'network checkpoint': ['ownNetwork.checkpoint', 'ownNetwork.publishCheckpoint'],
+  'network reconcile': ['reconciliation.get', 'reconciliation.accept', 'reconciliation.useFile', 'reconciliation.dismiss'],
   'network anchor': ['network.verification', 'network.resetAnchor'],
   'network members replace': ['ownNetwork.changeValidators'],
   'network misbehaviour': ['ownNetwork.misbehaviour'],

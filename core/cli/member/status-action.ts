@@ -1,10 +1,13 @@
 /** Implements `vouchsafe status`, a member's view of the network and of its own sources, feeds and subscriptions. */
 
 import { english } from '../../base/sentence.ts';
+import { needsAttention } from '../../operations/reconciliation.ts';
 import { healthEntryJson, healthWords } from '../health-words.ts';
 import { isoTime, verificationJson } from '../json-views.ts';
+import { reconciliationWords } from '../network/reconcile-action.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
+import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 const chainWords = {
@@ -15,11 +18,18 @@ const chainWords = {
 };
 
 export async function showStatus(options: HomeOptions & { readonly dismiss?: string }): Promise<void> {
-  const [status, { state, checkedAtMs }, updatesNeeded, entries, verification] = await withMember(options, async (call) => {
+  const [status, { state, checkedAtMs }, updatesNeeded, entries, verification, reconciliation] = await withMember(options, async (call) => {
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
     const [read, outdated] = await Promise.all([call('network.status', { readsClock: true }), call('offer.updatesNeeded', {})]);
     const verified = await call('network.verification', {});
-    return [read, await call('network.freshness', {}), outdated, await call('health.list', {}), verified] as const;
+    return [
+      read,
+      await call('network.freshness', {}),
+      outdated,
+      await call('health.list', {}),
+      verified,
+      await call('reconciliation.get', {}),
+    ] as const;
   });
   const { name, chainId, blockNumber, blockSeconds, makesBlocks, clockAheadSeconds, pkg, proxies, threshold, trust } = status;
   const warnings = status.warnings.map(({ company, warning, atMs }) => ({
@@ -34,6 +44,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     checkedAt: checkedAtMs === null ? null : isoTime(checkedAtMs / 1000),
     block: blockNumber,
     ...verificationJson(verification),
+    reconciliation: reconciliation.state,
     makesBlocks,
     clockAheadSeconds,
     pkg,
@@ -61,6 +72,8 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     'storage nodes': `${proxies.filter(({ reachable }) => reachable).length} of ${proxies.length} answer; a delivery needs ${threshold}`,
   });
   for (const { company, warning } of warnings) print(`Warning about ${company}: ${warning}`);
+  if (needsAttention(reconciliation))
+    print(`${reconciliationWords[reconciliation.state]} See: ${command('network reconcile', options.home)}`);
   print(...updateLines(updatesNeeded));
   if (entries.length > 0) print('', ...entries.map(({ about, name, health }) => `${about.kind} "${name}": ${healthWords(health)}`));
 }

@@ -71,6 +71,11 @@ export function networkCommand(): Command {
     .option('--reset', 'verify the chain again from the checkpoint; first ask the operator whether the network is repaired')
     .option('--drop-checkpoint', 'with --reset: ignore the checkpoint too, because the network was restored to an earlier block')
     .action(async (options) => (await import('./anchor-action.ts')).anchor(options));
+  command('reconcile', 'after the network was restored from a backup: repeat what it has lost, and list unpaid data', 'your home')
+    .option('--accept <code>', 'go back to the older network file with this code; first ask the operator')
+    .option('--file <file>', 'go back to this network file from the operator, if your own does not reach the restored network')
+    .option('--dismiss', 'stop mentioning this restore in the status')
+    .action(async (options) => (await import('./reconcile-action.ts')).reconcile(options));
   command('settlement', 'show what each member bought, sold and is owed, month by month')
     .option('--month <month>', 'only this month, such as 2026-03')
     .option('--paid <application>', "mark this member's total for --month as paid outside the network")

@@ -51,6 +51,8 @@ export async function openProgram(
   const { log } = host;
   const changed = (...topics: Topic[]) => host.notify('changed', { topics });
   const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
+  // This comes first, because every part keeps its documents in memory. After a failure, the home stays offline.
+  if (participant.memory.loss?.isPrepared) await (await import('./reconciliation/step-back.ts')).stepBack(participant).catch(fault);
   const closing = new AbortController();
   const { clock, timers } = participant.world;
   const scheduler = new Scheduler({

@@ -8,6 +8,7 @@ import { feedOperations } from '../../operations/feeds.ts';
 import { listingOperations, orderOperations } from '../../operations/listings.ts';
 import { machineOperations } from '../../operations/machines.ts';
 import { namingOperations } from '../../operations/naming.ts';
+import { reconciliationOperations } from '../../operations/reconciliation.ts';
 import { invitationOperations, shareOperations } from '../../operations/shares.ts';
 import { sourceOperations } from '../../operations/sources.ts';
 import { subscriptionOperations } from '../../operations/subscriptions.ts';
@@ -32,6 +33,7 @@ export function openStanding(
     | 'invitation.'
     | 'delegate.'
     | 'naming.'
+    | 'reconciliation.'
     | 'health.'
     | 'viewer.'
   >
@@ -51,6 +53,7 @@ export function openStanding(
     all.push(get);
     return get;
   };
+  const reconciliation = lazily(async () => new (await import('./reconciliation/reconciliation.ts')).Reconciliation(member));
   const selling = lazily(async () => (await import('./listings/selling.ts')).openSelling(member, onFault));
   const orders = lazily(async () => (await import('./orders/orders.ts')).openOrders(member));
   const sources = lazily(async () => (await import('./sources/sources.ts')).openSources(member));
@@ -76,6 +79,7 @@ export function openStanding(
       ...handledBy(delegateOperations, delegates),
       ...handledBy(namingOperations, naming),
       ...handledBy(viewerOperations, viewer),
+      ...handledBy(reconciliationOperations, reconciliation),
       'health.list': async () => {
         await Promise.all([sources, feeds, subscriptions].map((open) => open().catch(onFault)));
         return member.health.list();

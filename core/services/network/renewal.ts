@@ -108,6 +108,25 @@ export async function renewNetworkFile(home: string, known: HeldNetwork, options
   return next;
 }
 
+/** Returns the file that the network uses now, even if it is older than `known`. @throws AppError `SERVICE_UNREACHABLE` */
+export async function fileInForce(known: HeldNetwork, asking: Asking): Promise<HeldNetwork> {
+  const { network } = known;
+  const named = await namedHash(network, asking);
+  if (named === networkFileHash(known.text) || network.markets.length === 0) return known;
+  if (named === null) {
+    // Any storage node could serve an old file with a valid signature.
+    const file = await networkAt(network.authorities?.members[0] ?? network.pkg, network, asking.signal);
+    if (file?.signer === known.signer) return file;
+  }
+  const approved = named && (await firstServed(({ text }) => networkFileHash(text) === named, network, asking));
+  if (approved) return approved;
+  throw new AppError('SERVICE_UNREACHABLE', {
+    what: 'No service has sent the file of the restored network.',
+    consequence: 'Your network file was kept.',
+    remedy: 'Wait until all services run. If their addresses have changed, ask the operator for the network file.',
+  });
+}
+
 /**
  * Looks for a file with a new CA, if the network's host presents an unknown certificate.
  * The connections are unchecked, so they carry only the file and proofs from the chain. Both are verified as usual.

@@ -217,9 +217,9 @@ async function collectReceipts(tools: TradeTools, ports: SalePorts, work: Grante
   );
 }
 
-async function uploadFiles(
+export async function uploadFiles(
   { transfer }: TradeTools,
-  { dataset, ciphertextPath }: SalePorts,
+  { dataset, ciphertextPath }: Pick<SalePorts, 'dataset' | 'ciphertextPath'>,
   proxy: SaleProxy,
   signal: AbortSignal,
 ): Promise<void> {

@@ -31,7 +31,8 @@ const facts = z.strictObject({
 export const requestWorkSchema = z.discriminatedUnion('state', [
   facts.extend({ state: z.literal('drafted') }),
   facts.extend({ state: z.literal('proved'), statement: provedStatementSchema }),
-  facts.extend({ state: z.literal('published'), publishedInBlock: z.int() }),
+  /** `isClosed` keeps the user's decision, which a restored network can lose. */
+  facts.extend({ state: z.literal('published'), publishedInBlock: z.int(), isClosed: z.literal(true).exactOptional() }),
 ]);
 export type RequestWork = z.infer<typeof requestWorkSchema>;
 export type StoredTerms = RequestWork['terms'];

@@ -9,11 +9,14 @@ import { FaultyAuthorities, Judges } from '../authorities/trust.tsx';
 import { MemberKeys } from '../ceremony/contribute.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { type NetworkProblem, networkProblems } from './network-health.ts';
+import { RestoreSection } from './restore-section.tsx';
 import { Verification } from './verification.tsx';
 
 export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
   const t = useTexts('network');
   const status = useCall('network.status', { readsClock: true });
+  const restore = useCall('reconciliation.get', {}).data?.state;
+  const isWaiting = restore === 'checking' || restore === 'needs-consent';
   return (
     <Query result={status}>
       {(network) => (
@@ -26,9 +29,12 @@ export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
             </Button>
           </Row>
           <Verification />
-          {networkProblems(network).map((problem) => (
-            <Problem key={problem} problem={problem} status={network} />
-          ))}
+          {networkProblems(network)
+            .filter((problem) => !isWaiting || problem !== 'offline')
+            .map((problem) => (
+              <Problem key={problem} problem={problem} status={network} />
+            ))}
+          <RestoreSection isOnline={network.online} />
           <FaultyAuthorities />
           <MemberKeys trust={network.trust} />
           <Section title={t('authorities')}>

@@ -45,6 +45,7 @@ export async function tryWithNoHonestNode(story: Story, name: string): Promise<v
   const wrong = outcomes.filter(([step, outcome]) => !['delayed', truth[step as Step], falseRefusal].includes(outcome) && !isExcused(step));
   deepStrictEqual(wrong, []);
   ok(watched.hasLied(), 'the programs must have met the lie');
+  ok(buyer.memory.loss === null, 'no lie may start a reconciliation');
 
   // This shows that no lie was stored, that the data and the share are still there, and that the payment arrives once.
   story.setLies(honest);

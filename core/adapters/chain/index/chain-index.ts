@@ -67,6 +67,18 @@ export interface ReadingOptions {
   readonly freshMs?: number;
 }
 
+/** A home whose documents follow from the chain, and so must hear of lost blocks (docs/spec/reconciliation.md). */
+export interface ChainDependent {
+  /** The blocks on which the documents rely. They can be newer than the index. */
+  readonly blocks: readonly BlockMark[];
+  /** Throws from a loss until the documents are stepped back. */
+  requireNoLoss(): void;
+  /** Called before the index drops blocks. `indexSeconds` is the time of its last one. */
+  noteLoss(indexSeconds: number): Promise<void>;
+  /** Called before a catch-up ends, with the accounts that its events concern. */
+  noteRead(head: BlockMark, accounts: readonly Hex[] | 'all'): Promise<void>;
+}
+
 interface Reading extends ReadingOptions {
   /** Nested readings share this object. `own` is the own block that was expected when the catch-up began. */
   readonly shared: { isOver: boolean; own?: OwnBlock; caughtUp?: Promise<unknown>; waited?: Promise<void> | undefined };
@@ -83,6 +95,7 @@ export class ChainIndex {
   readonly #clock: Clock;
   #path: string | null;
   readonly #chain: EventSource;
+  readonly #dependent: ChainDependent | undefined;
   readonly #readings = new AsyncLocalStorage<Reading | undefined>();
   readonly #listeners = new Set<(changes: ChainChanges) => void>();
   readonly #remembered = new Map<string, { readonly revision: number; readonly response: Promise<unknown> }>();
@@ -101,7 +114,15 @@ export class ChainIndex {
    * @param held The index reads `held.network` at each use, because a running service can get a newer network file.
    * @param home The folder of the index's file. If it is null, the index is kept in memory.
    */
-  constructor(provider: ChainProvider, held: { readonly network: IndexedNetwork }, home: string | null, clock = systemClock) {
+  constructor(
+    provider: ChainProvider,
+    held: { readonly network: IndexedNetwork },
+    home: string | null,
+    clock = systemClock,
+    dependent?: ChainDependent,
+  ) {
+    // Only a network's own chain can prove a loss.
+    this.#dependent = provider.follower === null ? undefined : dependent;
     this.#clock = clock;
     this.provider = provider;
     this.#held = held;
@@ -119,9 +140,12 @@ export class ChainIndex {
     this.#next ??= this.#readings.run(undefined, this.#mutex<BlockMark>, async () => {
       this.#next = undefined;
       try {
-        return await this.#followPatiently();
+        this.#dependent?.requireNoLoss();
+        const head = await this.#followPatiently();
+        this.#dependent?.requireNoLoss();
+        return head;
       } catch (error) {
-        const failure = error instanceof NodeBehind || faultOf(error) === 'content' ? nodeBehind(error) : chainFailure(error);
+        const failure = failureOf(error);
         this.#isCurrent = false;
         this.#trouble = isAppError(failure) && failure.data?.busy === true ? 'busy' : 'offline';
         throw failure;
@@ -130,6 +154,22 @@ export class ChainIndex {
       }
     });
     return this.#next;
+  }
+
+  /** Catches up for the reconciliation, which is the only reader after a loss. @throws AppError `CHAIN_UNREACHABLE` */
+  tablesDespiteLoss(): Promise<{ readonly tables: IndexTables; readonly head: BlockMark }> {
+    return this.#mutex(async () => {
+      try {
+        const head = await this.#followPatiently();
+        return { tables: this.#store.tables, head };
+      } catch (error) {
+        throw failureOf(error);
+      } finally {
+        this.#building = null;
+        this.#isCurrent = false;
+        this.#trouble = 'offline';
+      }
+    });
   }
 
   /** Calls `listener` after the index has moved, or has become current again. Returns a function that removes the listener. */
@@ -226,6 +266,7 @@ export class ChainIndex {
   async read<Result>(read: (tables: IndexTables, cursor: BlockMark) => Result): Promise<Result> {
     await this.#caughtUp();
     for (let faults = 0; ; await this.catchUp()) {
+      this.#dependent?.requireNoLoss();
       const { tables, progress } = this.#store;
       if (!this.#reading?.orOld && this.#store.missingMarket(this.network) !== undefined) continue;
       try {
@@ -333,19 +374,25 @@ export class ChainIndex {
     const store = this.#store;
     const network = this.network;
     const own = this.#own;
+    const relied = this.#dependent?.blocks ?? [];
     const head = await this.#chain.head(network.chain.confirmations);
     const checkedAtMs = this.#clock.nowMs();
     if (head.number < own.number && checkedAtMs < own.untilMs) throw new NodeBehind();
     const { cursor } = store.progress;
-    if (cursor !== null && head.number < cursor.number && !mayGoBack) throw new NodeBehind();
+    const unchecked = relied.filter(({ number }) => number > (cursor?.number ?? -1));
+    if (!mayGoBack && [cursor, ...unchecked].some((block) => block !== null && head.number < block.number)) throw new NodeBehind();
     const kept = cursor === null || (await this.#isOnChain(cursor, head)) ? cursor : await this.#lastCommonBlock(store, head);
+    let hasLost = kept !== cursor;
+    for (const block of unchecked) hasLost ||= !(await this.#isOnChain(block, head));
     // A reader may replace the store, or the network file may change, while this method waits for the node.
     if (store !== this.#store) return this.#follow(mayGoBack);
-    if (kept !== cursor && this.provider.follower !== null && !isHeadProved) {
+    if (hasLost && this.provider.follower !== null && !isHeadProved) {
       // The cursor can be newer than the sealed anchor. Only a new block proves that the chain has lost it.
       await this.provider.follower.freshFromNow();
       return this.#follow(mayGoBack, true);
     }
+    if (hasLost) await this.#dependent?.noteLoss(cursor?.seconds ?? 0);
+    if (store !== this.#store) return this.#follow(mayGoBack);
     if (kept !== cursor) store.rewind(kept);
     await this.#addMarkets(store, network);
     const isNew = store.progress.checkedAtMs === null;
@@ -354,6 +401,7 @@ export class ChainIndex {
     const authorities = network.authorities?.contract;
     const addresses = [...contracts.keys(), ...(authorities ? [authorities] : [])];
     this.#building = new BuildProgress(isNew ? this.provider.firstBlock : first, head.number, this.#clock);
+    const accounts = new Set<Hex>();
     for (let from = first; store.progress.cursor?.hash !== head.hash; ) {
       const { logs, end, parentHash } = await this.#chain.batch(addresses, from, head);
       if (store !== this.#store) break;
@@ -366,7 +414,9 @@ export class ChainIndex {
       if (events.length > 0) this.#revision++;
       if (isNew) continue;
       if (end.hash === head.hash) this.#markCurrent(store, checkedAtMs);
-      this.#notify({ ...changesOf(end.number, subjects, events), authorities: logs.some(({ address }) => address === authorities) });
+      const changes = changesOf(end.number, subjects, events);
+      for (const account of changes.accounts) accounts.add(account);
+      this.#notify({ ...changes, authorities: logs.some(({ address }) => address === authorities) });
     }
     if (store !== this.#store) return this.#follow(mayGoBack);
     if (isNew) {
@@ -374,6 +424,7 @@ export class ChainIndex {
       this.#revision++;
     }
     if (this.#markCurrent(store, checkedAtMs) || isNew) this.#notify({ ...changesOf(head.number, [], []), everything: isNew });
+    await this.#dependent?.noteRead(head, isNew ? 'all' : [...accounts]);
     return head;
   }
 
@@ -445,6 +496,10 @@ function changesOf(block: number, subjects: readonly Subjects[], events: readonl
     accounts: new Set([...all('owner'), ...all('buyer')]),
     events: events.map(indexedEvent),
   };
+}
+
+function failureOf(error: unknown): unknown {
+  return error instanceof NodeBehind || faultOf(error) === 'content' ? nodeBehind(error) : chainFailure(error);
 }
 
 function nodeBehind(cause: unknown): AppError {

@@ -1,6 +1,7 @@
 /** Takes the events of a network's own chain from all receipts of every verified block, so no node can omit one. */
+
 import { type Hex, toHex } from '../../../base/bytes.ts';
-import type { LinkedBlock } from '../../../ledger/chain-verifier.ts';
+import type { Anchor, LinkedBlock } from '../../../ledger/chain-verifier.ts';
 import { logsOf } from '../../../ledger/linked-block.ts';
 import { matchesLog } from '../../../ledger/log-filter.ts';
 import type { Follower } from '../verified/follower.ts';
@@ -14,8 +15,7 @@ export class VerifiedEvents implements EventSource {
   }
 
   async head(): Promise<BlockMark> {
-    const { height, hash, timestampSeconds } = await this.#follower.head();
-    return { number: height, hash, seconds: timestampSeconds };
+    return markOfAnchor(await this.#follower.head());
   }
 
   hashAt(block: number): Promise<Hex | null> {
@@ -42,6 +42,10 @@ export class VerifiedEvents implements EventSource {
     );
     return { logs, end, parentHash: (blocks[0] as LinkedBlock).block.header.parentHash };
   }
+}
+
+export function markOfAnchor({ height, hash, timestampSeconds }: Anchor): BlockMark {
+  return { number: height, hash, seconds: timestampSeconds };
 }
 
 function markOf({ hash, block: { header } }: LinkedBlock): BlockMark {

@@ -78,6 +78,11 @@ export class Follower {
     this.#checkpoint = checkpoint ?? this.#checkpoint;
   }
 
+  /** The newest verified block, if there is one yet. Asks no node. */
+  get anchor(): Anchor | undefined {
+    return this.#trust.chain?.anchor;
+  }
+
   /** Returns the newest verified block, after asking the current node. */
   head(): Promise<Anchor> {
     return this.#ask(async (node, heads) => {

@@ -7,6 +7,7 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import type { DelegateView } from '../../../operations/delegates.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import type { NextRun, Task } from '../../scheduler/task.ts';
+import { reportedDelegatesDocument } from '../home/member-authorities.ts';
 import { type Handlers, type Member, secondsView } from '../member.ts';
 import type { Part } from '../part.ts';
 import { end } from './ending.ts';
@@ -90,7 +91,7 @@ class Delegates {
     // An authority revokes only those of a member's pseudonyms that it knows.
     const count = (records.findLast(({ state }) => state === 'working')?.number ?? -1) + 1;
     const { pkg, membership, delegateKeys, clock } = participant;
-    if (count > 0) await pkg.report(await membership.ownApplication(), count, delegateKeys, clock.nowMs(), 'delegates-reported');
+    if (count > 0) await pkg.report(await membership.ownApplication(), count, delegateKeys, clock.nowMs(), reportedDelegatesDocument);
     return POLL_MS;
   }
 

@@ -46,6 +46,12 @@ export class Payments {
     return BigInt((await this.#load()).paid);
   }
 
+  /** Lowers the sum, after the chain has lost payments. */
+  async limitTo(wei: bigint): Promise<void> {
+    const series = await this.#load();
+    if (BigInt(series.paid) > wei) await this.#save({ ...series, paid: String(wei) });
+  }
+
   /** Finishes an interrupted payment, or drops it if it was never signed. Returns the sum. Call this before choosing an amount. */
   async settle(from: ChainAccount, signal: AbortSignal): Promise<bigint> {
     const series = await this.#load();

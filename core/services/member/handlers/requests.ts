@@ -200,6 +200,7 @@ export async function requestClose(member: Member, requestId: Hex): Promise<Reco
       remedy: 'Look up the id in the list, and try again.',
     });
   await closeRequest(member.participant, work);
+  await member.participant.documents.save(requestDocument(requestId), requestWorkSchema, { ...work, isClosed: true });
   return {};
 }
 
@@ -222,7 +223,7 @@ function viewOfStored(member: Member, work: RequestWork, now: bigint): Requireme
   const { price, deadline, exclusiveUntil, everyReading } = work.terms;
   return {
     requestId,
-    state: work.state !== 'published' ? work.state : isPast(deadline, now) ? 'closed' : 'open',
+    state: work.state !== 'published' ? work.state : work.isClosed || isPast(deadline, now) ? 'closed' : 'open',
     mine: true,
     closable: false,
     marketClosed: isMarketClosed(member.participant, work),

@@ -53,7 +53,8 @@ const applicantDocument = 'applicant';
 const RETRIES_MAX = 2;
 const RETRY_MS = 500;
 
-const reportedDocument = 'pseudonyms-reported';
+export const reportedDocument = 'pseudonyms-reported';
+export const reportedDelegatesDocument = 'delegates-reported';
 /** `counts` maps each authority's account to the number of this member's pseudonyms that the authority has confirmed. */
 const reportedSchema = z.strictObject({ version: z.literal(1), triedAtMs: z.int(), counts: z.record(z.string(), z.int()) });
 /** The timeout and the minimum interval for `report`. Without these limits, an offline authority would delay every command. */

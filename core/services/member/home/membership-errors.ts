@@ -27,6 +27,26 @@ export function batchInvalid(count: number): AppError {
 }
 
 /** `cause` says what the enrolment lacks, or why it was not renewed. */
+export function membershipLost(cause: AppError): AppError {
+  return new AppError(
+    'PKG_NOT_APPROVED',
+    {
+      what: 'The restored network has lost your membership.',
+      consequence: 'Vouchsafe has applied again. Your pseudonyms and your data stay the same.',
+      remedy: 'Ask the operator to approve your application, and to send your starting coins again.',
+    },
+    { cause },
+  );
+}
+
+export function delegateEnrolmentLost(): AppError {
+  return new AppError('IDENTITY_NOT_LIVE', {
+    what: 'The restored network has lost the enrolment of this delegate.',
+    consequence: 'Sources keep collecting, but nothing is traded.',
+    remedy: 'Unlock the app of its member, or run "vouchsafe network reconcile" in the home of that member.',
+  });
+}
+
 export function notLive(address: Hex, role: keyof typeof roleWords, cause?: AppError): AppError {
   return new AppError(
     'IDENTITY_NOT_LIVE',

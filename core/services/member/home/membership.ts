@@ -2,6 +2,7 @@
  * A person's membership in one network: the application, and the enrolments of the person's pseudonyms.
  * Invariant: the home lists a pseudonym only after its enrolment is final on the chain.
  */
+
 import { z } from 'zod';
 import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import { type AppError, isAppError } from '../../../base/app-error.ts';
@@ -22,11 +23,14 @@ import { whileOnline } from '../../../sharing/while-online.ts';
 import { bring } from '../../../sharing/workflow.ts';
 import { delegateCannot } from './delegation.ts';
 import type { MemberAuthorities } from './member-authorities.ts';
+import { reportedDelegatesDocument, reportedDocument } from './member-authorities.ts';
 import {
   batchInvalid,
   clocksDiffer,
+  delegateEnrolmentLost,
   delegateExpiring,
   enrolmentUnfunded,
+  membershipLost,
   membershipRevoked,
   notApplied,
   notLive,
@@ -169,6 +173,23 @@ export class Membership {
       await this.#enrolling(() =>
         this.#parts.pkg.report(applicationId, pseudonyms.length, (index) => this.#parts.keysOf(index), this.#parts.clock.nowMs()),
       );
+  }
+
+  /** Forgets which renewals and reports are done, because a restored network may lack them. */
+  async forgetProgress(): Promise<void> {
+    for (const name of [nextDocument, reportedDocument, reportedDelegatesDocument]) await this.#parts.documents.remove(name);
+  }
+
+  /** Enrols the pseudonyms that a restored chain lacks. Authorities that have lost the application get it again. */
+  enrolLost(): Promise<void> {
+    return this.#enrolling(async () => {
+      const terms = await this.terms();
+      const lost = this.#identity.pseudonyms.filter(({ index }) => !terms.some((term) => term.index === index));
+      if (lost.length > 0 && this.#identity.phrase === null) throw delegateEnrolmentLost();
+      await this.#renew(lost.map((pseudonym) => ({ ...pseudonym, expires: 0, isRevoked: false }))).catch((error: unknown) => {
+        throw isAppError(error, 'PKG_NOT_APPROVED') ? membershipLost(error) : error;
+      });
+    });
   }
 
   /** Enrols the user's first pseudonyms. If the user already has pseudonyms, does nothing and returns false. */

@@ -121,7 +121,7 @@ async function assemble(config: ParticipantConfig, store: HomeStore, { isJoining
       remedy: 'Ask the operator for a correct file.',
     });
   await recallFailover(documents);
-  return new Participant({
+  const participant = new Participant({
     config,
     store,
     documents,
@@ -131,6 +131,8 @@ async function assemble(config: ParticipantConfig, store: HomeStore, { isJoining
     parameters: isJoining ? decodePublicParameters(engine, encoded) : decodedOnUse(engine, encoded),
     seed: identity.phrase === null ? storedSeed(fromHex(identity.delegate.seed)) : await seedOfPhrase(identity.phrase),
   });
+  await participant.memory.load(config.onUnreadable);
+  return participant;
 }
 
 /** Decoding checks that the parameters are in their groups. That is slow, and a command that only reads never uses them. */

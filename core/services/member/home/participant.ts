@@ -14,6 +14,7 @@ import { EthersTransactionSender } from '../../../adapters/chain/ethers-transact
 import { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
 import { indexedChainReader } from '../../../adapters/chain/index/indexed-chain-reader.ts';
 import { indexedMarkets } from '../../../adapters/chain/index/indexed-trade.ts';
+import { markOfAnchor } from '../../../adapters/chain/index/verified-events.ts';
 import { checkNetworkOnChain } from '../../../adapters/chain/network-check.ts';
 import { type SealingWatch, sealFolders } from '../../../adapters/datasets/folder-sealing.ts';
 import { datasetPaths, HomeFolders } from '../../../adapters/datasets/home-folders.ts';
@@ -26,9 +27,11 @@ import { keySigner } from '../../../adapters/http/request-signature.ts';
 import type { ProvingFiles } from '../../../adapters/proving/artifact-files.ts';
 import { ArtifactStore, defaultArtifactFolder } from '../../../adapters/proving/artifact-store.ts';
 import type { FilesOfCircuit } from '../../../adapters/proving/prover.ts';
+import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
 import { responseTimeout } from '../../../adapters/system/timeout.ts';
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { utf8 } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
@@ -46,7 +49,7 @@ import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Prover } from '../../../proofs/proof.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
-import type { FinalTransaction, TransactionSender } from '../../../sharing/chain.ts';
+import type { FinalTransaction } from '../../../sharing/chain.ts';
 import type { ChainReader } from '../../../sharing/chain-reader.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { type Network, type NetworkProxy, readNetworkFile } from '../../../sharing/network-file.ts';
@@ -57,10 +60,13 @@ import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts'
 import { openVersion1, type Version1 } from '../../../version-1/index.ts';
 import type { KeysOrigin } from '../../ceremony/checks.ts';
 import { keySources } from '../../ceremony/hosts.ts';
+import { networkFileName } from '../../network/folders.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { renewNetworkFile } from '../../network/renewal.ts';
 import { storeFailover } from '../../network/stored-failover.ts';
 import { awaitedSteps } from './awaited-steps.ts';
+import { ChainMemory } from './chain-memory.ts';
+import { checkedSender } from './checked-sender.ts';
 import { type Delegation, delegateCannot } from './delegation.ts';
 import { feeLimitOf } from './fee-limit.ts';
 import { MemberAuthorities } from './member-authorities.ts';
@@ -106,6 +112,7 @@ export class Participant {
   readonly documents: Documents;
   /** The index of the chain. `chain`, `trade` and `blockClock` answer from it. */
   readonly index: ChainIndex;
+  readonly memory: ChainMemory;
   readonly chain: ChainReader;
   /** The markets of version 2. */
   readonly trade: Markets;
@@ -164,14 +171,16 @@ export class Participant {
     this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations, () => feeLimitOf(this.documents));
     this.#provider = provider;
     this.#rpcUrl = config.rpcUrl;
-    this.outbox = new Outbox(this.documents, this.#checkedSender(), {
+    this.memory = new ChainMemory(this.documents, world.clock, (account) => this.pseudonyms.some(({ address }) => address === account));
+    this.index = new ChainIndex(provider, { network }, parts.store.folder, world.clock, this.memory);
+    const sender = checkedSender(this.#sender, this.index, this.memory, () => this.checkNetwork());
+    this.outbox = new Outbox(this.documents, sender, {
       isAwaited: awaitedSteps(this.documents),
       keyOf: (account) => {
         const pseudonym = this.pseudonyms.find(({ address }) => address === account);
         return pseudonym && this.keysOf(pseudonym.index).account.privateKey;
       },
     });
-    this.index = new ChainIndex(provider, { network }, parts.store.folder, world.clock);
     this.chain = indexedChainReader(this.index);
     this.trade = indexedMarkets(this.index);
     this.blockClock = new BlockClock(this.index);
@@ -213,10 +222,20 @@ export class Participant {
   async renewNetwork(isNeeded = this.network.markets.length === 0): Promise<boolean> {
     const { documents, identity, network, text } = await readHome(this.#store);
     const known = { network, text, signer: identity.networkSigner };
-    const onAccepted = (next: { text: string }) => pinNetworkFiles(documents, [text, next.text]);
+    const onAccepted = async (next: { text: string }) => {
+      const anchor = this.#provider.follower?.anchor;
+      if (anchor !== undefined) await this.memory.relyOn(markOfAnchor(anchor));
+      await pinNetworkFiles(documents, [text, next.text]);
+    };
     const signal = isNeeded ? undefined : responseTimeout(RENEWAL_MS);
     const next = await renewNetworkFile(this.home, known, { rpcUrl: this.#rpcUrl, signal, onAccepted });
     return next !== undefined || network.serial > this.network.serial;
+  }
+
+  /** Stores a file that the caller has verified. The home must be reopened afterwards. */
+  async replaceNetworkFile(text: string): Promise<void> {
+    await pinNetworkFiles(this.documents, [(await readHome(this.#store)).text, text]);
+    await writeFileAtomically(join(this.home, networkFileName), utf8(text));
   }
 
   /** Checks that the chain matches the network file. A successful check is cached. @throws AppError `NETWORK_CHAIN_MISMATCH` */
@@ -240,24 +259,6 @@ export class Participant {
       const { Workspace } = await import('../../ceremony/workspace.ts');
       return checkContributions(new Workspace(join(this.home, 'keys-check'), this.documents, this), market, watch);
     });
-  }
-
-  /** Returns a sender that signs nothing until {@link checkNetwork} has passed, and that tells the index about final blocks. */
-  #checkedSender(): TransactionSender {
-    const sender = this.#sender;
-    return {
-      nextNonce: async (...values) => {
-        await this.checkNetwork();
-        return sender.nextNonce(...values);
-      },
-      prepare: (...values) => sender.prepare(...values),
-      carries: (transaction, call) => sender.carries(transaction, call),
-      deliver: async (...values) => {
-        const fate = await sender.deliver(...values);
-        if (fate.kind === 'final') this.index.expect(fate.transaction.blockNumber);
-        return fate;
-      },
-    };
   }
 
   /** Cleans up the dataset folders after a crash, and encrypts the data of earlier releases. */

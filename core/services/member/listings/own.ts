@@ -12,6 +12,7 @@ import { say, sentenceOf } from '../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../base/task-queue.ts';
 import type { PreviewLevel } from '../../../dataset/table/preview-shape.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../proofs/conditions/words.ts';
+import { noContract } from '../../../sharing/chain.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import {
   DESCRIPTION_LENGTH_MAX,
@@ -109,6 +110,12 @@ export function isSent({ network }: LocalHome, kept: KeptListing): boolean {
 async function save({ documents }: LocalHome, kept: KeptListing): Promise<KeptListing> {
   await documents.save(listingDocument(newestOf(kept).listingId), keptSchema, kept);
   return kept;
+}
+
+/** Makes the program send all versions again, as it does to the nodes of a new market. */
+export async function markListingsUnsent(participant: LocalHome): Promise<void> {
+  for (const kept of await keptListings(participant))
+    if (kept.sent !== null) await save(participant, { ...kept, sent: { ...kept.sent, market: noContract } });
 }
 
 /** Changes a stored listing. @throws AppError `LISTING_UNKNOWN` */

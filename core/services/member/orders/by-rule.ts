@@ -49,10 +49,19 @@ export async function collect(member: Member, offerId: string, caller: Caller): 
   const { participant } = member;
   const stored = () => boughtNamed(participant, offerId);
   if (hasPassed(await stored()) || !(await isStillServed(participant, offerId))) return;
+  await rememberNonce(member, offerId, caller.signal);
   if ((await stored())?.state === 'refused') await runPurchase(member, offerId, caller);
   const work = await stored();
   if (work?.state === 'ended' && !work.received) await participant.documents.remove(boughtDocument(offerId));
   await runPurchase(member, offerId, caller);
+}
+
+/** After a restore of the network, this home must also void the purchases that another computer has signed (L4). */
+async function rememberNonce({ participant: { index, trade, memory } }: Member, offerId: string, signal: AbortSignal): Promise<void> {
+  const offer = (await index.provider.follower?.requiresProofs()) ? await trade.offer(BigInt(offerId)) : null;
+  if (offer === null) return;
+  const next = await finalNonce(index, offer.buyer, signal);
+  await memory.relyOn(await index.catchUp(), { from: offer.buyer, nonce: next - 1 });
 }
 
 /** Returns why the home lacks the checked data of a paid purchase, or null if it has the data. */

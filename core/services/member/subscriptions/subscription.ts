@@ -253,6 +253,13 @@ export class Subscription {
   }
 
   async #buy({ offerId }: FeedOffer, judgesKnow: boolean, caller: Caller): Promise<void> {
+    const work = await boughtNamed(this.#member.participant, offerId);
+    // An external chain can go back without a reconciliation. The purchase would do nothing, and each round would try it again at once.
+    if (work?.state === 'ended' && work.outcome !== 'unsold') {
+      const reason = say`This computer has bought this offer, but the chain shows it as open.`;
+      this.setAside.set(offerId, { reason, atMs: this.#member.participant.clock.nowMs() });
+      return;
+    }
     const rule = (described: Hex) =>
       guardOf(this.#member, this.#account.address, caller.signal, async () => {
         const snapshot = await this.snapshot();

@@ -19,6 +19,7 @@ import { rulesAndHours } from '../listings/reading.ts';
 import type { Member } from '../member.ts';
 import { whyAbsent } from '../orders/by-rule.ts';
 import { failedCheck } from '../orders/order.ts';
+import { lostPayments } from '../trade/lost-payments.ts';
 import { subscriptionSubject } from './health.ts';
 import { failedDeliveries, lastEnded, type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
@@ -165,6 +166,8 @@ export async function pageIn(
   const total = Math.max(0, newest - Math.max(subscribed.first, only ?? 0) + 1);
   const byPeriod = unpaidOffers(snapshot);
   const later = laterSubscriptions(snapshot);
+  const lost = (await lostPayments(member.participant)).filter(({ listingId }) => listingId === subscribed.listingId);
+  const received = new Set(lost.map(({ delivery }) => delivery?.period));
   const items: DeliveryView[] = [];
   for (let place = offset; place < Math.min(total, offset + Math.min(limit, PAGE_MAX)); place++) {
     const period = newest - place;
@@ -174,6 +177,8 @@ export async function pageIn(
     const offerId = paid?.offerId ?? offer?.offerId ?? null;
     const outcome =
       paid === undefined ? unpaidOutcome(subscription, snapshot, period, offer) : await paidOutcome(member, subscription, paid, later);
+    if (offerId === null && received.has(period))
+      outcome.reason = say`You have received this period, but the restored network has lost its payment.`;
     const inTable = subscription.collector.isInTable(period);
     const facts = await factsOf(member, offerId, endMs);
     items.push({ startMs, endMs, offerId, ...outcome, inTable, ...facts, coverage: null, longestGapMs: null, rounding: [] });

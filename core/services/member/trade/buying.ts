@@ -16,7 +16,7 @@ import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
 import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
 import { namesUnsupported } from '../../../sharing/confirmed-name.ts';
-import { FALSE_DELIVERY } from '../../../sharing/listings/delivery.ts';
+import { deliveryIn, FALSE_DELIVERY } from '../../../sharing/listings/delivery.ts';
 import type { Guard } from '../../../sharing/outbox.ts';
 import type { Offered } from '../../../sharing/trade/as-requested.ts';
 import type { TradeOffer } from '../../../sharing/trade/market.ts';
@@ -52,10 +52,11 @@ import type { LocalHome, ReadingHome, TradingHome } from '../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../home/trade-tools.ts';
 import { checkNameAtPayment } from '../names/purchases.ts';
 import { isAsDelivered } from './deliveries.ts';
+import { deliveredPeriod } from './lost-payments.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { keepOrigin, provedPositions } from './origin.ts';
 import { isAsPreviewed } from './previews.ts';
-import { marketOfRequest, requestNamed } from './requests-seen.ts';
+import { marketOfRequest, requestNamed, requestOfPurchase } from './requests-seen.ts';
 
 /** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
 export async function requirementProblem({ random }: Pick<Participant, 'random'>, requirement: Requirement): Promise<AppError | null> {
@@ -220,6 +221,7 @@ export async function advanceBuying(
     decided: { ...decided, buy: decided.buy || rule !== undefined },
     onFaultyProxy: watch.onFaultyProxy,
     requireAgreed: async ({ owner }) => {
+      await requireSameData(participant, work.offerId, watch);
       await checkNameAtPayment(participant, work.offerId, owner, requirement.named);
       await requireFreeElsewhere(participant.trade, request, work.datasetId);
       // A rule compares the description with the terms that the user has accepted.
@@ -232,7 +234,8 @@ export async function advanceBuying(
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
       const { words: sold } = await participant.trade.offerWords(offerId);
-      const origin = { owner, requestId, datasetId, stated: statedIn(sold) };
+      const delivery = deliveredPeriod.safeParse(deliveryIn(sold)).data;
+      const origin = { owner, requestId, datasetId, stated: statedIn(sold), ...(delivery && { delivery }) };
       const checkClaims = async () => {
         if (!(await isAsDelivered(participant, id, sold))) return FALSE_DELIVERY;
         if (await isAsPreviewed(participant, id, sold, watch.signal)) return null;
@@ -253,6 +256,17 @@ export async function advanceBuying(
   return advance(machine, work, {
     ...(signal ? { signal } : {}),
     ...(onState ? { onState: ({ state }) => onState(state) } : {}),
+  });
+}
+
+/** After a restore of the network, an offer can return with the id of data that has arrived. That data would pass for the new one. */
+async function requireSameData(participant: ReadingHome, offerId: string, watch: Watch): Promise<void> {
+  if (!existsSync(participant.receivedFolder(offerId))) return;
+  if ((await checkBought(participant, offerId, watch)).every(({ local, chain }) => local === chain)) return;
+  throw new AppError('OFFER_OTHER_DATA', {
+    what: 'This offer has other data than you received for it before the network was restored.',
+    consequence: 'Nothing was paid.',
+    remedy: 'Do not buy this offer.',
   });
 }
 
@@ -311,7 +325,7 @@ export async function exportReceived(
 
 async function offeredIn(participant: ReadingHome, offerId: string): Promise<Offered> {
   const work = await boughtNamed(participant, offerId);
-  const requirement = work && (await requestNamed(participant, work.requestId)).requirement;
+  const requirement = work && (await requestOfPurchase(participant, work.requestId)).requirement;
   const positions = requirement && (await provedPositions(participant, offerId, requirement));
   if (requirement && positions) return { requirement, positions };
   throw new AppError('EXPORT_NOT_POSSIBLE', {

@@ -28,7 +28,8 @@ import { whileOnline } from '../../../sharing/while-online.ts';
 import { termsText } from '../catalogue/terms-of-use.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../home/ports.ts';
 import { nameOfPurchase } from '../names/purchases.ts';
-import { type KnownRequest, requestNamed } from './requests-seen.ts';
+import { deliveredPeriod } from './lost-payments.ts';
+import { type KnownRequest, requestOfPurchase } from './requests-seen.ts';
 
 const originDocument = (offerId: string) => `origin-${offerId}`;
 const originSchema = z.strictObject({
@@ -38,6 +39,7 @@ const originSchema = z.strictObject({
   datasetId: hexOfLength(32),
   stated: statedShape,
   receivedAtMs: z.number(),
+  delivery: deliveredPeriod.exactOptional(),
   /** Set if the data differs from the preview of its offer. */
   hasFalsePreview: z.literal(true).exactOptional(),
 });
@@ -85,6 +87,10 @@ export function keepOrigin(
   return documents.save(originDocument(offerId), originSchema, { version: 1, ...facts, receivedAtMs: clock.nowMs() });
 }
 
+export async function storedOrigin(participant: LocalHome, offerId: string): Promise<KeptOrigin | undefined> {
+  return (await participant.records([originDocument(offerId)], originSchema))[0];
+}
+
 /** Returns the origin of received data, or null for a version 1 trade. */
 export async function originOf(participant: TradingHome, offerId: string): Promise<Origin | null> {
   const kept = await participant.documents.load(originDocument(offerId), originSchema);
@@ -93,7 +99,7 @@ export async function originOf(participant: TradingHome, offerId: string): Promi
   const tables = await participant.tables;
   const extent = await tables.receivedExtent(offerId);
   const isAsStated = stated.extent && isSameExtent(stated.extent, extent);
-  const known = await requestNamed(participant, kept.requestId);
+  const known = await requestOfPurchase(participant, kept.requestId);
   const positions = await whileOnline(() => provedPositions(participant, offerId, known.requirement), null);
   const confirmed = await nameOfPurchase(participant, offerId, kept.owner);
   return { ...kept, ...known, confirmed, extent, isAsStated, columns: (await tables.received(offerId)).columns, positions };

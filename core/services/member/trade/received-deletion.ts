@@ -11,9 +11,13 @@ import { boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchas
 import { whileOnline } from '../../../sharing/while-online.ts';
 import type { LocalHome, ReadingHome } from '../home/ports.ts';
 import { boughtNamed, boughtOffers } from './buying.ts';
+import { noteDataDeleted } from './lost-payments.ts';
 
 /** Safe to repeat. @throws AppError `PURCHASE_NOT_ENDED`, `PURCHASE_NOT_RECEIVED` */
-export async function deleteReceived(participant: ReadingHome, { offerId, side, workState, ...offer }: OfferView): Promise<void> {
+export async function deleteReceived(
+  participant: ReadingHome,
+  { offerId, side, workState, ...offer }: Pick<OfferView, 'offerId' | 'side' | 'workState' | 'datasetId'>,
+): Promise<void> {
   const { documents } = participant;
   const datasetId = offer.datasetId as Hex;
   if (side !== 'consumer' || (workState !== 'ended' && !existsSync(participant.receivedFolder(offerId))))
@@ -30,6 +34,7 @@ export async function deleteReceived(participant: ReadingHome, { offerId, side, 
     });
   const isNeeded = (await boughtOffers(participant)).some((work) => work.datasetId === datasetId && work.state !== 'ended');
   const isOwn = (await documents.list(datasetDocument(datasetId))).length > 0;
+  await noteDataDeleted(participant, offerId);
   await (await participant.tables).removeReceived(offerId, isNeeded || isOwn ? null : datasetId);
   await deletePeriodSummaries(participant, offerId);
   // The lists remember an ended purchase until its document is saved.

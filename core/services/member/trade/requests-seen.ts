@@ -7,6 +7,7 @@ import { say } from '../../../base/sentence.ts';
 import { encodeSlots, requirementHash as hashOfSlots, readPublishedRequirement } from '../../../proofs/conditions/encoding.ts';
 import { tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
+import { noContract } from '../../../sharing/chain.ts';
 import type { IndexedRequest } from '../../../sharing/chain-index.ts';
 import type { TradeRequest } from '../../../sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../../sharing/trade/request-workflow.ts';
@@ -50,6 +51,15 @@ export async function requestNamed(participant: ReadingHome, requestId: Hex): Pr
   );
 }
 
+/** Like {@link requestNamed}, for data that has arrived. A restored network may have lost its request. */
+export function requestOfPurchase(participant: ReadingHome, requestId: Hex): Promise<NamedRequest> {
+  return requestNamed(participant, requestId).catch(async (error: unknown) => {
+    const work = isAppError(error) ? await participant.documents.load(requestDocument(requestId), requestWorkSchema) : undefined;
+    if (work === undefined) throw error;
+    return { request: await asPublished(work, marketOfRequest(participant, work) ?? noContract), requirement: requirementOf(work) };
+  });
+}
+
 async function publishedRequest(participant: ReadingHome, requestId: Hex): Promise<PublishedRequest> {
   const { trade } = participant;
   let outage: AppError | undefined;
@@ -86,8 +96,11 @@ async function ownRequest(participant: LocalHome, requestId: Hex): Promise<Publi
   const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
   if (work?.state !== 'published') return null;
   const market = marketOfRequest(participant, work);
-  if (market === undefined) return null;
-  const { buyer, words, terms } = work;
+  return market === undefined ? null : asPublished(work, market);
+}
+
+async function asPublished(work: RequestWork, market: Hex): Promise<PublishedRequest> {
+  const { requestId, buyer, words, terms } = work;
   return {
     requestId,
     market,

@@ -20,7 +20,7 @@ export async function withdrawOffers(participant: TradingHome, datasetId: Hex, p
   for (const sale of await unendedSales(participant, datasetId)) await withdrawSale(participant, sale, signal);
   // Another computer with the same recovery phrase may have made offers too.
   for (const offer of (await participant.index.offers({ datasetId, states: ['open', 'sold'] })).items)
-    await withdraw(participant, offer, pseudonymIndex);
+    await withdrawOffer(participant, offer, pseudonymIndex);
 }
 
 /** Brings the record of one offer up to date. Returns whether the offer has ended. */
@@ -33,7 +33,7 @@ export async function withdrawSale(participant: TradingHome, sale: SaleWork, sig
     if (isDraft(sale)) await documents.remove(saleDocument(offerId));
     return isDraft(sale);
   }
-  const outcome = await withdraw(participant, offer, pseudonymIndex);
+  const outcome = await withdrawOffer(participant, offer, pseudonymIndex);
   const facts = saleFacts(sale);
   const next: SaleWork = outcome === undefined ? { ...facts, state: 'offered' } : { ...facts, state: 'ended', outcome };
   if (next.state !== sale.state) await documents.save(saleDocument(offerId), saleWorkSchema, next);
@@ -45,7 +45,8 @@ export async function finishSending({ outbox }: TradingHome, step: string, signa
   if ((await outbox.pending()).includes(step)) await outbox.finish(signal);
 }
 
-async function withdraw(
+/** Takes an offer back. Returns undefined if it is sold. */
+export async function withdrawOffer(
   participant: TradingHome,
   { offerId, market }: TradeOffer,
   pseudonymIndex: number,

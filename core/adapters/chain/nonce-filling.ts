@@ -1,0 +1,26 @@
+/** Makes the transactions that a restored chain has lost invalid, by using their nonces. Only a network's own chain does that for free. */
+
+import type { ChainAccount } from '../../crypto/key-derivation.ts';
+import { fundedWeiMin } from '../../ledger/limits.ts';
+import { asking } from './contract-events.ts';
+import type { ChainProvider } from './ethers-provider.ts';
+import { broadcast } from './transaction-broadcast.ts';
+import { finalReceipt, signed } from './transaction-delivery.ts';
+
+const BATCH = 64;
+
+/** Sends transfers of nothing until the account's next nonce is at least `until`. @throws AppError `CHAIN_*` */
+export const fillNonces = asking(async (provider: ChainProvider, account: ChainAccount, until: number, signal: AbortSignal) => {
+  const { address, privateKey } = account;
+  const { chainId } = await provider.getNetwork();
+  const transferAt = (nonce: number) => signed({ type: 0, chainId, nonce, to: address, gasLimit: 21_000, gasPrice: 0 }, privateKey);
+  for (;;) {
+    const first = await provider.getTransactionCount(address, 'latest');
+    if (first >= until) return;
+    // An account without coins may have only one waiting transaction.
+    const batch = (await provider.getBalance(address)) < fundedWeiMin ? 1 : BATCH;
+    for (let nonce = first; nonce < Math.min(until, first + batch); nonce++) await broadcast(provider, transferAt(nonce));
+    // A node may drop any of them, so only the first is sure to end.
+    await finalReceipt(provider, transferAt(first), { confirmations: 0, signal });
+  }
+});

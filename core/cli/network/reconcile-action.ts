@@ -1,0 +1,83 @@
+/** Implements `vouchsafe network reconcile`. */
+import { resolve } from 'node:path';
+import { formatCoins } from '../../base/coins.ts';
+import { english } from '../../base/sentence.ts';
+import type { ReconciliationView, UnpaidView } from '../../operations/reconciliation.ts';
+import { isoTime } from '../json-views.ts';
+import { addResult, print, printFields, printMessage } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+
+interface ReconcileOptions extends HomeOptions {
+  readonly accept?: string;
+  readonly file?: string;
+  readonly dismiss?: boolean;
+}
+
+export const reconciliationWords: Record<ReconciliationView['state'], string> = {
+  none: 'This home knows of no restore of the network.',
+  checking: 'The network was restored from a backup. Trading waits until this home is compared with it.',
+  'needs-consent': 'The network was restored from a backup. Trading waits until you accept its older network file.',
+  repeating: 'The network was restored from a backup. This home is repeating what the network has lost.',
+  done: 'The network was restored from a backup. This home is reconciled with it.',
+};
+
+const timeOf = (ms: number | null) => (ms === null ? null : isoTime(ms / 1000));
+
+export async function reconcile(options: ReconcileOptions): Promise<void> {
+  const { view, isOnline } = await withMember(options, async (call) => {
+    if (options.file !== undefined) await call('reconciliation.useFile', { path: resolve(options.file) });
+    // This reads the chain, and so finds a loss.
+    const { online } = await call('network.status', {});
+    if (options.accept !== undefined) await call('reconciliation.accept', { code: options.accept });
+    if ((await call('reconciliation.get', {})).state === 'checking') await call('reconciliation.run', {});
+    if (options.dismiss) await call('reconciliation.dismiss', {});
+    return { view: await call('reconciliation.get', {}), isOnline: online };
+  });
+  const { state, foundAtMs, olderFile, lost, lostOffers, unpaid, obstacle } = view;
+  const problem = obstacle && `${english(obstacle.what)} ${english(obstacle.remedy)}`;
+  addResult<'network reconcile'>({
+    state,
+    foundAt: timeOf(foundAtMs),
+    olderFile,
+    lost,
+    lostOffers,
+    unpaid: unpaid.map(({ startMs, endMs, ...facts }) => ({ ...facts, start: timeOf(startMs), end: timeOf(endMs) })),
+    problem,
+  });
+  print(reconciliationWords[state]);
+  if (problem !== null) print(problem);
+  if (olderFile !== null) printOlderFile(olderFile, options.home);
+  else if (!isOnline && options.accept === undefined)
+    printMessage('The chain cannot be read. If the operator has restored the network, pass its network file with --file.');
+  if (state !== 'repeating' && state !== 'done') return;
+  printFields({
+    noticed: timeOf(foundAtMs) ?? '',
+    'lost records': lost.dataset,
+    'lost requests': lost.request,
+    'lost payments': lost.purchase,
+  });
+  for (const { name, requestId, datasetId } of lostOffers)
+    print(`Offer again by hand: "${name}" (${datasetId}) for the request ${requestId}`);
+  if (unpaid.length === 0) return;
+  print('', `Received but unpaid: ${unpaid.length}`, ...unpaid.map(unpaidLine));
+  printMessage(
+    'While `vouchsafe run` is running, subscriptions and orders pay once for what is offered again. Settle the rest with its owner.',
+  );
+}
+
+function printOlderFile(file: NonNullable<ReconciliationView['olderFile']>, home: string): void {
+  printFields({
+    code: file.code,
+    revision: `${file.serial}; yours is ${file.ownSerial}`,
+    'lost markets': file.lostMarkets,
+    authorities: file.authorities.join(', '),
+    'proving keys': file.hasDevelopmentKeys ? 'development keys; use no real money' : 'from a ceremony',
+  });
+  printMessage(`Once the operator confirms the restore, run: ${command(`network reconcile --accept ${file.code}`, home)}`);
+}
+
+function unpaidLine({ title, datasetId, startMs, endMs, price, owner }: UnpaidView): string {
+  const what = startMs === null ? `dataset ${datasetId}` : `${timeOf(startMs)} to ${timeOf(endMs)}`;
+  return `  "${title}"  ${what}  ${price === null ? 'unknown price' : `${formatCoins(BigInt(price))} coins`}  to ${owner ?? 'its owner'}`;
+}

@@ -1,0 +1,131 @@
+/** Remembers the blocks on which a home's documents rely, the nonces that it has used, and a loss of blocks (docs/spec/reconciliation.md). */
+import { z } from 'zod';
+import type { ChainDependent } from '../../../adapters/chain/index/chain-index.ts';
+import type { BlockMark } from '../../../adapters/chain/index/final-events.ts';
+import { ifWritable } from '../../../adapters/system/atomic-file.ts';
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { Clock } from '../../../base/ports.ts';
+import { createQueue } from '../../../base/task-queue.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { isDamage } from '../../../sharing/finished-steps.ts';
+
+const document = 'chain-memory';
+/** Only transactions that follow each other without a reading of the index need more than one block. */
+const BLOCKS_MAX = 16;
+
+const lossSchema = z.strictObject({
+  foundAtMs: z.number(),
+  /** The time of the newest block that the home knew before. */
+  blockSeconds: z.number(),
+  /** Whether the nonces are used up, and the network file is the right one. */
+  isPrepared: z.boolean(),
+});
+export type Loss = z.infer<typeof lossSchema>;
+
+const memorySchema = z.strictObject({
+  version: z.literal(1),
+  blocks: z.array(z.strictObject({ number: z.int(), hash: hexOfLength(32), seconds: z.number() })),
+  /** For each account, the nonce after its last ended transaction. It never decreases. */
+  nonces: z.record(z.string(), z.int()),
+  loss: lossSchema.nullable(),
+});
+type Stored = z.infer<typeof memorySchema>;
+
+export class ChainMemory implements ChainDependent {
+  readonly #documents: Documents;
+  readonly #clock: Clock;
+  readonly #isOwn: (account: Hex) => boolean;
+  readonly #saving = createQueue();
+  readonly #listeners = new Set<() => void>();
+  #stored: Stored = { version: 1, blocks: [], nonces: {}, loss: null };
+  /** The index has found all blocks up to this one on the chain. */
+  #checkedBlock = -1;
+
+  constructor(documents: Documents, clock: Clock, isOwn: (account: Hex) => boolean) {
+    this.#documents = documents;
+    this.#clock = clock;
+    this.#isOwn = isOwn;
+  }
+
+  /** Call it once, before any other method. Without a readable document, the index alone finds a loss. */
+  async load(onUnreadable: ((error: AppError) => void) | undefined): Promise<void> {
+    try {
+      this.#stored = (await this.#documents.load(document, memorySchema)) ?? this.#stored;
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+      onUnreadable?.(error as AppError);
+    }
+  }
+
+  get blocks(): readonly BlockMark[] {
+    return this.#stored.blocks;
+  }
+
+  get nonces(): Readonly<Stored['nonces']> {
+    return this.#stored.nonces;
+  }
+
+  get loss(): Loss | null {
+    return this.#stored.loss;
+  }
+
+  /** Returns a function that removes the listener. */
+  onLoss(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  requireNoLoss(): void {
+    if (this.loss !== null) throw networkRestored();
+  }
+
+  async noteRead(head: BlockMark, accounts: readonly Hex[] | 'all'): Promise<void> {
+    this.#checkedBlock = head.number;
+    const isKnown = this.blocks.some(({ number }) => number >= head.number);
+    if (!isKnown && (accounts === 'all' || accounts.some(this.#isOwn))) await ifWritable(() => this.relyOn(head));
+  }
+
+  /** `ended` is a transaction that has ended by this block. */
+  relyOn(block: BlockMark, ended?: { readonly from: Hex; readonly nonce: number }): Promise<void> {
+    const unchecked = this.blocks.filter(({ number, hash }) => number > this.#checkedBlock && hash !== block.hash);
+    const nonces = { ...this.nonces };
+    if (ended !== undefined) nonces[ended.from] = Math.max(nonces[ended.from] ?? 0, ended.nonce + 1);
+    return this.#save({ blocks: [...unchecked, block].slice(-BLOCKS_MAX), nonces });
+  }
+
+  async noteLoss(indexSeconds: number): Promise<void> {
+    const blockSeconds = Math.max(indexSeconds, ...this.blocks.map(({ seconds }) => seconds));
+    const loss = this.loss ?? { foundAtMs: this.#clock.nowMs(), blockSeconds };
+    this.#checkedBlock = -1;
+    const saved = this.#save({ blocks: [], loss: { ...loss, isPrepared: false } });
+    for (const listener of this.#listeners) listener();
+    await saved;
+  }
+
+  /** Does nothing if another loss has followed `loss`. */
+  async notePrepared(loss: Loss): Promise<void> {
+    if (loss === this.loss) await this.#save({ loss: { ...loss, isPrepared: true } });
+  }
+
+  /** The home may work again only once the disk says so. Otherwise the next start would step back its new work. */
+  async clearLoss(): Promise<void> {
+    await this.#saving(() => this.#documents.save(document, memorySchema, { ...this.#stored, loss: null }));
+    this.#stored = { ...this.#stored, loss: null };
+  }
+
+  #save(change: Partial<Stored>): Promise<void> {
+    this.#stored = { ...this.#stored, ...change };
+    return this.#saving(() => this.#documents.save(document, memorySchema, this.#stored));
+  }
+}
+
+/** With this code, all work waits as it does offline. */
+export function networkRestored(): AppError {
+  return new AppError('CHAIN_UNREACHABLE', {
+    what: 'The network was restored from a backup.',
+    consequence: 'Trading waits until Vouchsafe has compared your records with the network. Your data is kept.',
+    remedy: 'Repeat the step. If it fails again, follow the notice in the app, or run "vouchsafe network reconcile".',
+  });
+}

@@ -1,0 +1,91 @@
+/** Compares a buyer's purchases with the restored chain. No data is removed. */
+import { existsSync } from 'node:fs';
+import { orderIn } from '../../../sharing/listings/order.ts';
+import { marketOutcomes } from '../../../sharing/trade/market.ts';
+import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
+import { requestDocument, requestWorkSchema, requirementOf } from '../../../sharing/trade/request-workflow.ts';
+import { jobDocument, loadJobs, saveJob, splitJobList } from '../agenda/stored-jobs.ts';
+import type { LocalHome } from '../home/ports.ts';
+import { hasPassed } from '../orders/by-rule.ts';
+import { recordDocument, recordSchema } from '../subscriptions/record.ts';
+import { boughtOffers } from '../trade/buying.ts';
+import { type LostPayment, saveLostPayment } from '../trade/lost-payments.ts';
+import { orderDocument, orderRecordSchema } from '../trade/order-record.ts';
+import { storedOrigin } from '../trade/origin.ts';
+import type { Comparison } from './comparison.ts';
+
+export async function comparePurchases(comparison: Comparison): Promise<void> {
+  const { home, chain, writes } = comparison;
+  const { documents } = home;
+  writes.push(() => splitJobList(documents));
+  // L5: a stored decision could buy another offer with the same id. The agenda reports unreadable jobs when it opens.
+  for (const job of await loadJobs(documents, () => undefined))
+    if (job.kind === 'purchase' && !['sold', 'paid'].includes(chain.offer(BigInt(job.id))?.state ?? 'none'))
+      writes.push(() => documents.remove(jobDocument(job)));
+  for (const work of await boughtOffers(home)) await comparePurchase(comparison, work);
+}
+
+async function comparePurchase({ home, chain, loss, report, writes }: Comparison, work: BoughtWork): Promise<void> {
+  const { documents } = home;
+  const { version, offerId, requestId, datasetId, pseudonymIndex } = work;
+  const facts = { version, offerId, requestId, datasetId, pseudonymIndex };
+  const save = (next: BoughtWork) => writes.push(() => documents.save(boughtDocument(offerId), boughtWorkSchema, next));
+  const state = chain.offer(BigInt(offerId))?.state ?? 'none';
+  const known = work.state === 'ended' ? work.outcome : undefined;
+  const isBought = state === 'sold' || state === 'paid';
+  if (state === known || (isBought && (work.state === 'received' || work.state === 'refused'))) return;
+  const hasData = existsSync(home.receivedFolder(offerId));
+  const isOwed = known === 'paid' ? hasPassed(work) : hasData && !isBought && (work.state === 'opened' || work.state === 'received');
+  if (isOwed) {
+    const payment = await lostPaymentOf(home, work, hasData);
+    report.purchases.push(offerId);
+    writes.push(() => saveLostPayment(home, payment));
+  }
+  // Only the confirmation is missing, and the reconciliation repeats that.
+  if (state === 'sold' && isOwed) return;
+  if (state === 'sold' || (state === 'paid' && !hasPassed(work))) {
+    // The stored header may belong to another record with the same id, so the purchase starts again.
+    const job = {
+      kind: 'purchase',
+      id: offerId,
+      paused: false,
+      decided: { accept: false, confirm: false },
+      sinceMs: Math.floor(loss.foundAtMs),
+    } as const;
+    if ((await documents.list(jobDocument(job))).length === 0) writes.push(() => saveJob(documents, job));
+    save({ ...facts, state: 'found' });
+    return;
+  }
+  // An offer that has ended unsold can be bought again.
+  const outcome = marketOutcomes.find((each) => each === state) ?? 'unsold';
+  const received = hasPassed(work) || isOwed;
+  if (received || hasData || outcome !== 'unsold') save({ ...facts, state: 'ended', outcome, received });
+  else writes.push(() => documents.remove(boughtDocument(offerId)));
+}
+
+async function lostPaymentOf(
+  home: LocalHome,
+  { offerId, requestId, datasetId, pseudonymIndex }: BoughtWork,
+  hasData: boolean,
+): Promise<LostPayment> {
+  const origin = await storedOrigin(home, offerId);
+  const [request] = await home.records([requestDocument(requestId)], requestWorkSchema);
+  const listingId = origin?.delivery?.listing ?? orderIn(request?.words ?? '')?.listing ?? null;
+  const accepted = [
+    ...(await home.records(recordDocument('0x'), recordSchema)),
+    ...(await home.records(orderDocument('0x'), orderRecordSchema)),
+  ];
+  const listed = accepted.find(({ listing }) => listing.listingId === listingId);
+  return {
+    version: 1,
+    offerId,
+    datasetId,
+    pseudonymIndex,
+    listingId,
+    title: listed?.listing.title ?? (request && requirementOf(request).title) ?? '',
+    owner: origin?.owner ?? null,
+    price: request?.terms.price ?? null,
+    delivery: origin?.delivery ?? null,
+    isDeleted: !hasData,
+  };
+}

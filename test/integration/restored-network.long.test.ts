@@ -1,0 +1,192 @@
+/** One story of a network that is restored three times (docs/spec/reconciliation.md). */
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { waitUntilIncluded } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
+import { networkIn } from '../../core/services/network/renewal.ts';
+import { changeProxies } from '../../core/services/operator/changes/proxies.ts';
+import { entityRoles } from '../../core/sharing/chain-reader.ts';
+import { deliveryIn } from '../../core/sharing/listings/delivery.ts';
+import { vouchsafe } from '../kit/command-line.ts';
+import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
+import { lock, type RestorableNetwork, type RunningMember, STARTING_WEI, startRestorableNetwork } from '../kit/restorable-network.ts';
+import { memberAt } from '../kit/typing-member.ts';
+
+const HOUR_MS = 3_600_000;
+const PRICE = 10n ** 18n;
+const firstMs = HOUR_MS * (Math.floor(Date.now() / HOUR_MS) - 12);
+const startOf = (period: number) => firstMs + period * HOUR_MS;
+const columns = [{ series: 'press.heat', title: 'heat', unit: 'Cel' }];
+const terms = { price: String(PRICE), checkOnDelivery: true, admits: 'all' } as const;
+const soon = <Value>(read: () => Promise<Value> | Value) => expect.poll(read, { timeout: 120_000, interval: 1000 });
+
+let net: RestorableNetwork;
+let owner: RunningMember;
+let buyer: RunningMember;
+let newcomer: RunningMember;
+let source: InfluxSource;
+let subscriptionId: string;
+let table: string;
+
+function send(...periods: number[]): Promise<void> {
+  const times = periods.flatMap((period) => [0, 1, 2, 3].map((quarter) => startOf(period) / 1000 + 900 * quarter));
+  return sendLines(source, times.map((seconds) => `press heat=${20 + (seconds % 7)}.5 ${seconds}\n`).join(''));
+}
+
+/** The periods of the offers in one state. A dataset counts as -1. */
+async function periodsIn(wanted: string): Promise<number[]> {
+  const offers = (await net.offers()).filter(({ state }) => state === wanted);
+  return offers.map(({ words }) => ((deliveryIn(words)?.from ?? startOf(-1)) - firstMs) / HOUR_MS).sort();
+}
+
+const viewOf = (member: RunningMember) => member.call('reconciliation.get', {});
+const unpaidStarts = async () => (await viewOf(buyer)).unpaid.map(({ startMs }) => startMs);
+const rowsInTable = () => readFileSync(table, 'utf8').trim().split('\n').length - 1;
+const newcomerTypes = (...words: string[]) => memberAt(newcomer.home, lock).types(...words);
+
+async function orderDataset(): Promise<string> {
+  const { datasetId } = await owner.call('source.import', {
+    name: 'press',
+    fromMs: startOf(0),
+    toMs: startOf(1),
+    columns,
+    pseudonymIndex: 0,
+  });
+  const { priced } = await owner.call('listing.add', { ...terms, datasetId, keywords: [] });
+  const order = await buyer.call('order.place', { listing: priced.link, price: terms.price, pseudonymIndex: 0, waitSeconds: 120 });
+  expect(order.state).toBe('paid');
+  return order.offerId as string;
+}
+
+beforeAll(async () => {
+  net = await startRestorableNetwork();
+  table = join(net.folder, 'deliveries.csv');
+  owner = await net.join('owner', entityRoles.owner);
+  buyer = await net.join('buyer', entityRoles.consumer);
+  await Promise.all([owner.start(), buyer.start()]);
+  const { address, token } = await owner.call('source.add', { name: 'press', url: 'influx://127.0.0.1:0', keepDays: 15 });
+  source = { port: Number(new URL(address).port), token: token as string };
+  await send(0);
+  const feed = {
+    name: 'press',
+    source: 'press',
+    columns,
+    between: [],
+    periodSeconds: 3600,
+    fromMs: firstMs,
+    graceSeconds: 0,
+    waitSeconds: 0,
+  };
+  const { link } = await owner.call('feed.add', { ...terms, ...feed, pseudonymIndex: 0 });
+  const limits = { budget: String(7n * PRICE), fromMs: firstMs, untilMs: startOf(100) };
+  ({ subscriptionId } = await buyer.call('subscription.add', { listing: link, ...limits, path: table, pseudonymIndex: 0 }));
+  await soon(() => periodsIn('paid')).toEqual([0]);
+});
+afterEach(() => expect(net.faults.splice(0)).toEqual([]));
+afterAll(() => net.end());
+
+test('lost records, offers and purchases are repeated and paid once, and stops and deletions stay', async () => {
+  const words = (await buyer.call('subscription.get', { subscriptionId })).conditions;
+  const asking = { words, price: terms.price, days: 5, exclusiveDays: 0, checkOnDelivery: true, pseudonymIndex: 0 };
+  const closed = await buyer.call('requirement.publish', asking);
+  await buyer.stop();
+  await send(1);
+  await soon(() => periodsIn('open')).toEqual([1]);
+  await net.backUp();
+
+  await buyer.start();
+  await send(2, 3);
+  await soon(rowsInTable).toBe(16);
+  const ordered = await orderDataset();
+  const deleted = (await buyer.call('subscription.periods', { subscriptionId, atMs: startOf(3) })).items[0]?.offerId as string;
+  await buyer.call('received.delete', { offerId: deleted });
+  await buyer.call('requirement.close', { requestId: closed.requestId });
+  const later = await buyer.call('requirement.publish', asking);
+  const { number } = await owner.call('delegate.add', { name: 'gateway', workingBalance: terms.price });
+  await owner.call('delegate.change', { number, workingBalance: terms.price });
+  newcomer = await net.join('newcomer', entityRoles.consumer);
+  await Promise.all([owner.stop(), buyer.stop()]);
+  const lost = await net.restore();
+
+  rmSync(join(buyer.home, indexFileName));
+  await buyer.start();
+  await soon(unpaidStarts).toEqual([null, startOf(2), startOf(3)]);
+  await soon(() => viewOf(buyer)).toMatchObject({ state: 'done', lost: { purchase: 4, request: 1 } });
+  expect(buyer.notices).toContain('The network was restored from a backup');
+  expect(await buyer.call('market.origin', { offerId: ordered })).toMatchObject({ owner: owner.address, price: terms.price });
+  const replays = lost.filter(({ from }) => from?.toLowerCase() === buyer.address);
+  expect(replays.length).toBeGreaterThan(8);
+  for (const { serialized } of replays) await expect(net.provider.send('eth_sendRawTransaction', [serialized])).rejects.toThrow(/nonce/);
+
+  await owner.start();
+  await soon(() => periodsIn('paid')).toEqual([-1, 0, 1, 2, 3]);
+  await soon(unpaidStarts).toEqual([]);
+  await soon(() => buyer.call('received.list', { offerId: deleted })).toMatchObject({ total: 0 });
+  await soon(() => owner.call('delegate.list', {})).toMatchObject([{ expires: expect.any(Number), balance: terms.price }]);
+  expect(await buyer.call('requirement.get', { requestId: closed.requestId })).toMatchObject({ state: 'closed', closable: false });
+  expect(await buyer.call('requirement.get', { requestId: later.requestId })).toMatchObject({ state: 'open', closable: true });
+  expect((await buyer.call('listing.search', {})).total).toBe(2);
+  expect(await net.provider.getBalance(buyer.address)).toBe(STARTING_WEI - 5n * PRICE);
+  expect(rowsInTable()).toBe(16);
+});
+
+test('a member who joined after the backup is enrolled again after a new approval', async () => {
+  expect(await newcomerTypes('status')).toMatchObject({ reconciliation: 'repeating' });
+  expect(await newcomerTypes('network', 'reconcile')).toMatchObject({ problem: expect.stringContaining('has lost your membership') });
+  await net.admit(newcomer.address);
+  expect(await newcomerTypes('network', 'reconcile')).toMatchObject({ state: 'done', problem: null });
+  expect(await newcomerTypes('identity', 'renew')).toMatchObject({ pseudonyms: [{ address: newcomer.address, revoked: false }] });
+});
+
+test('running programs go back from a lost market only with consent', async () => {
+  await net.backUp();
+  await changeProxies(net.home, lock, { join: [], retire: [], threshold: 1 });
+  for (const member of [owner, buyer]) await soon(() => member.call('network.status', {})).toMatchObject({ threshold: 1 });
+  expect(await newcomerTypes('status')).toMatchObject({ threshold: 1 });
+  await orderDataset();
+  await send(4);
+  await soon(rowsInTable).toBe(20);
+  const oldFile = ['network', 'reconcile', '--file', join(net.folder, 'backup/network.json')];
+  await expect(buyer.call('reconciliation.useFile', { path: oldFile[3] as string })).rejects.toThrow('a market on which you have bought');
+  await net.restore();
+
+  for (const member of [owner, buyer]) {
+    await soon(() => viewOf(member)).toMatchObject({ state: 'needs-consent', olderFile: { lostMarkets: 1 } });
+    await expect(member.call('reconciliation.accept', { code: '0000' })).rejects.toThrow('another code');
+    expect((await networkIn(member.home)).network.markets).toHaveLength(2);
+    await member.call('reconciliation.accept', { code: (await viewOf(member)).olderFile?.code as string });
+  }
+  await soon(() => periodsIn('paid')).toEqual([-1, -1, 0, 1, 2, 3, 4]);
+  await soon(() => viewOf(buyer)).toMatchObject({ state: 'done', unpaid: [] });
+  expect(rowsInTable()).toBe(20);
+  expect((await vouchsafe(['network', 'reconcile', '--home', newcomer.home], lock)).errors).toMatch(/network reconcile --accept \w{4}-/);
+  expect(await newcomerTypes(...oldFile)).toMatchObject({ state: 'done' });
+});
+
+test('replays before the members return pay nothing twice, and a stopped subscription buys nothing', async () => {
+  await net.backUp();
+  await send(5, 6);
+  await soon(rowsInTable).toBe(28);
+  await buyer.call('subscription.stop', { subscriptionId });
+  await Promise.all([owner.stop(), buyer.stop()]);
+  const lost = await net.restore();
+  const sentBy = ({ address }: RunningMember) => lost.filter(({ from }) => from?.toLowerCase() === address);
+  for (const { serialized } of [...sentBy(owner), ...sentBy(buyer).slice(0, 1)])
+    await waitUntilIncluded(net.provider, await net.provider.send('eth_sendRawTransaction', [serialized]));
+  const [sold] = await periodsIn('sold');
+  const [open = 0] = await periodsIn('open');
+  expect([sold, open].sort()).toEqual([5, 6]);
+
+  await owner.start();
+  await soon(() => owner.call('reconciliation.get', {})).toMatchObject({ state: 'done', lost: { dataset: 0 }, obstacle: null });
+  await buyer.start();
+  await soon(() => periodsIn('paid')).toEqual([-1, -1, 0, 1, 2, 3, 4, sold]);
+  await soon(() => periodsIn('open')).toEqual([]);
+  expect(await unpaidStarts()).toEqual([startOf(open)]);
+  expect(await buyer.call('subscription.get', { subscriptionId })).toMatchObject({ state: 'stopped', paid: 6 });
+  expect(await net.provider.getBalance(buyer.address)).toBe(STARTING_WEI - 8n * PRICE);
+  expect(rowsInTable()).toBe(28);
+  await buyer.stop();
+  expect((await vouchsafe(['network', 'reconcile', '--home', buyer.home], lock)).output).toContain('Received but unpaid: 1');
+});
