@@ -88,6 +88,8 @@ export const ownNetworkView = z.strictObject({
   groups: z.array(z.int().min(1)).max(64),
   proxies: z.int(),
   threshold: z.int(),
+  /** The time of the backup from which the network was restored. */
+  restoredFromMs: z.int().exactOptional(),
   /** The time of the network's last backup, or null if there is none. */
   lastBackupAtMs: z.int().nullable(),
 });

@@ -115,6 +115,11 @@ export const operatorOperations = {
   'ownNetwork.changeValidators': operator.task(z.strictObject({ change: validatorChange }), changedValidators, { cancellable: false }),
   'ownNetwork.checkpoint': operator.query(nothing, views.checkpointView),
   'ownNetwork.publishCheckpoint': operator.action(nothing, z.strictObject({ isNew: z.boolean() })),
+  /** Locks out members with 0.1.0. `unswitched` are the running services that still present an old certificate. */
+  'ownNetwork.renewCertificates': operator.action(
+    nothing,
+    z.strictObject({ code: line(80), isResumed: z.boolean(), unswitched: z.array(line(300)) }),
+  ),
   'ownNetwork.misbehaviour': operator.query(nothing, z.array(views.misbehaviourView)),
   'ownNetwork.pace': operator.query(z.strictObject({ minutes: z.int().min(1).max(1440) }), views.paceView),
   'ownNetwork.proxies': operator.query(nothing, z.array(views.proxyStorageView)),

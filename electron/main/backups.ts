@@ -105,6 +105,7 @@ export class Backups {
     if (groups === null) return this.#takeIn(id, file);
     try {
       await networks.takeIn(id, groups, createdAtMs);
+      this.#ports.installation.updateNetwork(id, { restoredFromMs: createdAtMs });
     } catch (error) {
       await rm(places.network(id), { recursive: true, force: true });
       throw error;

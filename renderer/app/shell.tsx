@@ -20,7 +20,7 @@ import { OldData } from './old-data.tsx';
 import { Palette } from './palette.tsx';
 import { PendingLinks } from './pending-links.tsx';
 import { Rail } from './rail.tsx';
-import { RestoreNotice } from './restore-notice.tsx';
+import { OperatorRestoreNotices, RestoreNotice } from './restore-notice.tsx';
 import { operatorPath, screenOf, screensFor } from './routes.tsx';
 import { SandboxWarning } from './sandbox-warning.tsx';
 import styles from './shell.module.css';
@@ -96,6 +96,7 @@ function Frame() {
         <SandboxWarning />
         <FailingServices />
         <ClockJump />
+        {(path === '/' || path === operatorPath) && <OperatorRestoreNotices />}
         {trader !== null && <RestoreNotice key={`restore ${trader.id}`} />}
         {trader !== null && <OldData />}
         {trader !== null && <MembershipProblem key={trader.id} />}

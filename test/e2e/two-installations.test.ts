@@ -155,6 +155,9 @@ test('in a new installation, a backup restores the network’s TLS certificates 
   const { token } = await chooseFile(operator.app, operator.window, 'backup', backup);
   await Promise.all([ask(operator.window, 'backup.restore', { file: token }), givePassphrase(operator.app, passphrase)]);
   await expect.poll(() => ask(buyer.window, 'network.status', {}), patience).toMatchObject({ online: true, pkg: 'reachable' });
+  await handsAt(operator.window).open('Overview');
+  await says(operator, 'Repeat your revocations in Valley Works');
+  await expectGoodLayout(operator, 'restore-operator');
   await handsAt(operator.window).open('Settlement');
   await operator.window.getByRole('row', { name: /Carl Analytics GmbH.*Settled/ }).waitFor();
   await expect.poll(balance, patience).toBe(coins(35n));
@@ -170,4 +173,16 @@ test('the operator adds a profile to its own network, without a network file or 
   await handsAt(window).press('Join “Valley Works” on this computer');
   await setUpProfile(operator, 'Bea', 'Bea Valves Ltd');
   await expect.poll(async () => (await ask(window, 'identity.get', {})).pseudonyms.length, patience).toBe(4);
+});
+
+test('the operator replaces the certificates, and the buyer follows', async () => {
+  const { window } = operator;
+  await window.evaluate(() => location.assign('#/advanced/services'));
+  await window.getByText(/still uses Vouchsafe 0.1.0/).click();
+  await handsAt(window).press('Replace the certificates');
+  await says(operator, /^The certificates are replaced/, 120_000);
+  await expectGoodLayout(operator, 'certificates');
+  await ask(buyer.window, 'lock.lock', {});
+  await ask(buyer.window, 'lock.unlock', {});
+  await expect.poll(() => ask(buyer.window, 'network.status', {}), patience).toMatchObject({ online: true, pkg: 'reachable' });
 });

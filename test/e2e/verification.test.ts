@@ -9,6 +9,8 @@ import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { expectGoodLayout, says } from './installations.ts';
 import { launchSample, type SampleApp } from './sample-app.ts';
+import { tradeSample } from './sample-trade.ts';
+import { willChoose } from './system-dialogs.ts';
 
 const backup = join(newFolder(), 'network');
 const verified = "The network's answers are verified.";
@@ -47,12 +49,14 @@ test('an operator without a checkpoint sees the steps, and publishes one', async
 test('a member reads that answers are verified, and verifies again after a restore', async () => {
   const { window } = running;
   const { become, press } = handsAt(window);
+  await tradeSample(window, running.sample);
   const { validatorId, listed } = await ask(window, 'validator.join', { network: { own: networkId }, host: '127.0.0.1' });
   await ask(window, 'validator.follow', { validatorId, height: (await ask(window, 'ownNetwork.validators', { networkId })).height });
   const { blockNumber } = await ask(window, 'ownNetwork.changeValidators', {
     networkId,
     change: { kind: 'add', group: 0, validator: listed },
   });
+
   await become('Ada');
   await window.evaluate(() => location.assign('#/settings/network'));
   await says(running, verified, 60_000);
@@ -71,6 +75,33 @@ test('a member reads that answers are verified, and verifies again after a resto
   await window.getByText('The operator says that the checkpoint was lost too').click();
   await expectGoodLayout(running, 'anchor-reset');
   await window.getByRole('button', { name: 'Verify again', exact: true }).click();
+  await says(running, /Trading waits until you accept the older network file/, 120_000);
+  await press('Review the file…');
+  await expectGoodLayout(running, 'restore-consent');
+  await press('Use this file');
+  await says(running, /trading goes on/, 120_000);
   await expect.poll(() => ask(window, 'network.status', {}), { timeout: 60_000 }).toMatchObject({ online: true });
   await says(running, verified, 60_000);
+});
+
+test('a buyer goes back with the file of the operator, and sees what it has received but not paid', async () => {
+  const { app, window } = running;
+  const { become, press } = handsAt(window);
+  await become('Carl');
+  await window.evaluate(() => location.assign('#/settings/network'));
+  await window.getByText('Was the network restored from a backup?').click();
+  await expectGoodLayout(running, 'restore-file');
+  await willChoose(app, join(home, 'network.json'));
+  await press('Choose a file');
+  await press('Use this file');
+  await says(running, 'Received but unpaid', 120_000);
+  await says(running, /trading goes on/, 120_000);
+  await expectGoodLayout(running, 'restore-unpaid');
+  await window.evaluate(() => location.assign('#/received'));
+  await expectGoodLayout(running, 'restore-notice');
+  expect(await ask(window, 'received.list', {})).toMatchObject({ total: 1 });
+  await window.getByText('Show details').click();
+  await press('Dismiss');
+  await window.getByText(/trading goes on/).waitFor({ state: 'hidden' });
+  await says(running, 'Received but unpaid');
 });

@@ -73,6 +73,11 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
       'The validators keep their keys, because the chain cannot replace them without this node.',
       'Start it only while every node that was not lost is running. It learns the newer blocks and its own votes from them.',
     );
+  if (summary.kind === 'network' || summary.kind === 'pkg')
+    printMessage(
+      `Repeat every revocation since ${new Date(summary.createdAtMs).toISOString()}, because those members may be able to trade again.`,
+      'Repeat later approvals too. If the chain went back, ask all members to start their programs.',
+    );
   printMessage(kinds[summary.kind].next(options.home));
 }
 

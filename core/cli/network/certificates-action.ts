@@ -1,9 +1,13 @@
 /** Implements `vouchsafe network certificates renew`. */
+
 import { AppError } from '../../base/app-error.ts';
-import { renewCertificates } from '../../services/operator/changes/certificate-change.ts';
+import { english } from '../../base/sentence.ts';
+import { type ProgressView } from '../../operations/shapes.ts';
+import { networkIn } from '../../services/network/renewal.ts';
 import { addResult, print, printMessage } from '../output.ts';
-import { type HomeOptions, lockOf } from '../unlock.ts';
+import type { HomeOptions } from '../unlock.ts';
 import { waitForServices } from './network-file-actions.ts';
+import { withOperator } from './with-operator.ts';
 
 export async function renew(options: HomeOptions & { readonly membersUpdated?: boolean }): Promise<void> {
   if (!options.membersUpdated)
@@ -13,12 +17,11 @@ export async function renew(options: HomeOptions & { readonly membersUpdated?: b
       remedy: 'Ask all members and companies to update, also on their gateways. Then repeat the command with --members-updated.',
     });
   printMessage('Members with an older version of Vouchsafe cannot reach the network until they update.');
-  const onSealed = (code: string) =>
-    printMessage(`The new certificates have the code ${code}. Tell it to any company that must approve them.`);
-  const { network, code, isResumed, unswitched } = await renewCertificates(options.home, await lockOf(options), onSealed);
+  const onProgress = ({ detail }: ProgressView) => detail && printMessage(english(detail));
+  const { code, isResumed, unswitched } = await withOperator(options, (call) => call('ownNetwork.renewCertificates', {}, { onProgress }));
   addResult<'network certificates renew'>({ code, resumed: isResumed, needRestart: [...unswitched] });
   print('The certificates are replaced. Save a new backup now, because earlier backups hold only the old certificates.');
   if (isResumed) printMessage('This finished a renewal that began earlier. To replace the certificates once more, repeat the command.');
   for (const url of unswitched) printMessage(`${url} still presents its old certificate. Update and restart this service.`);
-  await waitForServices(network);
+  await waitForServices((await networkIn(options.home)).network);
 }

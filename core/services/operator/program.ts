@@ -9,7 +9,7 @@ import { systemClock } from '../../adapters/system/system-clock.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { companyName } from '../../base/company-name.ts';
-import { english } from '../../base/sentence.ts';
+import { english, say } from '../../base/sentence.ts';
 import { SharedResource } from '../../base/shared-resource.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import { clockComplaint } from '../../ledger/block-time.ts';
@@ -226,6 +226,15 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     },
     'ownNetwork.checkpoint': () => operator.use(async (open) => open.checkpoint(await network())),
     'ownNetwork.publishCheckpoint': publishCheckpoint,
+    'ownNetwork.renewCertificates': async (_, { onProgress }) => {
+      const { renewCertificates } = await import('./changes/certificate-change.ts');
+      const onSealed = (code: string) => {
+        const detail = say`The new certificates have the code ${code}. Tell it to any company that must approve them.`;
+        onProgress({ step: 'publish', fraction: null, detail });
+      };
+      const { code, isResumed, unswitched } = await operator.whileClosed(() => renewCertificates(home, lock, onSealed));
+      return { code, isResumed, unswitched };
+    },
     'ownNetwork.misbehaviour': async () => {
       const records = await operator.use((open) => open.misbehaviour());
       return records.map(({ recordedAt: _, ...record }) => {

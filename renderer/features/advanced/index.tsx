@@ -12,6 +12,7 @@ import { RunNetwork } from '../first-start/run-network.tsx';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { BlockPage } from './block.tsx';
 import { Blocks } from './blocks.tsx';
+import { Certificates } from './certificates.tsx';
 import { Funding } from './funding.tsx';
 import { JoinedValidators } from './joined-validators.tsx';
 import { Logs } from './logs.tsx';
@@ -38,6 +39,7 @@ export default function Advanced() {
   const services = (
     <Stack gap={8}>
       <Services networkId={networkId} />
+      {network?.stage === 'ready' && !network.isNode && <Certificates key={networkId} networkId={networkId} />}
       <Logs networkId={networkId} />
     </Stack>
   );

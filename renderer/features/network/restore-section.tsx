@@ -1,4 +1,5 @@
 /** Shows what a restored network has lost, and lets the user go back to its network file. */
+
 import { useState } from 'react';
 import type { ReconciliationView, UnpaidView } from '../../../core/operations/reconciliation.ts';
 import type { FileView } from '../../../electron/views.ts';
@@ -8,7 +9,6 @@ import {
   Button,
   ConfirmDialog,
   Count,
-  Disclosure,
   DropZone,
   ErrorPanel,
   KeyValueList,
@@ -19,6 +19,7 @@ import {
   Stack,
   Time,
 } from '../../ui/index.ts';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import { useReconciliation } from './reconciliation.ts';
 import { ShortTable } from './short-table.tsx';
 

@@ -4,7 +4,7 @@ import type { NodeStatusView } from '../../../core/operations/node-status.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Notice, Query, Row, Section, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Checkbox, Notice, Query, Row, Section, Stack, Text, TextField } from '../../ui/index.ts';
 import { BecomeNode } from './become-node.tsx';
 import { useNodeStatus } from './node-status.ts';
 import { OwnAddress } from './own-address.tsx';
@@ -50,17 +50,23 @@ function NoNode({ networkId }: { readonly networkId: string }) {
 function MoveNode({ networkId, seen, onClose }: { readonly networkId: string; readonly seen: NodeStatusView; onClose(): void }) {
   const t = useTexts('node');
   const [host, setHost] = useState(new URL(seen.address).hostname);
+  const [newCertificate, setNewCertificate] = useState(false);
   const [typed, setTyped] = useState({ port: String(seen.port), validatorPort: String(seen.validatorPort) });
   const ports = host.trim() === '' ? null : portsIn(typed);
   return (
     <PlanDialog
       title={t('move')}
-      onPropose={ports && ((locksOutOlderMembers) => call('ownNetwork.move', { networkId, host, ...ports, locksOutOlderMembers }))}
+      onPropose={
+        ports && ((locksOutOlderMembers) => call('ownNetwork.move', { networkId, host, ...ports, newCertificate, locksOutOlderMembers }))
+      }
       onClose={onClose}
     >
       <Text>{t('move.text')}</Text>
       <TextField label={t('move.host')} help={t('move.host.help')} value={host} onChange={setHost} maxLength={253} />
       <PortFields value={typed} onChange={setTyped} help={t('move.port.help')} />
+      <Checkbox isSelected={newCertificate} onChange={setNewCertificate}>
+        {t('move.certificate')}
+      </Checkbox>
     </PlanDialog>
   );
 }

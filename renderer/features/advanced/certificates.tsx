@@ -1,0 +1,38 @@
+/** Replaces the certificates of a network that other computers reach. A node replaces its own with its address. */
+import { useState } from 'react';
+import { useAction, useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Checkbox, ErrorPanel, Notice, Row, Section, Stack } from '../../ui/index.ts';
+
+export function Certificates({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('certificates');
+  const reach = useCall('ownNetwork.file', { networkId }).data?.reach;
+  const renewing = useAction('ownNetwork.renewCertificates');
+  const [isUpdated, setUpdated] = useState(false);
+  const [unswitched, setUnswitched] = useState<readonly string[] | null>(null);
+  if (!reach) return null;
+  const renew = () => {
+    setUnswitched(null);
+    renewing.run({ networkId }).then(
+      (renewal) => setUnswitched(renewal.unswitched),
+      () => undefined, // the error panel shows the error
+    );
+  };
+  return (
+    <Section title={t('title')} lead={t('lead')}>
+      <Stack gap={3}>
+        <Checkbox isSelected={isUpdated} onChange={setUpdated}>
+          {t('updated')}
+        </Checkbox>
+        <Row>
+          <Button busy={renewing.running} isDisabled={!isUpdated} onPress={renew}>
+            {t('renew')}
+          </Button>
+        </Row>
+        <ErrorPanel error={renewing.error} compact />
+        {unswitched !== null && <Notice kind="success">{t('done')}</Notice>}
+        {unswitched !== null && unswitched.length > 0 && <Notice kind="warning">{t('unswitched', { urls: unswitched.join(', ') })}</Notice>}
+      </Stack>
+    </Section>
+  );
+}
