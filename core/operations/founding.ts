@@ -45,7 +45,7 @@ export const foundingOperations = {
   ),
   'ownNetwork.move': operator.task(plan.extend({ ...place.shape, newCertificate: z.boolean().optional() }), planProgressSchema.nullable(), {
     cancellable: false,
-    windowRequest: () => plan.extend({ host, ...nodePorts }),
+    windowRequest: () => plan.extend({ host, ...nodePorts, newCertificate: z.boolean().optional() }),
   }),
   /** The progress of these two has the form that the proposal returned. */
   'ownNetwork.awaitFounding': noWindow.task(nothing, shape.pick({ name: true })),

@@ -161,6 +161,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'network members list': ['ownNetwork.validators'],
   'network checkpoint': ['ownNetwork.checkpoint', 'ownNetwork.publishCheckpoint'],
   'network reconcile': ['reconciliation.get', 'reconciliation.accept', 'reconciliation.useFile', 'reconciliation.dismiss'],
+  'network certificates renew': ['ownNetwork.renewCertificates'],
   'network anchor': ['network.verification', 'network.resetAnchor'],
   'network members replace': ['ownNetwork.changeValidators'],
   'network misbehaviour': ['ownNetwork.misbehaviour'],

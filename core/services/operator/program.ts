@@ -230,7 +230,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       const { renewCertificates } = await import('./changes/certificate-change.ts');
       const onSealed = (code: string) => {
         const detail = say`The new certificates have the code ${code}. Tell it to any company that must approve them.`;
-        onProgress({ step: 'publish', fraction: null, detail });
+        onProgress({ step: 'certificates', fraction: null, detail });
       };
       const { code, isResumed, unswitched } = await operator.whileClosed(() => renewCertificates(home, lock, onSealed));
       return { code, isResumed, unswitched };
