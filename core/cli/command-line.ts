@@ -1,5 +1,6 @@
 /** Assembles and runs the command line. */
 
+import { webhookCommand } from './hosting/webhook-commands.ts';
 import { Command, CommanderError } from 'commander';
 import { preventCoreFiles } from '../adapters/system/core-files.ts';
 import { release } from '../base/release.ts';
@@ -68,6 +69,7 @@ export function commandLine(): Command {
   addFeesCommand(program);
   addViewCommand(program);
   program.addCommand(runCommand());
+  program.addCommand(webhookCommand());
   program.addCommand(completionCommand(program));
   groupCommands(program);
   addSharedRules(program);

@@ -26,7 +26,7 @@ export const commandGroups = [
   },
   {
     heading: 'For servers and shells:',
-    names: ['run', 'delegate', 'completion'],
+    names: ['run', 'delegate', 'webhook', 'completion'],
     example: 'run --home ada --passphrase-file passphrase.txt',
   },
   {

@@ -25,6 +25,7 @@ import {
 import { certificateView, machineItemView, machineView, rule } from '../operations/machines.ts';
 import { namingView } from '../operations/naming.ts';
 import { ceremonyView, freshnessView, networkStatusView, verificationView } from '../operations/network.ts';
+import { findingView, networkHealthView } from '../operations/network-health.ts';
 import { nodeStatusView } from '../operations/node-status.ts';
 import { statedView } from '../operations/offers.ts';
 import { operatorOperations } from '../operations/operator.ts';
@@ -40,6 +41,7 @@ import { settledMonthView, statementOperations } from '../operations/statements.
 import { deliveryView, foundSubscriptionView, newVersionView, subscriptionView } from '../operations/subscriptions.ts';
 import { scheduleView } from '../operations/unattended.ts';
 import { viewerOutline, viewerPeriod, viewerPeriods, viewerStatistics } from '../operations/viewer.ts';
+import { webhookView } from '../operations/webhook.ts';
 import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
 
 type Shape = z.ZodRawShape;
@@ -89,6 +91,8 @@ const header = pick(operator.blockDetailView, 'hash', 'parentHash', 'epoch', 'vi
 const members = list({ ...operator.authoritiesView.shape.members.element.shape, account: text });
 const survey = { ...pick(operator.authoritiesView, 'threshold', 'mayFail', 'handOverPending'), members };
 const changedAuthorities = { ...survey, isNew: flag, faulty: texts, unfunded: texts };
+const findings = list({ ...findingView.shape, what: text, remedy: text });
+const webhook = object({ ...webhookView.shape, failure: textOrNull }, '`host` is null if no webhook is set.');
 const plan = object(
   { id: textOrNull, code: textOrNull, words: textOrNull, ...pick(planProgressSchema, 'state', 'missing') },
   '`missing` lists companies that have not approved. `id`, `code` and `words` are null if there is nothing to change.',
@@ -347,12 +351,18 @@ export const jsonFields = {
     changedAuthorities,
     '`faulty` names the companies that sent invalid data. `unfunded` lists the accounts that have no coins for fees.',
   ),
+  'webhook set': webhook,
+  'webhook show': webhook,
+  'webhook test': webhook,
+  'webhook remove': webhook,
+  'network health': object({ ...networkHealthView.shape, findings }, '`trading` is `possible`, `stopped` or `unknown`.'),
   'node status': object(
     {
       ...nodeStatusView.shape,
       authorityError: textOrNull,
       companies: list({ ...nodeStatusView.shape.companies.element.shape, problems: texts }),
       changes: list({ ...nodeStatusView.shape.changes.element.shape, step: text, error: textOrNull }),
+      findings,
       limits: texts,
       switchOff: object({ ...nodeStatusView.shape.switchOff.shape, reasons: texts }),
     },

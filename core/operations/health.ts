@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { delegate } from './operation.ts';
 import { aboutView, line, localizedText, nothing } from './shapes.ts';
+import { webhookOperations } from './webhook.ts';
 
 export const healthView = z.strictObject({
   state: z.enum(['working', 'late', 'stopped']),
@@ -44,4 +45,5 @@ export type HealthEntryView = z.infer<typeof healthEntryView>;
 export const healthOperations = {
   /** Lists all that have not ended. It also answers without the chain. */
   'health.list': delegate.query(nothing, z.array(healthEntryView), { withoutDelegate: 'empty' }),
+  ...webhookOperations,
 } as const;

@@ -1,7 +1,9 @@
 /** What a company sees of its node and of the other companies. Each company reports its own figures, and nothing verifies them. */
 import { z } from 'zod';
+import { networkHealthView } from './network-health.ts';
 import { id32, line, localizedText } from './shapes.ts';
 
+/** A service that answers but cannot work is not running. */
 const runningCount = z.strictObject({ running: z.int(), all: z.int() });
 
 /** A figure is null if the company's service does not answer, or if the network file lists no node for the company. */
@@ -44,6 +46,7 @@ export const nodeStatusView = z.strictObject({
    * `outdated`: the network lists an earlier address or earlier keys of the node.
    */
   membership: z.enum(['waiting', 'unlisted', 'outdated', 'listed', 'removed']),
+  ...networkHealthView.shape,
   companies: z.array(companyStatus),
   changes: z.array(changeStatus),
   /** What a network of this size does not withstand. */

@@ -15,6 +15,8 @@ export interface WindowRules {
   readonly cancellable?: boolean;
   /** The app shows a save dialog that suggests this name, and adds the chosen `path` to the request. */
   readonly saveAs?: string;
+  /** For the action `set`, the app asks for a webhook's URL in the secret window, and adds it to the request. */
+  readonly asksWebhookUrl?: boolean;
   /** If the profile has no delegate, the call creates one or returns an empty list. By default it fails. */
   readonly withoutDelegate?: 'create' | 'empty';
   /** Whether this call of a vault's operation goes to the delegate instead. */

@@ -53,6 +53,9 @@ export const memberView = z.strictObject({
   url: line(300).nullable(),
   role: z.enum(['leader', 'supervisor', 'follower']).nullable(),
   state: z.enum(['running', 'behind', 'alone', 'mute', 'unreachable']),
+  blocker: errorView.pick({ code: true, what: true, remedy: true }).nullable(),
+  isConfirmed: z.boolean(),
+  clockSkewSeconds: z.int().nullable(),
   height: z.int().nullable(),
   lag: z.int().nullable(),
   epoch: z.int().nullable(),
@@ -89,6 +92,7 @@ export const validatorsView = z.strictObject({
   groups: z.array(z.array(memberView).max(64)).max(64),
   groupMembersMin: z.int(),
   groupMembersMax: z.int(),
+  waitingMs: z.number().nullable(),
   resilience: z.strictObject({
     makesBlocks: z.boolean(),
     quorum: z.int(),

@@ -270,6 +270,14 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
       askDelegate({ ...ports, ...homes, askSecret: parts.askSecret }, profiles.activeId(), { name, request }, context),
     askBothHomes: (name, request, context) =>
       concernsBothHomes(name) ? askBothHomes({ ...ports, ...homes }, profiles.activeId(), name, request, context) : undefined,
+    async askWebhookUrl() {
+      let url: string | null = null;
+      await parts.askSecret({ kind: 'webhook-url' }, (typed) => {
+        url = typed;
+        return null;
+      });
+      return url;
+    },
     onCall: sampleMarket(parts),
     fileOf: (token) => files.get(token),
     askWhereToSave: (defaultPath) => dialogs.askWhereToSave(defaultPath),

@@ -61,6 +61,8 @@ export interface RoutingPorts {
   askWhereToSave(suggestion: string): Promise<string | null>;
   /** Returns the chosen path, or null if the user cancels. */
   askForFolder(): Promise<string | null>;
+  /** Returns the URL from the secret window, or null if the user cancels. */
+  askWebhookUrl?(): Promise<string | null>;
   /** Hears of each valid call that the lock allows. */
   onCall?(name: ChannelName): void;
   log(line: string): void;
@@ -134,7 +136,11 @@ export class CallRouting {
   }
 
   async #handle(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown> {
-    const { runsIn, saveAs, inDelegate } = contract[name];
+    const { runsIn, saveAs, inDelegate, asksWebhookUrl } = contract[name];
+    if (asksWebhookUrl && request.action === 'set' && request.url === undefined) {
+      const url = await this.#ports.askWebhookUrl?.();
+      return typeof url === 'string' ? this.#handle(name, { ...request, url }, context) : null;
+    }
     if (runsIn === 'main') return this.#handleHere(name, request, context);
     const ofBoth = this.#ports.askBothHomes?.(name, request, context);
     if (ofBoth !== undefined) return ofBoth;

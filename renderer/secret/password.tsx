@@ -1,16 +1,16 @@
-/** Asks for a machine's password or a bucket's secret key. A password may be empty, because some brokers know only names. */
+/** Asks for a machine's password, a bucket's secret key or a webhook's URL. A password may be empty: some brokers know only names. */
 import { useState } from 'react';
 import { useTexts } from '../app/texts.ts';
 import { TextField } from '../ui/fields.tsx';
 import { Frame, useGiving } from './frame.tsx';
 
 interface PasswordProps {
-  readonly area: 'machine' | 'bucket';
-  readonly user: string;
-  readonly address: string;
+  readonly area: 'machine' | 'bucket' | 'webhook';
+  readonly user?: string;
+  readonly address?: string;
 }
 
-export function Password({ area, user, address }: PasswordProps) {
+export function Password({ area, user = '', address = '' }: PasswordProps) {
   const t = useTexts('secret');
   const [text, setText] = useState('');
   const giving = useGiving();

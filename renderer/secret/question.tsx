@@ -26,6 +26,8 @@ export function Question({ purpose }: { readonly purpose: SecretPurpose }) {
       return <NewPassphrase area="gateway" />;
     case 'machine-password':
       return <Password area="machine" user={purpose.user} address={purpose.address} />;
+    case 'webhook-url':
+      return <Password area="webhook" />;
     case 'bucket-secret':
       return <Password area="bucket" user={purpose.user} address={purpose.address} />;
   }

@@ -11,7 +11,62 @@ groups:
         expr: max(vouchsafe_spare_validators) < 1
         for: 2m
         annotations:
-          summary: "The network has stopped, or stops with the next failure. Start the missing validators."
+          summary: "The network has stopped, or stops with the next failure. Start or repair the validators."
+      - alert: VouchsafeTradingStopped
+        expr: vouchsafe_finding{code=~"no-blocks|no-majority|no-storage"} == 1
+        for: 2m
+        annotations:
+          summary: "Trading has stopped ({{ $labels.code }}). `vouchsafe network health` names the services to start or repair."
+      - alert: VouchsafeTransactionsWait
+        expr: vouchsafe_finding{code="transactions-waiting"} == 1
+        for: 1m
+        annotations:
+          summary: "Transactions wait for a block. Check the clocks, the load and the logs of all validators."
+      - alert: VouchsafeServiceOffline
+        expr: vouchsafe_finding{code=~"company-offline|service-offline"} == 1
+        for: 5m
+        annotations:
+          summary: "A service of {{ or $labels.company $labels.instance }} does not answer. Start it, and switch nothing else off."
+      - alert: VouchsafeClockWrong
+        expr: vouchsafe_finding{code="clock"} == 1
+        for: 2m
+        annotations:
+          summary: "A clock of {{ or $labels.company $labels.instance }} differs from the others. Turn on automatic time there."
+      - alert: VouchsafeServiceBlocked
+        expr: vouchsafe_finding{code=~"cannot-vote|service-blocked"} == 1
+        for: 5m
+        annotations:
+          summary: "A service of {{ or $labels.company $labels.instance }} answers, but cannot work. `vouchsafe network health` says what to do."
+      - alert: VouchsafeStorageFull
+        expr: vouchsafe_finding{code="storage-full"} == 1
+        for: 2m
+        annotations:
+          summary: "A storage node of {{ or $labels.company $labels.instance }} refuses files. Make room on its disk, or raise its quota."
+      - alert: VouchsafeShareMissing
+        expr: vouchsafe_finding{code="share-missing"} == 1
+        for: 10m
+        annotations:
+          summary: "The authority of {{ or $labels.company $labels.instance }} lacks its key share. Run `vouchsafe authorities change --renew`."
+      - alert: VouchsafeTaskBlocked
+        expr: vouchsafe_finding{code="task-blocked"} == 1 or on() vouchsafe_blocked_tasks > 0
+        for: 5m
+        annotations:
+          summary: "A background task keeps failing. `vouchsafe node status` or the log of {{ $labels.home }} says why, and what to do."
+      - alert: VouchsafeBackupNeeded
+        expr: vouchsafe_finding{code=~"backup-missing|backup-outdated"} == 1
+        for: 1h
+        annotations:
+          summary: "No backup holds your present key share. Run `vouchsafe backup save`."
+      - alert: VouchsafeStateUnknown
+        expr: vouchsafe_finding{code="unknown"} == 1
+        for: 1d
+        annotations:
+          summary: "A service of {{ or $labels.company $labels.instance }} does not report whether it can work. Update it."
+      - alert: VouchsafeDevelopmentKeys
+        expr: vouchsafe_finding{code="development-keys"} == 1
+        for: 1d
+        annotations:
+          summary: "The network uses development keys. Run `vouchsafe node ceremony` before you trade for real money."
       - alert: VouchsafeValidatorLags
         expr: vouchsafe_lag_blocks > 20
         for: 10m

@@ -1,5 +1,6 @@
 /** Two companies found a network with `vouchsafe node found`. The tests build on each other. */
-import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+
+import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -15,6 +16,7 @@ import type { Network, TradeMarket } from '../../core/sharing/network-file.ts';
 import { begin, vouchsafe } from '../kit/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../kit/nodes.ts';
 import { typist } from '../kit/typing-member.ts';
+import { startWebhookServer } from '../kit/webhook-server.ts';
 
 const COIN = 10n ** 18n;
 const folder = mkdtempSync(join(tmpdir(), 'node-founding-'));
@@ -111,6 +113,19 @@ test('a move that is stopped at a taken port restores the address and the certif
   await expect.poll(() => probeCertificate(card.authority), { timeout: 60_000, interval: 200 }).toBe('trusted');
 });
 
+test('a node reports its health, and keeps a webhook that accepts its test', async () => {
+  await expect
+    .poll(() => types(birch, 'network', 'health'), { timeout: 60_000, interval: 500 })
+    .toMatchObject({ trading: 'possible', findings: [{ code: 'backup-missing' }, { code: 'development-keys' }] });
+  const hook = await startWebhookServer();
+  writeFileSync(join(folder, 'url'), hook.url);
+  expect(await types(birch, 'webhook', 'set', '--url-file', join(folder, 'url'))).toEqual({ host: hook.host, waiting: 0, failure: null });
+  expect(hook.posts).toMatchObject([{ sender: expect.stringContaining('Birch') }]);
+  hook.status = 404;
+  expect((await vouchsafe(['webhook', 'test', '--home', birch.home], run)).errors).toContain('answered with the status 404');
+  expect(await types(birch, 'webhook', 'remove')).toMatchObject({ host: null });
+});
+
 test('`node status` shows both companies, also while the own node is stopped', async () => {
   const working = { state: 'working', validators: { running: 6, all: 6 }, storage: { running: 2, all: 2 } };
   await expect
@@ -120,5 +135,6 @@ test('`node status` shows both companies, also while the own node is stopped', a
   const { output } = await vouchsafe(['node', 'status', '--home', birch.home], run);
   expect(output).toContain('If your node is stopped, start it with:');
   expect(output).toMatch(/^Birch \(you\) +offline +- +- +0 of 6 +0 of 2 +-$/m);
+  expect(output).toContain('Trading has stopped.');
   expect(output).toContain('Can we switch off now? No.');
 });

@@ -112,6 +112,10 @@ export class HealthScene {
     this.#program = this.#open();
   }
 
+  get webhook() {
+    return this.#program.monitor.webhook;
+  }
+
   list() {
     return this.#program.monitor.list();
   }

@@ -43,7 +43,7 @@ const serviceOrder = [
   ['scheduler', 'data'],
   ['network'],
   ['company', 'ceremony'],
-  ['founding'],
+  ['founding', 'health'],
   ['validator', 'proxy', 'authority', 'member'],
   ['launch'],
   ['node'],

@@ -40,6 +40,9 @@ export function networkCommand(): Command {
   command('start', "run the network's services (chain, PKG, storage nodes) until stopped")
     .addOption(metricsOption())
     .action(async (options) => (await actions()).start(options));
+  command('health', 'show whether trading is possible, and what to mend').action(async (options) =>
+    (await import('./health-action.ts')).health(options),
+  );
   command(
     'upgrade',
     'change the storage nodes by creating a new market, or upgrade a network of version 1',

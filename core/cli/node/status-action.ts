@@ -1,6 +1,7 @@
 /** Implements `vouchsafe node status`. */
 import { english } from '../../base/sentence.ts';
 import type { CompanyStatus, NodeStatusView } from '../../operations/node-status.ts';
+import { findingsJson, healthLines } from '../network/health-action.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, alignedRows, print, printFields } from '../output.ts';
 import { command } from '../turns.ts';
@@ -19,7 +20,7 @@ export async function status(options: HomeOptions): Promise<void> {
   if (seen.authorityError !== null)
     print('', seen.authorityError, `If your node is stopped, start it with: ${command('node up', options.home)}`);
   if (companies.length > 0) print('', ...alignedRows([headers, ...companies.map(cellsOf)]));
-  for (const company of companies) if (company.problems.length > 0) print(`${company.name}: ${company.problems.join(' ')}`);
+  if (seen.network !== null || seen.findings.length > 0) print('', ...healthLines(seen));
   if (limits.length > 0) print('', ...limits);
   for (const { id, code, step, error } of seen.changes) {
     print('');
@@ -36,6 +37,7 @@ function inEnglish(seen: NodeStatusView) {
     authorityError: seen.authorityError && english(seen.authorityError),
     companies: seen.companies.map((company) => ({ ...company, problems: company.problems.map(english) })),
     changes: seen.changes.map((change) => ({ ...change, step: english(change.step), error: change.error && english(change.error) })),
+    findings: findingsJson(seen),
     limits: seen.limits.map(english),
     switchOff: { answer: seen.switchOff.answer, reasons: seen.switchOff.reasons.map(english) },
   };

@@ -16,6 +16,7 @@ import { viewOfError } from '../hosting/link.ts';
 import { MetricsPage } from '../hosting/metrics-page.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
 import { verificationGauges } from '../network/verification-view.ts';
+import { addFindingGauge, healthGauges, Surveys } from './health-metrics.ts';
 import type { Running } from './service-home.ts';
 
 const responsesChannel = 'http.server.response.finish';
@@ -24,7 +25,11 @@ const responsesChannel = 'http.server.response.finish';
  * Each gauge has a name, a help text and a function that reads the value.
  * The function returns undefined if the gauge does not apply to the service.
  */
-type ServiceGauge = [string, string, (service: Running, home: string) => number | undefined | Promise<number | undefined>];
+type ServiceGauge = [
+  string,
+  string,
+  (service: Running, home: string, surveys: Surveys) => number | undefined | Promise<number | undefined>,
+];
 
 const gauges: readonly ServiceGauge[] = [
   ...verificationGauges.map(
@@ -36,8 +41,22 @@ const gauges: readonly ServiceGauge[] = [
   [
     'spare_validators',
     'Number of further validator failures that the network tolerates, or -1 without a quorum.',
-    ({ status }) => status && spareIn(status()),
+    async ({ status }, home, surveys) => status && spareIn(status(), await surveys.doubtfulValidators(home)),
   ],
+  ['can_vote', '1 if this validator knows of nothing that keeps it from voting.', ({ status }) => status && Number(!status().cannotVote)],
+  [
+    'transaction_wait_seconds',
+    'How long the oldest transaction has waited for a block.',
+    ({ status }) => status && status().waitingMs / 1000,
+  ],
+  ['blocked_tasks', 'Number of background tasks whose last run failed.', (service) => service.blockedTasks().length],
+  ...healthGauges.map(
+    ([name, help, read]): ServiceGauge => [
+      name,
+      help,
+      (service, home, surveys) => surveys.health(home, service).then((seen) => seen && read(seen)),
+    ],
+  ),
   ['stored_bytes', 'Total size of the encrypted files on a storage node.', async ({ storage }) => (await storage?.())?.ciphertextBytes],
   ['quota_bytes', 'Quota of a storage node for all encrypted files.', async ({ storage }) => (await storage?.())?.totalBytesMax],
   ['pseudonym_quota_bytes', 'Quota of a storage node for each pseudonym.', async ({ storage }) => (await storage?.())?.ownerBytesMax],
@@ -69,11 +88,14 @@ export class Metrics {
   readonly #services = new Map<string, Running & { readonly port: number }>();
   readonly #requests = this.#counter('requests', 'Answered HTTP requests.', 'status');
   readonly #events = this.#counter('log_events', 'Number of log lines.', 'event');
-  readonly #page = new MetricsPage(() => this.#registry.metrics());
+  readonly #surveys = new Surveys();
+  readonly #page = new MetricsPage(() => this.#registry.metrics().finally(() => this.#surveys.forget()));
 
   /** `folder` is the folder that the command was given, which may hold a whole network. */
   constructor(folder?: string) {
     const services = this.#services;
+    const surveys = this.#surveys;
+    addFindingGauge(this.#registry, services, surveys);
     const damaged = (error: unknown) => ({ lastAtMs: null, isOverdue: true, failure: viewOfError(error) });
     for (const [name, help, read] of backupGauges)
       new Gauge({
@@ -98,7 +120,7 @@ export class Metrics {
         async collect() {
           this.reset();
           for (const [home, service] of services) {
-            const value = await read(service, home);
+            const value = await read(service, home, surveys);
             if (value !== undefined) this.set(labelOf(home), value);
           }
         },
@@ -155,9 +177,10 @@ function connectedIn({ peers, groups }: OrderingStatus) {
   return groups.flat().filter((member) => peers.some(({ name, state }) => name === member && state === 'connected'));
 }
 
-function spareIn(status: OrderingStatus): number {
-  const able = status.peers.filter(({ isCaughtUp }) => isCaughtUp).map(({ name }) => name);
-  if (status.isCaughtUp && !status.isMute) able.push(status.key);
+function spareIn(status: OrderingStatus, doubtful: readonly string[]): number {
+  const following = [status.key, ...status.peers.filter(({ isCaughtUp }) => isCaughtUp).map(({ name }) => name)];
+  const blocked = [status, ...status.colocated].filter(({ cannotVote }) => cannotVote !== null).map(({ key }) => key);
+  const able = following.filter((key) => ![...blocked, ...doubtful].includes(key));
   const strengths = status.groups.map((group) => ({ members: group.length, able: group.filter((key) => able.includes(key)).length }));
   const { makesBlocks, membersToSpare } = resilienceOf(strengths);
   return makesBlocks ? membersToSpare : -1;

@@ -80,6 +80,8 @@ export function openStanding(
       ...handledBy(namingOperations, naming),
       ...handledBy(viewerOperations, viewer),
       ...handledBy(reconciliationOperations, reconciliation),
+      'health.webhook': () => member.health.webhook.view(),
+      'health.changeWebhook': (change) => member.health.webhook.change(change),
       'health.list': async () => {
         await Promise.all([sources, feeds, subscriptions].map((open) => open().catch(onFault)));
         return member.health.list();

@@ -10,7 +10,8 @@ import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { groupMembersMax, groupMembersMin } from '../../consensus/limits.ts';
 import { type Resilience, resilienceOf } from '../../consensus/resilience.ts';
-import { clockDriftSecondsMax, lagMax } from '../../ledger/limits.ts';
+import { clockDriftSecondsMax, clockLagSecondsMax, lagMax } from '../../ledger/limits.ts';
+import { type VoteBlocker, voteBlockerText } from '../../ledger/vote-blockers.ts';
 import { issuerAt } from '../../sharing/network-certificates.ts';
 import { chainNodesOf, type Network } from '../../sharing/network-file.ts';
 
@@ -27,9 +28,10 @@ export interface AskedValidator {
 /**
  * The state of a validator.
  * - `alone`: the validator answers, but is disconnected from most other reachable validators.
- * - `mute`: the validator has stopped signing, because votes that it has already sent may be missing from its log.
+ * - `mute`: the validator follows the chain, but cannot vote. Its `blocker` says why.
  * The survey cannot query a validator that the network file does not list.
  * Such a validator counts as `running` if most of the reachable validators are connected to it, and have seen that it has caught up.
+ * A node's endpoint also reports the clock and the blockers of the node's other validators.
  */
 export type MemberState = 'running' | 'behind' | 'alone' | 'mute' | 'unreachable';
 
@@ -46,13 +48,19 @@ interface MemberPeer {
 }
 
 /** The status of one validator. */
-interface MemberStanding {
+export interface MemberStanding {
   readonly key: Hex;
   /** The validator's JSON-RPC URL, or null if unknown. */
   readonly url: string | null;
   /** The validator's role in its group. Null if the validator is unreachable, or if its group has no leader. */
   readonly role: 'leader' | 'supervisor' | 'follower' | null;
   readonly state: MemberState;
+  /** A validator with a nearly full disk has a blocker, but still runs. */
+  readonly blocker: ({ readonly code: VoteBlocker } & ReturnType<typeof voteBlockerText>) | null;
+  /** Whether the validator's own process has reported that it can vote. Older releases report nothing. */
+  readonly isConfirmed: boolean;
+  /** How far its clock is ahead of the validators' median (negative if behind). Null if it accepts blocks with that time. */
+  readonly clockSkewSeconds: number | null;
   /** The reported height, or null if the validator did not answer. */
   readonly height: number | null;
   /** The number of blocks by which this validator is behind the highest reported height. */
@@ -83,13 +91,20 @@ export interface NetworkSurvey {
   readonly groupMembersMin: number;
   readonly groupMembersMax: number;
   readonly resilience: Resilience;
+  /** How long the oldest transaction has waited. Null if no validator reports it. */
+  readonly waitingMs: number | null;
 }
 
 /**
  * Queries all validators that the network file lists, and the company's own node.
  * The optional `members` holds the validator keys from the genesis document, with one list for each group.
  */
-export async function surveyNetwork(network: Network, members: readonly (readonly Hex[])[] = []): Promise<NetworkSurvey> {
+export async function surveyNetwork(
+  network: Network,
+  members: readonly (readonly Hex[])[] = [],
+  clock = systemClock,
+): Promise<NetworkSurvey> {
+  const askedMs = clock.nowMs();
   const urls = chainNodesOf(network);
   const outcomes = await askAll(urls, (url, signal) => new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).status());
   const askedAt = (url: string): AskedValidator => {
@@ -101,7 +116,7 @@ export async function surveyNetwork(network: Network, members: readonly (readonl
   };
   const listed = withGenesisKeys(network.chain.rpcUrls.map(askedAt), members.flat());
   const own = urls.filter((url) => !network.chain.rpcUrls.includes(url)).map(askedAt);
-  return surveyOf(members, [...listed, ...own], systemClock.nowMs());
+  return surveyOf(members, [...listed, ...own], clock.nowMs(), { askedMs, nodes: network.nodes });
 }
 
 /**
@@ -127,11 +142,22 @@ export async function networkMakesBlocks(network: Network): Promise<boolean | nu
   return groups.length === 0 ? null : resilience.makesBlocks;
 }
 
+interface Asking {
+  /** When the questions were sent. Each validator read its clock between then and `nowMs`. */
+  readonly askedMs?: number;
+  readonly nodes?: readonly { readonly validators: readonly Hex[] }[] | undefined;
+}
+
 /**
  * Combines the validators' answers. `members` holds the validator keys from the genesis document, with one list for each group.
  * The function uses `members` only if no answer lists the current validators.
  */
-export function surveyOf(members: readonly (readonly Hex[])[], asked: readonly AskedValidator[], nowMs: number): NetworkSurvey {
+export function surveyOf(
+  members: readonly (readonly Hex[])[],
+  asked: readonly AskedValidator[],
+  nowMs: number,
+  { askedMs = nowMs, nodes = [] }: Asking = {},
+): NetworkSurvey {
   const statuses = asked.flatMap(({ answer }) => ('status' in answer ? [answer.status] : []));
   const newest = statuses.toSorted((left, right) => right.epoch - left.epoch || right.height - left.height)[0];
   const epoch = newest?.epoch ?? 0;
@@ -141,18 +167,68 @@ export function surveyOf(members: readonly (readonly Hex[])[], asked: readonly A
   const responding = new Set(statuses.map(({ key }) => key));
   // A node that is far behind does not know the present validators.
   const witnesses = statuses.filter((status) => status.epoch === epoch);
+  const voters = [...new Map(statuses.map((status) => [status.key, status])).values()].filter(({ key }) =>
+    newest?.groups.flat().includes(key),
+  );
+  const clocks = { commonMs: median(voters.map((status) => status.nowMs)) ?? nowMs, errorMs: Math.abs(nowMs - askedMs) };
   const groups = (newest?.groups ?? members).map((group) => {
     const leads = statuses
       .filter(({ key, leader }) => leader !== null && group.includes(key))
       .toSorted((left, right) => right.term - left.term)[0];
-    return group.map((key) => standingOf(key, asked, { leads, height, responding, seen: stateSeenBy(witnesses, key), nowMs }));
+    return group.map((key) => {
+      const standing = standingOf(key, asked, { leads, height, responding, seen: stateSeenBy(witnesses, key), nowMs });
+      return withReport(standing, reporterOf(key, statuses, nodes), clocks);
+    });
   });
   const strengths = groups.map((group) => ({
     members: group.length,
     able: group.filter(({ state }) => state === 'running').length,
   }));
   const resilience = resilienceOf(strengths);
-  return { epoch, view, height, primary: view % groups.length, groups, groupMembersMin, groupMembersMax, resilience };
+  // A transaction that waits at a validator which is cut off says nothing about a working chain.
+  const isRunning = ({ key }: ValidatorStatus) => groups.flat().some((member) => member.key === key && member.state === 'running');
+  const waits = (resilience.makesBlocks ? statuses.filter(isRunning) : statuses).flatMap(({ waitingMs }) => waitingMs ?? []);
+  const waitingMs = waits.length === 0 ? null : Math.max(...waits);
+  return { epoch, view, height, primary: view % groups.length, groups, groupMembersMin, groupMembersMax, resilience, waitingMs };
+}
+
+/** Of two middle values it takes the lower, because validators tolerate an earlier time far better than a later one. */
+export function median(values: readonly number[]): number | undefined {
+  return values.toSorted((left, right) => left - right)[(values.length - 1) >> 1];
+}
+
+/** Returns the status that speaks for a validator: its own, or one from the same computer. No company speaks for another's node. */
+function reporterOf(key: Hex, statuses: readonly ValidatorStatus[], nodes: NonNullable<Asking['nodes']>): ValidatorStatus | undefined {
+  const node = nodes.find(({ validators }) => validators.includes(key));
+  const isNeighbour = (status: ValidatorStatus) =>
+    node?.validators.includes(status.key) ?? status.colocated?.some((each) => each.key === key);
+  return statuses.find((status) => status.key === key) ?? statuses.find(isNeighbour);
+}
+
+type Observed = Omit<MemberStanding, 'blocker' | 'isConfirmed' | 'clockSkewSeconds'>;
+
+/** Adds whether the validator can vote. On an idle chain it cannot notice a wrong clock itself, so the clocks are compared here. */
+function withReport(
+  observed: Observed,
+  reporter: ValidatorStatus | undefined,
+  clocks: { commonMs: number; errorMs: number },
+): MemberStanding {
+  if (reporter === undefined || observed.state === 'unreachable')
+    return { ...observed, blocker: null, isConfirmed: false, clockSkewSeconds: null };
+  const reported = (reporter.key === observed.key ? reporter : reporter.colocated?.find(({ key }) => key === observed.key))?.cannotVote;
+  const skew = Math.round((reporter.nowMs - clocks.commonMs) / 1000);
+  const isFarOff = Math.abs(skew) > clockLagSecondsMax;
+  const isSlow = -skew > clockDriftSecondsMax + clocks.errorMs / 1000;
+  const ownReason = reported ?? (observed.state === 'mute' ? 'votes-lost' : null);
+  const code = isFarOff && ownReason !== 'clock-jumped' ? 'clock' : ownReason;
+  const isStopped = observed.state === 'running' && code !== null && code !== 'disk';
+  return {
+    ...observed,
+    state: isStopped ? (code === 'behind' ? 'behind' : 'mute') : observed.state,
+    blocker: code && { code, ...voteBlockerText(code) },
+    isConfirmed: reported === null,
+    clockSkewSeconds: isFarOff || isSlow ? skew : null,
+  };
 }
 
 interface Surroundings {
@@ -173,7 +249,7 @@ function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberSta
   return opinions.length === 0 || 2 * opinions.filter(Boolean).length > opinions.length ? 'running' : 'behind';
 }
 
-function standingOf(key: Hex, asked: readonly AskedValidator[], surroundings: Surroundings): MemberStanding {
+function standingOf(key: Hex, asked: readonly AskedValidator[], surroundings: Surroundings): Observed {
   const { leads, height, responding, seen, nowMs } = surroundings;
   const role = leads === undefined ? null : leads.leader === key ? 'leader' : leads.supervisor === key ? 'supervisor' : 'follower';
   const found =

@@ -2,6 +2,7 @@
  * Runs a node. The manager unlocks the homes, gives each role its keys, relays files between the roles, and makes the scheduled backups.
  * It knows the passphrase, so it talks to no other machine.
  */
+
 import { join, resolve } from 'node:path';
 import { clearStaging } from '../../adapters/home/backup-staging.ts';
 import { lockHome } from '../../adapters/home/home-lock.ts';
@@ -13,6 +14,7 @@ import { nodeAddress } from '../../sharing/nodes/card.ts';
 import { hasSchedule } from '../company/backup-schedule.ts';
 import { serveBlockedTasks } from '../company/blocked-tasks.ts';
 import { homesOf, type NodeSettings, readNode, roleNames } from '../company/node-folder.ts';
+import { relayLocalFindings } from '../health/local-findings.ts';
 import { homeKeys } from '../node/home-keys.ts';
 import { POLL_MS, type Stoppable } from '../scheduler/kept-service.ts';
 import { failureLog, ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
@@ -20,6 +22,8 @@ import { relayIn } from './relay.ts';
 import { superviseRole } from './role-process.ts';
 import type { RoleLaunch } from './roles/context.ts';
 import { serveMetrics, startRole } from './roles/role.ts';
+
+const FINDINGS_MS = 15_000;
 
 interface NodeStart {
   readonly home: string;
@@ -63,6 +67,7 @@ export async function startNode(options: NodeStart): Promise<RunningNode> {
     started.push(await serveBlockedTasks(home, scheduler, log));
     scheduler.repeat('relay-failed', POLL_MS, relay);
     for (const launch of launches) started.push(await launchRole(launch, options, scheduler));
+    scheduler.repeat('findings-not-relayed', FINDINGS_MS, () => relayLocalFindings(home, scheduler.world.clock.nowMs()));
     for (const name of makesBackups ? ['', 'pkg', ...settings.storage] : []) followSchedule(join(home, name), options, scheduler);
   } catch (error) {
     await stop();

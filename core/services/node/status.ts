@@ -2,8 +2,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
 import { isAppError } from '../../base/app-error.ts';
+import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
+import type { NetworkHealth } from '../../operations/network-health.ts';
 import type { ChangeStatus, NodeStatusView } from '../../operations/node-status.ts';
 import { type NodeCard, networkNodeOf, nodeAddress } from '../../sharing/nodes/card.ts';
 import { foundingStep } from '../../sharing/nodes/founding-progress.ts';
@@ -12,21 +15,39 @@ import { planStep } from '../../sharing/nodes/plan-progress.ts';
 import { hasJoined } from '../authority/home.ts';
 import { readChainState } from '../company/duties.ts';
 import { readNode } from '../company/node-folder.ts';
+import { companyStatuses } from '../health/company-status.ts';
+import { localFindingsIn } from '../health/local-findings.ts';
+import { surveyServices } from '../health/survey.ts';
+import { switchOffAdvice } from '../health/switch-off.ts';
+import { verdictOf } from '../health/verdict.ts';
 import { renewedNetwork } from '../network/renewal.ts';
-import { companyStatuses } from './company-status.ts';
 import { foundingAt } from './founding.ts';
 import { membershipOf } from './membership.ts';
 import { plansAt } from './plans.ts';
-import { surveyServices } from './survey.ts';
-import { switchOffAdvice } from './switch-off.ts';
 
-type NetworkStatus = Pick<NodeStatusView, 'network' | 'membership' | 'companies' | 'limits' | 'switchOff'>;
+type NetworkStatus = NetworkHealth & Pick<NodeStatusView, 'network' | 'membership' | 'companies' | 'limits' | 'switchOff'>;
+
+const withoutNetwork: Omit<NetworkStatus, 'findings'> = {
+  network: null,
+  membership: 'waiting',
+  trading: 'unknown',
+  waitedSeconds: null,
+  spare: { validators: null, authorities: -1, storage: -1 },
+  toleratesCompanyFailure: null,
+  companies: [],
+  limits: [],
+  switchOff: { answer: 'for-now', reasons: [say`The node has no network yet. It must run to receive an invitation.`] },
+};
 
 /** @throws AppError `NODE_MISSING`, `NODE_FILE_DAMAGED`, `HOME_*` */
-export async function nodeStatus(home: string, ownAuthority: () => Promise<AuthorityOperatorClient>): Promise<NodeStatusView> {
+export async function nodeStatus(
+  home: string,
+  ownAuthority: () => Promise<AuthorityOperatorClient>,
+  clock = systemClock,
+): Promise<NodeStatusView> {
   const { card, place } = await readNode(home);
   const authority = await ownAuthority();
-  const [{ changes, authorityError }, status] = await Promise.all([changesAt(home, authority), networkStatus(home, card)]);
+  const [{ changes, authorityError }, status] = await Promise.all([changesAt(home, authority), networkStatus(home, card, clock)]);
   // Only the first founder's authority reports a founding. The others write the genesis document when it begins.
   const isFounding = status.membership === 'waiting' && existsSync(join(home, 'pkg', 'genesis.json'));
   if (isFounding || changes.some(({ isApproved }) => isApproved))
@@ -35,19 +56,18 @@ export async function nodeStatus(home: string, ownAuthority: () => Promise<Autho
   return { name: card.authority.name, address: nodeAddress(card), port, validatorPort, authorityError, changes, ...status };
 }
 
-async function networkStatus(home: string, card: NodeCard): Promise<NetworkStatus> {
-  if (!hasJoined(home)) {
-    const reasons = [say`The node has no network yet. It must run to receive an invitation.`];
-    return { network: null, membership: 'waiting', companies: [], limits: [], switchOff: { answer: 'for-now', reasons } };
-  }
+async function networkStatus(home: string, card: NodeCard, clock: Clock): Promise<NetworkStatus> {
+  const local = await localFindingsIn(home, clock.nowMs());
+  if (!hasJoined(home)) return { ...withoutNetwork, findings: local.filter(({ code }) => code === 'task-blocked') };
   const { network } = await renewedNetwork(home);
-  const survey = await surveyServices(network);
+  const survey = await surveyServices(network, clock);
   const { account, storage, validators } = networkNodeOf(card);
   // A founder's folder can run validators that its card does not list.
   const running = (await readChainState(home))?.own ?? [];
   return {
     network: network.name,
     membership: membershipOf(card, network),
+    ...verdictOf(network, survey, local),
     companies: companyStatuses(network, survey, account),
     limits: network.nodes === undefined ? [] : layoutLimits(network.nodes.length),
     switchOff: switchOffAdvice(network, survey, { account, storage, validators: [...validators, ...running] }),

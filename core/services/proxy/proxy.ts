@@ -56,6 +56,7 @@ import { addNameRoutes, nameTables } from './names.ts';
 import { peerAuthentication } from './peer-authentication.ts';
 import { type PreviewLimits, previewSchema } from './previews.ts';
 import { quotaWatch } from './quota-watch.ts';
+import { addProxyReadiness } from './readiness.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './sales.ts';
 import { ProxyShares } from './shares.ts';
 import { openProxyKeys, proxySchema } from './state.ts';
@@ -318,11 +319,12 @@ async function addProxy(
       version: tradeMessagesVersion,
       quotaBytes: limits.ownerBytesMax,
       usedBytes,
-      freeBytes: Math.max(0, Math.min(limits.ownerBytesMax - usedBytes, limits.totalBytesMax - usage.totals().bytes, diskBytes)),
+      freeBytes: Math.max(0, Math.min(limits.ownerBytesMax - usedBytes, usage.room(), diskBytes)),
       datasetOverheadBytes: 2 * limits.overheadBytes,
       ...listingRoom(database, limits, pseudonym),
     };
   });
+  addProxyReadiness(app, { clock, chain, uploads, usage, blobs });
   uploads.addRoutes(app);
   headers.addRoutes(app);
   grants.addRoutes(app);

@@ -58,6 +58,13 @@ export class StorageUsage {
     return this.#database.prepare('SELECT * FROM total_usage').get() as Totals;
   }
 
+  /** Returns what is left of the total quota. It is 0 if no further header fits. */
+  room(): number {
+    const { bytes, headers } = this.totals();
+    const { totalBytesMax, overheadBytes } = this.#limits;
+    return headers * overheadBytes >= totalBytesMax ? 0 : totalBytesMax - bytes;
+  }
+
   /** Returns how much of its quota a pseudonym uses. */
   bytesOf(owner: Hex, exceptUpload = ''): number {
     const sum = this.#database.prepare('SELECT TOTAL(bytes + items * ?) AS used FROM charge WHERE owner = ? AND upload IS NOT ?');

@@ -2,7 +2,6 @@
  * Assesses a network's health: which services are reachable, whether the chain makes blocks, and whether this computer's clock is right.
  */
 import type { NetworkStatusView } from '../../../core/operations/network.ts';
-import type { ValidatorsView } from '../../../core/operations/operator-views.ts';
 
 /**
  * The user is warned if the computer's clock and the chain's time differ by more than this limit.
@@ -24,21 +23,4 @@ export function networkProblems(status: NetworkStatusView): NetworkProblem[] {
   else if (reachable < status.proxies.length) problems.push('someProxies');
   if (status.pkg === 'unreachable') problems.push('pkg');
   return problems;
-}
-
-/**
- * Returns the network's health for the operator's screens.
- * An owner can make a new offer only if `2 * threshold - 1` storage nodes store their shares and return receipts for them.
- * `storageToSpare` is the number of reachable storage nodes minus that minimum, so it can be negative.
- */
-export function operatorHealth(
-  { groups, resilience }: ValidatorsView,
-  storage: readonly { readonly reachable: boolean }[],
-  threshold: number,
-  pkgRuns: boolean,
-) {
-  const storageToSpare = storage.filter(({ reachable }) => reachable).length - (2 * threshold - 1);
-  const works = resilience.makesBlocks && storageToSpare >= 0 && pkgRuns;
-  const isWhole = groups.flat().every(({ state }) => state === 'running') && storage.every(({ reachable }) => reachable);
-  return { storageToSpare, standing: works ? (isWhole ? 'working' : 'weakened') : 'down' } as const;
 }

@@ -26,16 +26,10 @@ export function CompanyTable({ network }: { readonly network: OwnNetworkView }) 
     { id: 'storage', header: t('storage'), align: 'end', secondary: true, cell: ({ storage }) => part(storage) },
     { id: 'copies', header: t('copies'), width: '1.5fr', align: 'end', cell: ({ missingCopies }) => count(missingCopies) },
   ];
-  const impaired = companies.filter(({ problems }) => problems.length > 0);
   return (
     <Section title={t('companies')}>
       <Stack gap={3}>
         {companies.length > 0 && <ShortTable label={t('companies')} rows={companies} rowKey={({ url }) => url} columns={columns} />}
-        {impaired.map(({ name, url, problems }) => (
-          <Text key={url}>
-            <strong>{name}:</strong> {problems.map((problem) => inWords(problem)).join(' ')}
-          </Text>
-        ))}
         <SwitchOff network={network} />
         {limits.length > 0 && (
           <Text size="small" tone="quiet">

@@ -2,15 +2,17 @@
 
 import { Play } from 'lucide-react';
 import type { ReactNode } from 'react';
+import type { Finding } from '../../../core/operations/network-health.ts';
 import type { ApplicationView } from '../../../core/operations/operator-views.ts';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, LinkButton, Notice, Page, PageHeader, Stack, TaskProgress, Text } from '../../ui/index.ts';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, LinkButton, Notice, Page, PageHeader, Stack, TaskProgress } from '../../ui/index.ts';
 import { Invite } from '../members/invite.tsx';
 import { isWaiting } from '../members/waiting.ts';
 import { Health } from '../network/health.tsx';
 import { isUp, useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
+import { WebhookSection } from '../network/webhook.tsx';
 import { CompanyTable } from '../node/company-table.tsx';
 import { NodeChanges } from '../node/node-changes.tsx';
 import { useNodeStatus } from '../node/node-status.ts';
@@ -50,12 +52,14 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
   const { id: networkId, state } = network;
   const starting = useTask('ownNetwork.start');
   const whenUp = { enabled: isUp(network) && state !== 'starting' };
-  const { reach, trust } = useCall('ownNetwork.file', { networkId }).data ?? {};
+  const { reach } = useCall('ownNetwork.file', { networkId }).data ?? {};
   const members = useCall('ownNetwork.applications', { networkId }, whenUp).data;
   const months = useCall('ownNetwork.settlement', { networkId }, whenUp).data;
   const services = useCall('app.services', {}).data ?? [];
   // A change of the nodes publishes its checkpoint by itself.
   const isChanging = useNodeStatus(network).data?.changes.some(({ isApproved }) => isApproved);
+  const findings = useCall('ownNetwork.health', { networkId }, whenUp).data?.findings ?? [];
+  const authorityRuns = services.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
   const failing = services.filter((service) => service.belongsTo === networkId && service.state === 'failing');
   const pending = members?.filter(isWaiting) ?? [];
   const unsettled = months?.findLast(({ isOver, lines }) => isOver && lines.some(({ isSettled }) => !isSettled))?.month;
@@ -104,14 +108,22 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
           )}
         </WhileRunning>
         <Backup network={network} kind={kindOf('backup')} />
+        {network.lastBackupAtMs !== null && <Upkeep finding={findings.find(({ code }) => code === 'backup-outdated')} />}
         {whenUp.enabled && <LastDay network={network} />}
-        {trust?.contributors.length === 0 && (
-          <Text size="small" tone="quiet">
-            {t('development')}
-          </Text>
-        )}
+        {authorityRuns && <WebhookSection networkId={networkId} />}
+        <Upkeep finding={findings.find(({ code }) => code === 'development-keys')} />
       </Stack>
     </Page>
+  );
+}
+
+function Upkeep({ finding }: { readonly finding: Finding | undefined }) {
+  const inWords = useLocalizedText();
+  if (finding === undefined) return null;
+  return (
+    <Notice kind={finding.severity === 'info' ? 'info' : 'warning'} title={inWords(finding.what)}>
+      {inWords(finding.remedy)}
+    </Notice>
   );
 }
 

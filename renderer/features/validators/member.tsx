@@ -35,7 +35,14 @@ export function Member({ member, seen, onChange, onClose }: MemberProps) {
             {t('memberClockText', { difference: localDuration(Math.abs(ahead) * 1000, language) })}
           </Notice>
         )}
-        {member.state !== 'running' && member.state !== 'unreachable' && <Notice kind="warning">{t(`memberState.${member.state}`)}</Notice>}
+        {member.blocker !== null && (
+          <Notice kind="warning" title={inWords(member.blocker.what)}>
+            {inWords(member.blocker.remedy)}
+          </Notice>
+        )}
+        {member.blocker === null && (member.state === 'behind' || member.state === 'alone') && (
+          <Notice kind="warning">{t(`memberState.${member.state}`)}</Notice>
+        )}
         {member.state === 'unreachable' && member.fault === null && <Notice kind="warning">{t('memberState.unreachable')}</Notice>}
         {member.state === 'unreachable' && <ErrorPanel error={member.fault} compact />}
         <KeyValueList

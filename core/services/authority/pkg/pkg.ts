@@ -16,6 +16,7 @@ import { proposedKeysCheck } from '../ceremony/proposed-keys.ts';
 import { addCeremonyRoutes } from '../ceremony/routes.ts';
 import { addMemberChanges } from '../changes/routes.ts';
 import type { AuthorityContext } from '../context.ts';
+import { addHealth } from '../health.ts';
 import { addInfo } from '../info.ts';
 import { addJudge } from '../judge/routes.ts';
 import { KeyIssuer } from '../key-issuer.ts';
@@ -86,6 +87,7 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   new PkgEnrolments(context, config.limits).addRoutes(app);
   addRoleRoutes(app, context);
   addGrantedCoinsRoutes(app, context);
+  addHealth(app, context);
   const issuer = await KeyIssuer.open(context, approvals);
   issuer.addRoutes(app);
   if (context.followed.network.markets.length > 0) tasks.push(addJudge(app, context, issuer, signatures));

@@ -1,6 +1,8 @@
 /** Pure rules that say when the user hears of a changed health, and in which words (docs/spec/health.md). */
-import { listed, type Sentence, say, sentenceOf, verbatim } from '../../../base/sentence.ts';
+
+import { english, listed, type Sentence, say, sentenceOf, verbatim } from '../../../base/sentence.ts';
 import type { HealthEntryView, HealthView } from '../../../operations/health.ts';
+import type { HealthChange } from '../../health/webhook.ts';
 import type { Notice } from '../../scheduler/task.ts';
 
 const MINUTE_MS = 60_000;
@@ -41,6 +43,17 @@ export function isNews({ about, before, health }: Change): boolean {
   if (health.cause === 'off-hours') return false;
   if (health.state === 'working') return severityOf(before) > 0 && before?.cause !== 'source';
   return severityOf(health) > 0 && health.cause !== 'source';
+}
+
+/** The webhook hears of each trouble and of its end. Here too, a source speaks for its feeds. */
+export function postedChanges(changes: readonly Change[]): HealthChange[] {
+  const isTrouble = (condition: Condition | undefined) =>
+    condition !== undefined && needsAttention(condition) && condition.cause !== 'source';
+  return changes
+    .filter(({ before, health }) => isTrouble(before) || isTrouble(health))
+    .map(({ about: { kind }, name, health: { state, cause, why, remedy } }) => {
+      return { kind, name, state, cause, why: english(why), remedy: remedy && english(remedy) };
+    });
 }
 
 /** Returns one notification for all changes, which describes the worst. */

@@ -2,16 +2,18 @@
  * Gives all views the health of each source, feed and subscription, and announces the changes that last (docs/spec/health.md).
  * The home stores what was announced, so a restart repeats nothing.
  */
+import { hostname } from 'node:os';
 import { z } from 'zod';
 import { once } from '../../../base/once.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { type HealthEntryView, type HealthView, healthView } from '../../../operations/health.ts';
 import type { Topic } from '../../../operations/shapes.ts';
 import type { Documents } from '../../../sharing/documents.ts';
+import { Webhook } from '../../health/webhook.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import type { Scheduler } from '../../scheduler/scheduler.ts';
 import type { Notice, Task } from '../../scheduler/task.ts';
-import { type Change, isNews, keyOf, needsAttention, noticeOf, patienceMs, severityOf } from './announcements.ts';
+import { type Change, isNews, keyOf, needsAttention, noticeOf, patienceMs, postedChanges, severityOf } from './announcements.ts';
 import { type Demand, errorFinding, type Finding, notRunning } from './rules.ts';
 
 const CHECK_MS = 10_000;
@@ -55,6 +57,7 @@ interface Tracked {
 export class HealthMonitor {
   /** What the feeds expect of a source. The feeds set this, because a source does not know their working hours. */
   demandsOn: (source: string) => readonly Demand[] = () => [];
+  readonly webhook: Webhook;
   readonly #ports: HealthPorts;
   readonly #task: Task;
   readonly #parts: Subjects[] = [];
@@ -66,6 +69,7 @@ export class HealthMonitor {
 
   constructor(ports: HealthPorts) {
     this.#ports = ports;
+    this.webhook = new Webhook({ ...ports, sender: hostname });
     this.#task = ports.scheduler.add({ name: 'health', run: (signal) => this.#check(signal), retryMs: () => CHECK_MS });
   }
 
@@ -78,6 +82,7 @@ export class HealthMonitor {
     this.#checkedMs = this.#ports.clock.nowMs();
     this.#quietFromMs = this.#checkedMs;
     this.#task.start();
+    this.webhook.begin();
   }
 
   /** Call this when a subject has gone. */
@@ -154,14 +159,15 @@ export class HealthMonitor {
       this.#quietFromMs = nowMs;
     this.#checkedMs = nowMs;
     const due = [...this.#tracked].filter(([key, tracked]) => trackChange(tracked, announced.get(key), nowMs));
-    if (Math.abs(nowMs - this.#quietFromMs) >= QUIET_MS) this.#announce(due, announced, nowMs);
+    const changes = Math.abs(nowMs - this.#quietFromMs) >= QUIET_MS ? this.#announce(due, announced, nowMs) : [];
+    await this.webhook.post(postedChanges(changes));
     // Saving comes last, because a full disk is one of the things to announce.
     if (!this.#isSaved) await documents.save(DOCUMENT, documentShape, { version: 1, announced: [...announced] });
     this.#isSaved = true;
     return CHECK_MS;
   }
 
-  #announce(due: readonly [string, Tracked][], announced: Map<string, z.infer<typeof announcedShape>>, nowMs: number): void {
+  #announce(due: readonly [string, Tracked][], announced: Map<string, z.infer<typeof announcedShape>>, nowMs: number): Change[] {
     const { host } = this.#ports;
     const changes: Change[] = [];
     for (const [key, tracked] of due) {
@@ -184,6 +190,7 @@ export class HealthMonitor {
       if (notice !== undefined) host.notify('notice', notice);
       if (group.length > 1) this.#quietFromMs = nowMs;
     }
+    return changes;
   }
 }
 

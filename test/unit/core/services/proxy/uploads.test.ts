@@ -325,6 +325,7 @@ describe('ciphertext transfers', () => {
     const { url } = await world.startProxy({ limits: { freeBytesMin: 2 ** 52 } });
     const client = await world.proxyClient(url, owner);
     expect(await client.limits()).toMatchObject({ freeBytes: 0 });
+    expect(await (await fetch(`${url}/v2/readiness`)).json()).toMatchObject({ blocker: 'disk' });
     await expect(client.uploadCiphertext(sourceFile(10))).rejects.toMatchObject({
       code: 'PROXY_STORAGE_FULL',
       text: { what: 'The storage node 1 says: The storage node cannot write the file: its disk is full.' },

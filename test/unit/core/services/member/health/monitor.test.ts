@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import type { FeedFacts, SubscriptionFacts } from '../../../../../../core/services/member/health/rules.ts';
 import { deadMachineMs, HealthScene, HOUR_MS, MINUTE_MS, missingDeliveryMs } from '../../../../../kit/health-scene.ts';
+import { startWebhookServer } from '../../../../../kit/webhook-server.ts';
 
 const errorOf = (code: string) => ({ code, what: 'It broke.', consequence: '', remedy: 'Mend it.', data: {} });
 const brokerDown = { error: errorOf('MACHINE_UNREACHABLE'), hasFailed: true };
@@ -51,6 +52,17 @@ describe('a source with a feed', () => {
     // The outage has not become the usual interval.
     scene.machines.clear();
     expect(await scene.untilNotice()).toBeLessThanOrEqual(2 * MINUTE_MS);
+  });
+
+  test('posts the trouble of the source and its end to the webhook, also across a restart', async () => {
+    const hook = await startWebhookServer();
+    await scene.webhook.change({ action: 'set', url: hook.url });
+    scene.machines.clear();
+    await scene.pass(5 * MINUTE_MS);
+    await scene.restart();
+    scene.machines.set('heat', 5000).set('force', 5000);
+    await scene.pass(5 * MINUTE_MS);
+    expect(hook.changes().map(({ kind, state }) => `${kind} ${state}`)).toEqual(['webhook info', 'source late', 'source working']);
   });
 
   test('names one dead series, and still notices the death of the others', async () => {

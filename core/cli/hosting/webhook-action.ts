@@ -1,0 +1,47 @@
+/** Implements `vouchsafe webhook ...`. The URL is a secret, so it never comes from an argument. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { english } from '../../base/sentence.ts';
+import type { WebhookChange, WebhookView } from '../../operations/webhook.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { addResult, print, printFields } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, lockOf, secretFrom, withMember } from '../unlock.ts';
+
+interface WebhookOptions extends HomeOptions {
+  readonly urlFd?: string;
+  readonly urlFile?: string;
+}
+
+export async function webhook(action: WebhookChange['action'] | 'show', options: WebhookOptions): Promise<void> {
+  // One descriptor may supply both secrets, and the passphrase comes first.
+  await lockOf(options);
+  const url = action === 'set' ? await readUrl(options) : undefined;
+  const isOperator = existsSync(join(options.home, 'operator'));
+  const { host, waiting, failure } = await (isOperator ? askOperator : askMember)(options, action === 'show' ? null : { action, url });
+  const problem = failure && `${english(failure.what)} ${english(failure.remedy)}`;
+  addResult<'webhook show'>({ host, waiting, failure: problem });
+  if (host === null) return print(`No webhook is set. Set one with: ${command('webhook set', options.home)}`);
+  if (action === 'show') printFields({ webhook: host, 'waiting changes': String(waiting) });
+  else print(`The webhook at ${host} has accepted a test message.`);
+  if (action === 'set') print(`Changes of health are posted while ${isOperator ? 'your authority' : '`vouchsafe run`'} is running.`);
+  if (problem !== null) print(problem);
+}
+
+function readUrl({ urlFd, urlFile }: WebhookOptions): Promise<string> {
+  return readPassphrase(secretFrom(urlFd, '--url-fd', 'URL of the webhook: ', urlFile)).catch((error: unknown) => {
+    if (!isAppError(error)) throw error;
+    throw argumentInvalid('no URL could be read; paste it at a terminal, or pass it as one line through --url-file or --url-fd');
+  });
+}
+
+async function askOperator(options: HomeOptions, change: WebhookChange | null): Promise<WebhookView> {
+  const { withOperator } = await import('../network/with-operator.ts');
+  return withOperator(options, (call) => (change === null ? call('ownNetwork.webhook', {}) : call('ownNetwork.changeWebhook', change)));
+}
+
+function askMember(options: HomeOptions, change: WebhookChange | null): Promise<WebhookView> {
+  return withMember(options, (call) => (change === null ? call('health.webhook', {}) : call('health.changeWebhook', change)));
+}

@@ -1,0 +1,18 @@
+/** Defines `vouchsafe webhook ...`. */
+import { Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
+
+export function webhookCommand(): Command {
+  const webhook = new Command('webhook').description('post each change of health to your chat or monitoring service');
+  const add = (name: 'set' | 'show' | 'test' | 'remove', description: string) =>
+    homeCommand(webhook, name, description, { home: 'your home, or the folder of your running node or network' }).action(async (options) =>
+      (await import('./webhook-action.ts')).webhook(name, options),
+    );
+  add('set', 'ask for the URL, send a test to it, and store it encrypted')
+    .option('--url-fd <number>', 'read the URL from this file descriptor')
+    .option('--url-file <file>', 'read the URL from the first line of this file');
+  add('show', "show the webhook's host, and whether posts fail");
+  add('test', 'send a test message');
+  add('remove', 'stop posting, and forget the URL');
+  return webhook;
+}

@@ -1,0 +1,31 @@
+/** Implements `vouchsafe network health`, whose lines are also part of `node status`. */
+import { english } from '../../base/sentence.ts';
+import type { NetworkHealth } from '../../operations/network-health.ts';
+import { addResult, print } from '../output.ts';
+import type { HomeOptions } from '../unlock.ts';
+import { withOperator } from './with-operator.ts';
+
+const tradingWords = { possible: 'Trading is possible.', stopped: 'Trading has stopped.', unknown: 'It is unknown whether trading works.' };
+const severityWords = { critical: 'Critical', warning: 'Warning', info: 'Note' };
+
+export async function health(options: HomeOptions): Promise<void> {
+  const seen = await withOperator(options, (call) => call('ownNetwork.health', {}));
+  addResult<'network health'>({ ...seen, findings: findingsJson(seen) });
+  print(...healthLines(seen));
+}
+
+export function findingsJson({ findings }: NetworkHealth) {
+  return findings.map((finding) => ({ ...finding, what: english(finding.what), remedy: english(finding.remedy) }));
+}
+
+export function healthLines({ trading, waitedSeconds, toleratesCompanyFailure, findings }: NetworkHealth): string[] {
+  const summary = [tradingWords[trading]];
+  if (trading === 'possible' && toleratesCompanyFailure === false) summary.push('It may stop if one more company fails.');
+  if (waitedSeconds === 0) summary.push('No transaction is delayed.');
+  else if (waitedSeconds !== null) summary.push(`The oldest transaction has waited ${waitedSeconds} s.`);
+  const details = findings.flatMap(({ severity, company, what, remedy }) => [
+    `${severityWords[severity]}${company === null ? '' : ` about ${company}`}: ${english(what)}`,
+    `  ${english(remedy)}`,
+  ]);
+  return [summary.join(' '), ...details];
+}

@@ -1,0 +1,45 @@
+/** What a network can do now, and what its operators should mend (docs/spec/network-health.md). */
+import { z } from 'zod';
+import { line, localizedText } from './shapes.ts';
+
+export const findingView = z.strictObject({
+  code: z.enum([
+    'no-blocks',
+    'no-majority',
+    'no-storage',
+    'transactions-waiting',
+    'company-offline',
+    'service-offline',
+    'clock',
+    'cannot-vote',
+    'share-missing',
+    'storage-full',
+    'service-blocked',
+    'unknown',
+    'task-blocked',
+    'backup-missing',
+    'backup-outdated',
+    'backup-overdue',
+    'development-keys',
+  ]),
+  /** A critical finding stops trading. */
+  severity: z.enum(['critical', 'warning', 'info']),
+  /** Null if the finding is about the whole network, this computer, or a service outside every node. */
+  company: line(80).nullable(),
+  what: localizedText,
+  remedy: localizedText,
+});
+export type Finding = z.infer<typeof findingView>;
+
+export const networkHealthView = z.strictObject({
+  trading: z.enum(['possible', 'stopped', 'unknown']),
+  /** How long the oldest transaction has waited for a block. Null if no validator reports it. */
+  waitedSeconds: z.int().nullable(),
+  /** How many more can fail for certain, or -1 if too few work. Null if the network has no such part. */
+  spare: z.strictObject({ validators: z.int().nullable(), authorities: z.int(), storage: z.int() }),
+  /** Whether trading continues if any one more company fails. Null in a network without nodes. */
+  toleratesCompanyFailure: z.boolean().nullable(),
+  /** The most severe come first. */
+  findings: z.array(findingView),
+});
+export type NetworkHealth = z.infer<typeof networkHealthView>;

@@ -1,0 +1,62 @@
+/**
+ * Reports whether the authority can work, and posts the network's health to its operator's webhook.
+ * A node's manager cannot do that, because it knows the passphrase and therefore talks to no other machine.
+ */
+import { statfs } from 'node:fs/promises';
+import type { FastifyInstance } from 'fastify';
+import { z } from 'zod';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
+import { webhookChange } from '../../operations/webhook.ts';
+import { announcedFinding, CHECK_MS, FindingChanges } from '../health/finding-changes.ts';
+import { healthAtAuthority } from '../health/network-health.ts';
+import { addReadinessRoute, ROOM_BYTES_MIN } from '../health/readiness.ts';
+import { Webhook } from '../health/webhook.ts';
+import { failureLog } from '../scheduler/service-scheduler.ts';
+import type { AuthorityContext } from './context.ts';
+
+const DOCUMENT = 'announced-findings';
+const documentShape = z.strictObject({ version: z.literal(1), announced: z.array(announcedFinding) });
+
+export function addHealth(app: FastifyInstance, context: AuthorityContext): void {
+  const { home, documents, clock, scheduler, followed, requireOperator } = context;
+  // The authority stores the nonce of every signed request.
+  addReadinessRoute(app, clock, { disk: () => statfs(home).then(({ bavail, bsize }) => bavail * bsize >= ROOM_BYTES_MIN) });
+
+  const onFault = failureLog(context.log, 'health-not-saved');
+  const webhook = new Webhook({ documents, clock, scheduler, sender: () => senderOf(context), onFault });
+  let tracked: FindingChanges | undefined;
+  const check = async (signal: AbortSignal) => {
+    if ((await webhook.view()).host === null) return null;
+    tracked ??= new FindingChanges((await documents.load(DOCUMENT, documentShape).catch(onFault))?.announced);
+    const { findings } = await healthAtAuthority(home, followed.network, scheduler.blockedTasks(), clock);
+    signal.throwIfAborted();
+    const changes = tracked.after(findings);
+    await webhook.post(changes);
+    if (changes.length > 0) await documents.save(DOCUMENT, documentShape, { version: 1, announced: tracked.announced }).catch(onFault);
+    return CHECK_MS;
+  };
+  const checking = scheduler.repeat('health-not-checked', CHECK_MS, check);
+
+  app.get('/v3/webhook', async (request) => {
+    await requireOperator(request);
+    return webhook.view();
+  });
+  app.post('/v3/webhook', async (request) => {
+    await requireOperator(request);
+    const change = readJsonBody(bodyBytes(request), webhookChange);
+    const view = await webhook.change(change);
+    if (change.action !== 'set') return view;
+    // A new channel has not heard of the present findings.
+    await checking.mutex(async () => {
+      tracked = new FindingChanges();
+      await documents.remove(DOCUMENT);
+    });
+    checking.wake();
+    return view;
+  });
+}
+
+function senderOf({ followed: { network }, keys }: AuthorityContext): string {
+  const company = network.authorities?.members.find(({ account }) => account === keys.account.address)?.name ?? network.name;
+  return company === network.name ? company : `${company} in ${network.name}`;
+}

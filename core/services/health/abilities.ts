@@ -1,0 +1,138 @@
+/** Pure rules that say what each service of a network can do now, and why not (docs/spec/network-health.md). */
+import { signatureWindowMs } from '../../adapters/http/request-signature.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { lagMax } from '../../ledger/limits.ts';
+import type { Finding } from '../../operations/network-health.ts';
+import type { CopyStatus } from '../../sharing/copies.ts';
+import type { AuthorityCard, Network, NetworkNode } from '../../sharing/network-file.ts';
+import { nodeUrls } from '../../sharing/nodes/urls.ts';
+import type { Readiness } from '../../sharing/readiness.ts';
+import { type MemberStanding, median } from '../network/validator-survey.ts';
+import { type Problem, problems } from './problems.ts';
+
+type SurveyedValidator = Pick<MemberStanding, 'key' | 'state' | 'blocker' | 'isConfirmed' | 'clockSkewSeconds'>;
+
+/** The maps hold only the services that answered. */
+export interface ServiceSurvey {
+  /** Whether an authority has its share, by its account. */
+  readonly authorities: ReadonlyMap<Hex, boolean>;
+  /** The chain endpoints, by URL. `key` is that of the validator behind the endpoint. */
+  readonly endpoints: ReadonlyMap<string, { readonly key: Hex; readonly height: number; readonly release: string }>;
+  /** The storage nodes of the newest market, by signing key. A release without copies has null. */
+  readonly storage: ReadonlyMap<Hex, CopyStatus | null>;
+  /** The authorities and storage nodes, by URL. Older releases are missing. */
+  readonly readiness: ReadonlyMap<string, Readiness>;
+  /** Empty if no validator answers. */
+  readonly groups: readonly (readonly SurveyedValidator[])[];
+  readonly waitingMs: number | null;
+}
+
+interface Ability {
+  readonly ability: 'able' | 'unknown' | 'unable';
+  readonly problem: Problem | null;
+}
+
+export interface Service extends Ability {
+  /** The key of a validator, also for its endpoint, the account of an authority, or the signing key of a storage node. */
+  readonly key: Hex | null;
+  readonly company: Finding['company'];
+}
+
+export interface Abilities {
+  readonly groups: readonly (readonly Service[])[];
+  readonly endpoints: readonly (Service & { readonly url: string })[];
+  readonly authorities: readonly Service[];
+  readonly storage: readonly Service[];
+}
+
+const able: Ability = { ability: 'able', problem: null };
+const unknown = (problem: Problem): Ability => ({ ability: 'unknown', problem });
+const unable = (problem: Problem | null): Ability => ({ ability: 'unable', problem });
+
+/** A network file without authorities has the PKG as its only one. */
+export function authoritiesOf({
+  name,
+  pkg,
+  authorities,
+}: Network): readonly Pick<AuthorityCard, 'name' | 'url' | 'account' | 'authority'>[] {
+  return authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress }];
+}
+
+export function abilitiesOf(network: Network, survey: ServiceSurvey): Abilities {
+  const { nodes = [] } = network;
+  const listed = authoritiesOf(network);
+  const companyWith = (has: (node: NetworkNode) => boolean) => nodes.find(has)?.name ?? null;
+  // Each company has one authority, so their median gives each company one voice.
+  const commonMs = median(listed.flatMap(({ url }) => survey.readiness.get(url)?.nowMs ?? []));
+  const groups = survey.groups.map((group) =>
+    group.map((validator) => {
+      const company = companyWith(({ validators }) => validators.includes(validator.key));
+      return { key: validator.key, company, ...validatorAbility(validator, company !== null) };
+    }),
+  );
+  const endpoints = (network.chain.genesisHash === null ? [] : network.chain.rpcUrls).map((url) => {
+    const company = companyWith((node) => nodeUrls(node.url).chain === url);
+    return { url, key: survey.endpoints.get(url)?.key ?? null, company, ...endpointAbility(url, survey, company !== null) };
+  });
+  const authorities = listed.map(({ name, url, account }) => {
+    const node = nodes.find((each) => each.account === account);
+    const isCutOff = node !== undefined && endpoints.find((each) => each.url === nodeUrls(node.url).chain)?.ability === 'unable';
+    const ability = authorityAbility(survey.authorities.get(account), survey.readiness.get(url), commonMs, isCutOff);
+    return { key: account, company: listed.length > 1 || nodes.length > 0 ? name : null, ...ability };
+  });
+  const storage = network.proxies.map(({ signingKey, url }) => {
+    const company = companyWith((node) => node.storage.includes(signingKey));
+    const ability = storageAbility(url, survey.storage.has(signingKey), survey.readiness.get(url), commonMs);
+    return { key: signingKey, company, ...ability };
+  });
+  return { groups, endpoints, authorities, storage };
+}
+
+export function everyService({ groups, endpoints, authorities, storage }: Abilities): Service[] {
+  return [...groups.flat(), ...endpoints, ...authorities, ...storage];
+}
+
+function validatorAbility({ state, blocker, isConfirmed, clockSkewSeconds }: SurveyedValidator, isOfNode: boolean): Ability {
+  const clock = clockSkewSeconds === null ? null : problems.clock(clockSkewSeconds);
+  if (blocker?.code === 'clock') return unable(clock ?? { ...blocker, code: 'clock' });
+  if (blocker !== null) return (state === 'running' ? unknown : unable)({ ...blocker, code: 'cannot-vote' });
+  if (state !== 'running') return unable(problems.validatorOffline);
+  // A slightly slow validator refuses the others' blocks, but they accept its own. The outcome depends on who leads.
+  if (clock !== null) return unknown(clock);
+  return isConfirmed ? able : unknown(isOfNode ? problems.unreported : problems.validatorUnreported);
+}
+
+/** An endpoint need not vote, but it must follow the chain and pass transactions on. */
+function endpointAbility(url: string, { endpoints, groups }: ServiceSurvey, isOfNode: boolean): Ability {
+  const endpoint = endpoints.get(url);
+  if (endpoint === undefined) return unable(isOfNode ? problems.endpointOffline : null);
+  const validator = groups.flat().find(({ key }) => key === endpoint.key);
+  const isBehind = [...endpoints.values()].some(({ height }) => height > endpoint.height + lagMax);
+  return isBehind || validator?.state === 'alone' ? unable(null) : able;
+}
+
+/** `isCutOff`: the authority of a node reads the chain only through its own endpoint, and that does not work. */
+function authorityAbility(
+  hasShare: boolean | undefined,
+  readiness: Readiness | undefined,
+  commonMs: number | undefined,
+  isCutOff: boolean,
+) {
+  if (hasShare === undefined) return unable(readiness === undefined ? problems.authorityOffline : problems.authorityBlocked('chain'));
+  if (readiness?.blocker) return unable(problems.authorityBlocked(readiness.blocker));
+  if (isCutOff) return unable(problems.authorityBlocked('chain'));
+  return hasShare ? clockAbility(readiness, commonMs) : unable(problems.shareMissing);
+}
+
+function storageAbility(url: string, answers: boolean, readiness: Readiness | undefined, commonMs: number | undefined): Ability {
+  if (!answers) return unable(problems.storageOffline);
+  if (readiness?.blocker) return unable(problems.storageBlocked(readiness.blocker, url));
+  return clockAbility(readiness, commonMs);
+}
+
+/** A service refuses every signed request whose time is too far from its clock. */
+function clockAbility(readiness: Readiness | undefined, commonMs: number | undefined): Ability {
+  if (readiness === undefined) return unknown(problems.unreported);
+  const skewMs = readiness.nowMs - (commonMs ?? readiness.nowMs);
+  return Math.abs(skewMs) > signatureWindowMs ? unable(problems.clock(Math.round(skewMs / 1000))) : able;
+}

@@ -1,0 +1,48 @@
+/** Sorts a survey of the services by company. */
+import type { Hex } from '../../base/bytes.ts';
+import type { CompanyStatus } from '../../operations/node-status.ts';
+import type { Network, NetworkNode } from '../../sharing/network-file.ts';
+import { nodeUrls } from '../../sharing/nodes/urls.ts';
+import { type Abilities, abilitiesOf, type Service, type ServiceSurvey } from './abilities.ts';
+import { mayWork } from './capacity.ts';
+import { serviceFindings } from './verdict.ts';
+
+type Figures = Pick<CompanyStatus, 'release' | 'height' | 'validators' | 'storage' | 'missingCopies'>;
+
+const noFigures: Figures = { release: null, height: null, validators: null, storage: null, missingCopies: null };
+
+/** Lists the authorities' companies, and then the nodes that are joining. */
+export function companyStatuses(network: Network, survey: ServiceSurvey, ownAccount: Hex): CompanyStatus[] {
+  const { nodes = [], authorities } = network;
+  const members = authorities?.members ?? [];
+  const isMember = (account: Hex) => members.some((member) => member.account === account);
+  const abilities = abilitiesOf(network, survey);
+  const warnings = serviceFindings(abilities).filter(({ severity }) => severity === 'warning');
+  return [...members, ...nodes.filter(({ account }) => !isMember(account))].map(({ name, url, account }) => {
+    const node = nodes.find((listed) => listed.account === account);
+    const figures = node === undefined ? noFigures : figuresOf(node, abilities, survey);
+    const company = { name, url: node?.url ?? url, isOwn: account === ownAccount, ...figures };
+    const answers = survey.authorities.has(account) || node?.storage.some((key) => survey.storage.has(key));
+    if (!answers && figures.height === null && !figures.validators?.running) return { ...company, state: 'offline', problems: [] };
+    if (!isMember(account)) return { ...company, state: 'joining', problems: [] };
+    const findings = warnings.filter((finding) => finding.company === name || members.length === 1);
+    return { ...company, state: findings.length === 0 ? 'working' : 'impaired', problems: findings.map(({ what }) => what) };
+  });
+}
+
+function figuresOf(node: NetworkNode, { groups, storage }: Abilities, survey: ServiceSurvey): Figures {
+  const endpoint = survey.endpoints.get(nodeUrls(node.url).chain);
+  const count = (services: readonly Service[], keys: readonly (Hex | null)[]) => {
+    const own = services.filter(({ key }) => keys.includes(key));
+    return { running: own.filter(mayWork).length, all: own.length };
+  };
+  // A storage node has counted nothing before its first round.
+  const copies = node.storage.flatMap((key) => survey.storage.get(key) ?? []).filter(({ serial }) => serial > 0);
+  return {
+    release: endpoint?.release ?? null,
+    height: endpoint?.height ?? null,
+    validators: count(groups.flat(), node.validators),
+    storage: count(storage, node.storage),
+    missingCopies: copies.length === 0 ? null : Math.max(...copies.map(({ missing, damaged }) => missing + damaged)),
+  };
+}

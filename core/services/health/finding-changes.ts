@@ -1,0 +1,82 @@
+/** Decides when a finding that came or went is announced. It counts checks instead of time, because the clock may be what is wrong. */
+import { z } from 'zod';
+import { english } from '../../base/sentence.ts';
+import type { Finding } from '../../operations/network-health.ts';
+import type { HealthChange } from './webhook.ts';
+
+export const CHECK_MS = 30_000;
+/** A change must be seen this often in a row, so a restart is no news. */
+const LASTING_CHECKS = 3;
+/** A finding that returns within an hour must then stay away for half an hour. */
+const RETURN_CHECKS = 120;
+const SETTLING_CHECKS = 60;
+
+export const announcedFinding = z.object({ code: z.string(), severity: z.string(), company: z.string().nullable(), why: z.string() });
+type Announced = z.infer<typeof announcedFinding>;
+
+const keyOf = ({ code, company }: Pick<Announced, 'code' | 'company'>) => `${code} ${company}`;
+const isOutage = ({ code }: Pick<Announced, 'code'>) => code.endsWith('-offline');
+
+export class FindingChanges {
+  readonly #announced: Map<string, Announced>;
+  /** How many checks in a row have differed from what is announced. */
+  #differing = new Map<string, number>();
+  readonly #resolvedAt = new Map<string, number>();
+  readonly #flapping = new Set<string>();
+  #checks = 0;
+
+  constructor(announced: readonly Announced[] = []) {
+    this.#announced = new Map(announced.map((finding) => [keyOf(finding), finding]));
+  }
+
+  get announced(): Announced[] {
+    return [...this.#announced.values()];
+  }
+
+  /** Takes the findings of one check, and returns the changes to announce. */
+  after(findings: readonly Finding[]): HealthChange[] {
+    this.#checks++;
+    const present = Map.groupBy(findings, keyOf);
+    const before = this.#differing;
+    this.#differing = new Map();
+    const hasLasted = (key: string, needed: number) => {
+      const checks = (before.get(key) ?? 0) + 1;
+      if (checks < needed) this.#differing.set(key, checks);
+      return checks >= needed;
+    };
+    const changes: HealthChange[] = [];
+    for (const [key, alike] of present)
+      if (this.#announced.get(key)?.severity !== alike[0]?.severity && hasLasted(key, LASTING_CHECKS))
+        changes.push(this.#raise(key, alike));
+    for (const [key, known] of this.#announced) {
+      if (present.has(key) || isHidden(known, findings)) continue;
+      if (hasLasted(key, this.#flapping.has(key) ? SETTLING_CHECKS : LASTING_CHECKS)) changes.push(this.#resolve(key, known));
+    }
+    return changes;
+  }
+
+  #raise(key: string, alike: readonly Finding[]): HealthChange {
+    const { code, severity, company } = alike[0] as Finding;
+    const joined = (field: 'what' | 'remedy') => [...new Set(alike.map((finding) => english(finding[field])))].join(' ');
+    const announced = { code, severity, company, why: joined('what') };
+    this.#announced.set(key, announced);
+    if (this.#checks - (this.#resolvedAt.get(key) ?? Number.NEGATIVE_INFINITY) < RETURN_CHECKS) this.#flapping.add(key);
+    return changeOf(announced, severity, joined('remedy'));
+  }
+
+  #resolve(key: string, known: Announced): HealthChange {
+    this.#announced.delete(key);
+    this.#flapping.delete(key);
+    this.#resolvedAt.set(key, this.#checks);
+    return changeOf(known, 'resolved', null);
+  }
+}
+
+/** A company that stops answering has not mended its disk or its clock. */
+function isHidden(known: Announced, findings: readonly Finding[]): boolean {
+  return known.company !== null && !isOutage(known) && findings.some((finding) => finding.company === known.company && isOutage(finding));
+}
+
+function changeOf({ code, company, why }: Announced, state: string, remedy: string | null): HealthChange {
+  return { kind: company === null ? 'network' : 'company', name: company, state, cause: code, why, remedy };
+}

@@ -1,0 +1,56 @@
+/** Finds what only this computer knows: its blocked tasks and the state of its backups. */
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { isAppError } from '../../base/app-error.ts';
+import { english, sentenceOf } from '../../base/sentence.ts';
+import type { BlockedTask } from '../../operations/blocked-task.ts';
+import { type Finding, findingView } from '../../operations/network-health.ts';
+import { backupState } from '../company/backup-state.ts';
+import { blockedTasksOf } from '../company/blocked-tasks.ts';
+import { jsonIn, putJson } from '../company/files.ts';
+import { isNode } from '../company/node-folder.ts';
+import { findingOf, problems } from './problems.ts';
+
+/** A task may fail for this long, as it does while another service restarts. */
+const BLOCKED_MS = 60_000;
+
+const relayedFile = 'node-findings.json';
+
+/** `folder` is that of a node, a company or a network. */
+export async function localFindingsIn(folder: string, nowMs: number): Promise<Finding[]> {
+  const tasks = isNode(folder) ? (await blockedTasksOf(folder)).flatMap((process) => process.tasks ?? []) : [];
+  return [...taskFindings(tasks, nowMs), ...(await backupFindings(folder, nowMs))];
+}
+
+/** A node's manager calls this, because a confined authority sees only its own home. */
+export async function relayLocalFindings(folder: string, nowMs: number): Promise<void> {
+  await putJson(join(folder, 'pkg', relayedFile), await localFindingsIn(folder, nowMs));
+}
+
+/** `tasks` are the authority's own. In a node, the manager's report includes them. */
+export async function findingsAtAuthority(home: string, tasks: readonly BlockedTask[], nowMs: number): Promise<Finding[]> {
+  const folder = existsSync(join(dirname(home), 'operator')) ? dirname(home) : home;
+  const relayed = await jsonIn(join(home, relayedFile), findingView.array());
+  return relayed ?? [...taskFindings(tasks, nowMs), ...(await backupFindings(folder, nowMs))];
+}
+
+/** Tasks that fail for the same reason share one finding, which names the first. */
+export function taskFindings(tasks: readonly BlockedTask[], nowMs: number): Finding[] {
+  const lasting = tasks
+    .filter(({ sinceMs }) => Math.abs(nowMs - sinceMs) >= BLOCKED_MS)
+    .sort((left, right) => right.sinceMs - left.sinceMs);
+  return [...new Map(lasting.map((task) => [english(task.error.what), task])).values()].map(({ home, name, sinceMs, error }) =>
+    findingOf(problems.taskBlocked(home === '' ? name : `${home}, ${name}`, sinceMs, sentenceOf(error.what), error.remedy), 'warning'),
+  );
+}
+
+async function backupFindings(folder: string, nowMs: number): Promise<Finding[]> {
+  try {
+    const { state } = await backupState(folder, nowMs);
+    return state === 'current' ? [] : [findingOf(problems.backup[state], 'warning')];
+  } catch (error) {
+    // A damaged schedule makes no backups.
+    if (!isAppError(error)) throw error;
+    return [findingOf({ code: 'backup-overdue', ...error.sentences }, 'warning')];
+  }
+}

@@ -1,0 +1,57 @@
+/** Answers "Can we switch off now?". Only services that report that they can work count, so an unknown state never gives a yes. */
+import type { Hex } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { NodeStatusView } from '../../operations/node-status.ts';
+import { hasCopiesOf } from '../../sharing/copies.ts';
+import { unpinnedEndpoints } from '../../sharing/network-certificates.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { everyProxy } from '../../sharing/network-proxies.ts';
+import { abilitiesOf, type Service, type ServiceSurvey } from './abilities.ts';
+import { isEnough, mayWork, paceOf, type Spare, spareOf, works } from './capacity.ts';
+
+/** After a node is gone for good, its files must survive one more failure. */
+const LASTING_COPIES = 2;
+
+/** The keys of the services that would stop. */
+interface OwnKeys {
+  readonly account: Hex;
+  readonly validators: readonly string[];
+  readonly storage: readonly Hex[];
+}
+
+export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: OwnKeys): NodeStatusView['switchOff'] {
+  const abilities = abilitiesOf(network, survey);
+  const isOwn = ({ key }: Service) => key !== null && [own.account, ...own.validators, ...own.storage].includes(key);
+  const mayRemain = (service: Service) => mayWork(service) && !isOwn(service);
+  const remains = (service: Service) => works(service) && !isOwn(service);
+  const hasDuties = [...abilities.groups.flat(), ...abilities.authorities, ...abilities.storage].some(isOwn);
+
+  const refusals = shortages(spareOf(network, abilities, mayRemain));
+  if (refusals.length === 0 && !isEnough(spareOf(network, abilities, remains)))
+    refusals.push(
+      say`It is unknown whether the others can work without you. Ask them to update their nodes and to check their clocks and disks.`,
+    );
+  if (paceOf(survey.waitingMs) !== 'normal') refusals.push(say`Transactions are already waiting for a block.`);
+  const holders = abilities.storage.filter(mayRemain).flatMap(({ key }) => survey.storage.get(key as Hex) ?? []);
+  const lacksCopies = (key: Hex) =>
+    holders.filter((held) => hasCopiesOf(held, network.serial, key)).length < (hasDuties ? 1 : LASTING_COPIES);
+  if (everyProxy(network).some(({ signingKey }) => own.storage.includes(signingKey) && lacksCopies(signingKey)))
+    refusals.push(say`The other companies have not confirmed their copies of your files. They copy by themselves while your node runs.`);
+  if (refusals.length > 0) return { answer: 'no', reasons: refusals };
+
+  if (!hasDuties) return { answer: 'for-good', reasons: [say`Your company has left the network, and the others have copied your files.`] };
+  const reasons = [say`The other companies keep the network working. Tell them first, so that nobody else switches off meanwhile.`];
+  const unpinned = unpinnedEndpoints(network);
+  if (unpinned.length > 0 && !abilities.endpoints.filter(remains).some(({ url }) => unpinned.includes(url)))
+    reasons.push(say`Members with an older release could not reach the chain in that time.`);
+  return { answer: 'for-now', reasons };
+}
+
+function shortages({ validators, endpoints, authorities, storage }: Spare): Sentence[] {
+  return [
+    validators < 0 && say`The other validators that can vote are too few to make blocks.`,
+    endpoints < 0 && say`No other company's chain endpoint answers, so members could not reach the chain.`,
+    authorities < 0 && say`The other working authorities are no majority, so keys and disputes would wait.`,
+    storage < 0 && say`The other storage nodes that take files are too few for new offers.`,
+  ].filter((reason) => reason !== false);
+}

@@ -1,0 +1,54 @@
+/** The one set of rules behind `node status`, the Overview, the metrics and the webhook (docs/spec/network-health.md). It is pure. */
+import { english } from '../../base/sentence.ts';
+import { type Finding, findingView, type NetworkHealth } from '../../operations/network-health.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { trustOf } from '../network/trust-view.ts';
+import { type Abilities, abilitiesOf, everyService, type ServiceSurvey } from './abilities.ts';
+import { isEnough, mayWork, paceOf, type Spare, spareOf, works } from './capacity.ts';
+import { findingOf, problems } from './problems.ts';
+
+/** `local` holds what only this computer knows. */
+export function verdictOf(network: Network, survey: ServiceSurvey, local: readonly Finding[] = []): NetworkHealth {
+  const abilities = abilitiesOf(network, survey);
+  const certain = spareOf(network, abilities, works);
+  const possible = spareOf(network, abilities, mayWork);
+  const pace = paceOf(survey.waitingMs);
+  const waitedSeconds = survey.waitingMs === null ? null : Math.floor(survey.waitingMs / 1000);
+  const findings = [...shortages(possible), ...serviceFindings(abilities), ...local];
+  if (pace !== 'normal') findings.push(findingOf(problems.waiting(waitedSeconds ?? 0), pace === 'stopped' ? 'critical' : 'warning'));
+  if (trustOf(network).contributors.length === 0) findings.push(findingOf(problems.developmentKeys, 'info'));
+  const rank = ({ severity }: Finding) => findingView.shape.severity.options.indexOf(severity);
+  findings.sort((left, right) => rank(left) - rank(right));
+
+  const isCertain = isEnough(certain) && pace === 'normal';
+  const shown = (kind: keyof Spare) => (possible[kind] < 0 ? -1 : Math.max(0, certain[kind]));
+  const worksWithout = (name: string) => isEnough(spareOf(network, abilities, (service) => works(service) && service.company !== name));
+  return {
+    trading: findings[0]?.severity === 'critical' ? 'stopped' : isCertain ? 'possible' : 'unknown',
+    waitedSeconds,
+    spare: {
+      validators: network.chain.genesisHash === null ? null : pace === 'stopped' ? -1 : shown('validators'),
+      authorities: shown('authorities'),
+      storage: shown('storage'),
+    },
+    toleratesCompanyFailure: network.nodes?.every(({ name }) => isCertain && worksWithout(name)) ?? null,
+    findings,
+  };
+}
+
+function shortages({ validators, endpoints, authorities, storage }: Spare): Finding[] {
+  return [(validators < 0 || endpoints < 0) && problems.noBlocks, authorities < 0 && problems.noMajority, storage < 0 && problems.noStorage]
+    .filter((problem) => problem !== false)
+    .map((problem) => findingOf(problem, 'critical'));
+}
+
+/** Names each problem of a company once. */
+export function serviceFindings(abilities: Abilities): Finding[] {
+  return [...Map.groupBy(everyService(abilities), ({ company }) => company)].flatMap(([company, services]) => {
+    if (company !== null && services.every(({ problem }) => problem?.code === 'service-offline'))
+      return findingOf(problems.companyOffline, 'warning', company);
+    const all = services.flatMap(({ problem }) => problem ?? []);
+    const distinct = new Map(all.map((problem) => [problem.code === 'clock' ? problem.code : english(problem.what), problem]));
+    return [...distinct.values()].map((problem) => findingOf(problem, problem.code === 'unknown' ? 'info' : 'warning', company));
+  });
+}

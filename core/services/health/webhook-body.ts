@@ -1,0 +1,47 @@
+/** Builds the JSON that a webhook gets, in the form that its chat service accepts. */
+import { z } from 'zod';
+import { visibleLine } from '../../base/visible-text.ts';
+
+/** With {@link LINE_LENGTH_MAX}, a message stays below Discord's limit of 2,000 characters. */
+export const CHANGES_PER_POST = 3;
+const LINE_LENGTH_MAX = 600;
+const SENDER_LENGTH_MAX = 150;
+
+/** A change of health, in English like the logs. */
+export const postedChange = z.object({
+  time: z.string(),
+  kind: z.string(),
+  name: z.string().nullable(),
+  state: z.string(),
+  cause: z.string(),
+  why: z.string(),
+  remedy: z.string().nullable(),
+});
+export type PostedChange = z.infer<typeof postedChange>;
+
+export function webhookBody(url: string, sender: string, changes: readonly PostedChange[]): object {
+  const lines = [`Vouchsafe, ${plain(sender, SENDER_LENGTH_MAX)}`, ...changes.map((change) => plain(lineOf(change), LINE_LENGTH_MAX))];
+  const text = lines.join('\n');
+  const isAt = (...domains: string[]) => domains.some((domain) => `.${URL.parse(url)?.hostname}`.endsWith(`.${domain}`));
+  if (isAt('discord.com', 'discordapp.com')) return { content: text };
+  // Google Chat refuses fields that it does not know.
+  if (isAt('chat.googleapis.com')) return { text };
+  if (isAt('logic.azure.com', 'api.powerplatform.com')) return teamsCard(lines);
+  return { text, sender, changes };
+}
+
+function lineOf({ time, kind, name, state, why, remedy }: PostedChange): string {
+  const subject = name === null ? '' : `, ${kind} "${name}"`;
+  return `${time.slice(0, 16).replace('T', ' ')} UTC, ${state.toUpperCase()}${subject}: ${why} ${remedy ?? ''}`.trim();
+}
+
+/** Other members choose some names. In a chat, they must neither mention people nor disguise a link. */
+function plain(text: string, lengthMax: number): string {
+  const safe = visibleLine(text).replaceAll('<', '‹').replaceAll('>', '›').replaceAll('@', '(at)').replaceAll('](', '] (');
+  return safe.length > lengthMax ? `${safe.slice(0, lengthMax - 1).toWellFormed()}…` : safe;
+}
+
+function teamsCard(lines: readonly string[]): object {
+  const content = { type: 'AdaptiveCard', version: '1.2', body: lines.map((text) => ({ type: 'TextBlock', text, wrap: true })) };
+  return { type: 'message', attachments: [{ contentType: 'application/vnd.microsoft.card.adaptive', content }] };
+}

@@ -1,0 +1,134 @@
+/**
+ * Posts changes of health to the user's webhook, in order and at least once (docs/spec/network-health.md).
+ * The URL and the waiting changes are one sealed document. Posting never depends on saving it, because a full disk is worth a message.
+ */
+import { z } from 'zod';
+import { postToWebhook } from '../../adapters/http/clients/webhook.ts';
+import { AppError } from '../../base/app-error.ts';
+import type { Clock } from '../../base/ports.ts';
+import { createQueue } from '../../base/task-queue.ts';
+import type { WebhookChange, WebhookView } from '../../operations/webhook.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import type { Scheduler } from '../scheduler/scheduler.ts';
+import type { NextRun, Task } from '../scheduler/task.ts';
+import { CHANGES_PER_POST, type PostedChange, postedChange, webhookBody } from './webhook-body.ts';
+
+export const WAITING_MAX = 100;
+/** Chat services take about one message a second. */
+const PAUSE_MS = 2000;
+
+const DOCUMENT = 'webhook';
+const storedShape = z.strictObject({ version: z.literal(1), url: z.string(), waiting: z.array(postedChange), dropped: z.int() });
+type Stored = z.infer<typeof storedShape>;
+
+export type HealthChange = Omit<PostedChange, 'time'>;
+
+interface WebhookPorts {
+  readonly documents: Documents;
+  readonly clock: Clock;
+  readonly scheduler: Pick<Scheduler, 'add'>;
+  /** Says who posts, because several programs may share a channel. */
+  readonly sender: () => string;
+  readonly onFault: (error: unknown) => void;
+}
+
+export class Webhook {
+  readonly #ports: WebhookPorts;
+  readonly #task: Task;
+  /** Guards `#stored` and its document. No post holds it, so a slow webhook delays no check of health. */
+  readonly #mutex = createQueue();
+  /** Undefined until the document is read. */
+  #stored: Stored | null | undefined;
+
+  constructor(ports: WebhookPorts) {
+    this.#ports = ports;
+    this.#task = ports.scheduler.add({ name: 'health-not-posted', run: (signal) => this.#postNext(signal) });
+  }
+
+  begin(): void {
+    this.#task.start();
+  }
+
+  async view(): Promise<WebhookView> {
+    const stored = await this.#load();
+    return { host: stored && new URL(stored.url).host, waiting: stored?.waiting.length ?? 0, failure: this.#task.blockingError };
+  }
+
+  /** @throws AppError `WEBHOOK_*` */
+  async change({ action, url = '' }: WebhookChange): Promise<WebhookView> {
+    if (action !== 'remove') await this.#test(action === 'set' ? url.trim() : (await this.#load())?.url);
+    if (action !== 'test') await this.#task.mutex(() => this.#replace(action === 'set' ? url.trim() : null));
+    this.#task.reset();
+    this.#task.wake();
+    return this.view();
+  }
+
+  /** Does nothing without a webhook. If too many changes wait, the oldest are dropped, and the next message says so. */
+  async post(changes: readonly HealthChange[]): Promise<void> {
+    if (changes.length === 0 || (await this.#load()) === null) return;
+    await this.#update((stored) => {
+      const all = [...stored.waiting, ...changes.map((change) => this.#stamped(change))];
+      return { ...stored, waiting: all.slice(-WAITING_MAX), dropped: stored.dropped + Math.max(0, all.length - WAITING_MAX) };
+    });
+    this.#task.wake();
+  }
+
+  async #test(url: string | undefined): Promise<void> {
+    if (url === undefined)
+      throw new AppError('WEBHOOK_MISSING', {
+        what: 'No webhook is set.',
+        consequence: 'Nothing was sent.',
+        remedy: 'Set one with `vouchsafe webhook set`.',
+      });
+    await postToWebhook(url, webhookBody(url, this.#ports.sender(), [this.#note('test', 'This is a test. The webhook works.')]));
+  }
+
+  async #postNext(signal: AbortSignal): Promise<NextRun> {
+    const stored = await this.#load();
+    if (stored === null || stored.waiting.length === 0) return null;
+    const { url, waiting, dropped } = stored;
+    const loss = dropped === 0 ? [] : [this.#note('dropped', `Too many changes were waiting, so the oldest were dropped: ${dropped}.`)];
+    const changes = [...loss, ...waiting].slice(0, CHANGES_PER_POST);
+    await postToWebhook(url, webhookBody(url, this.#ports.sender(), changes), signal);
+    await this.#update((now) => ({
+      ...now,
+      waiting: now.waiting.filter((each) => !changes.includes(each)),
+      dropped: now.dropped - dropped,
+    }));
+    return PAUSE_MS;
+  }
+
+  #note(cause: string, why: string): PostedChange {
+    return this.#stamped({ kind: 'webhook', name: null, state: 'info', cause, why, remedy: null });
+  }
+
+  #stamped(change: HealthChange): PostedChange {
+    return { time: new Date(this.#ports.clock.nowMs()).toISOString(), ...change };
+  }
+
+  #load(): Promise<Stored | null> {
+    return this.#mutex(async () => {
+      if (this.#stored === undefined) this.#stored = (await this.#ports.documents.load(DOCUMENT, storedShape)) ?? null;
+      return this.#stored;
+    });
+  }
+
+  #update(change: (stored: Stored) => Stored): Promise<void> {
+    return this.#mutex(async () => {
+      if (!this.#stored) return;
+      this.#stored = change(this.#stored);
+      await this.#ports.documents.save(DOCUMENT, storedShape, this.#stored).catch(this.#ports.onFault);
+    });
+  }
+
+  /** A new URL gets the changes that the old one refused. A damaged document is replaced. */
+  async #replace(url: string | null): Promise<void> {
+    const { documents, onFault } = this.#ports;
+    await this.#load().catch(onFault);
+    await this.#mutex(async () => {
+      const next: Stored | null = url === null ? null : { version: 1, waiting: [], dropped: 0, ...this.#stored, url };
+      await (next === null ? documents.remove(DOCUMENT) : documents.save(DOCUMENT, storedShape, next));
+      this.#stored = next;
+    });
+  }
+}

@@ -1,0 +1,75 @@
+/** The metrics that need the other companies' reports. They follow the rules of `node status`. */
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { Gauge, type Registry } from '@prometheus-io/client';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import type { NetworkHealth } from '../../operations/network-health.ts';
+import { readNetworkFile } from '../../sharing/network-file.ts';
+import { dutiesIn } from '../company/duties.ts';
+import { healthAtAuthority } from '../health/network-health.ts';
+import { networkFileName } from '../network/folders.ts';
+import { networkIn } from '../network/renewal.ts';
+import { surveyNetwork } from '../network/validator-survey.ts';
+import type { Running } from './service-home.ts';
+
+export const healthGauges: readonly [string, string, (health: NetworkHealth) => number | undefined][] = [
+  [
+    'trading_possible',
+    '1 if members can trade, 0 if they cannot, and -1 if that is unknown.',
+    ({ trading }) => ({ possible: 1, stopped: 0, unknown: -1 })[trading],
+  ],
+  ['spare_authorities', 'Number of further authority failures that the network tolerates, or -1.', ({ spare }) => spare.authorities],
+  ['spare_storage_nodes', 'Number of further storage node failures that the network tolerates, or -1.', ({ spare }) => spare.storage],
+  [
+    'tolerates_company_failure',
+    '1 if trading continues when any one more company fails.',
+    ({ toleratesCompanyFailure }) => (toleratesCompanyFailure === null ? undefined : Number(toleratesCompanyFailure)),
+  ],
+];
+
+/** Lets all gauges of one page share a survey. */
+export class Surveys {
+  #health: Promise<NetworkHealth> | undefined;
+  #doubtful: Promise<string[]> | undefined;
+
+  /** Only an authority in a network reports it. */
+  async health(home: string, service: Running): Promise<NetworkHealth | undefined> {
+    if (service.name !== 'pkg' || !existsSync(join(home, networkFileName))) return undefined;
+    this.#health ??= networkIn(home).then(({ network }) => healthAtAuthority(home, network, service.blockedTasks(), systemClock));
+    return this.#health;
+  }
+
+  /** Returns the keys of the validators that may follow the chain without voting. Only a node's validators know whom to ask. */
+  doubtfulValidators(home: string): Promise<string[]> {
+    this.#doubtful ??= doubtfulIn(dirname(home));
+    return this.#doubtful;
+  }
+
+  forget(): void {
+    this.#health = undefined;
+    this.#doubtful = undefined;
+  }
+}
+
+async function doubtfulIn(folder: string): Promise<string[]> {
+  // A founder's first validators lie beside the folder of the others.
+  const { networkFile } = await dutiesIn(basename(folder) === 'validators' ? folder : join(folder, 'validators'));
+  if (networkFile === undefined) return [];
+  const { groups } = await surveyNetwork(readNetworkFile(networkFile).network);
+  return groups.flat().flatMap(({ key, blocker, clockSkewSeconds }) => (blocker === null && clockSkewSeconds === null ? [] : key));
+}
+
+export function addFindingGauge(registry: Registry, services: ReadonlyMap<string, Running>, surveys: Surveys): void {
+  new Gauge({
+    name: 'vouchsafe_finding',
+    help: '1 for each finding that `vouchsafe network health` shows.',
+    labelNames: ['home', 'code', 'severity', 'company'],
+    registers: [registry],
+    async collect() {
+      this.reset();
+      for (const [home, service] of services)
+        for (const { code, severity, company } of (await surveys.health(home, service))?.findings ?? [])
+          this.set({ home: basename(resolve(home)), code, severity, company: company ?? '' }, 1);
+    },
+  });
+}

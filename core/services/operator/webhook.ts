@@ -1,0 +1,17 @@
+/** Shows and changes the webhook that the operator's own authority posts to. */
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { type WebhookChange, type WebhookView, webhookView } from '../../operations/webhook.ts';
+
+/** @throws AppError `WEBHOOK_*`, `SERVICE_*` */
+export function webhookAt({ connection, signer }: AuthorityOperatorClient, change?: WebhookChange): Promise<WebhookView> {
+  const request = change === undefined ? { method: 'GET' } : { method: 'POST', value: change, isSlow: true };
+  return connection.requestJson({ ...request, path: '/v3/webhook', signer }, webhookView).catch((error: unknown) => {
+    if (!isAppError(error, 'NOT_FOUND')) throw error;
+    throw new AppError('WEBHOOK_UNAVAILABLE', {
+      what: 'Your authority has no network yet, or still runs an older release.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Found or join a network first. After an update, restart the authority.',
+    });
+  });
+}

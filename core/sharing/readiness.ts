@@ -1,0 +1,16 @@
+/** What an authority or a storage node says about its ability to work (docs/spec/network-health.md). */
+import { z } from 'zod';
+
+export const readinessPath = '/v2/readiness';
+
+export const readinessSchema = z.object({
+  /** The service's clock, in Unix milliseconds. */
+  nowMs: z.int(),
+  /** Null if the service can work. The reason of a later release reads as `other`. */
+  blocker: z
+    .string()
+    .pipe(z.enum(['disk', 'quota', 'bucket', 'chain', 'other']).catch('other'))
+    .nullable(),
+});
+export type Readiness = z.infer<typeof readinessSchema>;
+export type ServiceBlocker = NonNullable<Readiness['blocker']>;

@@ -1,0 +1,44 @@
+/** Sets, tests and removes the webhook of a network or of the active profile. The secret window asks for its URL. */
+import { useMutation } from '@tanstack/react-query';
+import type { WebhookChange } from '../../../core/operations/webhook.ts';
+import { call, useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, Row, Section, Stack, Text, toast } from '../../ui/index.ts';
+
+const POLL_MS = 15_000;
+
+/** Without `networkId`, it is the profile's webhook. */
+export function WebhookSection({ networkId = '' }: { readonly networkId?: string }) {
+  const t = useTexts('network');
+  const isProfile = networkId === '';
+  const ofProfile = useCall('health.webhook', {}, { enabled: isProfile, everyMs: POLL_MS });
+  const ofNetwork = useCall('ownNetwork.webhook', { networkId }, { enabled: !isProfile, everyMs: POLL_MS });
+  const { data, error, refetch } = isProfile ? ofProfile : ofNetwork;
+  const change = useMutation({
+    async mutationFn(action: WebhookChange['action']) {
+      const changed = await (isProfile
+        ? call('health.changeWebhook', { action })
+        : call('ownNetwork.changeWebhook', { networkId, action }));
+      if (changed?.host) toast({ text: t('webhook.accepted'), kind: 'success' });
+      await refetch();
+    },
+  });
+  const button = (action: WebhookChange['action'], label: string) => (
+    <Button busy={change.isPending && change.variables === action} onPress={() => change.mutate(action)}>
+      {label}
+    </Button>
+  );
+  return (
+    <Section title={t('webhook')} lead={t(isProfile ? 'webhook.profile' : 'webhook.network')}>
+      <Stack gap={3}>
+        {data?.host && <Text>{t('webhook.host', { host: data.host, count: data.waiting })}</Text>}
+        <ErrorPanel error={change.error ?? error ?? data?.failure ?? null} compact />
+        <Row gap={2} wrap>
+          {button('set', t(data?.host ? 'webhook.change' : 'webhook.set'))}
+          {data?.host && button('test', t('webhook.test'))}
+          {data?.host && button('remove', t('webhook.remove'))}
+        </Row>
+      </Stack>
+    </Section>
+  );
+}

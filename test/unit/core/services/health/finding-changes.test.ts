@@ -1,0 +1,35 @@
+/** Tests which changes of the findings are announced. */
+import { expect, test } from 'vitest';
+import type { Finding } from '../../../../../core/operations/network-health.ts';
+import { FindingChanges } from '../../../../../core/services/health/finding-changes.ts';
+import { findingOf, problems } from '../../../../../core/services/health/problems.ts';
+
+const clock = (seconds = 3600) => findingOf(problems.clock(seconds), 'warning', 'Cedar');
+const offline = findingOf(problems.companyOffline, 'warning', 'Cedar');
+
+function see(tracked: FindingChanges, checks: number, ...findings: Finding[]): string[] {
+  return Array.from({ length: checks }).flatMap(() => tracked.after(findings).map(({ state, cause }) => `${state} ${cause}`));
+}
+
+test('announces what lasts and its end, but no short outage, no new figure, and nothing twice after a restart', () => {
+  const tracked = new FindingChanges();
+  expect([...see(tracked, 2, offline), ...see(tracked, 1), ...see(tracked, 2, offline)]).toEqual([]);
+  expect(see(tracked, 3, clock())).toEqual(['warning clock']);
+  const restarted = new FindingChanges(tracked.announced);
+  expect(see(restarted, 9, clock(4000))).toEqual([]);
+  expect(see(restarted, 3)).toEqual(['resolved clock']);
+});
+
+test('does not take silence for a repair', () => {
+  const tracked = new FindingChanges();
+  see(tracked, 3, clock());
+  expect(see(tracked, 9, offline)).toEqual(['warning company-offline']);
+  expect(see(tracked, 9, clock())).toEqual(['resolved company-offline']);
+});
+
+test('announces a finding that comes and goes all day only twice', () => {
+  const tracked = new FindingChanges();
+  const day = Array.from({ length: 144 }).flatMap(() => [...see(tracked, 10, clock()), ...see(tracked, 10)]);
+  expect(day).toEqual(['warning clock', 'resolved clock', 'warning clock']);
+  expect(see(tracked, 50)).toEqual(['resolved clock']);
+});

@@ -1,0 +1,235 @@
+/** Tests what an operator is told about the companies, and about switching a node off. */
+import { expect, test } from 'vitest';
+import type { ValidatorStatus } from '../../../../../core/adapters/chain/validator-client.ts';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+import { release } from '../../../../../core/base/release.ts';
+import { english } from '../../../../../core/base/sentence.ts';
+import type { VoteBlocker } from '../../../../../core/ledger/vote-blockers.ts';
+import { networkHealthView } from '../../../../../core/operations/network-health.ts';
+import { companyStatuses } from '../../../../../core/services/health/company-status.ts';
+import { taskFindings } from '../../../../../core/services/health/local-findings.ts';
+import { switchOffAdvice } from '../../../../../core/services/health/switch-off.ts';
+import { verdictOf } from '../../../../../core/services/health/verdict.ts';
+import { surveyOf } from '../../../../../core/services/network/validator-survey.ts';
+import type { CopyStatus } from '../../../../../core/sharing/copies.ts';
+import type { Network } from '../../../../../core/sharing/network-file.ts';
+import { storageLayout, validatorLayout } from '../../../../../core/sharing/nodes/layout.ts';
+import type { ServiceBlocker } from '../../../../../core/sharing/readiness.ts';
+import { readProjectFile } from '../../../../tidy/project.ts';
+
+const complete: CopyStatus = { serial: 3, missing: 0, damaged: 0, unread: [] };
+
+function nodeOf(name: string) {
+  const keys = (kind: string, length: number) => Array.from({ length }, (_, position): Hex => `0x${name}${kind}${position}`);
+  const host = `${name}.example`;
+  return {
+    name,
+    url: `https://${host}`,
+    authority: { host },
+    account: `0x${name}` as Hex,
+    storage: keys('5', 2),
+    validators: keys('7', 6),
+  };
+}
+
+interface Fault {
+  readonly aheadSeconds?: number;
+  readonly cannotVote?: VoteBlocker;
+  readonly waitingMs?: number;
+  readonly storage?: ServiceBlocker;
+  readonly isOlder?: boolean;
+}
+
+const clockOf = ({ aheadSeconds = 0 }: Fault = {}) => Date.UTC(2030, 0) + 1000 * aheadSeconds;
+
+/** Returns what a node's endpoint answers. Every validator that is up follows the chain. */
+function statusOf(own: readonly Hex[], groups: Hex[][], isUp: (key: Hex) => boolean, fault: Fault = {}): ValidatorStatus {
+  const { cannotVote = null, waitingMs = 0, isOlder } = fault;
+  const link = { address: '', sent: 0, received: 0, dropped: 0, refused: 0, queuedBytes: 0, connections: 1, fault: null, isCaughtUp: true };
+  const peers = groups.flat().map((name) => ({ ...link, name, state: isUp(name) ? ('connected' as const) : ('waiting' as const) }));
+  const place = { epoch: 0, height: 9, view: 0, isViewEntered: true, isMute: false, term: 1, leader: null, supervisor: null };
+  const older = { ...place, key: own[0] as Hex, groups, peers, strangers: { refused: 0, fault: null }, nowMs: clockOf(fault) };
+  return isOlder ? older : { ...older, cannotVote, waitingMs, colocated: own.map((key) => ({ key, cannotVote })) };
+}
+
+/** Each letter is a company. The company `a` founded the network, and may have left it. */
+function scene(names: string, offline = '', faults: Readonly<Record<string, Fault>> = {}) {
+  const nodes = [...names].map(nodeOf);
+  const isUp = (key: Hex) => !offline.includes(key.charAt(2));
+  const online = nodes.filter(({ account }) => isUp(account));
+  const layout = storageLayout(nodes.map(({ storage }) => storage));
+  const proxies = layout.nodes.map((signingKey) => ({ signingKey, url: `https://${signingKey}.example` }));
+  const network = {
+    serial: complete.serial,
+    nodes,
+    authority: nodeOf('a').authority,
+    authorities: { members: nodes },
+    chain: { rpcUrls: nodes.map(({ url }) => `${url}/chain`) },
+    markets: [{ proxies: [{ signingKey: '0xa50' }] }, { proxies }],
+    proxies,
+    threshold: layout.threshold,
+  } as unknown as Network;
+  const groups = validatorLayout(nodes.map(({ validators }) => validators));
+  const asked = online.map(({ name, url, validators }) => ({
+    key: null,
+    url,
+    answer: { status: statusOf(validators, groups, isUp, faults[name]) },
+  }));
+  const reports = [
+    ...online.map(({ url, name }) => ({ url, fault: faults[name], isStorage: false })),
+    ...proxies
+      .filter(({ signingKey }) => isUp(signingKey))
+      .map(({ url, signingKey }) => ({ url, fault: faults[signingKey.charAt(2)], isStorage: true })),
+  ].filter(({ fault }) => !fault?.isOlder);
+  const survey = {
+    // The clock of the computer that asks is wrong.
+    ...surveyOf([], asked, 0, { nodes }),
+    readiness: new Map(
+      reports.map(({ url, fault, isStorage }) => [url, { nowMs: clockOf(fault), blocker: (isStorage && fault?.storage) || null }]),
+    ),
+    authorities: new Map(online.map(({ account }) => [account, true])),
+    endpoints: new Map(online.map(({ url, validators }) => [`${url}/chain`, { key: validators[0] as Hex, height: 9, release }])),
+    storage: new Map<Hex, CopyStatus | null>(layout.nodes.filter(isUp).map((key) => [key, complete])),
+  };
+  const adviceFor = (name: string) => {
+    const { answer, reasons } = switchOffAdvice(network, survey, nodeOf(name));
+    return `${answer}: ${reasons.map(english).join(' ')}`;
+  };
+  const health = () => networkHealthView.parse(verdictOf(network, survey));
+  const codes = () => health().findings.flatMap(({ code, company }) => (code === 'development-keys' ? [] : `${company ?? 'all'} ${code}`));
+  return { survey, adviceFor, health, codes, companies: () => companyStatuses(network, survey, '0xa') };
+}
+
+test('the reported release is the version of the package', () => {
+  expect(JSON.parse(readProjectFile('package.json'))).toMatchObject({ version: release });
+});
+
+test.each(['abc', 'abcd', 'abcde'])('each of the companies %s may pause, unless another is offline', (names) => {
+  for (const name of names) expect(scene(names).adviceFor(name)).toMatch(/^for-now/);
+  expect(scene(names, 'c').adviceFor('b')).toMatch(/^no: .*too few to make blocks/);
+});
+
+test('neither of two companies may pause', () => {
+  expect(scene('ab').adviceFor('b')).toMatch(/^no: .*make blocks.*no majority.*new offers/);
+});
+
+test('an authority without its share does not count', () => {
+  const { survey, adviceFor, codes } = scene('abcd');
+  survey.authorities.set('0xc', false);
+  expect(codes()).toEqual(['c share-missing']);
+  expect(adviceFor('b')).toMatch(/^no: The other working authorities/);
+});
+
+test('only the founder is told that older members depend on it', () => {
+  expect(scene('abcd').adviceFor('a')).toContain('older release');
+  expect(scene('abcd').adviceFor('b')).not.toContain('older release');
+});
+
+test.each<CopyStatus | null>([null, { ...complete, missing: 1 }, { ...complete, serial: 2 }, { ...complete, unread: ['0xa50'] }])(
+  'a company that has left waits for two confirmed copies, and %j is none',
+  (status) => {
+    const { survey, adviceFor } = scene('bcde');
+    survey.storage.set('0xb50', status).set('0xc50', status);
+    expect(adviceFor('a')).toMatch(/^for-good/);
+    survey.storage.set('0xd50', status);
+    expect(adviceFor('a')).toMatch(/^no: .*copies of your files/);
+  },
+);
+
+test('a network that does not answer gives no yes', () => {
+  const { survey, adviceFor } = scene('bcde', 'bcde');
+  survey.groups = [];
+  expect(adviceFor('a')).toMatch(/^no: .*make blocks.*chain endpoint/);
+});
+
+test('shows the figures of each company, and no figure that is unknown', () => {
+  const { survey, companies } = scene('abcd', 'd');
+  survey.storage.set('0xa50', { ...complete, missing: 4, damaged: 1 });
+  survey.storage.set('0xb50', { ...complete, serial: 0 });
+  survey.storage.delete('0xc50');
+  expect(companies()).toMatchObject([
+    { isOwn: true, state: 'working', release, height: 9, validators: { running: 3, all: 3 }, missingCopies: 5 },
+    { isOwn: false, state: 'working', missingCopies: null },
+    { state: 'impaired', storage: { running: 0, all: 1 } },
+    { state: 'offline', release: null, height: null, missingCopies: null },
+  ]);
+});
+
+test('a healthy network has services to spare, and only its development keys to mend', () => {
+  expect(scene('abcd').health()).toMatchObject({
+    trading: 'possible',
+    waitedSeconds: 0,
+    spare: { validators: 3, authorities: 1, storage: 1 },
+    toleratesCompanyFailure: true,
+    findings: [{ code: 'development-keys' }],
+  });
+});
+
+test.each<[Fault, string, string]>([
+  [{ aheadSeconds: 3600 }, 'clock', 'no-blocks'],
+  [{ aheadSeconds: -3600 }, 'clock', 'no-blocks'],
+  [{ aheadSeconds: 400 }, 'clock', 'no-majority'],
+  [{ cannotVote: 'restore-waiting' }, 'cannot-vote', 'no-blocks'],
+  [{ storage: 'disk' }, 'storage-full', 'no-storage'],
+  [{ storage: 'quota' }, 'storage-full', 'no-storage'],
+  [{ storage: 'bucket' }, 'service-blocked', 'no-storage'],
+])('a company that answers with %j does not count', (fault, code, outcome) => {
+  for (const names of ['abc', 'abcd']) {
+    const { adviceFor, health, codes, companies } = scene(names, '', { b: fault });
+    expect(adviceFor('a')).toMatch(/^no: The other/);
+    expect(adviceFor('b')).toMatch(/^for-now/);
+    expect(health()).toMatchObject({ trading: 'possible', toleratesCompanyFailure: false });
+    expect(new Set(codes())).toEqual(new Set([`b ${code}`]));
+    expect(companies()[1]?.state).toBe('impaired');
+    const after = scene(names, 'a', { b: fault });
+    expect(after.health().trading).toBe('stopped');
+    expect(after.codes()).toEqual(expect.arrayContaining([`all ${outcome}`, 'a company-offline']));
+  }
+});
+
+test('two companies that wait after a restore have stopped the chain, although everything answers', () => {
+  const { health, adviceFor } = scene('abcd', '', { c: { cannotVote: 'restore-waiting' }, d: { cannotVote: 'restore-waiting' } });
+  expect(health()).toMatchObject({ trading: 'stopped', spare: { validators: -1 } });
+  expect(adviceFor('a')).toMatch(/^no: .*make blocks/);
+});
+
+test.each<[Fault, string, string]>([
+  [{ isOlder: true }, 'unknown', 'working'],
+  [{ aheadSeconds: -30 }, 'clock', 'impaired'],
+  [{ cannotVote: 'disk' }, 'cannot-vote', 'impaired'],
+])('a company with %j gives neither a yes nor a false alarm', (fault, code, state) => {
+  const { adviceFor, codes, companies } = scene('abcd', '', { c: fault });
+  expect(adviceFor('b')).toMatch(/^no: It is unknown/);
+  expect(codes()).toEqual([`c ${code}`]);
+  expect(companies()[2]).toMatchObject({ state, validators: { running: 3 } });
+  expect(scene('abcd', 'b', { c: fault }).health().trading).toBe('unknown');
+  expect(scene('abcdefg', '', { c: fault }).adviceFor('b')).toMatch(/^for-now/);
+});
+
+test('the wrong clock of an older node counts for all its validators', () => {
+  const { companies } = scene('abcd', '', { c: { isOlder: true, aheadSeconds: 3600 } });
+  expect(companies()[2]).toMatchObject({ state: 'impaired', validators: { running: 0, all: 3 } });
+});
+
+test.each([
+  [59, 'possible', /^for-now/],
+  [60, 'unknown', /^no: Transactions/],
+  [300, 'stopped', /^no: Transactions/],
+])('after a transaction has waited for %i seconds, trading is %s', (waitedSeconds, trading, advice) => {
+  const { health, adviceFor } = scene('abcd', '', { c: { waitingMs: 1000 * waitedSeconds } });
+  expect(health()).toMatchObject({ trading, waitedSeconds });
+  expect(adviceFor('b')).toMatch(advice);
+});
+
+test('a transaction that waits at a lagging validator stops no trading', () => {
+  expect(scene('abcd', '', { c: { cannotVote: 'behind', waitingMs: 900_000 } }).health().trading).toBe('possible');
+});
+
+test('tasks that have failed alike for a minute give one finding, with the remedy of their error', () => {
+  const error = { code: 'DISK_FULL', what: 'The disk is full.', consequence: '', remedy: 'Make room.', data: {} };
+  const tasks = [0, 1000].map((sinceMs) => ({ home: 'pkg', name: `task-${sinceMs}`, error, sinceMs, failures: 5 }));
+  expect(taskFindings(tasks, 59_000)).toEqual([]);
+  expect(taskFindings(tasks, 90_000).map(({ what, remedy }) => `${english(what)} ${english(remedy)}`)).toEqual([
+    'A background task (pkg, task-0) has been failing since 1970-01-01T00:00:00.000Z. The disk is full. Make room.',
+  ]);
+});
