@@ -3,6 +3,8 @@
  * An action that still needs the approval of other companies fails with `AUTHORITIES_WAITING`. Its proposal stays open.
  */
 
+import { networkHealthView } from './network-health.ts';
+import { operatorWebhookOperations } from './webhook.ts';
 import { z } from 'zod';
 import { authoritiesMax } from '../base/limits.ts';
 import { isVisibleName } from '../base/names.ts';
@@ -126,6 +128,8 @@ export const operatorOperations = {
   /** `nodes` are the numbers of storage nodes on this computer. */
   'ownNetwork.setQuotas': operator.action(z.strictObject({ nodes: storageNodes, quotas: quotaSettings }), done),
 
+  ...operatorWebhookOperations,
+  'ownNetwork.health': operator.query(nothing, networkHealthView),
   'ownNetwork.status': operator.query(nothing, nodeStatusView),
   /** Returns the address with which other companies invite this authority into their network. */
   'ownNetwork.address': operator.query(nothing, line(400).nullable()),

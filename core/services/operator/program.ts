@@ -1,5 +1,6 @@
 /** An operator's program. It handles the table in core/operations/operator.ts, for the app and for commands. */
 
+import { webhookAt } from './webhook.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
@@ -255,6 +256,9 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       return {};
     },
 
+    'ownNetwork.webhook': async () => webhookAt(await ownAuthority()),
+    'ownNetwork.changeWebhook': async ({ action, url }) => webhookAt(await ownAuthority(), { action, url }),
+    'ownNetwork.health': async () => (await import('../health/network-health.ts')).healthIn(home, await network(), systemClock),
     'ownNetwork.status': async () => (await import('../node/status.ts')).nodeStatus(home, ownAuthority),
     'ownNetwork.address': async () => (await import('../authority/home.ts')).addressOf(home),
     'ownNetwork.authorities': async () => {
