@@ -44,12 +44,15 @@ export function openOperatorHome(home: string, lock: DocumentLock): Promise<Home
   return retry(open, (error) => isAppError(error, 'HOME_IN_USE'), { everyMs: 100, forMs: HOME_WAIT_MS });
 }
 
+export async function inOperatorHome<Result>(home: string, lock: DocumentLock, work: (operator: HomeStore) => Promise<Result>) {
+  const operator = await openOperatorHome(home, lock);
+  return work(operator).finally(() => operator.close());
+}
+
 /** Loads the keys without locking the home, so that other commands can use it meanwhile. */
 export async function readOperatorKeys(home: string, lock: DocumentLock): Promise<OperatorKeys> {
   const reader = await HomeStore.openToRead(join(home, 'operator'), lock);
   const known = await reader.read(operatorDocument, operatorSchema).finally(() => reader.close());
-  if (known !== null) return known;
   // An interrupted creation has left no keys, and making them needs the lock.
-  const store = await openOperatorHome(home, lock);
-  return openOperatorKeys(store).finally(() => store.close());
+  return known ?? inOperatorHome(home, lock, openOperatorKeys);
 }

@@ -7,9 +7,10 @@ import { asking } from '../../adapters/chain/contract-events.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
-import { AppError, isAppError } from '../../base/app-error.ts';
-import { type Sentence, say } from '../../base/sentence.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
 import { CHAIN_NODES_MAX, isValidAgreement, type Network, serviceUrl } from '../../sharing/network-file.ts';
+import { refuseChange } from './proxy-clients.ts';
 
 export interface NodeChange {
   readonly add: readonly string[];
@@ -20,16 +21,16 @@ export interface NodeChange {
 /** Returns the remaining nodes in their current order, followed by the added nodes. @throws AppError `NETWORK_PLAN_INVALID` */
 export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add, remove }: NodeChange): string[] {
   if ([...add, ...remove].some((url) => !serviceUrl.safeParse(url).success || /[\s\p{C}]/u.test(url)))
-    refuse(say`The address of a node must begin with https://, or with http:// for a node on this machine.`);
+    refuseChange(say`The address of a node must begin with https://, or with http:// for a node on this machine.`);
   const has = (urls: readonly string[], url: string) => urls.some((other) => new URL(other).href === new URL(url).href);
   const isLocal = (url: string) => loopbackHosts.includes(new URL(url).hostname);
   const next = chain.rpcUrls.filter((url) => !has(remove, url));
   for (const url of add) {
-    if (has(remove, url)) refuse(say`The chain node at ${url} cannot be both added and removed.`);
-    if (isLocal(url) && !isLocal(pkg.url)) refuse(say`Other machines cannot reach the chain node at ${url}.`);
+    if (has(remove, url)) refuseChange(say`The chain node at ${url} cannot be both added and removed.`);
+    if (isLocal(url) && !isLocal(pkg.url)) refuseChange(say`Other machines cannot reach the chain node at ${url}.`);
     if (!has(next, url)) next.push(url);
   }
-  if (next.length === 0 || next.length > CHAIN_NODES_MAX) refuse(say`A network must list 1 to ${CHAIN_NODES_MAX} chain nodes.`);
+  if (next.length === 0 || next.length > CHAIN_NODES_MAX) refuseChange(say`A network must list 1 to ${CHAIN_NODES_MAX} chain nodes.`);
   return next;
 }
 
@@ -39,11 +40,11 @@ export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add,
  */
 export function nextAgreement({ chain, agreement = 1 }: Network, rpcUrls: readonly string[], wanted?: number): number | undefined {
   if (wanted !== undefined && chain.genesisHash !== null)
-    refuse(say`Only an external chain has an agreement. On this network's own chain, programs verify each answer.`);
+    refuseChange(say`Only an external chain has an agreement. On this network's own chain, programs verify each answer.`);
   const majority = Math.floor(rpcUrls.length / 2) + 1;
   const next = wanted ?? (isValidAgreement(agreement, rpcUrls) ? agreement : Math.max(2, majority));
   if (!isValidAgreement(next, rpcUrls))
-    refuse(say`An agreement of ${next} does not fit the number of chain nodes, which is ${rpcUrls.length}. Choose a majority, or 1.`);
+    refuseChange(say`An agreement of ${next} does not fit the number of chain nodes, which is ${rpcUrls.length}. Choose a majority, or 1.`);
   return next === 1 ? undefined : next;
 }
 
@@ -65,8 +66,8 @@ export async function requireServingNodes(network: Network, next: string[], agre
       if (!isAppError(error)) throw error;
       // A node with the right genesis block differs from the file only until it has caught up.
       if (error.code === 'NETWORK_CHAIN_MISMATCH' && (await hasGenesisOf(provider, network)))
-        refuse(say`The chain node at ${rpcUrls.join(', ')} is still catching up with the chain.`);
-      refuse(say`This network's chain is not available at ${rpcUrls.join(', ')}. ${error.sentences.what}`);
+        refuseChange(say`The chain node at ${rpcUrls.join(', ')} is still catching up with the chain.`);
+      refuseChange(say`This network's chain is not available at ${rpcUrls.join(', ')}. ${error.sentences.what}`);
     } finally {
       provider.destroy();
     }
@@ -77,7 +78,3 @@ const hasGenesisOf = asking(
   async (provider: ChainProvider, { chain }: Network) =>
     chain.genesisHash !== null && (await provider.getBlock(0))?.hash === chain.genesisHash,
 );
-
-function refuse(what: Sentence): never {
-  throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
-}

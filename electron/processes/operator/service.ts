@@ -60,7 +60,7 @@ export async function startOperator(config: unknown, surroundings: Surroundings)
 
 /** Returns a handler that starts `work` in the background, where it is retried until it succeeds. */
 function retried(scheduler: ServiceScheduler, name: string, work: () => Promise<void>): () => Promise<void> {
-  const task = scheduler.repeat(name, RETRY_MS, () => work().then(() => null));
+  const task = scheduler.repeat(name, RETRY_MS, (): Promise<null> => work().then(() => null));
   return () => task.start().mutex.idle();
 }
 

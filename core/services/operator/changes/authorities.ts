@@ -27,7 +27,7 @@ import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
 import { type AuthorityCard, authorityCard, type Network, signNetworkFile } from '../../../sharing/network-file.ts';
 import { runChange } from '../../authority/changes/run-change.ts';
 import { cardAt, infoAt, ownDestination } from '../../company/authority-cards.ts';
-import { openOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
+import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { JUDGE_WEI } from '../../founding/deployment.ts';
 import { handOver, hasDeployed, requireUpdatedValidators } from '../../founding/hand-over.ts';
 import { trustIn } from '../../network/home-trust.ts';
@@ -78,14 +78,11 @@ export async function changeAuthorities(
   change: AuthoritiesChange,
   signal?: AbortSignal,
 ): Promise<ChangedAuthorities> {
-  const operator = await openOperatorHome(home, lock);
-  try {
+  return inOperatorHome(home, lock, async (operator) => {
     const { network } = await renewedNetwork(home);
     const provider = providerOf(network, { trust: trustIn(home) });
     return await applyChange({ home, operator, network, provider, signal }, change).finally(() => provider.destroy());
-  } finally {
-    await operator.close();
-  }
+  });
 }
 
 /**
@@ -95,8 +92,7 @@ export async function changeAuthorities(
 export async function completeChange(home: string, lock: DocumentLock, signal?: AbortSignal): Promise<void> {
   const { network } = await renewedNetwork(home);
   if (network.authorities === undefined) return;
-  const operator = await openOperatorHome(home, lock);
-  const keys = await openOperatorKeys(operator).finally(() => operator.close());
+  const keys = await inOperatorHome(home, lock, openOperatorKeys);
   const provider = providerOf(network, { trust: trustIn(home) });
   try {
     if ((await createAuthoritiesReader(provider, network.authorities.contract, network.chain.confirmations).state()).networkFile === null)

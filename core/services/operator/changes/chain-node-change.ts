@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Network } from '../../../sharing/network-file.ts';
-import { openOperatorHome } from '../../company/operator-keys.ts';
+import { inOperatorHome } from '../../company/operator-keys.ts';
 import { type NodeChange, nextAgreement, nextNodes, requireServingNodes } from '../../network/chain-nodes.ts';
 import { networkIn, renewedNetwork } from '../../network/renewal.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
@@ -22,8 +22,7 @@ export async function listNodes(home: string): Promise<Network> {
  * @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`
  */
 export async function changeNodes(home: string, lock: DocumentLock, change: NodeChange): Promise<{ network: Network; isNew: boolean }> {
-  const operator = await openOperatorHome(home, lock);
-  try {
+  return inOperatorHome(home, lock, async (operator) => {
     const known = await renewedNetwork(home);
     requireUpgraded(known);
     const rpcUrls = nextNodes(known.network, change);
@@ -40,7 +39,5 @@ export async function changeNodes(home: string, lock: DocumentLock, change: Node
       build: async (content) => ({ ...content, agreement, chain: { ...content.chain, rpcUrls } }),
     });
     return { network, isNew: true };
-  } finally {
-    await operator.close();
-  }
+  });
 }

@@ -4,7 +4,7 @@ import { assert } from '../../../base/assert.ts';
 import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Checkpoint, Network } from '../../../sharing/network-file.ts';
-import { openOperatorHome } from '../../company/operator-keys.ts';
+import { inOperatorHome } from '../../company/operator-keys.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
 import { surveyCheckpoint } from '../inspection/checkpoint.ts';
@@ -12,8 +12,7 @@ import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
 /** Safe to repeat. @throws AppError `CHECKPOINT_*`, `AUTHORITIES_WAITING`, `CHAIN_*` */
 export async function publishCheckpoint(home: string, lock: DocumentLock): Promise<{ isNew: boolean }> {
-  const operator = await openOperatorHome(home, lock);
-  try {
+  return inOperatorHome(home, lock, async (operator) => {
     const known = await renewedNetwork(home);
     const checkpoint = await nextCheckpoint(home, known.network);
     if (checkpoint === null) {
@@ -31,9 +30,7 @@ export async function publishCheckpoint(home: string, lock: DocumentLock): Promi
       throw known.network.checkpoint !== undefined && isAppError(error, 'AUTHORITIES_WAITING') ? notConfirmed(error) : error;
     });
     return { isNew: true };
-  } finally {
-    await operator.close();
-  }
+  });
 }
 
 /** Returns null if the present checkpoint is current. */

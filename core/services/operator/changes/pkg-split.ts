@@ -19,7 +19,7 @@ import { changeInvalid } from '../../../sharing/authorities/changes/document.ts'
 import { type AuthorityCard, MARKETS_MAX, type Network, type NetworkContent, type TradeMarket } from '../../../sharing/network-file.ts';
 import { type KnownBackup, knownBackups } from '../../authority/pkg/backups.ts';
 import { infoAt, ownDestination } from '../../company/authority-cards.ts';
-import { openOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
+import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { requireUpdatedValidators } from '../../founding/hand-over.ts';
 import { FOLLOW_MS } from '../../network/following.ts';
 import { trustIn } from '../../network/home-trust.ts';
@@ -50,8 +50,7 @@ export async function splitPkg(
   split: PkgSplit,
   signal?: AbortSignal,
 ): Promise<ChangedAuthorities & { readonly backups: readonly KnownBackup[] }> {
-  const operator = await openOperatorHome(home, lock);
-  await moveToNewContracts(home, operator, split, signal).finally(() => operator.close());
+  await inOperatorHome(home, lock, (operator) => moveToNewContracts(home, operator, split, signal));
   const changed = await changeAuthorities(home, lock, split, signal).catch(explainWaiting);
   // Wait until the services have the new network file.
   // Once the old PKG is gone, members with an older file can learn about the new authorities only from the proxies.

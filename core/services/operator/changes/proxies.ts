@@ -14,7 +14,7 @@ import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../../../sharing/network-file.ts';
 import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
-import { openOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
+import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { FOLLOW_MS } from '../../network/following.ts';
 import { trustIn } from '../../network/home-trust.ts';
 import { refuseChange, requireReachable } from '../../network/proxy-clients.ts';
@@ -37,8 +37,7 @@ type ProxyGroup = Pick<TradeMarket, 'proxies' | 'threshold'>;
  * @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*`
  */
 export async function changeProxies(home: string, lock: DocumentLock, change: ProxyChange): Promise<{ network: Network; isNew: boolean }> {
-  const operator = await openOperatorHome(home, lock);
-  try {
+  return inOperatorHome(home, lock, async (operator) => {
     // Update the network file first, because a folder restored from a backup may have an older file than the services.
     const known = await renewedNetwork(home);
     requireUpgraded(known);
@@ -57,9 +56,7 @@ export async function changeProxies(home: string, lock: DocumentLock, change: Pr
       },
     });
     return { network, isNew: true };
-  } finally {
-    await operator.close();
-  }
+  });
 }
 
 /** Returns the proxies and threshold of the next market, or null if nothing changes. @throws AppError `NETWORK_PLAN_INVALID` */

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Network } from '../../../sharing/network-file.ts';
 import { changedRates, type RateChange } from '../../../sharing/rates.ts';
-import { openOperatorHome } from '../../company/operator-keys.ts';
+import { inOperatorHome } from '../../company/operator-keys.ts';
 import { renewedNetwork } from '../../network/renewal.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
 import { noSettlement } from '../settlement.ts';
@@ -13,8 +13,7 @@ import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
  * @throws AppError `RATE_REFUSED`, `SETTLEMENT_NOT_NEEDED`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`
  */
 export async function changeRate(home: string, lock: DocumentLock, change: RateChange): Promise<{ network: Network; isNew: boolean }> {
-  const operator = await openOperatorHome(home, lock);
-  try {
+  return inOperatorHome(home, lock, async (operator) => {
     const known = await renewedNetwork(home);
     if (known.network.chain.genesisHash === null) throw noSettlement();
     requireUpgraded(known);
@@ -29,7 +28,5 @@ export async function changeRate(home: string, lock: DocumentLock, change: RateC
       build: async ({ rates: _, ...content }) => ({ ...content, ...(rates && { rates }) }),
     });
     return { network, isNew: true };
-  } finally {
-    await operator.close();
-  }
+  });
 }

@@ -28,7 +28,7 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { marketCircuits } from '../../../proofs/conditions/statements.ts';
 import type { VerifyingKey } from '../../../proofs/verifying-key.ts';
 import { type Network, type NetworkContent, readNetworkFile, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
-import { openOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
+import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { JUDGE_WEI, networkCircuits } from '../../founding/deployment.ts';
 import { readServiceDescription, writeServiceDescription } from '../../hosting/service-description.ts';
 import { trustIn } from '../../network/home-trust.ts';
@@ -72,8 +72,7 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
     });
   await makeMissingCircuits(marketCircuits, onProvingKeys);
   const circuits = await networkCircuits(join(home, 'artifacts'), onStep ?? (() => undefined));
-  const operator = await openOperatorHome(home, lock);
-  try {
+  return inOperatorHome(home, lock, async (operator) => {
     const { treasuryKey, networkKey } = await openOperatorKeys(operator);
     const { contracts, pkg } = network;
     const provider = providerOf(network, { trust: trustIn(home) });
@@ -109,9 +108,7 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
     } finally {
       provider.destroy();
     }
-  } finally {
-    await operator.close();
-  }
+  });
 }
 
 /**

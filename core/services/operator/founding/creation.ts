@@ -31,6 +31,7 @@ import { requestKeyFrom } from '../../../crypto/request-key.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { chainIdMax, type GenesisDocument, genesisHash } from '../../../ledger/genesis.ts';
 import { marketCircuits } from '../../../proofs/conditions/statements.ts';
+import { planInvalid } from '../../../sharing/authorities/founding-file.ts';
 import { type Network, readNetworkFile } from '../../../sharing/network-file.ts';
 import { firstProxies } from '../../../sharing/network-proxies.ts';
 import { addressOf } from '../../authority/home.ts';
@@ -131,7 +132,7 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
       remedy: 'Start it, or choose another folder for a new network.',
     });
   if (plan.founding === undefined && (await addressOf(plan.home)) !== null)
-    refuse(
+    throw planInvalid(
       say`${plan.home} contains the authority of a company. To create a network in this folder, add at least one other company as a founder.`,
     );
   const made = await restoreNetworkFile(plan, folders);
@@ -261,10 +262,6 @@ async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: 
   await writeFileAtomically(join(folders.pkg, 'network.json'), utf8(file));
 }
 
-function refuse(what: Sentence): never {
-  throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was created.', remedy: 'Correct the settings and try again.' });
-}
-
 /**
  * Refuses a plan that differs from the existing genesis document.
  * The plan must not replace the existing chain, because that chain may belong to a live network whose network file was lost.
@@ -289,27 +286,30 @@ function requireSameGenesis(plan: NetworkPlan, begun: GenesisDocument | null, po
 }
 
 function checkPlan(plan: NetworkPlan): void {
-  if (!(Number.isInteger(plan.proxies) && plan.proxies >= 1 && plan.proxies <= 32)) refuse(say`A network must have 1 to 32 storage nodes.`);
+  if (!(Number.isInteger(plan.proxies) && plan.proxies >= 1 && plan.proxies <= 32))
+    throw planInvalid(say`A network must have 1 to 32 storage nodes.`);
   if (!(Number.isInteger(plan.threshold) && plan.threshold >= 1 && plan.threshold <= plan.proxies))
-    refuse(say`The threshold must be between 1 and the number of storage nodes.`);
+    throw planInvalid(say`The threshold must be between 1 and the number of storage nodes.`);
   if (plan.proxies < 2 * plan.threshold - 1)
-    refuse(say`With the threshold ${plan.threshold}, a network needs at least ${2 * plan.threshold - 1} storage nodes.`);
+    throw planInvalid(say`With the threshold ${plan.threshold}, a network needs at least ${2 * plan.threshold - 1} storage nodes.`);
   if (plan.firstPort !== 0 && !(plan.firstPort + portsOf(plan) - 1 <= PORT_MAX))
-    refuse(say`The validators, the PKG and the storage nodes need ${portsOf(plan)} ports, and no port can be above ${PORT_MAX}.`);
+    throw planInvalid(
+      say`The validators, the PKG and the storage nodes need ${portsOf(plan)} ports, and no port can be above ${PORT_MAX}.`,
+    );
   if (!plan.externalChain) {
     const few = plan.groups.length < groupsMin || plan.groups.some((members) => !(members >= groupMembersMin));
     const many = plan.groups.length > groupsMax || plan.groups.some((members) => members > groupMembersMax);
     if (few || many)
-      refuse(
+      throw planInvalid(
         say`A network must have ${groupsMin} to ${groupsMax} groups of ${groupMembersMin} to ${groupMembersMax} validators. A smaller network would tolerate no failure.`,
       );
   }
   if (!plan.externalChain && !(plan.chainId >= 1 && plan.chainId <= chainIdMax))
-    refuse(say`The chain id must be between 1 and ${chainIdMax}.`);
+    throw planInvalid(say`The chain id must be between 1 and ${chainIdMax}.`);
   if (plan.reach !== undefined && !isDialable(plan.reach.host))
-    refuse(say`"${plan.reach.host}" is neither the name of a machine nor an IP address.`);
+    throw planInvalid(say`"${plan.reach.host}" is neither the name of a machine nor an IP address.`);
   if (plan.name === '' || plan.name.length > networkNameMax)
-    refuse(say`The name of a network must have 1 to ${networkNameMax} characters.`);
+    throw planInvalid(say`The name of a network must have 1 to ${networkNameMax} characters.`);
 }
 
 /** The number of proxies whose ports come before the validators' ports. */
