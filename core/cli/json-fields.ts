@@ -438,7 +438,7 @@ export const jsonFields = {
     `\`expires\` is the earliest date of all pseudonyms. ${withApprovers}`,
   ),
   'identity enrol': object(
-    { pseudonyms: list(pseudonym), needCoins: texts },
+    { pseudonyms: list(pseudonym), startingCoins: coins.nullable(), needCoins: texts },
     'If the command fails for lack of coins, `needCoins` lists the addresses that need some.',
   ),
   'identity renew': object({ pseudonyms: list({ ...pseudonym, expires, revoked: flag, renewed: flag }) }),
