@@ -34,7 +34,7 @@ test.each([
   ['catalogue buy abcd --terms 0x1234', '0xabcd-listing', '0x1234'],
   ['network fund 0xabcd 1000', '0xabcd', '1000'],
   ['network settlement --paid abcd', '0xabcd-application'],
-  ['network validators remove abcd', '0xabcd-validator'],
+  ['network members remove abcd', '0xabcd-validator'],
   ['purchase fetch 1234', '1234'],
   ['pkg revoke abcd', '0xabcd-application'],
   ['authorities approve abcd --refuse', '0xabcd-proposal'],

@@ -69,6 +69,7 @@ it('does not sign a waiting proposal that is closed during a retry', async () =>
     return false;
   });
   proposals.start();
+  await expect.poll(() => stop.signal.aborted).toBe(true);
   await proposals.stop();
   expect(isMade).toHaveBeenCalled();
   expect(collect).not.toHaveBeenCalled();
@@ -103,6 +104,7 @@ it('keeps the proposer of a proposal that ends during a retry', async () => {
     return false;
   });
   proposals.start();
+  await expect.poll(() => stop.signal.aborted).toBe(true);
   await proposals.stop();
   expect(await approvals.history()).toMatchObject([{ proposer: 'Alder' }]);
 });
