@@ -379,6 +379,7 @@ export const jsonFields = {
   'node remove': plan,
   'node move': plan,
 
+  'node ceremony': plan,
   'ceremony begin': object(ceremony),
   'ceremony contribute': object({ contributor: contributors.element, rehearsal: flag }),
   'ceremony check': object(

@@ -8,6 +8,7 @@ import { operatorWebhookOperations } from './webhook.ts';
 import { z } from 'zod';
 import { authoritiesMax } from '../base/limits.ts';
 import { isVisibleName } from '../base/names.ts';
+import { planProgressSchema } from '../sharing/nodes/plan-progress.ts';
 import { currencyCode, moneyText, rateChange, ratesSchema } from '../sharing/rates.ts';
 import { noteLengthMax } from '../sharing/settlement.ts';
 import { authorityAddresses, foundingOperations } from './founding.ts';
@@ -163,6 +164,16 @@ export const operatorOperations = {
   ),
   'ownNetwork.finishCeremony': operator.task(nothing, z.strictObject({ outcome: z.enum(['phase-2', 'rehearsed', 'finished']) })),
   'ownNetwork.cancelCeremony': operator.action(nothing, done),
+  'ownNetwork.plannedCeremony': operator.query(nothing, planProgressSchema.nullable()),
+  /** Proposes a ceremony among the nodes, with a public file or without. Unless `again` is set, returns null if they have held one. */
+  'ownNetwork.proposeCeremony': operator.task(
+    z.strictObject({ path: path.optional(), again: z.boolean() }),
+    planProgressSchema.nullable(),
+    {
+      windowRequest: (request) => request.omit({ path: true }).extend({ file: fileToken.exactOptional() }),
+    },
+  ),
+  'ownNetwork.giveUpCeremony': operator.action(nothing, z.strictObject({ wasOpen: z.boolean() })),
 } as const;
 
 export type OperatorOperation = keyof typeof operatorOperations;

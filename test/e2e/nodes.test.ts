@@ -65,6 +65,22 @@ test("a network's only operator invites the node, and becomes a node too", async
   expect(storage.filter(({ freeBytes }) => freeBytes > 0).map(({ index }) => index)).toEqual([1, 2, 3]);
 });
 
+test('a ceremony begins after one approval, and the other company gives it up', async () => {
+  const { press, agree } = handsAt(alder.window);
+  await press('Begin a ceremony');
+  await expectGoodLayout(alder, 'node-ceremony-propose');
+  await alder.window.getByText('No file', { exact: true }).click();
+  await agree('Propose the ceremony');
+  await alder.window.getByRole('button', { name: 'Give up the ceremony' }).scrollIntoViewIfNeeded();
+  await expectGoodLayout(alder, 'node-ceremony-waiting');
+  await approveProposal(birch, /Every node contributes to both phases/);
+  await says(birch, /^Phase 1 of the ceremony waits for these nodes/);
+  await handsAt(birch.window).press('Give up the ceremony');
+  await handsAt(birch.window).agree('Give up the ceremony');
+  await expect.poll(status, patience).toMatchObject({ changes: [] });
+  await alder.window.getByRole('button', { name: 'Begin a ceremony' }).waitFor();
+});
+
 test('the app warns before it stops a node that the network needs', async () => {
   const { open, pick, agree } = handsAt(birch.window);
   await open('Overview');

@@ -1,12 +1,14 @@
 /**
  * Birch's node and the member Rita run 61c4464. The nodes of Alder and Cedar, and the member Nina, run this program.
- * Every trade and payment needs Birch, because at most one other node runs then. The tests build on each other.
+ * Every trade and payment needs Birch, because at most one other node runs then. After Birch's update, the nodes hold ceremonies.
+ * The tests build on each other.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { release } from '../../core/base/release.ts';
+import { NodeReports } from '../../core/services/authority/ceremony/reports.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { begin, type Run, vouchsafe } from '../kit/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../kit/nodes.ts';
@@ -14,16 +16,19 @@ import { disableQuickProofs } from '../kit/quick-proofs.ts';
 import { admitAtNodes, type Company } from '../kit/released-nodes.ts';
 import { releasedCheckout } from '../kit/released-program.ts';
 import { freePortsInARow } from '../kit/story-network.ts';
+import { enableTinyCeremonies } from '../kit/tiny-ceremony.ts';
 import { draft, type Member, sell, typist } from '../kit/typing-member.ts';
 
 disableQuickProofs();
 
 const patiently = { timeout: 600_000, interval: 2000 };
 const folder = mkdtempSync(join(tmpdir(), 'released-mixed-nodes-'));
+const { publicFile, privateFile } = await enableTinyCeremonies(folder);
 const current: Run = { passphrase: nodePassphrase };
 const released: Run = { ...current, checkout: await releasedCheckout('61c4464') };
 const alder: Company = { home: join(folder, 'alder'), program: current };
 const birch: Company = { home: join(folder, 'birch'), program: released };
+const newBirch: Company = { ...birch, program: current };
 const cedar: Company = { home: join(folder, 'cedar'), program: current };
 const types = ({ home, program }: Company, ...words: string[]) => typist(program)(...words, '--home', home);
 let alderNode: TestNode;
@@ -40,10 +45,7 @@ async function startBirch(program: Run): Promise<void> {
 /** Proposes a plan, lets the others approve it, and waits for its end. */
 async function agree(command: string[], proposer: Company, ...others: Company[]): Promise<void> {
   const { id } = await types(proposer, ...command, '--no-wait');
-  for (const company of others) {
-    await expect.poll(() => types(company, 'authorities', 'approve'), patiently).toContainEqual(expect.objectContaining({ id }));
-    await types(company, 'authorities', 'approve', id);
-  }
+  await approve(id, ...others);
   await types(proposer, ...command);
 }
 
@@ -61,6 +63,30 @@ async function payRita(proposer: Company, approver: Company, coins: number): Pro
   await expect.poll(async () => Number((await payee()).coins), patiently).toBeCloseTo(Number(before.coins) + coins);
 }
 
+async function refusal({ home, program }: Company, ...words: string[]): Promise<string> {
+  const { code, errors } = await vouchsafe([...words, '--home', home], program);
+  expect(code).not.toBe(0);
+  return errors;
+}
+
+async function approve(id: string, ...companies: Company[]): Promise<void> {
+  for (const company of companies) {
+    await expect.poll(() => types(company, 'authorities', 'approve'), patiently).toContainEqual(expect.objectContaining({ id }));
+    await types(company, 'authorities', 'approve', id);
+  }
+}
+
+const changesAt = async (company: Company) => (await types(company, 'node', 'status')).changes;
+const markets = async () => (await networkIn(join(alder.home, 'pkg'))).network.markets;
+
+/** Checks who made the newest keys, and that both members verify them. */
+async function expectKeysOf(...expected: string[]): Promise<void> {
+  const contributors = (await markets()).at(-1)?.ceremony?.contributors ?? [];
+  expect(contributors.map(({ phase, name }) => `${phase} ${name}`).sort()).toEqual(expected);
+  for (const member of [rita, nina])
+    await expect.poll(() => member.types('ceremony', 'check'), patiently).toMatchObject({ keys: { kind: 'ceremony', contributors } });
+}
+
 afterAll(async () => {
   await Promise.all([alderNode?.stop(), birchNode?.end('SIGTERM'), cedarNode?.stop()]);
   rmSync(folder, { recursive: true, force: true });
@@ -76,6 +102,12 @@ test('a new node and one of 61c4464 found a network, and admit members', async (
   for (const observer of [alder, birch]) await expectWorking(observer, release, '0.2.0');
   rita = await admitAtNodes([alder, birch], 'Rita', released);
   nina = await admitAtNodes([alder, birch], 'Nina', current);
+});
+
+test('a ceremony names the node that is too old, and proposes nothing', async () => {
+  for (const company of [alder, newBirch])
+    expect(await refusal(company, 'node', 'ceremony')).toContain('too old to contribute to a ceremony: Birch.');
+  expect(await changesAt(alder)).toEqual([]);
 });
 
 test('an owner of 61c4464 sells to a new buyer', async () => sell(rita, nina, await draft(rita)));
@@ -102,5 +134,74 @@ test('after its update, the node continues in the same folder', async () => {
   await alderNode.start();
   await expectWorking(alder, release, release, release);
   await cedarNode.stop();
-  await payRita(alder, { ...birch, program: current }, 2);
+  await payRita(alder, newBirch, 2);
+});
+
+test('a ceremony needs every node, and no other file than a public one', async () => {
+  expect(await refusal(alder, 'node', 'ceremony')).toMatch(/Cedar.*CEREMONY_NODES_MISSING/s);
+  await cedarNode.start();
+  expect(await refusal(alder, 'node', 'ceremony', privateFile)).toContain('It is not a public file.');
+  expect(await refusal(alder, 'node', 'ceremony', join(alder.home, 'network.json'))).toContain('CEREMONY_POWERS_INVALID');
+  expect(await refusal(alder, 'ceremony', 'begin', privateFile)).toContain("lacks this node's contribution");
+  await expectWorking(alder, release, release, release);
+});
+
+test('no node signs if the host of a ceremony leaves one out, and that company gives up', async () => {
+  const before = await markets();
+  // Alder asks first, because it proposes. It then ignores Birch, closes the phase, and asks for signatures.
+  const { nodes, ask } = NodeReports.prototype;
+  let hosting: NodeReports | undefined;
+  vi.spyOn(NodeReports.prototype, 'ask').mockImplementation(function (this: NodeReports, ...request) {
+    hosting ??= this;
+    return ask.apply(this, request);
+  });
+  vi.spyOn(NodeReports.prototype, 'nodes').mockImplementation(function (this: NodeReports, plan) {
+    return nodes.call(this, plan).filter(({ name }) => this !== hosting || name !== 'Birch');
+  });
+  const { id } = await types(alder, 'node', 'ceremony', publicFile, '--no-wait');
+  await approve(id, cedar);
+  await expect.poll(() => types(alder, 'node', 'ceremony', '--no-wait'), patiently).toMatchObject({ id, missing: ['Birch'] });
+  await approve(id, newBirch);
+  const refusers = () => {
+    const refusals = alderNode.events.filter(({ data }) => String(data?.reason).includes('lack the contribution of a node'));
+    return new Set(refusals.map(({ data }) => data?.authority)).size;
+  };
+  await expect.poll(refusers, patiently).toBe(2);
+  expect(await refusal(alder, 'ceremony', 'finish')).toContain('has proposed a ceremony among the nodes');
+  expect(await types(newBirch, 'node', 'ceremony', '--cancel')).toMatchObject({ state: 'dropped' });
+  for (const company of [alder, cedar]) await expect.poll(() => changesAt(company), patiently).toEqual([]);
+  vi.restoreAllMocks();
+  expect(await markets()).toEqual(before);
+});
+
+test('a ceremony without a file survives restarts, and a member of 61c4464 verifies its keys', async () => {
+  const { id } = await types(alder, 'node', 'ceremony', '--no-wait');
+  await approve(id, cedar);
+  await expect.poll(() => types(alder, 'node', 'ceremony', '--no-wait'), patiently).toMatchObject({ missing: ['Birch'] });
+  await cedarNode.stop();
+  await approve(id, newBirch);
+  const waiting = { step: 'Phase 1 of the ceremony waits for these nodes: Cedar.', error: expect.stringContaining('Cedar') };
+  await expect.poll(() => changesAt(newBirch), patiently).toMatchObject([waiting]);
+  await alderNode.stop();
+  await Promise.all([alderNode.start(), cedarNode.start()]);
+  expect(await types(alder, 'node', 'ceremony')).toMatchObject({ id, state: 'done' });
+  await expectKeysOf('1 Alder', '1 Birch', '1 Cedar', '2 Alder', '2 Birch', '2 Cedar');
+  await expect.poll(() => changesAt(cedar), patiently).toEqual([]);
+  expect(await types(cedar, 'node', 'ceremony')).toMatchObject({ id: null, state: 'done' });
+  expect(readdirSync(join(cedar.home, 'pkg', 'contribution'))).toEqual([]);
+});
+
+test('in a ceremony with members, the running nodes contribute, and only they sign', async () => {
+  const { length } = await markets();
+  await cedarNode.stop();
+  await types(alder, 'ceremony', 'begin', publicFile);
+  await expect.poll(() => rita.types('ceremony', 'contribute', '--name', 'Rita'), patiently).toMatchObject({ rehearsal: false });
+  expect(await refusal(alder, 'ceremony', 'finish')).toContain('AUTHORITIES_WAITING');
+  await cedarNode.start();
+  const refused = { authority: cedarNode.card.authority.account, reason: expect.stringContaining('lack a contribution of this node') };
+  await expect.poll(() => alderNode.events.map(({ data }) => data), patiently).toContainEqual(expect.objectContaining(refused));
+  const proposals: { id: string; words: string }[] = await types(alder, 'authorities', 'approve');
+  await approve(proposals.find(({ words }) => words.includes('"Rita"'))?.id ?? '', newBirch);
+  await expect.poll(markets, patiently).toHaveLength(length + 1);
+  await expectKeysOf('2 Alder', '2 Birch', '2 Rita');
 });

@@ -80,7 +80,8 @@ export function carryOut(effects: PlanEffects, first: PlanState) {
   for (let state = first; ; ) {
     const step = nextStep(effects, state);
     if (step.kind === 'done') return { steps, end: state };
-    if (step.kind === 'overtaken' || steps.length > 100) throw new Error(`the plan stopped after ${steps.length} steps`);
+    if (step.kind === 'overtaken' || step.kind === 'ceremony' || steps.length > 100)
+      throw new Error(`the plan stopped after ${steps.length} steps`);
     steps.push({ step, state });
     state = stateAfter(effects, state, step);
   }

@@ -185,6 +185,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'authorities change': ['ownNetwork.changeAuthorities'],
   'authorities node': ['ownNetwork.setNode'],
   'authorities approve': ['ownNetwork.proposals', 'ownNetwork.decideProposal'],
+  'node ceremony': ['ownNetwork.proposeCeremony', 'ownNetwork.plannedCeremony', 'ownNetwork.giveUpCeremony'],
   'ceremony begin': ['ownNetwork.beginCeremony'],
   'ceremony finish': ['ownNetwork.finishCeremony'],
   'ceremony cancel': ['ownNetwork.cancelCeremony'],

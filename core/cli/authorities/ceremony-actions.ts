@@ -75,7 +75,7 @@ function printContributors(ceremony: Pick<CeremonyView, 'phase' | 'contributors'
   for (const { phase, code, name } of ceremony.contributors)
     print(`phase ${phase}  ${code}  "${name}"${mine.includes(code) ? '  (yours)' : ''}`);
   if (ceremony.contributors.length > 0)
-    print('The names are self-chosen and not verified. To confirm a name, ask that member for the code.');
+    print('The names are self-chosen and not verified. To confirm a name, ask that contributor for the code.');
   if (!usesPublicFile(ceremony))
     print(
       'Phase 1 did not use the public file. If all contributors to phase 1 work together, they can forge proofs, even if you contribute to phase 2.',
@@ -83,7 +83,7 @@ function printContributors(ceremony: Pick<CeremonyView, 'phase' | 'contributors'
 }
 
 /** Returns a progress listener. The listener prints each new step, and then a percentage every ten seconds while that step runs. */
-function printedSteps() {
+export function printedSteps() {
   let last = { text: '', atMs: 0 };
   return {
     onProgress({ detail, fraction }: ProgressView) {

@@ -16,6 +16,8 @@ interface PlanOptions extends HomeOptions {
 
 type Propose = (plan: { locksOutOlderMembers: boolean }) => Promise<PlanProgress | null>;
 
+export const noPlan = { id: null, code: null, words: null, missing: [] };
+
 export function add(addresses: string[], options: PlanOptions, leaving: string[] = []): Promise<void> {
   const change = { add: addresses, remove: leaving, handsOver: options.handOver };
   return run(options, (plan) => withOperator(options, (call) => call('ownNetwork.changeNodes', { ...plan, ...change })));
@@ -36,9 +38,18 @@ export async function move(options: PlanOptions & PlaceFlags & { readonly newCer
 async function run(options: PlanOptions, propose: Propose): Promise<void> {
   const proposed = await propose({ locksOutOlderMembers: options.lockOutOlderMembers === true });
   if (proposed === null) {
-    addResult<'node add'>({ id: null, code: null, words: null, state: 'done', missing: [] });
+    addResult<'node add'>({ ...noPlan, state: 'done' });
     return print('The change is already in effect.');
   }
+  await followPlan(proposed, options);
+  if (!options.wait) return;
+  print('The change is in effect. Give new members only the new network.json.');
+  print('Every company should now make a new backup and destroy its old ones.');
+  print('Before a node is switched off, check with `vouchsafe node status` that the others have its files.');
+}
+
+/** Prints a plan. With `wait`, also prints its progress until it is done. */
+export async function followPlan(proposed: PlanProgress, options: PlanOptions): Promise<void> {
   const { id, code, state, missing } = proposed;
   const words = english(proposed.words);
   addResult<'node add'>({ id, code, words, state, missing });
@@ -51,9 +62,6 @@ async function run(options: PlanOptions, propose: Propose): Promise<void> {
   if (!options.wait) return;
   await withOperator(options, (call) => call('ownNetwork.awaitPlan', { id }, { onProgress }));
   addResult<'node add'>({ state: 'done', missing: [] });
-  print('The change is in effect. Give new members only the new network.json.');
-  print('Every company should now make a new backup and destroy its old ones.');
-  print('Before a node is switched off, check with `vouchsafe node status` that the others have its files.');
 }
 
 export function progressPrinter<Progress extends PlanProgress | FoundingProgress>(

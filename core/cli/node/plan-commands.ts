@@ -1,5 +1,5 @@
-/** Defines `vouchsafe node add`, `remove` and `move`. */
-import type { Command } from 'commander';
+/** Defines `vouchsafe node add`, `remove`, `move` and `ceremony`. */
+import { type Command, Option } from 'commander';
 import { homeCommand } from '../home-command.ts';
 
 const handOverHelp = "confirm that a sole operator's control passes to the authorities, permanently";
@@ -32,4 +32,14 @@ export function addPlanCommands(node: Command): void {
     .option('--private-key <file>', 'the private key of that certificate')
     .option('--direct', 'drop an earlier --listen, --reverse-proxy and --certificate')
     .action(async (options) => (await import('./plan-actions.ts')).move(options));
+
+  homeCommand(node, 'ceremony', 'propose new proving keys, to which every node contributes', { home: "your node's folder" })
+    .argument('[file]', 'powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the nodes make phase 1 too')
+    .option('--again', 'replace the keys although these companies have held a ceremony')
+    .addOption(new Option('--cancel', 'give up the proposed or running ceremony, for all companies').conflicts('again'))
+    .option('--no-wait', 'exit after proposing; the nodes go on by themselves')
+    .action(async (file, options) => {
+      const { hold, giveUp } = await import('./ceremony-action.ts');
+      await (options.cancel ? giveUp(options) : hold(file, options));
+    });
 }

@@ -24,7 +24,7 @@ import { changesOnly, rawContent } from './file-change.ts';
 import type { CallPolicy, Ruling } from './signatures.ts';
 
 /** Checks the proving keys of the newest market in `next`, and describes them for the operator. */
-type KeysCheck = (known: Network, next: Network) => Promise<Ruling>;
+export type KeysCheck = (known: Network, next: Network) => Promise<Ruling>;
 
 const refuse = (reason: Sentence): Ruling => ({ kind: 'refuse', reason });
 
@@ -128,6 +128,6 @@ function addsOnlyMarket(presentText: string, nextText: string): boolean {
 }
 
 /** Returns the market without the fields that {@link marketWords} deals with. The remaining fields count as the market's proving keys. */
-function provingKeysOf(market: TradeMarket) {
+export function provingKeysOf(market: TradeMarket) {
   return { ...market, address: null, proxies: null, threshold: null };
 }

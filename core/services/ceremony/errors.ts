@@ -26,6 +26,22 @@ export function ceremonyExists(what: Sentence): AppError {
   });
 }
 
+export function ceremonyPlanned(proposer: string): AppError {
+  return new AppError('CEREMONY_EXISTS', {
+    what: say`${proposer} has proposed a ceremony among the nodes. It runs by itself once all companies have approved.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'Approve it or give it up: in the app, or with `vouchsafe authorities approve` or `vouchsafe node ceremony --cancel`.',
+  });
+}
+
+export function nodesTooOld(companies: string): AppError {
+  return new AppError('CEREMONY_NODES_TOO_OLD', {
+    what: say`These nodes run a version of Vouchsafe that is too old to contribute to a ceremony: ${companies}.`,
+    consequence: 'Nothing was changed.',
+    remedy: 'These companies must update to 0.3.0 or later, and restart their nodes. Then try again.',
+  });
+}
+
 export function ceremonyBusy(what: Sentence): AppError {
   return new AppError('CEREMONY_BUSY', { what, consequence: 'Nothing was changed.', remedy: 'Try again in a few minutes.' });
 }
@@ -35,8 +51,16 @@ export function contributionRefused(what: Sentence, remedy: Sentence): AppError 
 }
 
 export function fileSizeInvalid(): AppError {
+  return fileInvalid(say`The file is empty, or too large for a ceremony.`);
+}
+
+export function foreignPowers(): AppError {
+  return fileInvalid(say`Phase 1 is not a public file, and lacks this node's contribution. The node would not sign the keys.`);
+}
+
+export function fileInvalid(what: Sentence): AppError {
   return new AppError('CEREMONY_FILE_INVALID', {
-    what: 'The file is empty, or too large for a ceremony.',
+    what,
     consequence: 'Nothing was changed.',
     remedy: 'Use the public file powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau, or begin without a file.',
   });

@@ -1,20 +1,15 @@
 /** Lets an operator begin, finish and cancel a ceremony. The operator's own authority hosts the ceremony and does the long computations. */
 import { dirname } from 'node:path';
 import { providerOf } from '../../adapters/chain/connect.ts';
-import { deployNextMarket } from '../../adapters/chain/contract-deployment.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
 import { sha256OfFile } from '../../adapters/proving/artifact-store.ts';
 import { openForReading } from '../../adapters/system/encrypted-file.ts';
-import { assert } from '../../base/assert.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { marketCircuits } from '../../proofs/conditions/statements.ts';
-import { parseVerifyingKey, type VerifyingKey } from '../../proofs/verifying-key.ts';
 import {
   CEREMONY_FILE_BYTES_MAX,
-  type Ceremony,
   type CeremonyFile,
   type CeremonyWatch,
   digestOf,
@@ -26,6 +21,7 @@ import {
 import type { Network, TradeMarket } from '../../sharing/network-file.ts';
 import { ceremonyExists, ceremonyNotOpen, fileSizeInvalid } from '../ceremony/errors.ts';
 import { findCeremony, type OpenCeremony } from '../ceremony/hosts.ts';
+import { deployKeys, marketWithKeys } from '../ceremony/market.ts';
 import { trustIn } from '../network/home-trust.ts';
 import { type HeldNetwork, renewedNetwork } from '../network/renewal.ts';
 import { requireUpgraded } from '../network/upgraded.ts';
@@ -122,34 +118,19 @@ export class CeremonyOperator {
     });
   }
 
-  async #deployMarket(network: Network, { powers, contributors, keys }: Hosted): Promise<TradeMarket> {
-    const newest = network.markets.at(-1) as TradeMarket;
-    const outcome = await this.#host.post('outcome', outcomeSchema);
-    const ceremony: Ceremony = { powers, contributors, transcripts: {} };
-    const circuits: TradeMarket['circuits'] = {};
-    const verifyingKeys: Record<string, VerifyingKey> = {};
-    for (const [at, name] of marketCircuits.entries()) {
-      const present = newest.circuits[name];
-      const made = outcome[at];
-      const provingKey = keys[at];
-      assert(present !== undefined && made !== undefined && provingKey !== undefined, 'a ceremony must have a key for each circuit');
-      verifyingKeys[name] = parseVerifyingKey(made.verifyingKey);
-      circuits[name] = { ...present, provingKey, verifyingKey: verifyingKeys[name] };
-      ceremony.transcripts[name] = made.transcript;
-    }
+  async #deployMarket(network: Network, hosted: Hosted): Promise<TradeMarket> {
+    const market = marketWithKeys(network, hosted, await this.#host.post('outcome', outcomeSchema));
     const provider = providerOf(network, { trust: trustIn(this.#home) });
     try {
-      const deployer = { provider, deployerKey: fromHex(this.#treasuryKey), confirmations: network.chain.confirmations };
-      const group = { proxies: newest.proxies.map(({ account }) => account), threshold: newest.threshold };
-      const deployed = await deployNextMarket({ ...deployer, ...group, verifyingKeys }, network.contracts);
-      return { ...newest, address: deployed.tradeMarket, verifier: deployed.groth16Verifier, circuits, ceremony };
+      return { ...market, ...(await deployKeys(provider, fromHex(this.#treasuryKey), network, market)) };
     } finally {
       provider.destroy();
     }
   }
 }
 
-async function measured(path: string): Promise<CeremonyFile> {
+/** @throws AppError `FILE_NOT_READABLE`, `CEREMONY_FILE_INVALID` */
+export async function measured(path: string): Promise<CeremonyFile> {
   const handle = await openForReading(path);
   const facts = await handle.stat().finally(() => handle.close());
   if (!facts.isFile() || facts.size === 0 || facts.size > CEREMONY_FILE_BYTES_MAX) throw fileSizeInvalid();

@@ -295,6 +295,15 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
       await operator.use(({ ceremony }) => ceremony.cancel());
       return {};
     },
+    'ownNetwork.plannedCeremony': async () => {
+      const ceremonies = (await (await plans()).plansAt(await ownAuthority())).filter(({ isCeremony }) => isCeremony);
+      return ceremonies.find(({ state }) => state === 'running') ?? ceremonies.find(({ state }) => state === 'approvals') ?? null;
+    },
+    'ownNetwork.proposeCeremony': async (request, context) => {
+      const { proposeNodeCeremony } = await import('./node-ceremony.ts');
+      return proposeNodeCeremony(home, await ownAuthority(), request, ceremonyWatch(context, signal));
+    },
+    'ownNetwork.giveUpCeremony': async () => (await import('./node-ceremony.ts')).giveUpNodeCeremony(home, await ownAuthority()),
   };
   return { handlers, operator };
 }

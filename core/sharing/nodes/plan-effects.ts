@@ -68,6 +68,7 @@ export function sharedContentOf(file: string): SharedContent {
 export function effectsOf(plan: Plan): PlanEffects {
   const start = sharedContentOf(plan.start.file);
   requireKnownCompanies(plan, start);
+  if (plan.ceremony !== undefined) return ceremonyEffects(plan, start);
   const listed = plan.cards.reduce(withCard, start);
   const present = listed.authorities.members;
   const joining = plan.cards.filter(({ authority }) => withAccount(present, authority.account) === undefined);
@@ -96,6 +97,15 @@ export function effectsOf(plan: Plan): PlanEffects {
   const validatorLists = validatorListsOf(plan.start.validators, companies);
   const changesShares = plan.renewsShares || joining.length > 0 || staying.length < present.length;
   return { plan, start, listed, payees, validatorLists, market, settled, authorities, changesShares };
+}
+
+/** A ceremony keeps the layout. Its market is not known before its end. */
+function ceremonyEffects(plan: Plan, start: SharedContent): PlanEffects {
+  if (start.nodes === undefined) throw planInvalid(say`This network does not consist of the nodes of several companies.`);
+  if (plan.cards.length > 0 || plan.leaving.length > 0 || plan.renewsShares) throw planInvalid(say`A ceremony cannot change the nodes.`);
+  if (start.contracts.markets.length >= MARKETS_MAX) throw planInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
+  const authorities = start.authorities.members;
+  return { plan, start, listed: start, payees: [], validatorLists: [], market: null, settled: start, authorities, changesShares: false };
 }
 
 /** Whether members of a release without nodes lose the last chain endpoint that they can verify. */

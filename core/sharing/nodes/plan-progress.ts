@@ -10,6 +10,7 @@ export const planProgressSchema = z.object({
   id: z.templateLiteral(['0x', z.string().regex(/^[0-9a-f]{64}$/)]),
   code: z.string().max(80),
   words: text,
+  isCeremony: z.boolean().optional(),
   state: z.enum(['approvals', 'running', 'done', 'dropped']),
   /** The companies whose approval would bring the plan nearer. */
   missing: z.array(z.string().max(networkNameMax)).max(2 * authoritiesMax),

@@ -7,8 +7,9 @@ import type { Hex } from '../../base/bytes.ts';
 import { majorityOf } from '../../crypto/key-parts.ts';
 import type { ValidatorList } from '../../ledger/validators.ts';
 import { withList } from '../authorities/changes/list.ts';
+import { keysId } from '../ceremony.ts';
 import { noContract } from '../chain.ts';
-import type { AuthorityCard, Checkpoint } from '../network-file.ts';
+import type { AuthorityCard, Checkpoint, TradeMarket } from '../network-file.ts';
 import type { Consents, NetworkState } from './plan.ts';
 import { type PlanEffects, type SharedContent, sharedContentOf, withAccount } from './plan-effects.ts';
 
@@ -33,14 +34,19 @@ export type PlanStep =
   | { readonly kind: 'order'; readonly epoch: number; readonly validators: ValidatorList }
   | { readonly kind: 'authorities' };
 
+const ceremony = { kind: 'ceremony' } as const;
 const done = { kind: 'done' } as const;
 const overtaken = { kind: 'overtaken' } as const;
 
 /** Returns `overtaken` if another change has led the network off the plan's way. The approval does not cover undoing that change. */
-export function nextStep(effects: PlanEffects, state: PlanState): PlanStep | typeof done | typeof overtaken {
+export function nextStep(effects: PlanEffects, state: PlanState): PlanStep | typeof ceremony | typeof done | typeof overtaken {
   const { plan, start, listed, settled, validatorLists, changesShares } = effects;
   const present = sharedContentOf(state.file);
   const matches = (stage: SharedContent) => layoutOf(effects, stage) === layoutOf(effects, present);
+  if (plan.ceremony !== undefined) {
+    if (newestKeysId(present) !== newestKeysId(start)) return done;
+    return matches(start) ? ceremony : overtaken;
+  }
   const orders = state.epoch - plan.start.epoch;
   if (canonicalize([plan.start.validators, ...validatorLists][orders]) !== canonicalize(state.validators)) return overtaken;
   const validators = validatorLists[orders];
@@ -57,6 +63,10 @@ export function nextStep(effects: PlanEffects, state: PlanState): PlanStep | typ
   if (orders > 0 && present.checkpoint?.hash !== checkpoint.hash)
     return { kind: 'settle', content: { ...present, ...kept, checkpoint }, addsMarket: false };
   return changesShares ? { kind: 'authorities' } : done;
+}
+
+export function newestKeysId({ contracts }: SharedContent): Hex {
+  return keysId(contracts.markets.at(-1) as TradeMarket);
 }
 
 /** Whether this is the network file at the plan's end. */
@@ -85,10 +95,12 @@ export function approversOf({ listed, authorities }: PlanEffects): AuthorityCard
 /**
  * Returns how many approvals are missing, and who can give them. A plan needs a majority of the present authorities.
  * It also needs each company whose card it holds, because only that company knows whether the card is current.
+ * A ceremony needs all companies.
  */
 export function missingApprovals(effects: PlanEffects, consents: Consents): { count: number; companies: AuthorityCard[] } {
   const present = effects.listed.authorities.members;
   const undecided = approversOf(effects).filter(({ account }) => consents.every(({ author }) => author !== account));
+  if (effects.plan.ceremony !== undefined) return { count: undecided.length, companies: undecided };
   const required = undecided.filter(({ account }) => effects.plan.cards.some(({ authority }) => authority.account === account));
   const certain = present.length - (undecided.length - required.length);
   const further = Math.max(0, majorityOf(present.length) - certain);

@@ -22,6 +22,7 @@ const lockOutWords = say`Members with an older version of Vouchsafe lose their l
 export function planWords(effects: PlanEffects): Sentence {
   const { plan, start, authorities, payees } = effects;
   const proposer = proposerOf(effects);
+  if (plan.ceremony !== undefined) return ceremonyWords(effects);
   const words = [say`${proposer} wants to change the network "${start.name}".`, ...plan.cards.flatMap((card) => cardWords(effects, card))];
   const leaving = companiesIn(start).filter(({ account }) => withAccount(authorities, account) === undefined);
   for (const { name, url } of leaving) words.push(say`${name} (${new URL(url).host}) leaves.`);
@@ -40,6 +41,20 @@ export function planWords(effects: PlanEffects): Sentence {
   // A joining company has not verified the start, so the proposer could have put its own keys under the others' names.
   const others = authorities.map(({ name }) => name).filter((name) => name !== proposer && !owners.includes(name));
   if (payees.length > 0 && others.length > 0) words.push(say`If your company is joining, also call these: ${others.join(', ')}.`);
+  return listed(words, ' ');
+}
+
+function ceremonyWords(effects: PlanEffects): Sentence {
+  const { plan, start } = effects;
+  const words = [
+    say`${proposerOf(effects)} wants to replace the proving keys of the network "${start.name}" in a ceremony.`,
+    plan.ceremony?.powers
+      ? say`Phase 1 is a public file, which your node checks. Every node contributes to phase 2.`
+      : say`Every node contributes to both phases, which can take hours.`,
+    say`Your node then signs a market with the new keys, but only if they hold the contributions of all nodes.`,
+    say`Earlier requests keep the old keys. All companies must approve, and keep their nodes running.`,
+    say`The proposal has the code ${planCode(planId(plan))}.`,
+  ];
   return listed(words, ' ');
 }
 

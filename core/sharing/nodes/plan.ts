@@ -13,6 +13,7 @@ import { groupMembersMax, groupsMax } from '../../consensus/limits.ts';
 import { listedValidatorSchema } from '../../ledger/validators.ts';
 import { APPROVAL_SECONDS } from '../authorities/approvals.ts';
 import { pieceSchema } from '../authorities/changes/document.ts';
+import { ceremonyFile } from '../ceremony.ts';
 import { hexOfLength } from '../enrolment.ts';
 import { NETWORK_FILE_BYTES_MAX } from '../network-file.ts';
 import { inGroups } from '../signer-code.ts';
@@ -41,6 +42,8 @@ export const planSchema = z.strictObject({
   leaving: z.array(hexOfLength(20)).max(2 * authoritiesMax),
   /** True if the proposer lacks its share, for example after restoring an old backup. */
   renewsShares: z.boolean(),
+  /** Set if the plan holds a ceremony, and changes nothing else. `nonce` gives a new id to a ceremony that is proposed again. */
+  ceremony: z.strictObject({ powers: ceremonyFile.nullable(), nonce: hexOfLength(16) }).optional(),
   /** The deadline for approvals, in Unix seconds. */
   until: z.int().positive(),
 });

@@ -24,7 +24,7 @@ export default function Authorities() {
             <Companies network={running} />
             <YourNode network={running} />
             {!running.isNode && <OwnNode network={running} />}
-            <HostCeremony networkId={running.id} />
+            <HostCeremony network={running} />
           </Stack>
         )}
       </WhileRunning>

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { CeremonyView } from '../../../core/operations/network.ts';
 import { publicFiles } from '../../../core/sharing/public-files.ts';
-import type { FileView } from '../../../electron/views.ts';
+import type { FileView, OwnNetworkView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -22,44 +22,72 @@ import {
 } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Contributors, Keys } from './contributors.tsx';
+import { NodeCeremony } from './node-ceremony.tsx';
 
-export function HostCeremony({ networkId }: { readonly networkId: string }) {
+type Kind = 'nodes' | 'members';
+
+export function HostCeremony({ network }: { readonly network: OwnNetworkView }) {
   const t = useTexts('ceremony');
-  const trust = useCall('ownNetwork.file', { networkId }).data?.trust;
+  const networkId = network.id;
+  const trust = useCall('ownNetwork.file', { networkId }, { everyMs: 5_000 }).data?.trust;
+  const hasNodes = network.isNode && (trust?.judges.names.length ?? 0) > 1;
   const ceremony = useCall('ownNetwork.ceremony', { networkId }, { everyMs: 5_000 });
+  const planned = useCall('ownNetwork.plannedCeremony', { networkId }, { enabled: network.isNode, everyMs: 5_000 }).data;
   const beginning = useTask('ownNetwork.beginCeremony');
+  const proposing = useTask('ownNetwork.proposeCeremony');
   const [isAsking, setAsking] = useState(false);
-  const begin = ceremony.data === null && (
-    <Button busy={beginning.running} onPress={() => setAsking(true)}>
+  const begin = (kind: Kind, file: FileView | null) => {
+    const request = { networkId, ...(file && { file: file.token }) };
+    return kind === 'nodes' ? proposing.start({ ...request, again: true }) : beginning.start(request);
+  };
+  const button = ceremony.data === null && !planned && (
+    <Button busy={beginning.running || proposing.running} onPress={() => setAsking(true)}>
       {t('begin')}
     </Button>
   );
   return (
-    <Section title={t('title')} actions={begin}>
+    <Section title={t('title')} actions={button}>
       <Stack gap={3}>
         {trust !== undefined && <Keys contributors={trust.contributors} />}
         <TaskProgress task={beginning} />
-        <Query result={ceremony}>{(open) => open !== null && <OpenCeremony networkId={networkId} ceremony={open} />}</Query>
+        <TaskProgress task={proposing} />
+        {planned && <NodeCeremony networkId={networkId} progress={planned} />}
+        {planned?.state !== 'running' && (
+          <Query result={ceremony}>{(open) => open !== null && <OpenCeremony networkId={networkId} ceremony={open} />}</Query>
+        )}
       </Stack>
-      {isAsking && (
-        <BeginDialog
-          onClose={() => setAsking(false)}
-          onBegin={(file) => beginning.start({ networkId, ...(file && { file: file.token }) })}
-        />
-      )}
+      {isAsking && <BeginDialog hasNodes={hasNodes} onClose={() => setAsking(false)} onBegin={begin} />}
     </Section>
   );
 }
 
-function BeginDialog({ onBegin, onClose }: { readonly onBegin: (file: FileView | null) => void; readonly onClose: () => void }) {
+interface BeginProps {
+  readonly hasNodes: boolean;
+  readonly onBegin: (kind: Kind, file: FileView | null) => void;
+  readonly onClose: () => void;
+}
+
+function BeginDialog({ hasNodes, onBegin, onClose }: BeginProps) {
   const t = useTexts('ceremony');
+  const [chosen, setChosen] = useState<Kind>('nodes');
   const [source, setSource] = useState<'file' | 'members'>('file');
   const [file, setFile] = useState<FileView | null>(null);
-  const confirm = source === 'members' ? () => onBegin(null) : file && (() => onBegin(file));
+  const kind = hasNodes ? chosen : 'members';
+  const confirm = source === 'members' ? () => onBegin(kind, null) : file && (() => onBegin(kind, file));
+  const kinds = (['nodes', 'members'] as const).map((id) => ({ id, title: t(`kind.${id}`), detail: t(`kind.${id}.text`) }));
   const options = (['file', 'members'] as const).map((id) => ({ id, title: t(`source.${id}`), detail: t(`source.${id}.text`) }));
   return (
-    <DecisionDialog title={t('begin')} confirmLabel={t('begin.confirm')} onConfirm={confirm} onClose={onClose}>
-      <Text>{t('begin.text')}</Text>
+    <DecisionDialog
+      title={t('begin')}
+      confirmLabel={t(kind === 'nodes' ? 'propose' : 'begin.confirm')}
+      onConfirm={confirm}
+      onClose={onClose}
+    >
+      {hasNodes ? (
+        <RadioCards label={t('kind')} value={kind} onChange={setChosen} options={kinds} columns={2} />
+      ) : (
+        <Text>{t('begin.text')}</Text>
+      )}
       <RadioCards label={t('source')} value={source} onChange={setSource} options={options} columns={2} />
       {source === 'file' && (
         <>

@@ -22,11 +22,13 @@ const POLL_MS = 500;
 export class CeremonyClient implements ArtifactSource {
   readonly #connection: ServiceConnection;
   readonly #signer: RequestSigner | undefined;
+  readonly #prefix: string;
 
-  /** Without a signer, only `info` and `downloadArtifact` work. */
-  constructor(connection: ServiceConnection, signer?: RequestSigner) {
+  /** Without a signer, `post` and `complete` do not work. A node contributes through the routes under `node/`. */
+  constructor(connection: ServiceConnection, signer?: RequestSigner, prefix: '' | 'node/' = '') {
     this.#connection = connection;
     this.#signer = signer;
+    this.#prefix = prefix;
   }
 
   info(signal?: AbortSignal): Promise<HostResponse> {
@@ -38,7 +40,8 @@ export class CeremonyClient implements ArtifactSource {
   }
 
   post<Value>(route: string, schema: z.ZodType<Value>, value: object = {}): Promise<Value> {
-    return this.#connection.requestJson({ method: 'POST', path: `/v3/ceremony/${route}`, signer: this.#signer, value }, schema);
+    const path = `/v3/ceremony/${this.#prefix}${route}`;
+    return this.#connection.requestJson({ method: 'POST', path, signer: this.#signer, value }, schema);
   }
 
   /** Starts a step of the ceremony, and repeats the request until the hosting authority reports that the step is complete. */

@@ -1,5 +1,5 @@
 /**
- * Hosts a ceremony at an authority: stores the files, lets one member contribute at a time, and checks each contribution.
+ * Hosts a ceremony at an authority: stores the files, lets one member or node contribute at a time, and checks each contribution.
  * Invariant: the stored state refers only to files that have been checked and are on disk. A crash loses only the running step.
  */
 import { existsSync } from 'node:fs';
@@ -29,11 +29,13 @@ import {
   outcomeSchema,
   type Progress,
 } from '../../../sharing/ceremony.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { BackgroundStep } from '../../ceremony/background-step.ts';
 import { checkFiles } from '../../ceremony/checks.ts';
 import { ceremonyExists, ceremonyNotOpen, contributionRefused } from '../../ceremony/errors.ts';
 import { circuitsOf, makeFirstKeys } from '../../ceremony/first-keys.ts';
 import { servedFiles } from '../../ceremony/key-copies.ts';
+import type { MarketContracts } from '../../ceremony/market.ts';
 import { Turn } from '../../ceremony/turn.ts';
 import { during, Workspace } from '../../ceremony/workspace.ts';
 import type { AuthorityContext } from '../context.ts';
@@ -47,6 +49,9 @@ const stateSchema = hostedSchema.extend({
   outcome: outcomeSchema,
   /** The hashes of the contributions that the host accepted in the current phase, keyed by member. */
   accepted: z.record(z.string(), z.string()),
+  /** The plan of a ceremony among nodes, and the contracts that this authority has deployed for its keys. */
+  plan: hexOfLength(32).optional(),
+  deployed: z.object({ address: hexOfLength(20), verifier: hexOfLength(20) }).optional(),
 });
 const storedSchema = z.object({ version: z.literal(1), state: stateSchema.nullable() });
 type State = z.infer<typeof stateSchema>;
@@ -66,13 +71,16 @@ export class CeremonyHost {
   readonly turn: Turn;
   readonly step = new BackgroundStep();
   readonly #context: HostContext;
+  /** The files of ceremonies that wait for approvals. */
+  readonly #plannedFiles: () => CeremonyFile[];
   /** Prevents an upload from changing a file while the hash of that file is being checked. */
   readonly #uploading = createQueue();
   #stored: State | null = null;
   #checked: z.infer<typeof checkedSchema>['checked'] = [];
 
-  constructor(context: HostContext) {
+  constructor(context: HostContext, plannedFiles: () => CeremonyFile[]) {
     this.#context = context;
+    this.#plannedFiles = plannedFiles;
     this.space = new Workspace(join(context.home, 'ceremony'), context.documents, context.followed);
     this.turn = new Turn(context);
   }
@@ -100,17 +108,32 @@ export class CeremonyHost {
     return this.#requireState().outcome;
   }
 
-  begin(beginning: Beginning): Progress {
+  get plan(): Hex | null {
+    return this.#state?.plan ?? null;
+  }
+
+  get deployed(): MarketContracts | undefined {
+    return this.#requireState().deployed;
+  }
+
+  keepDeployed(deployed: MarketContracts): Promise<void> {
+    return this.#save({ ...this.#requireState(), deployed });
+  }
+
+  /** `checkPowers` may refuse the contributors of a phase 1 file. A plan's file was uploaded with its proposal. */
+  begin(beginning: Beginning & { readonly plan?: Hex }, checkPowers?: (powers: Pick<Hosted, 'contributors'>) => void): Progress {
     const id = digestOf(beginning);
     if (this.#state?.beginning === id) return this.step.progressOf(id);
     if (this.#state !== null) throw ceremonyExists(say`This authority hosts a different ceremony.`);
     return this.step.poll(id, async (watch) => {
-      const { isRehearsal, powers } = beginning;
+      const { isRehearsal, powers, plan } = beginning;
       const replaces = keysId(this.#context.followed.network);
-      const common = { beginning: id, replaces, isRehearsal, isClosed: false, outcome: [], accepted: {} };
+      const common = { beginning: id, plan, replaces, isRehearsal, isClosed: false, outcome: [], accepted: {} };
       if (powers !== null) {
-        await this.#takeUploads('operator', [powers]);
-        return this.#save({ ...common, ...(await this.#secondPhase({ isRehearsal, powers }, watch)) });
+        if (plan === undefined) await this.takeUploads('operator', [powers]);
+        const second = await this.#secondPhase({ isRehearsal, powers }, watch);
+        checkPowers?.(second);
+        return this.#save({ ...common, ...second });
       }
       const files = { constraints: (await circuitsOf(beginning)).map(({ path }) => path), out: await this.space.draft('powers') };
       const begun = await this.space.keep(files.out, await beginPowers(files, during(watch, say`Beginning phase 1`)));
@@ -157,7 +180,7 @@ export class CeremonyHost {
           say`Contribute again.`,
         );
         if (!growByOneContribution(state.phase === 1 ? [state.powers] : state.keys, files)) throw stale;
-        await this.#takeUploads(member, files);
+        await this.takeUploads(member, files);
         const next = state.phase === 1 ? { ...state, powers: files[0] as CeremonyFile } : { ...state, keys: files };
         const { contributors, outcome } = await checkFiles(this.space, next, watch);
         if (contributors.at(-1)?.phase !== state.phase || !isDeepStrictEqual(contributors.slice(0, -1), state.contributors)) throw stale;
@@ -212,6 +235,7 @@ export class CeremonyHost {
   clear(): Promise<void> {
     return this.space.clear([
       ...filesOf(this.#state),
+      ...this.#plannedFiles(),
       ...this.#checked.flatMap(({ files }) => files),
       ...servedFiles(this.#context.followed.network),
     ]);
@@ -222,7 +246,8 @@ export class CeremonyHost {
     return { phase: 2 as const, powers: origin.powers, first: keys, keys, contributors };
   }
 
-  #takeUploads(holder: string, files: readonly CeremonyFile[]): Promise<void> {
+  /** Ends the turn of `holder`, and stores its uploads under their hashes. */
+  takeUploads(holder: string, files: readonly CeremonyFile[]): Promise<void> {
     this.turn.end(holder);
     return this.#uploading(async () => {
       for (const [position, file] of files.entries()) {

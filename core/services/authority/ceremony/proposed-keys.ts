@@ -2,23 +2,26 @@
 import { isAppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { type Ceremony, digestOf, usesPublicFile } from '../../../sharing/ceremony.ts';
-import type { Network, TradeMarket } from '../../../sharing/network-file.ts';
+import type { TradeMarket } from '../../../sharing/network-file.ts';
+import { listsNode, type OwnCode } from '../../../sharing/nodes/ceremony.ts';
 import { checkNewKeys } from '../../ceremony/checks.ts';
 import { servedFiles } from '../../ceremony/key-copies.ts';
-import type { Ruling } from '../signatures.ts';
+import type { KeysCheck } from '../network-file-policy.ts';
 import type { CeremonyHost } from './host.ts';
 
 const invalidCodes = ['CEREMONY_INVALID', 'CEREMONY_KEY_INVALID', 'CEREMONY_POWERS_INVALID'];
 
 /**
  * Returns a function that checks the proposed proving keys in the background. Until the check ends, that function's ruling is `wait`.
- * If a download fails, a later call restarts the check.
+ * If a download fails, a later call restarts the check. In a network with nodes, the keys must hold `ownCodes`.
  */
-export function proposedKeysCheck(host: CeremonyHost): (known: Network, next: Network) => Promise<Ruling> {
+export function proposedKeysCheck(host: CeremonyHost, ownCodes: () => OwnCode[]): KeysCheck {
   let refused: string | undefined;
   return async (known, next) => {
     const market = next.markets.at(-1) as TradeMarket;
     if (market.ceremony === undefined) return { kind: 'refuse', reason: say`its proving keys do not come from a ceremony` };
+    if (known.nodes !== undefined && !listsNode(market.ceremony, ownCodes()))
+      return { kind: 'refuse', reason: say`its proving keys lack a contribution of this node` };
     const id = digestOf([known.circuits, market.circuits, market.ceremony]);
     if (host.hasChecked(id)) return { kind: 'ask', words: ceremonyWords(market.ceremony) };
     if (id === refused) return { kind: 'refuse', reason: say`its proving keys failed their check` };

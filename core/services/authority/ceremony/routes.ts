@@ -1,4 +1,4 @@
-/** The HTTP routes of a ceremony's host (docs/spec/formats-authorities.md, "The ceremony over HTTP"). */
+/** The HTTP routes of a ceremony (docs/spec/formats-authorities.md, "The ceremony over HTTP"). */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { blobNameOf, sendBlob } from '../../../adapters/http/server/blob-response.ts';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
@@ -10,16 +10,31 @@ import {
   closingSchema,
   contributionSchema,
 } from '../../../sharing/ceremony.ts';
+import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import { reportRequestSchema } from '../../../sharing/nodes/ceremony.ts';
 import { fileSizeInvalid } from '../../ceremony/errors.ts';
+import { requireSignedBody } from '../../hosting/request-authentication.ts';
 import type { AuthorityContext } from '../context.ts';
-import type { CeremonyHost } from './host.ts';
+import type { Signatures } from '../signatures.ts';
+import type { Ceremonies } from './ceremonies.ts';
 
-export function addCeremonyRoutes(app: FastifyInstance, context: AuthorityContext, host: CeremonyHost): void {
+export function addCeremonyRoutes(app: FastifyInstance, context: AuthorityContext, ceremonies: Ceremonies, signatures: Signatures): void {
+  const { host } = ceremonies;
   const forMember = (route: string, handler: (member: Hex, body: Uint8Array) => unknown) =>
     app.post(`/v3/ceremony/${route}`, async (request) => {
       const { pseudonym } = await context.authentication.entity(request, context.chain, { roles: 0, expiredAllowed: false });
       return handler(context.applications.byPseudonym(pseudonym)?.applicationId ?? pseudonym, bodyBytes(request)) ?? null;
     });
+  const forNode = (route: string, handler: (sender: AuthorityCard, body: Uint8Array) => unknown) =>
+    app.post(`/v3/ceremony/${route}`, async (request) => {
+      const sender = await signatures.senderOf(request);
+      requireSignedBody(request);
+      return handler(sender, bodyBytes(request)) ?? null;
+    });
+  const forContributor = (route: string, handler: (contributor: Hex, body: Uint8Array) => unknown) => {
+    forMember(route, handler);
+    forNode(`node/${route}`, ({ account }, body) => handler(account, body));
+  };
   const forOperator = (route: string, handler: (body: Uint8Array) => unknown) =>
     app.post(`/v3/ceremony/${route}`, async (request) => {
       await context.requireOperator(request);
@@ -30,14 +45,16 @@ export function addCeremonyRoutes(app: FastifyInstance, context: AuthorityContex
   app.get<{ Params: { sha256: string } }>('/v3/ceremony/files/:sha256', (request, reply) =>
     sendBlob(request, reply, host.space.blobs, blobNameOf(request.params.sha256)),
   );
-  forMember('turn', (member) => host.lendTurn(member));
-  forMember('release', (member) => host.turn.end(member));
-  forMember('contribute', (member, body) => host.accept(member, readJsonBody(body, contributionSchema).files));
+  forContributor('turn', (member) => host.lendTurn(member));
+  forContributor('release', (member) => host.turn.end(member));
+  forContributor('contribute', (member, body) => host.accept(member, readJsonBody(body, contributionSchema).files));
   forOperator('token', () => ({ token: host.turn.take('operator') }));
-  forOperator('begin', (body) => host.begin(readJsonBody(body, beginningSchema)));
-  forOperator('close', (body) => host.close(readJsonBody(body, closingSchema).phase));
+  forOperator('begin', (body) => ceremonies.begin(readJsonBody(body, beginningSchema)));
+  forOperator('close', (body) => ceremonies.close(readJsonBody(body, closingSchema).phase));
   forOperator('outcome', () => host.outcome());
-  forOperator('cancel', () => host.cancel());
+  forOperator('cancel', () => ceremonies.cancel());
+  forOperator('give-up', () => ceremonies.giveUp());
+  forNode('report', (sender, body) => ceremonies.report(sender, readJsonBody(body, reportRequestSchema)));
 
   const tokenOf = (request: FastifyRequest) => request.headers.authorization?.replace(/^Bearer /, '') ?? '';
   app.put<{ Params: { position: string; offset: string } }>(

@@ -2,7 +2,7 @@
  * Carries out the plans that have all approvals, one step at a time, and notices when a plan has ended.
  * The proposer drives. If a step stalls, the other approvers take over in turn. The chain accepts each step only once.
  */
-import { type CallEffect, nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { nameEffect } from '../../../adapters/chain/call-effects.ts';
 import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
 import { unlessAborted } from '../../../adapters/system/polling.ts';
 import { isAppError } from '../../../base/app-error.ts';
@@ -16,12 +16,12 @@ import { stepSupport } from '../../../sharing/nodes/plan.ts';
 import { type FileStep, maySignFinalFile, type PlanStep, withMarketAt } from '../../../sharing/nodes/plan-steps.ts';
 import { stepWords } from '../../../sharing/nodes/plan-words.ts';
 import { infoAt } from '../../company/authority-cards.ts';
-import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
+import type { Ceremonies } from '../ceremony/ceremonies.ts';
 import type { ChangeProposer } from '../changes/proposer.ts';
 import type { AuthorityContext } from '../context.ts';
 import type { Signatures } from '../signatures.ts';
 import { requireFileReady } from './policy.ts';
-import { orderEffectOf, paymentCall, planDelayed, readStep } from './state.ts';
+import { orderEffectOf, paymentCall, planDelayed, readStep, shortCall } from './state.ts';
 import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
 
 /** Each further approver waits this much longer for a stalled step. */
@@ -35,6 +35,7 @@ export interface DriverParts {
   readonly store: PlanStore;
   readonly signatures: Signatures;
   readonly changes: Pick<ChangeProposer, 'attempt'>;
+  readonly ceremonies: Pick<Ceremonies, 'propose' | 'hasMadeKeys'>;
 }
 
 /** This authority's work on a plan's current step. */
@@ -72,9 +73,15 @@ export class PlanDriver {
   }
 
   async #advance(stored: StoredPlan): Promise<void> {
-    const { store } = this.#parts;
+    const { store, ceremonies } = this.#parts;
     const { step, file } = await readStep(this.#context, stored.effects);
+    if (step.kind === 'done' && stored.effects.plan.ceremony && !ceremonies.hasMadeKeys(stored)) return store.end(stored, 'overtaken');
     if (step.kind === 'done' || step.kind === 'overtaken') return store.end(stored, step.kind);
+    if (step.kind === 'ceremony') {
+      // A ceremony has its own driver, because its steps take minutes.
+      stored.stepFailure = undefined;
+      return;
+    }
     if (!isAgreed(stored)) return;
     const turn = this.#turnAt(stored, step);
     if (!store.isApproved(stored) || this.#context.clock.nowMs() < turn.dueMs) return;
@@ -116,7 +123,7 @@ export class PlanDriver {
       case 'pay':
         return this.#make(paymentCall(stored.effects, step.account), stepSupport(stored.id));
       case 'order':
-        return this.#make(await this.#shortCall(orderEffectOf(stored.effects, step)), stepSupport(stored.id));
+        return this.#make(await shortCall(this.#context, orderEffectOf(stored.effects, step)), stepSupport(stored.id));
       case 'authorities':
         return this.#changeAuthorities(stored, file);
     }
@@ -128,7 +135,7 @@ export class PlanDriver {
     const text = signNetworkFile(content, this.#context.keys.requestKey.privateKey);
     await requireFileReady(this.#context, stored.effects, step, text);
     const effect = nameEffect(content.authorities.contract, networkFileHash(file), networkFileHash(text));
-    await this.#make(await this.#shortCall(effect), stepSupport(stored.id, text));
+    await this.#make(await shortCall(this.#context, effect), stepSupport(stored.id, text));
   }
 
   async #deploy(stored: StoredPlan): Promise<Hex> {
@@ -151,12 +158,6 @@ export class PlanDriver {
     const next = signNetworkFile(contentWithList(file, authorities), keys.requestKey.privateKey);
     const progress = await this.#parts.changes.attempt({ kind: 'change', number: plan.start.changes + 1, file: next });
     if (progress?.kind === 'waiting') throw notSigned(progress.missing);
-  }
-
-  async #shortCall(effect: CallEffect): Promise<AuthoritiesCall> {
-    const { authorities, clock } = this.#context;
-    const blockSeconds = (await authorities?.state())?.blockSeconds ?? 0;
-    return { ...effect, until: Math.max(Math.floor(clock.nowMs() / 1000), blockSeconds) + ATTEMPT_SECONDS };
   }
 
   async #make(call: AuthoritiesCall, support: string): Promise<void> {

@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import { ceremonyRequestSchema } from '../../../sharing/nodes/ceremony.ts';
 import { planRequestSchema } from '../../../sharing/nodes/plan.ts';
 import { assignDuties } from '../../company/duties.ts';
 import { requireSignedBody } from '../../hosting/request-authentication.ts';
@@ -35,13 +36,22 @@ export function addMemberPlans(app: FastifyInstance, context: AuthorityContext, 
     authenticate: (request) => signatures.senderOf(request),
     verifiedState: () => verifiedState(context),
   });
+  const send = () => {
+    exchange.start();
+    return Promise.race([exchange.idle(), delay(SEND_MS, undefined, { ref: false })]);
+  };
   const onRequest = (request: FastifyRequest) => context.requireOperator(request, true);
   app.post('/v3/plans', { onRequest, bodyLimit: CALL_BODY_BYTES_MAX }, async (request) => {
     requireSignedBody(request);
     const stored = await propose(context, store, readJsonBody(bodyBytes(request), planRequestSchema));
-    exchange.start();
-    await Promise.race([exchange.idle(), delay(SEND_MS, undefined, { ref: false })]);
+    await send();
     return { version: 3, progress: stored && progressOf(stored) };
+  });
+  app.post('/v3/ceremony/plan', async (request) => {
+    await context.requireOperator(request);
+    const response = await parts.ceremonies.propose(readJsonBody(bodyBytes(request), ceremonyRequestSchema));
+    await send();
+    return response;
   });
   followPlans(context, store, [upkeepOf(context, store), async () => exchange.start(), () => driver.advance()]);
   return { stop: () => exchange.idle() };

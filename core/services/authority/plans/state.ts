@@ -13,6 +13,7 @@ import { lastSecondOf, type NetworkState, planInvalid } from '../../../sharing/n
 import type { PlanEffects } from '../../../sharing/nodes/plan-effects.ts';
 import { nextStep, type PlanStep } from '../../../sharing/nodes/plan-steps.ts';
 import { JUDGE_WEI } from '../../founding/deployment.ts';
+import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
 import type { AuthorityContext } from '../context.ts';
 
 /** @throws AppError `PLAN_INVALID`, `PLAN_DELAYED`, `CHAIN_*` */
@@ -44,6 +45,12 @@ export async function readStep(context: AuthorityContext, effects: PlanEffects) 
 /** The deadline is fixed, so the contract executes this payment only once. */
 export function paymentCall({ plan }: PlanEffects, account: Hex): AuthoritiesCall {
   return { ...paymentEffect(account, JUDGE_WEI), until: lastSecondOf(plan) };
+}
+
+/** Gives a step the short deadline that its signers accept. */
+export async function shortCall({ authorities, clock }: AuthorityContext, effect: CallEffect): Promise<AuthoritiesCall> {
+  const blockSeconds = (await authorities?.state())?.blockSeconds ?? 0;
+  return { ...effect, until: Math.max(Math.floor(clock.nowMs() / 1000), blockSeconds) + ATTEMPT_SECONDS };
 }
 
 export function orderEffectOf({ plan, start, validatorLists }: PlanEffects, step: Extract<PlanStep, { kind: 'order' }>): CallEffect {

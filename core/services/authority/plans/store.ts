@@ -29,19 +29,25 @@ const recordSchema = z.strictObject({
   consents: consentsSchema,
   /** The market that this authority has deployed for the plan. */
   market: hexOfLength(20).optional(),
-  ending: z.enum(['done', 'overtaken', 'expired']).optional(),
+  ending: z.enum(['done', 'overtaken', 'expired', 'cancelled']).optional(),
 });
 type PlanRecord = z.infer<typeof recordSchema>;
 
-const dropWords = { overtaken: say`Another change took effect first.`, expired: say`The change was not completed in time.` };
+const dropWords = {
+  overtaken: say`Another change took effect first.`,
+  expired: say`The change was not completed in time.`,
+  cancelled: say`A company gave up the ceremony.`,
+};
 
 export interface StoredPlan {
   readonly id: Hex;
   readonly effects: PlanEffects;
   record: PlanRecord;
-  /** The next three fields serve only the operator's view, and are not saved. */
+  /** The remaining fields serve only the operator's view, and are not saved. */
   step?: Sentence | undefined;
   stepFailure?: Sentence | undefined;
+  /** What delays the nodes in a ceremony. */
+  nodeFailures?: Sentence | undefined;
   readonly peerFailures: Map<Hex, Sentence>;
 }
 
@@ -201,10 +207,11 @@ export function isAgreed({ effects, record }: StoredPlan): boolean {
 
 export function progressOf(stored: StoredPlan): PlanProgress {
   const { id, effects, record, step = null, stepFailure = null, peerFailures } = stored;
-  const view = { id, code: planCode(id), words: planWords(effects), missing: [], step: null, error: null };
+  const isCeremony = effects.plan.ceremony !== undefined;
+  const view = { id, code: planCode(id), words: planWords(effects), isCeremony, missing: [], step: null, error: null };
   if (record.ending === 'done') return { ...view, state: 'done' };
   if (record.ending !== undefined) return { ...view, state: 'dropped', error: dropWords[record.ending] };
-  if (isAgreed(stored)) return { ...view, state: 'running', step, error: stepFailure };
+  if (isAgreed(stored)) return { ...view, state: 'running', step, error: stored.nodeFailures ?? stepFailure };
   const { companies } = missingApprovals(effects, record.consents);
   const failures = companies.flatMap(({ account }) => peerFailures.get(account) ?? []);
   const error = failures.length === 0 ? null : listed(failures, ' ');

@@ -6,11 +6,9 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { contribute as contributeToKey, contributeToPowers } from '../../../adapters/ceremony/ceremony.ts';
 import { pseudonymSigner } from '../../../adapters/http/request-signature.ts';
-import type { ArtifactFile } from '../../../adapters/proving/artifact-files.ts';
 import { poll } from '../../../adapters/system/polling.ts';
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import {
   type CeremonyWatch,
@@ -22,14 +20,13 @@ import {
   type Hosted,
   hostedSchema,
   keysId,
-  turnSchema,
   usesPublicFile,
 } from '../../../sharing/ceremony.ts';
-import { allContributors, checkFiles, fetchKeys, requireListed } from '../../ceremony/checks.ts';
+import { checkFiles, requireListed } from '../../ceremony/checks.ts';
+import { addContribution } from '../../ceremony/contribution.ts';
 import { ceremonyNotOpen } from '../../ceremony/errors.ts';
-import { firstKeysOf, powersContributors } from '../../ceremony/first-keys.ts';
 import { findCeremony, type OpenCeremony } from '../../ceremony/hosts.ts';
-import { during, Workspace } from '../../ceremony/workspace.ts';
+import { Workspace } from '../../ceremony/workspace.ts';
 import type { Participant } from '../home/participant.ts';
 
 const ownPrefix = 'contribution-';
@@ -125,29 +122,8 @@ export async function contribute(
   const { replaces, isRehearsal } = open;
   const space = workspaceOf(participant);
   const store = (own: Contributor, isAccepted: boolean) => storeOwn(participant, { ...own, replaces, isRehearsal, isAccepted });
-  let own = await confirmListed(participant, open);
-  if (own === undefined) {
-    if (open.isClosed) throw ceremonyNotOpen();
-    // Compute the first keys (the proving keys at the start of phase 2) before asking for the turn to contribute.
-    // The computation can take minutes, and no other member can contribute during this member's turn.
-    if (open.phase === 2) await firstKeysOf(space, open, watch);
-    const { token, ceremony } = await client.post('turn', turnSchema);
-    try {
-      // A dishonest host could announce phase 2 but hand out the files of phase 1. The member would then add no secret to phase 2.
-      if (ceremony.phase !== open.phase) throw ceremonyNotOpen();
-      const { files, contributors } = await addSecret(space, { ...ceremony, isRehearsal }, name.trim(), watch);
-      requireListed(contributors.slice(0, -1), ceremony.contributors);
-      own = contributors.at(-1) as Contributor;
-      await store(own, false);
-      await client.upload(token, files, watch);
-      await client.complete('contribute', { files: files.map(({ sha256, bytes }) => ({ sha256, bytes })) }, watch);
-    } catch (error) {
-      // Give up the turn. If this request fails, ignore the failure, because the turn also expires by itself.
-      await client.complete('release').catch((failure: unknown) => isAppError(failure) || Promise.reject(failure));
-      await space.clear();
-      throw error;
-    }
-  }
+  const contribution = { open, client, space, name: name.trim(), store: (made: Contributor) => store(made, false) };
+  const own = (await confirmListed(participant, open)) ?? (await addContribution(contribution, watch));
   await store(own, true);
   await space.clear();
   return { ...own, isRehearsal };
@@ -159,29 +135,6 @@ export async function checkOpenCeremony(participant: Participant, open: Hosted, 
   const space = workspaceOf(participant);
   requireListed((await checkFiles(space, open, watch)).contributors, open.contributors);
   await space.clear();
-}
-
-/** Checks the ceremony's latest files, and mixes a new random secret into them. */
-async function addSecret(
-  space: Workspace,
-  ceremony: Hosted,
-  name: string,
-  watch: CeremonyWatch,
-): Promise<{ files: ArtifactFile[]; contributors: Contributor[] }> {
-  if (ceremony.phase === 1) {
-    const latest = await space.fetch(ceremony.powers, watch);
-    const out = await space.draft('next');
-    const facts = await contributeToPowers({ latest, name, out }, during(watch, say`Contributing to phase 1`));
-    return { files: [{ ...facts, path: out }], contributors: powersContributors(facts) };
-  }
-  const first = await firstKeysOf(space, ceremony, watch);
-  const files = [];
-  for (const [at, keys] of (await fetchKeys(space, first, ceremony, watch)).entries()) {
-    const out = await space.draft(`next-${at}`);
-    const facts = await contributeToKey({ ...keys, name, out }, during(watch, say`Contributing to key ${at + 1} of ${first.keys.length}`));
-    files.push({ ...facts, path: out });
-  }
-  return { files, contributors: allContributors(first, files) };
 }
 
 function workspaceOf(participant: Participant): Workspace {

@@ -1,0 +1,114 @@
+/**
+ * Adds this node's secret to a ceremony whose host invites it. A contribution cannot weaken keys, so it needs no approval.
+ * Invariant: a contribution's code is on disk before the host gets the contribution.
+ */
+import { join } from 'node:path';
+import { z } from 'zod';
+import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
+import { CeremonyClient } from '../../../adapters/http/clients/ceremony.ts';
+import { keySigner } from '../../../adapters/http/request-signature.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { keysId, TURN_MS } from '../../../sharing/ceremony.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import { contributorNameOf, listsCode, OWN_CODES_MAX, type OwnCode, ownCodeSchema, trustsPowers } from '../../../sharing/nodes/ceremony.ts';
+import { withAccount } from '../../../sharing/nodes/plan-effects.ts';
+import { addContribution } from '../../ceremony/contribution.ts';
+import { foreignPowers } from '../../ceremony/errors.ts';
+import { Workspace } from '../../ceremony/workspace.ts';
+import type { Task } from '../../scheduler/task.ts';
+import type { AuthorityContext } from '../context.ts';
+
+/** The limit applies to each host and phase, so one host cannot push out the codes of another's ceremony. */
+const CODES_EACH = 4;
+/** A host that never completes a request must not occupy this node for good. */
+const ATTEMPT_MS = 4 * TURN_MS;
+const RETRY_MS_MAX = 60_000;
+
+const document = 'ceremony-contributions';
+const recordSchema = ownCodeSchema.extend({ host: hexOfLength(20), plan: hexOfLength(32).nullable() });
+const storedSchema = z.object({ version: z.literal(1), contributions: z.array(recordSchema) });
+type Contribution = z.infer<typeof recordSchema>;
+
+export class NodeContributor {
+  readonly task: Task;
+  readonly #context: AuthorityContext;
+  readonly #space: Workspace;
+  /** The inviting hosts, oldest first. A host repeats its invitation until it has the contribution. */
+  readonly #invitations = new Map<Hex, AuthorityCard>();
+  #contributions: Contribution[] = [];
+  #plan: Hex | null = null;
+  #planChanged = new AbortController();
+
+  constructor(context: AuthorityContext) {
+    this.#context = context;
+    this.#space = new Workspace(join(context.home, 'contribution'), context.documents, context.followed);
+    this.task = context.scheduler.repeat('ceremony-contribution-failed', RETRY_MS_MAX, (signal) => this.#run(signal));
+  }
+
+  async load(): Promise<void> {
+    this.#contributions = (await this.#context.documents.load(document, storedSchema))?.contributions ?? [];
+  }
+
+  /** Returns the codes that this node made for a plan. For null, returns all its codes. */
+  codesFor(plan: Hex | null): OwnCode[] {
+    return this.#contributions.filter((own) => plan === null || own.plan === plan).map(({ phase, code }) => ({ phase, code }));
+  }
+
+  /** Sets the running plan. If that changes, the work for the earlier ceremony ends. */
+  follow(plan: Hex | null): void {
+    if (plan === this.#plan) return;
+    this.#plan = plan;
+    this.#invitations.clear();
+    this.#planChanged.abort();
+    this.#planChanged = new AbortController();
+    this.task.wake();
+  }
+
+  invite(host: AuthorityCard, plan: Hex | null): void {
+    if (plan !== this.#plan) return;
+    this.#invitations.set(host.account, host);
+    if (this.task.blockingError === null) this.task.wake();
+  }
+
+  async #run(stopped: AbortSignal): Promise<null> {
+    const [host] = this.#invitations.values();
+    if (host === undefined) {
+      await this.#space.clear();
+      return null;
+    }
+    this.#invitations.delete(host.account);
+    const { signal: planChanged } = this.#planChanged;
+    try {
+      await this.#contribute(host, this.#plan, AbortSignal.any([stopped, planChanged, AbortSignal.timeout(ATTEMPT_MS)]));
+    } catch (error) {
+      // After another contributor's turn, the host invites this node again.
+      if (!planChanged.aborted && !isAppError(error, 'CEREMONY_BUSY')) throw error;
+    }
+    return null;
+  }
+
+  async #contribute(host: AuthorityCard, plan: Hex | null, signal: AbortSignal): Promise<void> {
+    const { followed, keys, log } = this.#context;
+    const { network } = followed;
+    const client = new CeremonyClient(authorityConnection(host, network), keySigner(keys.requestKey), 'node/');
+    const { ceremony: open, isWorking } = await client.info(signal);
+    if (isWorking || open?.replaces !== keysId(network) || open.isClosed || open.isRehearsal) return;
+    const codes = this.codesFor(plan);
+    if (listsCode(open, open.phase, codes)) return;
+    if (open.phase === 2 && !trustsPowers(open, codes)) throw foreignPowers();
+    const name = contributorNameOf(withAccount(network.authorities?.members, keys.account.address)?.name ?? '');
+    const store = ({ phase, code }: OwnCode) => this.#store({ phase, code, host: host.account, plan });
+    const { phase, code } = await addContribution({ open, client, space: this.#space, name, store }, { signal });
+    log({ event: 'ceremony-contributed', data: { phase, code } });
+  }
+
+  async #store(added: Contribution): Promise<void> {
+    const all = [...this.#contributions, added];
+    const outdated = all.filter(({ host, phase }) => host === added.host && phase === added.phase).slice(0, -CODES_EACH);
+    const contributions = all.filter((own) => !outdated.includes(own)).slice(-OWN_CODES_MAX);
+    await this.#context.documents.save(document, storedSchema, { version: 1, contributions });
+    this.#contributions = contributions;
+  }
+}

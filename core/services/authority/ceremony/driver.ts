@@ -1,0 +1,99 @@
+/**
+ * Leads an approved ceremony at its proposer: begins it, closes each phase when all nodes have contributed, and publishes the market.
+ * Each run reads the next step from the host's stored state, so a restart loses only the running computation.
+ */
+import { nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { sleep, unlessAborted } from '../../../adapters/system/polling.ts';
+import type { Hosted, Progress } from '../../../sharing/ceremony.ts';
+import { networkFileHash, signNetworkFile } from '../../../sharing/network-file.ts';
+import { awaitedNodes } from '../../../sharing/nodes/ceremony.ts';
+import { stepSupport } from '../../../sharing/nodes/plan.ts';
+import { sharedContentOf } from '../../../sharing/nodes/plan-effects.ts';
+import { proposerOf } from '../../../sharing/nodes/plan-words.ts';
+import { deployKeys, marketWithKeys } from '../../ceremony/market.ts';
+import type { Task } from '../../scheduler/task.ts';
+import type { AuthorityContext } from '../context.ts';
+import { shortCall } from '../plans/state.ts';
+import type { PlanStore, StoredPlan } from '../plans/store.ts';
+import type { Signatures } from '../signatures.ts';
+import type { CeremonyHost } from './host.ts';
+import { runningCeremony } from './plans.ts';
+import type { NodeReports } from './reports.ts';
+
+const POLL_MS = 500;
+const RETRY_MS_MAX = 60_000;
+
+export interface CeremonyParts {
+  readonly store: PlanStore;
+  readonly signatures: Signatures;
+  readonly host: CeremonyHost;
+  readonly reports: NodeReports;
+}
+
+export class CeremonyDriver {
+  readonly task: Task;
+  /** The companies that did not sign at the last attempt. */
+  unsigned: string[] = [];
+  readonly #context: AuthorityContext;
+  readonly #parts: CeremonyParts;
+
+  constructor(context: AuthorityContext, parts: CeremonyParts) {
+    this.#context = context;
+    this.#parts = parts;
+    this.task = context.scheduler.repeat('ceremony-not-hosted', RETRY_MS_MAX, async (signal) => {
+      await this.#advance(signal);
+      return null;
+    });
+  }
+
+  get #ownPlan(): StoredPlan | undefined {
+    const stored = runningCeremony(this.#context, this.#parts.store);
+    return stored?.effects.plan.proposer === this.#context.keys.account.address ? stored : undefined;
+  }
+
+  async #advance(signal: AbortSignal): Promise<void> {
+    const { host, reports } = this.#parts;
+    const stored = this.#ownPlan;
+    if (host.plan !== null && host.plan !== stored?.id) await host.cancel();
+    if (stored === undefined) return;
+    const { ceremony: hosted, busyUntilMs, isWorking } = host.info();
+    if (isWorking) return;
+    if (hosted === null || host.plan !== stored.id) {
+      this.unsigned = [];
+      const beginning = { powers: stored.effects.plan.ceremony?.powers ?? null, isRehearsal: false, plan: stored.id };
+      return this.#complete(stored, () => host.begin(beginning), signal);
+    }
+    if (hosted.isClosed) return this.#publish(stored, hosted, signal);
+    // A member may contribute too, and may finish a turn that has begun.
+    if (busyUntilMs !== null || awaitedNodes(hosted, reports.nodes(stored.id)).length > 0) return;
+    await this.#complete(stored, () => host.close(hosted.phase), signal);
+  }
+
+  /** Waits for a step of the host, or cancels it if the plan ends first. */
+  async #complete(stored: StoredPlan, step: () => Progress, signal: AbortSignal): Promise<void> {
+    while (step() !== null) {
+      await sleep(POLL_MS, { signal });
+      signal.throwIfAborted();
+      if (this.#ownPlan !== stored) return this.#parts.host.cancel();
+    }
+  }
+
+  async #publish(stored: StoredPlan, hosted: Hosted, signal: AbortSignal): Promise<void> {
+    const { followed, provider, keys } = this.#context;
+    const { host, signatures } = this.#parts;
+    const market = marketWithKeys(followed.network, hosted, host.outcome());
+    if (host.deployed === undefined)
+      await host.keepDeployed(await unlessAborted(deployKeys(provider, keys.account.privateKey, followed.network, market), signal));
+    const present = sharedContentOf(followed.text);
+    const contracts = { ...present.contracts, markets: [...present.contracts.markets, { ...market, ...host.deployed }] };
+    const text = signNetworkFile({ ...present, serial: present.serial + 1, contracts }, keys.requestKey.privateKey);
+    const effect = nameEffect(present.authorities.contract, networkFileHash(followed.text), networkFileHash(text));
+    const call = await shortCall(this.#context, effect);
+    const support = stepSupport(stored.id, text);
+    const own = { name: proposerOf(stored.effects), account: keys.account.address };
+    if ((await signatures.consider(call, support, own, [])) !== 'approved') return;
+    const { isMade, missing } = await signatures.collect(call, support);
+    this.unsigned = missing;
+    if (isMade) await unlessAborted(signatures.complete(call), signal);
+  }
+}

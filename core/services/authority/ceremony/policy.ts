@@ -1,0 +1,78 @@
+/**
+ * Decides what an approved ceremony lets this authority sign without asking again: one market that differs only in its keys.
+ * The policy also guards every other signature of a network file.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { argumentsOf, isSameEffect, nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { say } from '../../../base/sentence.ts';
+import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
+import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
+import { fulfilsPlan } from '../../../sharing/nodes/ceremony.ts';
+import { readStepSupport } from '../../../sharing/nodes/plan.ts';
+import { sharedContentOf } from '../../../sharing/nodes/plan-effects.ts';
+import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
+import type { AuthorityContext } from '../context.ts';
+import { changesOnly } from '../file-change.ts';
+import { hasGenuineMarket, type KeysCheck, provingKeysOf } from '../network-file-policy.ts';
+import { readStep } from '../plans/state.ts';
+import { type CallPolicy, callRefused } from '../signatures.ts';
+import type { CeremonyParts } from './driver.ts';
+import { runningCeremony } from './plans.ts';
+
+const notNext = { kind: 'refuse', reason: say`it is not the next step of the approved change` } as const;
+
+/** Add this policy before that of the other plans. */
+export function ceremonyPolicy(context: AuthorityContext, { store, reports }: CeremonyParts, checkKeys: KeysCheck): CallPolicy {
+  const { followed, provider, clock } = context;
+  return {
+    async rule(call, support, { blockSeconds }) {
+      const named = readStepSupport(support);
+      const stored = runningCeremony(context, store);
+      if (stored === undefined || stored.id !== named?.id) return null;
+      const { plan, start } = stored.effects;
+      const { step, file } = await readStep(context, stored.effects);
+      // A signature expires soon, so that it does not outlast a ceremony that is given up.
+      if (step.kind !== 'ceremony' || call.until > Math.max(blockSeconds, clock.nowMs() / 1000) + 2 * ATTEMPT_SECONDS) return notNext;
+      if (!isSameEffect(call, nameEffect(start.authorities.contract, networkFileHash(file), networkFileHash(named.file)))) return notNext;
+      const next = readNetworkFile(named.file).network;
+      const market = next.markets.at(-1);
+      if (market?.ceremony === undefined || !addsOnlyKeys(file, named.file, market)) return notNext;
+      const nodes = reports.nodes(stored.id);
+      if (nodes.some(({ report }) => report === undefined)) return { kind: 'wait' };
+      if (!fulfilsPlan(market.ceremony, plan.ceremony?.powers ?? null, nodes))
+        return { kind: 'refuse', reason: say`its proving keys lack the contribution of a node, or start from another file` };
+      const keys = await checkKeys(followed.network, next);
+      if (keys.kind !== 'ask') return keys;
+      return (await hasGenuineMarket(provider, next)) ? { kind: 'sign' } : notNext;
+    },
+    beforeSigning: (call, support) => requireCheckedKeys(context, checkKeys, call, support),
+  };
+}
+
+function addsOnlyKeys(file: string, text: string, { address, verifier, circuits, ceremony }: TradeMarket): boolean {
+  const { contracts } = sharedContentOf(file);
+  const market = { ...(readNetworkFile(file).network.markets.at(-1) as TradeMarket), address, verifier, circuits, ceremony };
+  return changesOnly(file, text, { contracts: { ...contracts, markets: [...contracts.markets, market] } });
+}
+
+/** Refuses a network file with keys that this authority does not accept. Some calls are signed without a ruling, but none without this. */
+export async function requireCheckedKeys(
+  { followed: { network: known } }: { readonly followed: Pick<AuthorityContext['followed'], 'network'> },
+  checkKeys: KeysCheck,
+  call: AuthoritiesCall,
+  support = '',
+): Promise<void> {
+  const [, hash] = argumentsOf(call, 'authorities', known.authorities?.contract, 'name') ?? [];
+  if (hash === undefined) return;
+  const text = readStepSupport(support)?.file ?? support;
+  if (text === '' || networkFileHash(text) !== hash)
+    throw callRefused(say`the proposed network file is missing or is not based on the current network file`);
+  const next = readNetworkFile(text).network;
+  for (const [position, market] of next.markets.entries()) {
+    const present = known.markets[position] ?? known.markets.at(-1);
+    if (present !== undefined && isDeepStrictEqual(provingKeysOf(present), provingKeysOf(market))) continue;
+    const ruling = await checkKeys(known, { ...next, markets: [market] });
+    if (ruling.kind === 'refuse') throw callRefused(ruling.reason);
+    if (ruling.kind === 'wait') throw callRefused(say`its proving keys are still being checked`);
+  }
+}

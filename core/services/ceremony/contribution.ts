@@ -1,0 +1,68 @@
+/** Makes one contribution to a ceremony, for a member or a node. */
+import { contribute as contributeToKey, contributeToPowers } from '../../adapters/ceremony/ceremony.ts';
+import type { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
+import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { type CeremonyWatch, type Contributor, type Hosted, turnSchema } from '../../sharing/ceremony.ts';
+import { allContributors, fetchKeys, requireListed } from './checks.ts';
+import { ceremonyNotOpen } from './errors.ts';
+import { firstKeysOf, powersContributors } from './first-keys.ts';
+import { during, type Workspace } from './workspace.ts';
+
+interface Contributing {
+  readonly open: Hosted;
+  readonly client: CeremonyClient;
+  readonly space: Workspace;
+  readonly name: string;
+  /** Runs before the upload, so that the contributor recognises its contribution after a crash. */
+  store(own: Contributor): Promise<void>;
+}
+
+/** Returns once the host has accepted the contribution. @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*` */
+export async function addContribution({ open, client, space, name, store }: Contributing, watch: CeremonyWatch): Promise<Contributor> {
+  if (open.isClosed) throw ceremonyNotOpen();
+  // Computing the first keys can take minutes, and nobody else can contribute during a turn.
+  if (open.phase === 2) await firstKeysOf(space, open, watch);
+  const { token, ceremony } = await client.post('turn', turnSchema);
+  try {
+    // A dishonest host could announce phase 2 but hand out the files of phase 1. Phase 2 would then lack this secret.
+    if (ceremony.phase !== open.phase) throw ceremonyNotOpen();
+    const { files, contributors } = await addSecret(space, { ...ceremony, isRehearsal: open.isRehearsal }, name, watch);
+    requireListed(contributors.slice(0, -1), ceremony.contributors);
+    const own = contributors.at(-1) as Contributor;
+    await store(own);
+    await client.upload(token, files, watch);
+    await client.complete('contribute', { files: files.map(({ sha256, bytes }) => ({ sha256, bytes })) }, watch);
+    return own;
+  } catch (error) {
+    // Give up the turn. If this request fails, ignore the failure, because the turn also expires by itself.
+    await client.complete('release').catch((failure: unknown) => isAppError(failure) || Promise.reject(failure));
+    throw error;
+  } finally {
+    await space.clear();
+  }
+}
+
+/** Checks the ceremony's latest files, and mixes a new random secret into them. */
+async function addSecret(
+  space: Workspace,
+  ceremony: Hosted,
+  name: string,
+  watch: CeremonyWatch,
+): Promise<{ files: ArtifactFile[]; contributors: Contributor[] }> {
+  if (ceremony.phase === 1) {
+    const latest = await space.fetch(ceremony.powers, watch);
+    const out = await space.draft('next');
+    const facts = await contributeToPowers({ latest, name, out }, during(watch, say`Contributing to phase 1`));
+    return { files: [{ ...facts, path: out }], contributors: powersContributors(facts) };
+  }
+  const first = await firstKeysOf(space, ceremony, watch);
+  const files = [];
+  for (const [at, keys] of (await fetchKeys(space, first, ceremony, watch)).entries()) {
+    const out = await space.draft(`next-${at}`);
+    const facts = await contributeToKey({ ...keys, name, out }, during(watch, say`Contributing to key ${at + 1} of ${first.keys.length}`));
+    files.push({ ...facts, path: out });
+  }
+  return { files, contributors: allContributors(first, files) };
+}

@@ -1,0 +1,40 @@
+/** Makes the market that uses a ceremony's keys. */
+import { deployNextMarket } from '../../adapters/chain/contract-deployment.ts';
+import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import { assert } from '../../base/assert.ts';
+import { marketCircuits } from '../../proofs/conditions/statements.ts';
+import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
+import type { Ceremony, Hosted, Outcome } from '../../sharing/ceremony.ts';
+import type { Network, TradeMarket } from '../../sharing/network-file.ts';
+
+export type MarketContracts = Pick<TradeMarket, 'address' | 'verifier'>;
+
+/** Returns the newest market with the ceremony's keys. It needs the contracts from {@link deployKeys}. */
+export function marketWithKeys(network: Network, { powers, contributors, keys }: Hosted, outcome: Outcome): TradeMarket {
+  const newest = network.markets.at(-1) as TradeMarket;
+  const ceremony: Ceremony = { powers, contributors, transcripts: {} };
+  const circuits: TradeMarket['circuits'] = {};
+  for (const [at, name] of marketCircuits.entries()) {
+    const present = newest.circuits[name];
+    const made = outcome[at];
+    const provingKey = keys[at];
+    assert(present !== undefined && made !== undefined && provingKey !== undefined, 'a ceremony must have a key for each circuit');
+    circuits[name] = { ...present, provingKey, verifyingKey: parseVerifyingKey(made.verifyingKey) };
+    ceremony.transcripts[name] = made.transcript;
+  }
+  return { ...newest, circuits, ceremony };
+}
+
+/** Deploys a market and its verifier. @throws AppError `CHAIN_*` */
+export async function deployKeys(
+  provider: ChainProvider,
+  deployerKey: Uint8Array,
+  { chain, contracts }: Network,
+  { circuits, proxies, threshold }: TradeMarket,
+): Promise<MarketContracts> {
+  const verifyingKeys = Object.fromEntries(marketCircuits.map((name) => [name, parseVerifyingKey(circuits[name]?.verifyingKey)]));
+  const deployer = { provider, deployerKey, confirmations: chain.confirmations };
+  const accounts = proxies.map(({ account }) => account);
+  const deployed = await deployNextMarket({ ...deployer, proxies: accounts, threshold, verifyingKeys }, contracts);
+  return { address: deployed.tradeMarket, verifier: deployed.groth16Verifier };
+}

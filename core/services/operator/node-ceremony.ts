@@ -1,0 +1,71 @@
+/** Lets an operator propose a ceremony among the nodes, or give it up. The authorities hold it (core/services/authority/ceremony). */
+import type { z } from 'zod';
+import { checkPowers } from '../../adapters/ceremony/ceremony.ts';
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
+import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { type CeremonyWatch, ceremonyFile } from '../../sharing/ceremony.ts';
+import { ceremonyResponseSchema, givenUpSchema } from '../../sharing/nodes/ceremony.ts';
+import { planInvalid } from '../../sharing/nodes/plan.ts';
+import type { PlanProgress } from '../../sharing/nodes/plan-progress.ts';
+import { hasJoined } from '../authority/home.ts';
+import { fileInvalid, nodesTooOld } from '../ceremony/errors.ts';
+import { during } from '../ceremony/workspace.ts';
+import { ownNodeCard } from '../company/node-folder.ts';
+import { companyNetwork } from '../network/renewal.ts';
+import { measured } from './ceremony.ts';
+
+/**
+ * Returns null if these companies have held their ceremony. Safe to repeat.
+ * @throws AppError `CEREMONY_*`, `PLAN_*`, `FILE_NOT_READABLE`, `CHAIN_*`, `SERVICE_*`
+ */
+export async function proposeNodeCeremony(
+  home: string,
+  authority: AuthorityOperatorClient,
+  { path, again }: { readonly path?: string | undefined; readonly again: boolean },
+  watch: CeremonyWatch,
+): Promise<PlanProgress | null> {
+  await requireNodes(home);
+  const file = path === undefined ? null : await publicFileAt(path, watch);
+  const request = { powers: file && ceremonyFile.parse(file), again };
+  const propose = (isUploaded: boolean) => post(home, authority, 'plan', ceremonyResponseSchema, { ...request, isUploaded });
+  const { progress, token } = await propose(false);
+  if (file === null || token === undefined) return progress;
+  await new CeremonyClient(authority.connection).upload(token, [file], watch);
+  return (await propose(true)).progress;
+}
+
+export async function giveUpNodeCeremony(home: string, authority: AuthorityOperatorClient): Promise<{ wasOpen: boolean }> {
+  await requireNodes(home);
+  return post(home, authority, 'give-up', givenUpSchema, {});
+}
+
+async function post<Value>(home: string, own: AuthorityOperatorClient, route: string, schema: z.ZodType<Value>, value: object) {
+  const request = { method: 'POST', path: `/v3/ceremony/${route}`, value, signer: own.signer, isSlow: true };
+  try {
+    return await own.connection.requestJson(request, schema);
+  } catch (error) {
+    // The node was not restarted after the update.
+    if (isAppError(error, 'NOT_FOUND')) throw nodesTooOld((await ownNodeCard(home)).authority.name);
+    throw error;
+  }
+}
+
+async function requireNodes(home: string): Promise<void> {
+  if (!hasJoined(home)) throw planInvalid(say`This node belongs to no network yet. A company of the network must add it.`);
+  if ((await companyNetwork(home)).network.nodes !== undefined) return;
+  throw new AppError('CEREMONY_NEEDS_NODES', {
+    what: 'This network does not consist of the nodes of several companies.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Hold a ceremony among the members, in the app or with `vouchsafe ceremony begin`.',
+  });
+}
+
+async function publicFileAt(path: string, watch: CeremonyWatch): Promise<ArtifactFile> {
+  const file = await measured(path);
+  const { isPublic } = await checkPowers({ powers: path }, during(watch, say`Checking phase 1`));
+  if (!isPublic) throw fileInvalid(say`This phase 1 file comes from another ceremony. It is not a public file.`);
+  return { ...file, path };
+}

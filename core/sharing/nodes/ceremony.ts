@@ -1,0 +1,106 @@
+/** The messages and rules of a ceremony among nodes (docs/spec/proving.md, "A ceremony among nodes"). */
+import { z } from 'zod';
+import type { Hex } from '../../base/bytes.ts';
+import { authoritiesMax, networkNameMax } from '../../base/limits.ts';
+import { localizedTextShape } from '../../base/localized-text-shape.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import {
+  type Ceremony,
+  type CeremonyFile,
+  CONTRIBUTOR_DIGITS_MAX,
+  CONTRIBUTOR_NAME_MAX,
+  ceremonyFile,
+  contributorName,
+  contributorSchema,
+  type Hosted,
+  hostedSchema,
+  usesPublicFile,
+} from '../ceremony.ts';
+import { hexOfLength } from '../enrolment.ts';
+import { planProgressSchema } from './plan-progress.ts';
+
+export const OWN_CODES_MAX = 128;
+
+export const ownCodeSchema = contributorSchema.omit({ name: true });
+export type OwnCode = z.infer<typeof ownCodeSchema>;
+
+/** `POST /v3/ceremony/plan`, signed by the operator. `powers` is a public file. */
+export const ceremonyRequestSchema = z.strictObject({ powers: ceremonyFile.nullable(), again: z.boolean(), isUploaded: z.boolean() });
+export type CeremonyRequest = z.infer<typeof ceremonyRequestSchema>;
+/** A `token` asks for the upload of the file. Otherwise `progress` is null if these companies have held their ceremony. */
+export const ceremonyResponseSchema = z.object({ progress: planProgressSchema.nullable(), token: hexOfLength(32).optional() });
+export type CeremonyResponse = z.infer<typeof ceremonyResponseSchema>;
+export const givenUpSchema = z.object({ wasOpen: z.boolean() });
+
+/** `POST /v3/ceremony/report`, signed by an authority. `plan` is null for a ceremony that an operator began without one. */
+export const reportRequestSchema = z.object({ plan: hexOfLength(32).nullable(), isInvited: z.boolean() });
+export type ReportRequest = z.infer<typeof reportRequestSchema>;
+export const reportSchema = z.object({
+  codes: z.array(ownCodeSchema).max(OWN_CODES_MAX),
+  /** The plans that were given up. */
+  givenUp: z.array(hexOfLength(32)).max(128),
+  hosted: hostedSchema.nullable(),
+  /** The companies whose signature the host is waiting for. */
+  unsigned: z.array(z.string().max(networkNameMax)).max(authoritiesMax),
+  error: localizedTextShape(z.string().max(2000), 5).nullable(),
+});
+export type Report = z.infer<typeof reportSchema>;
+
+/** What an authority knows of one company's node. */
+export interface NodeState {
+  readonly name: string;
+  readonly account: Hex;
+  /** The last report. It stays while the node does not answer. */
+  readonly report?: Report | undefined;
+  readonly failure?: Sentence | undefined;
+  readonly isTooOld?: boolean;
+}
+
+type Contributions = Pick<Ceremony, 'contributors'>;
+
+export function listsCode({ contributors }: Contributions, phase: 1 | 2, codes: readonly OwnCode[]): boolean {
+  return contributors.some((listed) => listed.phase === phase && codes.some((own) => own.phase === phase && own.code === listed.code));
+}
+
+/** Whether a finished phase 1 is a public file, or lists one of the codes. */
+export function trustsPowers(ceremony: Contributions, codes: readonly OwnCode[]): boolean {
+  return usesPublicFile(ceremony) || listsCode(ceremony, 1, codes);
+}
+
+/** Whether the keys list a node's contribution to each phase that needs one. Only the full check shows that the list is true. */
+export function listsNode(ceremony: Contributions, codes: readonly OwnCode[]): boolean {
+  return trustsPowers(ceremony, codes) && listsCode(ceremony, 2, codes);
+}
+
+/** Whether the keys are those that the operators approved: with the planned phase 1, and with the contributions of every node. */
+export function fulfilsPlan(ceremony: Omit<Ceremony, 'transcripts'>, powers: CeremonyFile | null, nodes: readonly NodeState[]): boolean {
+  const publicFile = usesPublicFile(ceremony) ? ceremony.powers : null;
+  return publicFile?.sha256 === powers?.sha256 && nodes.every(({ report }) => listsNode(ceremony, report?.codes ?? []));
+}
+
+/** Returns the nodes that have not contributed to the open phase. */
+export function awaitedNodes(hosted: Hosted, nodes: readonly NodeState[]): NodeState[] {
+  return nodes.filter(({ report }) => !listsCode(hosted, hosted.phase, report?.codes ?? []));
+}
+
+export function namesOf(nodes: readonly NodeState[]): string {
+  return nodes.map(({ name }) => name).join(', ');
+}
+
+/** Says how far an approved ceremony has come, and whom it waits for. */
+export function ceremonyStep({ name, report }: NodeState, nodes: readonly NodeState[]): Sentence {
+  if (!report?.hosted) return say`The ceremony waits for its host, ${name}.`;
+  const { hosted, unsigned } = report;
+  const awaited = awaitedNodes(hosted, nodes);
+  if (awaited.length > 0) return say`Phase ${hosted.phase} of the ceremony waits for these nodes: ${namesOf(awaited)}.`;
+  if (hosted.phase === 1) return say`${name} is preparing phase 2 of the ceremony. That can take over an hour.`;
+  if (unsigned.length === 0) return say`${name} is opening a market with the new keys.`;
+  return say`These nodes have yet to check and sign the new keys: ${unsigned.join(', ')}.`;
+}
+
+/** Shortens a company's name to one that the list of contributors allows. */
+export function contributorNameOf(company: string): string {
+  let digits = 0;
+  const plain = company.replaceAll('"', "'").replaceAll(/\p{N}/gu, (digit) => (++digits > CONTRIBUTOR_DIGITS_MAX ? '' : digit));
+  return contributorName.safeParse(plain.slice(0, CONTRIBUTOR_NAME_MAX).toWellFormed().trim()).data ?? 'A company';
+}

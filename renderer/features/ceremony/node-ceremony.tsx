@@ -1,0 +1,39 @@
+/** Shows a ceremony that the companies' nodes hold, and lets the operator give it up. */
+import { useState } from 'react';
+import { type PlanProgress, planStep } from '../../../core/sharing/nodes/plan-progress.ts';
+import { useAction } from '../../api/client.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Button, Card, ConfirmDialog, Notice, Row, Stack, Text } from '../../ui/index.ts';
+
+export function NodeCeremony({ networkId, progress }: { readonly networkId: string; readonly progress: PlanProgress }) {
+  const t = useTexts('ceremony');
+  const inWords = useLocalizedText();
+  const givingUp = useAction('ownNetwork.giveUpCeremony');
+  const [isAsked, setAsked] = useState(false);
+  return (
+    <Card title={t('nodes')}>
+      <Stack gap={3}>
+        <Text>{inWords(planStep(progress))}</Text>
+        {progress.error !== null && (
+          <Notice kind="warning" title={t('nodes.delayed')}>
+            {inWords(progress.error)}
+          </Notice>
+        )}
+        <Text tone="quiet">{t('nodes.text')}</Text>
+        <Row>
+          <Button onPress={() => setAsked(true)}>{t('giveUp')}</Button>
+        </Row>
+      </Stack>
+      <ConfirmDialog
+        isOpen={isAsked}
+        onClose={() => setAsked(false)}
+        title={t('giveUp')}
+        confirmLabel={t('giveUp')}
+        danger
+        onConfirm={() => givingUp.run({ networkId })}
+      >
+        {t('giveUp.text')}
+      </ConfirmDialog>
+    </Card>
+  );
+}
