@@ -306,6 +306,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'file.choose': { kind: 'data' },
   'file.saveStatement': { format: 'csv', statement: { language: 'en', title: 'May', notes: [], columns: [], rows: [], total: null } },
   'file.sample': {},
+  'clock.show': {},
+  'clock.confirm': {},
   'file.watched': { name: 'a.csv' },
   'file.readNetwork': { file },
   'file.readValidator': { file },
