@@ -214,7 +214,7 @@ function deleteEndedDaily(scheduler: ServiceScheduler, holders: readonly { delet
   const deleteEnded = async () => void (await mapConcurrently(holders, 1, (holder) => holder.deleteEnded()));
   const onFailure = (error: unknown) =>
     failureLog(log, isAppError(error, 'CHAIN_UNREACHABLE') ? 'chain-unreachable' : 'request-failed', { service: 'proxy' })(error);
-  scheduler.repeat('deletion-failed', deletionMs, deleteEnded, { onFailure, isInterruptible: true });
+  scheduler.repeat('deletion-failed', deletionMs, deleteEnded, { onFailure, isInterruptible: true }).start();
 }
 
 async function addProxy(

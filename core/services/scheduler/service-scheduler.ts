@@ -64,7 +64,7 @@ export class ServiceScheduler extends Scheduler {
 
   start(): this {
     this.#isStarted = true;
-    for (const task of this.tasks) task.start();
+    for (const task of this.tasks) if (!task.isActive) task.start();
     return this;
   }
 
