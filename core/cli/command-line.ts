@@ -1,6 +1,5 @@
 /** Assembles and runs the command line. */
 
-import { webhookCommand } from './hosting/webhook-commands.ts';
 import { Command, CommanderError } from 'commander';
 import { preventCoreFiles } from '../adapters/system/core-files.ts';
 import { release } from '../base/release.ts';
@@ -14,6 +13,7 @@ import { groupCommands } from './help.ts';
 import { expandHomeFolder } from './home-folder.ts';
 import { clockCommand } from './hosting/clock-commands.ts';
 import { serviceCommands } from './hosting/service-commands.ts';
+import { webhookCommand } from './hosting/webhook-commands.ts';
 import { completeIds } from './id-prefixes.ts';
 import { invocation, type Terminal, withTerminal } from './invocation.ts';
 import type { CommandName } from './json-fields.ts';

@@ -3,8 +3,6 @@
  * An action that still needs the approval of other companies fails with `AUTHORITIES_WAITING`. Its proposal stays open.
  */
 
-import { networkHealthView } from './network-health.ts';
-import { operatorWebhookOperations } from './webhook.ts';
 import { z } from 'zod';
 import { authoritiesMax } from '../base/limits.ts';
 import { isVisibleName } from '../base/names.ts';
@@ -13,6 +11,7 @@ import { currencyCode, moneyText, rateChange, ratesSchema } from '../sharing/rat
 import { noteLengthMax } from '../sharing/settlement.ts';
 import { authorityAddresses, foundingOperations } from './founding.ts';
 import { ceremonyView } from './network.ts';
+import { networkHealthView } from './network-health.ts';
 import { nodeStatusView } from './node-status.ts';
 import { noWindow, operator } from './operation.ts';
 import * as views from './operator-views.ts';
@@ -34,6 +33,7 @@ import {
 } from './shapes.ts';
 import { letterheadChange, letterheadView, monthText, owedWei, settledMonthView, settlementView } from './statements.ts';
 import { quotaSettings } from './unattended.ts';
+import { operatorWebhookOperations } from './webhook.ts';
 
 const blockRef = z.strictObject({ number: z.int().min(0) });
 const applicationRef = z.strictObject({ applicationId: applicationIdText });

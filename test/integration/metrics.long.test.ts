@@ -1,9 +1,11 @@
 /** Checks the metrics page and the example alerts with promtool. On Debian: apt-get install prometheus. */
 import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { startOwnProcess } from '../../core/adapters/system/own-process.ts';
 import { ready, stopService } from '../../core/demo/service-processes.ts';
+import { changeQuotas } from '../../core/services/hosting/quotas.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import { withFolder } from '../kit/ledger-network.ts';
 import { readProjectFile } from '../tidy/project.ts';
@@ -49,6 +51,12 @@ test('promtool accepts the alerts and the metrics page, and the page has every m
         expect(page).toContain(`# TYPE ${name} `);
       expect(page).toContain('vouchsafe_stored_bytes{home="proxy-1"} 0');
       expect(page).toContain('vouchsafe_missing_copies{home="proxy-1"} 0');
+      expect(page).toContain('vouchsafe_finding{home="pkg",code="backup-missing",severity="warning",company=""} 1');
+      const scrape = async () => (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+      const patiently = { timeout: 120_000, interval: 1000 };
+      await expect.poll(scrape, patiently).toContain('vouchsafe_trading_possible{home="pkg"} 1');
+      await changeQuotas(join(home, 'proxy-1'), { totalBytesMax: 1e6 });
+      await expect.poll(scrape, patiently).toMatch(/code="storage-full".*vouchsafe_trading_possible\{home="pkg"\} 0/s);
       expect(page).toContain('vouchsafe_home_bytes{home="pkg"}');
     } finally {
       await stopService(child);

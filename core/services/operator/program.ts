@@ -1,6 +1,5 @@
 /** An operator's program. It handles the table in core/operations/operator.ts, for the app and for commands. */
 
-import { webhookAt } from './webhook.ts';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
@@ -31,6 +30,7 @@ import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
 import { networkIn } from '../network/renewal.ts';
 import type { NetworkOperator, OperatedApplication } from './operator.ts';
 import { viewOfProposal, withReason } from './proposals.ts';
+import { webhookAt } from './webhook.ts';
 
 const BLOCKS_PER_PAGE = 50;
 /** The number of points in the charts of throughput and latency. */
