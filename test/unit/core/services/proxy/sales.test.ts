@@ -293,8 +293,10 @@ describe('a proxy', () => {
       setOffer(trade, dataset, asked, 'sold', trade.now + 7n * DAY);
       trade.now += 1n;
     };
+    const deadline = trade.now;
     await service.stop();
     service = await start();
+    await expect.poll(() => trade.now).toBeGreaterThan(deadline);
     trade.afterOffer = () => undefined;
     const buyer = await world.proxyClient(service.url, asked.buyer);
     expect(await codeOf(buyer.saleFragment(offerIdOf()))).toBe('no error');
