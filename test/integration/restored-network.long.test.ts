@@ -1,16 +1,22 @@
-/** One story of a network that is restored three times (docs/spec/reconciliation.md). */
-import { readFileSync, rmSync } from 'node:fs';
+/** One story of a network that is restored several times (docs/spec/reconciliation.md). */
+
+import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { waitUntilIncluded } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
+import { type Hex } from '../../core/base/bytes.ts';
+import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
+import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { changeProxies } from '../../core/services/operator/changes/proxies.ts';
+import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { deliveryIn } from '../../core/sharing/listings/delivery.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
 import { lock, type RestorableNetwork, type RunningMember, STARTING_WEI, startRestorableNetwork } from '../kit/restorable-network.ts';
+import { writeReadings } from '../kit/trade-network.ts';
 import { memberAt } from '../kit/typing-member.ts';
 
 const HOUR_MS = 3_600_000;
@@ -105,6 +111,14 @@ test('lost records, offers and purchases are repeated and paid once, and stops a
   const later = await buyer.call('requirement.publish', asking);
   const { number } = await owner.call('delegate.add', { name: 'gateway', workingBalance: terms.price });
   await owner.call('delegate.change', { number, workingBalance: terms.price });
+  await owner.call('naming.request', { name: 'Press Works', pseudonyms: [0], delegates: [] });
+  await (await openOwnAuthority(net.home, lock)).decideName({
+    applicationId: owner.applicationId,
+    name: 'Press Works',
+    outcome: 'confirm',
+    reason: '',
+  });
+  await soon(() => owner.call('naming.list', {})).toMatchObject([{ state: 'confirmed' }]);
   newcomer = await net.join('newcomer', entityRoles.consumer);
   await Promise.all([owner.stop(), buyer.stop()]);
   const lost = await net.restore();
@@ -137,6 +151,9 @@ test('a member who joined after the backup is enrolled again after a new approva
   await net.admit(newcomer.address);
   expect(await newcomerTypes('network', 'reconcile')).toMatchObject({ state: 'done', problem: null });
   expect(await newcomerTypes('identity', 'renew')).toMatchObject({ pseudonyms: [{ address: newcomer.address, revoked: false }] });
+  await newcomer.start();
+  await soon(() => newcomer.call('person.confirmed', { refresh: true })).toMatchObject([{ name: 'Press Works' }]);
+  await newcomer.stop();
 });
 
 test('running programs go back from a lost market only with consent', async () => {
@@ -189,4 +206,55 @@ test('replays before the members return pay nothing twice, and a stopped subscri
   expect(rowsInTable()).toBe(28);
   await buyer.stop();
   expect((await vouchsafe(['network', 'reconcile', '--home', buyer.home], lock)).output).toContain('Received but unpaid: 1');
+});
+
+test('a period that the retention has deleted is deleted again', async () => {
+  const deletions = () => net.events.filter((event) => event === 'dataset-deleted').length;
+  await net.backUp();
+  await owner.call('feed.change', { name: 'press', keepDays: 1 });
+  net.skip(48 * HOUR_MS);
+  await net.admit(owner.address);
+  // The storage nodes keep the paid periods for their buyer.
+  await soon(deletions).toBe(3);
+  await soon(async () => (await owner.call('outbox.list', {})).length).toBe(0);
+  await net.restore();
+  await soon(deletions).toBe(3);
+  await owner.stop();
+});
+
+test('a buyer refuses other data under the id of an offer that it has received', async () => {
+  await buyer.start();
+  const claims = [{ fact: 'values', atLeast: '1' }];
+  const words = { version: 2 as const, keywords: [], slots: [{ asks: 'temperature', kind: 'number' as const, unit: '', claims }] };
+  const { requestId } = await buyer.call('requirement.publish', {
+    words,
+    price: terms.price,
+    days: 5,
+    exclusiveDays: 0,
+    checkOnDelivery: true,
+    pseudonymIndex: 0,
+  });
+  const cheat = await net.join('cheat', entityRoles.owner);
+  const offer = async (first: number) => {
+    const home = await cheat.open();
+    const withFixedSalt = new Proxy(home, {
+      get: (target, name) =>
+        name === 'random' ? { bytes: (length: number) => new Uint8Array(length).fill(7) } : Reflect.get(target, name),
+    });
+    const { datasetId } = await importTable(withFixedSalt, writeReadings(join(net.folder, 'cheat.csv'), 10, first), { pseudonymIndex: 0 });
+    await advanceTable(home, datasetId);
+    const { offerId } = await draftSale(home, requestId as Hex, datasetId);
+    await advanceSale(home, offerId).finally(() => home.close());
+    return offerId;
+  };
+  cpSync(cheat.home, `${cheat.home}.copy`, { recursive: true });
+  await net.backUp();
+  const offerId = await offer(20);
+  await buyer.call('purchase.accept', { offerId });
+  await net.restore();
+  await soon(async () => (await viewOf(buyer)).unpaid.map((unpaid) => unpaid.offerId)).toContain(offerId);
+  rmSync(cheat.home, { recursive: true });
+  cpSync(`${cheat.home}.copy`, cheat.home, { recursive: true });
+  expect(await offer(50)).toBe(offerId);
+  await expect(buyer.call('purchase.accept', { offerId })).rejects.toMatchObject({ code: 'OFFER_OTHER_DATA' });
 });

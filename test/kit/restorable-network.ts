@@ -1,4 +1,5 @@
 /** A network with a verified chain that a test can back up and restore, and members whose programs keep running. */
+
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +10,7 @@ import { type Hex } from '../../core/base/bytes.ts';
 import { type Timers } from '../../core/base/ports.ts';
 import { english } from '../../core/base/sentence.ts';
 import { startService } from '../../core/services/launch/service-home.ts';
-import { createParticipant } from '../../core/services/member/home/participant-home.ts';
+import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { type Call, type MemberEvents } from '../../core/services/member/member.ts';
 import { KeptProgram } from '../../core/services/member/running/kept-program.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
@@ -48,10 +49,13 @@ export async function startRestorableNetwork() {
   const provider = new ChainProvider([rpcUrl], network.chain.chainId);
   const running: { stop(): Promise<void> }[] = [created.validator];
   const members: { stop(): Promise<void> }[] = [];
+  /** What the services have logged since their start. */
+  const events: string[] = [];
   let backupHeight = 0;
 
   async function startServices(): Promise<void> {
-    for (const service of [folders.pkg, ...folders.proxies]) running.unshift(await startService(service, lock, () => undefined, onFailure));
+    for (const service of [folders.pkg, ...folders.proxies])
+      running.unshift(await startService(service, lock, ({ event }) => events.push(event), onFailure));
   }
 
   async function copyWhileStopped(from: string, to: string): Promise<void> {
@@ -59,6 +63,7 @@ export async function startRestorableNetwork() {
     rmSync(to, { recursive: true, force: true });
     cpSync(from, to, { recursive: true });
     skip(OUTAGE_MS);
+    events.length = 0;
     running.push(await startValidator({ ...config, port: Number(new URL(rpcUrl).port) }));
     await startServices();
   }
@@ -79,6 +84,8 @@ export async function startRestorableNetwork() {
     provider,
     faults,
     admit,
+    events,
+    skip,
 
     async backUp(): Promise<void> {
       backupHeight = await provider.getBlockNumber();
@@ -102,10 +109,16 @@ export async function startRestorableNetwork() {
 
     /** The member's program is not started. */
     async join(name: string, roles: number) {
-      const place = { home: join(folder, name), lock, artifactFolder: folders.artifacts, world: { timers }, onUnreadable: onFailure };
+      const place = {
+        home: join(folder, name),
+        lock,
+        artifactFolder: folders.artifacts,
+        world: { timers },
+        onUnreadable: onFailure,
+      };
       const { participant } = await createParticipant({ ...place, networkFile: readFileSync(folders.networkFile, 'utf8') });
       const { address } = participant.keysOf(0).account;
-      await participant.membership.apply({ name, contact: name, roles });
+      const { applicationId } = await participant.membership.apply({ name, contact: name, roles });
       await admit(address);
       await participant.membership.enrol(1);
       await participant.close();
@@ -121,9 +134,11 @@ export async function startRestorableNetwork() {
       const call: Call = (operation, request) => (program as KeptProgram).use((open) => open.call(operation, request, { isCommand: true }));
       const member = {
         home: place.home,
+        applicationId,
         address,
         notices,
         call,
+        open: () => openParticipant(place),
         async start(): Promise<void> {
           program = new KeptProgram(place, host, new Map(), onFailure);
           await program.open();
