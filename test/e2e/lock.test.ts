@@ -494,6 +494,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'ownNetwork.stopGroup': { networkId, group: 0 },
   'ownNetwork.validators': { networkId },
   'ownNetwork.checkpoint': { networkId },
+  'ownNetwork.renewCertificates': { networkId },
   'ownNetwork.publishCheckpoint': { networkId },
   'ownNetwork.changeValidators': { networkId, change: { kind: 'remove', key: id } },
   'ownNetwork.misbehaviour': { networkId },
