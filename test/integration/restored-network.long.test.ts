@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { waitUntilIncluded } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
-import { type Hex } from '../../core/base/bytes.ts';
+import type { Hex } from '../../core/base/bytes.ts';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
@@ -241,7 +241,10 @@ test('a buyer refuses other data under the id of an offer that it has received',
       get: (target, name) =>
         name === 'random' ? { bytes: (length: number) => new Uint8Array(length).fill(7) } : Reflect.get(target, name),
     });
-    const { datasetId } = await importTable(withFixedSalt, writeReadings(join(net.folder, 'cheat.csv'), 10, first), { pseudonymIndex: 0 });
+    const { datasetId } = await importTable(withFixedSalt, writeReadings(join(net.folder, 'cheat.csv'), 10, first), {
+      pseudonymIndex: 0,
+      units: new Map(),
+    });
     await advanceTable(home, datasetId);
     const { offerId } = await draftSale(home, requestId as Hex, datasetId);
     await advanceSale(home, offerId).finally(() => home.close());

@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { Transaction } from 'ethers';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { ChainIndex } from '../../core/adapters/chain/index/chain-index.ts';
-import { type Hex } from '../../core/base/bytes.ts';
-import { type Timers } from '../../core/base/ports.ts';
+import type { Hex } from '../../core/base/bytes.ts';
+import type { Timers } from '../../core/base/ports.ts';
 import { english } from '../../core/base/sentence.ts';
 import { startService } from '../../core/services/launch/service-home.ts';
 import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
-import { type Call, type MemberEvents } from '../../core/services/member/member.ts';
+import type { Call, MemberEvents } from '../../core/services/member/member.ts';
 import { KeptProgram } from '../../core/services/member/running/kept-program.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { openNetworkOperator } from '../../core/services/operator/operator.ts';
@@ -125,7 +125,7 @@ export async function startRestorableNetwork() {
       const notices: string[] = [];
       const host = {
         translate: english,
-        log: (line: string) => (line.includes('fault: ') ? onFailure(line) : console.log(name, line)),
+        log: (line: string) => (line.includes('fault: ') ? onFailure(line) : process.stdout.write(`${name}: ${line}\n`)),
         notify(event: keyof MemberEvents, value: unknown) {
           if (event === 'notice') notices.push(english((value as MemberEvents['notice']).title));
         },

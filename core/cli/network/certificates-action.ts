@@ -2,7 +2,7 @@
 
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
-import { type ProgressView } from '../../operations/shapes.ts';
+import type { ProgressView } from '../../operations/shapes.ts';
 import { networkIn } from '../../services/network/renewal.ts';
 import { addResult, print, printMessage } from '../output.ts';
 import type { HomeOptions } from '../unlock.ts';

@@ -56,11 +56,11 @@ export async function useFile(participant: Participant, file: HeldNetwork, signa
     await follower.freshFromNow();
     const named = network.authorities && (await createAuthoritiesReader(provider, network.authorities.contract, 0).state()).networkFile;
     const isInForce = named ? named === networkFileHash(file.text) : file.signer === membership.identity.networkSigner;
-    if (!isInForce || !(await isOnChain(file.network.checkpoint))) throw fileRefused(say`The network does not use this file.`);
+    if (!isInForce || !(await isOnChain(file.network.checkpoint))) throw olderFileRefused(say`The network does not use this file.`);
     await requireOnChain(network, undefined);
     await fillAllNonces(participant, provider, signal);
     if (await dropsPurchases(participant, provider, network))
-      throw fileRefused(say`The file lacks a market on which you have bought data.`);
+      throw olderFileRefused(say`The file lacks a market on which you have bought data.`);
     const own = index.provider.follower as Follower;
     await own.status();
     const dropCheckpoint = !(await isOnChain(held.network.checkpoint));
@@ -93,7 +93,7 @@ function requireOnChain(network: Network, trust: ReturnType<typeof trustIn>): Pr
 
 function requireSameNetwork(held: HeldNetwork, { network }: HeldNetwork): void {
   if (!keepsContracts({ ...held, network: { ...held.network, markets: held.network.markets.slice(0, 1) } }, network))
-    throw fileRefused(say`The file belongs to another network.`);
+    throw olderFileRefused(say`The file belongs to another network.`);
 }
 
 export function lostMarkets(held: Network, older: Network): Hex[] {
@@ -110,7 +110,7 @@ const dropsPurchases = asking(async ({ network, pseudonyms }: Participant, provi
   return (await bought.finally(() => index.close())).total > 0;
 });
 
-export function fileRefused(what: Sentence): AppError {
+export function olderFileRefused(what: Sentence): AppError {
   return new AppError('NETWORK_FILE_NOT_APPROVED', {
     what,
     consequence: 'Your network file was kept.',

@@ -14,7 +14,7 @@ import type { NextRun, Task } from '../../scheduler/task.ts';
 import { type Handlers, type Member, ownTopics } from '../member.ts';
 import type { Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
-import { fileRefused, lostMarkets, prepare, useFile } from './preparation.ts';
+import { lostMarkets, olderFileRefused, prepare, useFile } from './preparation.ts';
 import { repeat } from './repeating.ts';
 import { type Report, saveReport, storedReport } from './report.ts';
 import { clearRepaid, unpaidViews } from './unpaid.ts';
@@ -53,7 +53,7 @@ export class Reconciliation implements Part<'reconciliation.'> {
     'reconciliation.useFile': async ({ path }, { signal }) => {
       const { participant } = this.#member;
       requireValidators(participant.network);
-      const text = await textFile(path, say`the network file`);
+      const text = await textFile(path, say`the file of the restored network`);
       await this.#task.mutex(async () => {
         await useFile(participant, { ...readNetworkFile(text), text }, signal);
         this.#reopen();
@@ -106,7 +106,7 @@ export class Reconciliation implements Part<'reconciliation.'> {
     const { participant } = this.#member;
     if (participant.memory.loss !== null && !this.#isReplaced) await this.#prepare(signal);
     const { text } = this.#olderFile ?? (await networkIn(participant.home));
-    if (!isSameCode(code, networkFileCode(text))) throw fileRefused(say`The network's file has another code.`);
+    if (!isSameCode(code, networkFileCode(text))) throw olderFileRefused(say`The network's file has another code.`);
     if (this.#olderFile === undefined) return;
     await participant.replaceNetworkFile(text);
     this.#reopen();

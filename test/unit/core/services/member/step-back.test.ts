@@ -3,13 +3,13 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { type Hex } from '../../../../../core/base/bytes.ts';
+import type { Hex } from '../../../../../core/base/bytes.ts';
 import { tradeRequestId } from '../../../../../core/proofs/conditions/identifiers.ts';
 import { recordsIn } from '../../../../../core/services/member/home/person-home.ts';
-import { type LocalHome } from '../../../../../core/services/member/home/ports.ts';
-import { type Comparison } from '../../../../../core/services/member/reconciliation/comparison.ts';
+import type { LocalHome } from '../../../../../core/services/member/home/ports.ts';
+import type { Comparison } from '../../../../../core/services/member/reconciliation/comparison.ts';
 import { stepBackTrades } from '../../../../../core/services/member/reconciliation/step-back.ts';
-import { type Documents } from '../../../../../core/sharing/documents.ts';
+import type { Documents } from '../../../../../core/sharing/documents.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'step-back-'));
