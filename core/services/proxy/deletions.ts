@@ -3,11 +3,12 @@
  * Invariants: the proxy stores the order first, and from then on accepts no upload for the dataset and signs no receipt for it.
  * It deletes nothing while a buyer may need the data. An order that has to wait, or that a crash interrupts, is finished later.
  */
-import type { ClockWatch } from '../../adapters/system/clock-watch.ts';
+
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { inTransaction } from '../../adapters/home/service-database.ts';
 import { bodyBytes, readJsonBody, type ServiceLog } from '../../adapters/http/server/http-service.ts';
+import type { ClockWatch } from '../../adapters/system/clock-watch.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';

@@ -4,8 +4,6 @@
  * The proxy makes a fragment only if the state of the chain permits the delivery. It also serves the files needed for proofs (artifacts).
  */
 
-import { ClockWatch } from '../../adapters/system/clock-watch.ts';
-import { CLOCK_POLL_MS, checkClock } from '../hosting/clock-jumps.ts';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -23,6 +21,7 @@ import {
 } from '../../adapters/http/server/http-service.ts';
 import { type RateLimit, RateLimiter } from '../../adapters/http/server/rate-limiter.ts';
 import { createReplayStore, replayStoreSchema } from '../../adapters/http/server/replay-store.ts';
+import { ClockWatch } from '../../adapters/system/clock-watch.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock, Random } from '../../base/ports.ts';
@@ -38,6 +37,7 @@ import type { Documents } from '../../sharing/documents.ts';
 import { type ProxyInfo, proxyMessagesVersion, uploadChunkBytesMax } from '../../sharing/proxy-messages.ts';
 import { ENTRIES_MAX } from '../../sharing/trade/catalogue.ts';
 import { type NodeLimits, tradeMessagesVersion } from '../../sharing/trade/messages.ts';
+import { CLOCK_POLL_MS, checkClock } from '../hosting/clock-jumps.ts';
 import { type EntityTerms, RequestAuthentication } from '../hosting/request-authentication.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
 import { failureLog, ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';

@@ -6,12 +6,12 @@
  * The proxy makes fragments only for the buyer, and only after the sale is final.
  */
 
-import type { ClockWatch } from '../../adapters/system/clock-watch.ts';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { bodyBytes, readJsonBody, type ServiceLog, takeFromRate } from '../../adapters/http/server/http-service.ts';
 import type { RateLimiter } from '../../adapters/http/server/rate-limiter.ts';
+import type { ClockWatch } from '../../adapters/system/clock-watch.ts';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';

@@ -4,8 +4,6 @@
  * With a receipt, a proxy confirms that it stores the dataset's file and the proxy's share for an offer.
  */
 
-import { ClockWatch } from '../../../../../core/adapters/system/clock-watch.ts';
-import { confirmClock } from '../../../../../core/services/hosting/clock-jumps.ts';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -13,6 +11,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ProxyClient } from '../../../../../core/adapters/http/clients/proxy.ts';
 import { ServiceConnection } from '../../../../../core/adapters/http/connection/service-connection.ts';
 import { pseudonymSigner } from '../../../../../core/adapters/http/request-signature.ts';
+import { ClockWatch } from '../../../../../core/adapters/system/clock-watch.ts';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
 import { say } from '../../../../../core/base/sentence.ts';
@@ -21,6 +20,7 @@ import { formatIdentity } from '../../../../../core/crypto/identity.ts';
 import type { PublicParameters } from '../../../../../core/crypto/scheme-algebra.ts';
 import { headerHash } from '../../../../../core/crypto/scheme-hashes.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
+import { confirmClock } from '../../../../../core/services/hosting/clock-jumps.ts';
 import type { ProxyConfig } from '../../../../../core/services/proxy/proxy.ts';
 import { ProxyShares } from '../../../../../core/services/proxy/shares.ts';
 import { systemWorld } from '../../../../../core/services/scheduler/service-scheduler.ts';
