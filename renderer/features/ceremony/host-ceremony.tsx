@@ -30,7 +30,7 @@ export function HostCeremony({ network }: { readonly network: OwnNetworkView }) 
   const t = useTexts('ceremony');
   const networkId = network.id;
   const trust = useCall('ownNetwork.file', { networkId }, { everyMs: 5_000 }).data?.trust;
-  const hasNodes = network.isNode && (trust?.judges.names.length ?? 0) > 1;
+  const hasNodes = network.isNode && (trust?.authorities.length ?? 0) > 1;
   const ceremony = useCall('ownNetwork.ceremony', { networkId }, { everyMs: 5_000 });
   const planned = useCall('ownNetwork.plannedCeremony', { networkId }, { enabled: network.isNode, everyMs: 5_000 }).data;
   const beginning = useTask('ownNetwork.beginCeremony');
