@@ -1,5 +1,5 @@
 /** An owner and a buyer leave `vouchsafe run` going. A machine's readings reach the buyer's Delta table, and an order buys a dataset. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -9,6 +9,7 @@ import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
 import { freePortsInARow } from '../kit/story-network.ts';
 import { startTradeNetwork, type TradeNetwork } from '../kit/trade-network.ts';
 import { draft, type Member, memberAt } from '../kit/typing-member.ts';
+import { startWebhookServer } from '../kit/webhook-server.ts';
 
 const HOUR_MS = 3_600_000;
 const firstHour = Math.floor(Date.now() / HOUR_MS) - 10;
@@ -89,6 +90,15 @@ test('status shows the same health as the source, the feed and the subscription'
     { ...(await owner.types('source', 'show', 'press')).health, kind: 'source', state: 'working' },
     { ...(await owner.types('feed', 'show', 'Press')).health, kind: 'feed', state: 'working' },
   ]);
+});
+
+test('a running member takes a webhook, and shows only its host', async () => {
+  const hook = await startWebhookServer();
+  writeFileSync(join(net.folder, 'url'), hook.url);
+  await owner.types('webhook', 'set', '--url-file', join(net.folder, 'url'));
+  expect(hook.changes()[0]).toMatchObject({ cause: 'test' });
+  expect(await owner.types('webhook', 'show')).toEqual({ host: hook.host, waiting: expect.any(Number), failure: null });
+  expect(await owner.types('webhook', 'remove')).toMatchObject({ host: null });
 });
 
 test('an order waits while a delivery beyond the budget is on offer, and buys its dataset once the subscription stops', async () => {
