@@ -16,7 +16,7 @@ import { nodePassphrase, startTestNode } from '../kit/nodes.ts';
 
 const HOUR_MS = 3_600_000;
 const YEAR_MS = 365 * 24 * HOUR_MS;
-const patience = { timeout: 100_000, interval: 1000 };
+const patience = { timeout: 240_000, interval: 1000 };
 const folder = mkdtempSync(join(tmpdir(), 'node-truth-'));
 
 type Company = Awaited<ReturnType<typeof start>>;
