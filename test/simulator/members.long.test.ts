@@ -10,7 +10,7 @@ test.each(canaries)('catches, and prints the story: $name', ({ options, edit, ca
   expect(status).toBe(1);
 });
 
-test.each(canaries)('passes the same seed without the fault: $name', ({ options }) => {
+test.each([...new Set(canaries.map(({ options }) => options))])('passes the same seed without the fault: %s', (options) => {
   const { status, output } = simulateMembers(options);
   expect(status, output).toBe(0);
 });

@@ -3,14 +3,16 @@ import { expect, test } from 'vitest';
 import { canaries, editedSource } from './members/canaries.ts';
 import { simulateMembers } from './members/command.ts';
 
-test('buys through subscriptions, an order and shares while things go wrong', () => {
+test('buys through subscriptions, an order and shares while things go wrong for members and companies', () => {
   // The events that last for weeks are left to longer runs.
   const events =
-    'name,order,shared-dataset,shared-feed,storage-outage,chain-outage,lying-node,null-receipts,clock-jump,backup,phrase,new-column,new-market,damaged-table,compaction';
-  const { status, output } = simulateMembers(`--days 6 --seed 1 --events ${events}`);
+    'name,order,shared-dataset,shared-feed,storage-outage,chain-outage,lying-node,null-receipts,clock-jump,backup,phrase,new-column,damaged-table,compaction';
+  // The restore of all companies opens a new market too.
+  const ofCompanies = 'full-disk,wrong-clock,move,join-and-leave,restore-one,restore-all';
+  const { status, output } = simulateMembers(`--days 6 --seed 1 --events ${events},${ofCompanies}`);
   expect(status, output).toBe(0);
-  expect(output).toMatch(/all checks hold; \d+ days, deliveries: [1-9]\d*, orders: 2/);
-});
+  expect(output).toMatch(/all checks hold; \d+ days, deliveries: [1-9]\d*, orders: 2, trial trades: [1-9]/);
+}, 1_800_000);
 
 test.each(canaries)('can still put in the fault: $name', ({ edit }) => {
   expect(editedSource(edit)).not.toContain(edit.find);

@@ -41,6 +41,38 @@ export const canaries: readonly Canary[] = [
     options: '--days 1 --seed 1 --events dead-machine',
     caughtAs: /"the health says when data does not flow" is violated: the subscription of \S+ gets no data/,
   },
+  {
+    name: 'a company with a wrong clock counts as working',
+    edit: {
+      file: 'core/services/health/abilities.ts',
+      find: "({ ability: 'unable', problem })",
+      replace: "(problem?.code === 'clock' ? able : { problem, ability: 'unable' })",
+    },
+    options: '--days 1 --seed 1 --events wrong-clock',
+    caughtAs: /"a yes to switching off leaves trading alive" is violated: .*has a wrong clock/,
+  },
+  {
+    name: 'a storage node with a full disk counts as working',
+    edit: {
+      file: 'core/services/health/abilities.ts',
+      find: 'if (readiness?.blocker) return unable(problems.storageBlocked(',
+      replace: 'if (false) return unable(problems.storageBlocked(',
+    },
+    options: '--days 1 --seed 1 --events full-disk',
+    caughtAs: /"a yes to switching off leaves trading alive" is violated: .*has a full disk/,
+  },
+  {
+    name: 'the status hides that too few storage nodes take files',
+    edit: { file: 'core/services/health/verdict.ts', find: 'storage < 0 && problems.noStorage', replace: 'false' },
+    options: '--days 1 --seed 1 --events full-disk',
+    caughtAs: /"the status says when trading is impossible" is violated: .*has a full disk/,
+  },
+  {
+    name: 'a period that a restore has lost is not recorded again',
+    edit: { file: 'core/services/member/reconciliation/step-back.ts', find: 'await compareOwned(comparison);', replace: '' },
+    options: '--days 1 --seed 1 --events restore-all',
+    caughtAs: /"lost payments are repeated or listed" is violated: \S+ has not paid again/,
+  },
 ];
 
 const urlOf = ({ file }: Edit) => new URL(`../../../${file}`, import.meta.url);

@@ -1,4 +1,4 @@
-/** The table of what must hold in a run. Each check yields its violations. */
+/** What must hold in a run. Each check yields its violations. Those that must act are in trading.ts and network-restore.ts. */
 
 import { isDeepStrictEqual } from 'node:util';
 import { formatCoins } from '../../../core/base/coins.ts';
@@ -13,6 +13,7 @@ import { leakedShares } from './shares.ts';
 import type { Snapshot, Trade } from './snapshot.ts';
 import { type Row, readTable } from './tables.ts';
 import { dayAt, today } from './time.ts';
+import { falseWarnings } from './trading.ts';
 import type { World } from './world.ts';
 
 export type Observed = World & Snapshot & { readonly samples: readonly Sample[] };
@@ -39,6 +40,7 @@ export const checks: readonly Check[] = [
   { name: 'all work finishes', when: 'calm', violations: unfinishedWork },
   { name: 'the health says when data flows again', when: 'calm', violations: falseAlarms },
   { name: 'members see the confirmed names', when: 'calm', violations: wrongNames },
+  { name: 'the status says when all is well', when: 'calm', violations: falseWarnings },
   { name: 'growth stops', when: 'end', violations: growth },
 ];
 
@@ -116,6 +118,7 @@ async function* wrongTables({ buyers, trades }: Observed) {
         if (shown?.state !== 'paid' || shown.inTable !== (rows !== undefined))
           yield `${where} shows day ${trade.day} as ${shown?.state}, with inTable ${shown?.inTable}`;
       }
+      for (const lost of buyer.unpaid) if (lost.owner === owner) days.delete(lost.day);
       for (const day of days.keys()) yield `${where} has day ${day}, which is not paid`;
     }
 }

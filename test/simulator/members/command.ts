@@ -1,17 +1,17 @@
 /** Runs the members' simulator for a test. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryIn } from '../../kit/platform.ts';
 import type { Edit } from '../canaries.ts';
+import { newRunFolder } from './folder.ts';
 
 export function simulateMembers(options: string, edit?: Edit): { readonly status: number | null; readonly output: string } {
   const canaries = JSON.stringify(new URL('./canaries.ts', import.meta.url));
   const preload = `import { installEdit } from ${canaries}; installEdit(${JSON.stringify(edit)});`;
   const flags = edit === undefined ? [] : [`--import=data:text/javascript,${encodeURIComponent(preload)}`];
   // A failing run keeps its homes.
-  const folder = mkdtempSync(join(tmpdir(), 'simulate-'));
+  const folder = newRunFolder();
   try {
     const run = spawnSync(process.execPath, [...flags, join(import.meta.dirname, 'main.ts'), '--members', ...options.split(' ')], {
       encoding: 'utf8',

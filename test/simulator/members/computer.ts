@@ -1,6 +1,6 @@
 /** One member's computer: a home, the program that `vouchsafe run` keeps going on it, a clock, and a connection to the chain. */
 
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { providerOf } from '../../../core/adapters/chain/connect.ts';
 import { createProver } from '../../../core/adapters/proving/prover.ts';
@@ -14,11 +14,11 @@ import { createParticipant } from '../../../core/services/member/home/participan
 import type { Call, Member, MemberEvents, MemberHost } from '../../../core/services/member/member.ts';
 import { KeptProgram, restored } from '../../../core/services/member/running/kept-program.ts';
 import { runEnded } from '../../../core/services/member/running/messages.ts';
-import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
 import { proveByTrapdoor } from '../../bench/trapdoor.ts';
 import { seededRandom } from '../../kit/seeded-random.ts';
+import { lock } from './company.ts';
 import { ChainLink } from './link.ts';
-import { COIN, lock, type SimulatedNetwork } from './network.ts';
+import { COIN, type SimulatedNetwork } from './network.ts';
 import type { Story } from './story.ts';
 import type { VirtualTime } from './time.ts';
 
@@ -60,13 +60,14 @@ export class Computer {
     this.#config = {
       home: this.home,
       lock,
-      artifactFolder: environment.network.folders.artifacts,
+      artifactFolder: join(environment.folder, 'artifacts'),
       onUnreadable: (error) => environment.story.addFault(`${name} cannot read a record: ${error.message}`),
       world: {
-        clock: { nowMs: () => Date.now() + this.clockErrorMs },
-        timers: environment.time,
+        clock: environment.time.clockOf(this),
+        timers: environment.time.members,
         random,
-        chain: (network, options) => providerOf({ ...network, chain: { ...network.chain, rpcUrls: this.link.urls } }, options),
+        chain: (network, options) =>
+          providerOf({ ...network, chain: { ...network.chain, rpcUrls: network.chain.rpcUrls.map(this.link.urlOf) } }, options),
         prover: (filesOf) => Object.assign(createProver(filesOf), { prove: proveByTrapdoor }),
       },
     };
@@ -82,19 +83,16 @@ export class Computer {
     return this.#running().use(async ({ member }) => member);
   }
 
-  /** Creates the home, has the operator admit and fund the member, and starts the program. */
+  /** Creates the home, has the operators admit the member, and starts the program. The coins arrive later. */
   async join(roles: number): Promise<void> {
-    const { home, held } = this.#environment.network;
-    await this.link.open(this.#environment.network);
+    const { network, story } = this.#environment;
     const participant = await this.#createHome();
     this.address = participant.keysOf(0).account.address;
     const { applicationId } = await participant.membership.apply({ name: this.name, contact: this.name, roles });
-    const operator = await openNetworkOperator(home, held.network, lock);
-    await operator.decide(applicationId, 'approve', '');
-    await operator.fund(this.address, STARTING_WEI);
-    await operator.close();
+    await network.admit(applicationId, STARTING_WEI);
     await participant.membership.enrol(1);
     await participant.close();
+    story.add(`${this.name} has joined`);
     await this.start();
   }
 
@@ -148,7 +146,7 @@ export class Computer {
   }
 
   async #createHome() {
-    const networkFile = await readFile(this.#environment.network.folders.networkFile, 'utf8');
+    const networkFile = this.#environment.network.held.text;
     return (await createParticipant({ ...this.#config, networkFile, phrase: this.#phrase })).participant;
   }
 

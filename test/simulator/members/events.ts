@@ -2,7 +2,6 @@
 
 import { existsSync, readdirSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { isAppError } from '../../../core/base/app-error.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { ShareChoice } from '../../../core/operations/shares.ts';
 import {
@@ -16,45 +15,18 @@ import {
   releasedValidator,
 } from '../../kit/lies.ts';
 import { honest } from '../../kit/lying-node.ts';
-import type { Seeded } from '../seeded.ts';
+import { companyEvents } from './company-events.ts';
 import type { Computer } from './computer.ts';
-import { COIN, type Service } from './network.ts';
+import { COIN } from './network.ts';
 import { AMPLE_BUDGET, type Buyer, type GivenShare, type Owner } from './people.ts';
+import { ATTEMPTS_MAX, type Context, command, type Event, event, noteFailure, parts, type Steps, waitFor } from './steps.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS, startOfDay, today } from './time.ts';
 import type { World } from './world.ts';
 
-/** An event in progress. It yields the number of days until its next step, and undoes its fault before it ends. */
-export type Steps = AsyncGenerator<number, void>;
-
-export interface Actor {
-  readonly name: string;
-}
-
-interface Context {
-  readonly world: World;
-  readonly random: Seeded;
-  /** Adds a line about the actor to the story. */
-  readonly note: (text: string) => void;
-}
-
-export interface Event<Who extends Actor = Actor> {
-  /** The seed picks one of these. Each actor takes part in one event at a time. */
-  actors(world: World): readonly Who[];
-  play(actor: Who, context: Context): Steps;
-  /** If set, the event happens once, on this day. */
-  readonly day?: number;
-}
-
-const event = <Who extends Actor>(actors: Event<Who>['actors'], play: Event<Who>['play']): Event => ({ actors, play });
 const members = (world: World): readonly Computer[] => [...world.owners, ...world.buyers];
 const owners = (world: World): readonly Owner[] => world.owners;
 const buyers = (world: World): readonly Buyer[] => world.buyers;
 const buyersOfDelta = (world: World): readonly Buyer[] => [world.buyers[0], world.buyers[2]];
-const authority = (world: World): readonly Service[] => [world.network.authority];
-const chain = [{ name: 'the chain' }];
-const chainNode = [{ name: 'a chain node' }];
-const storage = [{ name: 'the storage' }];
-const operator = [{ name: 'the operator' }];
 
 const lies = Object.entries({
   'drops all events': droppedEvents,
@@ -66,11 +38,6 @@ const lies = Object.entries({
   'claims a huge height': hugeHeight,
   'poses as a released validator': releasedValidator,
 });
-
-/** A user repeats a failed command once a day, for longer than the outages last. */
-const ATTEMPTS_MAX = 14;
-/** Longer than the faults of owner, partner and network last in a row. */
-const WAITING_DAYS_MAX = 60;
 
 export const events: Readonly<Record<string, Event>> = {
   order: event(buyers, async function* (buyer, context) {
@@ -85,22 +52,8 @@ export const events: Readonly<Record<string, Event>> = {
 
   restart: event(members, (computer, context) => switchOff(computer, context.random.pick([0, 0, 2, 6]), context)),
 
-  'authority-outage': event(authority, (service, context) => switchOff(service, 1 + context.random.below(3), context)),
-
-  'storage-outage': event(
-    () => storage,
-    async function* (_, { world, random, note }) {
-      const nodes = random.shuffled(world.network.storageNodes).slice(random.below(3));
-      note(`loses ${nodes.map(({ name }) => name).join(', ')}`);
-      for (const node of nodes) await node.stop();
-      yield 1 + random.below(3);
-      for (const node of nodes) await node.start();
-      note('is back');
-    },
-  ),
-
   'chain-outage': event(
-    () => chain,
+    () => [parts.chain],
     async function* (_, { world, random, note }) {
       note('is unreachable for all members');
       for (const { link } of world.members) link.isDown = true;
@@ -110,11 +63,11 @@ export const events: Readonly<Record<string, Event>> = {
     },
   ),
 
-  /** Programs leave a node that lies, so the two nodes take turns. */
+  /** Programs leave a node that lies, so the first two take turns. */
   'lying-node': event(
-    () => chainNode,
+    () => [parts.chainNode],
     async function* (_, { world, random, note }) {
-      for (const node of world.network.nodes) {
+      for (const node of world.network.companies.slice(0, 2)) {
         const [words, lie] = random.pick(lies);
         note(words);
         node.lie = lie;
@@ -258,18 +211,13 @@ export const events: Readonly<Record<string, Event>> = {
     context.note('asks for a confirmed name');
     yield* command(context, () => computer.call('naming.request', { name, pseudonyms: [0], delegates: [] }));
     const { applicationId } = await computer.call('identity.stored', {});
+    yield* waitFor(context, 'all authorities work', async () => context.world.network.faults.length === 0);
     yield* command(context, () => context.world.network.confirmName(applicationId as Hex, name));
     computer.confirmedName = name;
     for (let days = 0; days < ATTEMPTS_MAX && (await computer.call('naming.list', {}))[0]?.state !== 'confirmed'; days++) yield 1;
   }),
 
-  'new-market': event(
-    () => operator,
-    async function* (_, context) {
-      context.note('opens a new market');
-      yield* command(context, () => context.world.network.addMarket());
-    },
-  ),
+  ...companyEvents,
 
   /** The buyer misses all days on which its program would renew the enrolment. */
   'membership-expires': {
@@ -289,7 +237,7 @@ function dataFilesOf(table: string): string[] {
   return readdirSync(table).flatMap((name) => (name.endsWith('.parquet') ? join(table, name) : []));
 }
 
-async function* switchOff(actor: Computer | Service, days: number, { note }: Context): Steps {
+async function* switchOff(actor: Computer, days: number, { note }: Context): Steps {
   note('stops');
   await actor.stop();
   if (days > 0) yield days;
@@ -331,15 +279,6 @@ async function* playShare(owner: Owner, choice: ShareChoice, context: Context): 
   if (feed !== null) yield* command(context, () => owner.call('feed.end', { name: feed }));
 }
 
-async function* waitFor<Result>(context: Context, what: string, attempt: () => Promise<Result | null>): AsyncGenerator<number, Result> {
-  for (let days = 0; days < WAITING_DAYS_MAX; days++) {
-    const result = await attempt().catch((error: unknown) => noteFailure(context, error));
-    if (result) return result;
-    yield 1;
-  }
-  throw new Error(`it never happens that ${what}`);
-}
-
 async function* addDelegate(computer: Computer, context: Context) {
   const workingBalance = String(COIN);
   context.note('adds a delegate');
@@ -347,21 +286,4 @@ async function* addDelegate(computer: Computer, context: Context) {
   computer.delegate = { number, address: address as Hex, wei: COIN };
   yield* command(context, () => computer.call('delegate.change', { number, workingBalance }));
   return computer.delegate;
-}
-
-async function* command<Result>(context: Context, run: () => Promise<Result>): AsyncGenerator<number, Result> {
-  for (let attempt = 1; attempt < ATTEMPTS_MAX; attempt++) {
-    try {
-      return await run();
-    } catch (error) {
-      noteFailure(context, error);
-    }
-    yield 1;
-  }
-  return await run();
-}
-
-function noteFailure({ note }: Context, error: unknown): void {
-  if (!isAppError(error)) throw error;
-  note(`sees its command fail: ${error.code} ${error.text.what}`);
 }

@@ -1,6 +1,15 @@
-/** One computer's connection to the two chain nodes, and its faults. */
-import { down, type Lie, type LyingNode, startLyingNode } from '../../kit/lying-node.ts';
-import type { SimulatedNetwork } from './network.ts';
+/**
+ * Carries the programs' calls to the validators, with the faults of each computer's connection.
+ * It uses no HTTP, because all programs have one IP address here, and would share one client's budget.
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { JsonRpcResult } from 'ethers';
+import { ChainNode, closed } from '../../../core/adapters/chain/chain-node.ts';
+import { handleRpc, RpcError } from '../../../core/ledger/json-rpc.ts';
+import type { Ask, RpcCall } from '../../kit/lying-node.ts';
+import { rpcHandlers } from './stand-ins/json-rpc-server.ts';
+
+const links = new Map<string, ChainLink>();
 
 export class ChainLink {
   isDown = false;
@@ -9,35 +18,61 @@ export class ChainLink {
   /** The methods that the chain nodes answer with null. */
   nullMethods: readonly string[] = [];
   calls = 0;
-  readonly #relays: LyingNode[] = [];
+  readonly #fragment = `#${links.size}`;
 
-  get urls(): string[] {
-    return this.#relays.map(({ url }) => url);
+  constructor() {
+    links.set(this.#fragment, this);
   }
 
-  async open({ validatorUrl, nodes }: SimulatedNetwork): Promise<void> {
-    for (const node of nodes) {
-      const relay = await startLyingNode(validatorUrl);
-      relay.lie = this.#faultsBefore(node);
-      this.#relays.push(relay);
+  /** Returns the URL at which a chain node is reached over this link. */
+  readonly urlOf = (url: string): string => url + this.#fragment;
+
+  async carry(call: RpcCall, ask: Ask): Promise<unknown> {
+    this.#requireIntact();
+    this.calls++;
+    if (call.method === 'eth_sendRawTransaction') this.transactionsLeft--;
+    const result = this.nullMethods.includes(call.method) ? null : await ask(call);
+    this.#requireIntact();
+    return result;
+  }
+
+  #requireIntact(): void {
+    if (this.isDown || this.transactionsLeft === 0) throw refused();
+  }
+}
+
+/** `endpointAt` returns the chain endpoint behind a public origin. Any other origin is a validator's local one. */
+export function routeChainCalls(endpointAt: (origin: string) => Ask | undefined): void {
+  ChainNode.prototype.ask = async function (payload, _timeoutMs, signal) {
+    const { origin, hash } = new URL(this.url);
+    const ask = endpointAt(origin) ?? validatorAt(origin);
+    const responses: unknown[] = [];
+    await nextTurn();
+    if (signal.aborted) throw closed();
+    for (const { id, method, params } of [payload].flat()) {
+      const call = { method, params: params as unknown[] };
+      try {
+        responses.push({ id, result: await (links.get(hash)?.carry(call, ask) ?? ask(call)) });
+      } catch (error) {
+        if (!(error instanceof RpcError)) throw error;
+        responses.push({ id, error: { code: error.code, message: error.message, data: error.data } });
+      }
     }
-  }
+    return responses as JsonRpcResult[];
+  };
+}
 
-  async close(): Promise<void> {
-    for (const relay of this.#relays) await relay.stop();
-  }
+export function validatorAt(localUrl = ''): Ask {
+  return async (call) => {
+    const handler = rpcHandlers.get(localUrl);
+    if (handler === undefined) throw refused();
+    const response = await handleRpc(handler, JSON.stringify({ id: 1, ...call }), { guest: null, session: null });
+    const { result, error } = JSON.parse(response as string);
+    if (error !== undefined) throw new RpcError(error.code, error.message, error.data);
+    return result;
+  };
+}
 
-  #isBroken(): boolean {
-    return this.isDown || this.transactionsLeft === 0;
-  }
-
-  #faultsBefore(node: LyingNode): Lie {
-    return async (call, ask) => {
-      if (this.#isBroken()) return down;
-      this.calls++;
-      if (call.method === 'eth_sendRawTransaction') this.transactionsLeft--;
-      const result = this.nullMethods.includes(call.method) ? null : await node.lie(call, ask);
-      return this.#isBroken() ? down : result;
-    };
-  }
+function refused(): Error {
+  return Object.assign(new Error('the connection was refused'), { code: 'ECONNREFUSED' });
 }

@@ -1,18 +1,17 @@
 /** `npm run simulate -- --members --days 400 --seed N` plays the members' programs. It needs its own process, because it sets `Date`. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { inspect, parseArgs } from 'node:util';
 import { figure } from '../../bench/figures.ts';
-import { installTrapdoorKeys } from '../../bench/trapdoor.ts';
 import { confineProductPorts } from '../../kit/ports.ts';
-import { Story } from './story.ts';
+import { newRunFolder } from './folder.ts';
+import { installStandIns } from './stand-ins/install.ts';
+import { Story, Violation } from './story.ts';
 import { today } from './time.ts';
 
 confineProductPorts();
-await installTrapdoorKeys();
+await installStandIns();
 const { events } = await import('./events.ts');
-const { play, Violation } = await import('./run.ts');
+const { play } = await import('./run.ts');
 const { createWorld } = await import('./world.ts');
 
 /** A day that takes this much real time has a task that hangs. */
@@ -38,7 +37,7 @@ if (![days, seed].every(Number.isInteger) || days < 1 || days > DAYS_MAX || even
 }
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
-const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-year-'));
+const folder = newRunFolder();
 const story = new Story(values.trace ? print : undefined);
 const aborted = Promise.withResolvers<never>();
 const watchdog = setTimeout(() => aborted.reject(new Violation('the day does not end, because a task hangs')), HANG_MS).unref();
@@ -58,14 +57,13 @@ async function run(): Promise<void> {
   const world = await createWorld(seed, folder, story);
   const result = await play(world, days, eventNames, () => watchdog.refresh());
   for (const computer of world.members) await computer.stop();
-  for (const { link } of world.members) await link.close();
   await world.network.stop();
   rmSync(folder, { recursive: true });
   const { user, system } = process.cpuUsage();
-  const played = `${result.days} days, deliveries: ${result.deliveries}, orders: ${result.orders}`;
+  const played = `${result.days} days, deliveries: ${result.deliveries}, orders: ${result.orders}, trial trades: ${result.trials}`;
   const growth = result.growth.map(({ name, early, late }) => `${name} ${early} and ${late}`).join(', ');
   const cost = `${Math.round((user + system) / 1e6)} s of processor time`;
   const measured = `${cost}; ${growth === '' ? 'too short to check growth' : `first and last third: ${growth}`}`;
   print(`seed ${seed}: all checks hold; ${played}\n  ${measured}`);
-  figure(`Seven simulated members, ${played}`, measured);
+  figure(`Seven simulated members and four companies, ${played}`, measured);
 }

@@ -1,98 +1,206 @@
-/** The simulated network: the real ledger behind two nodes that can lie, an authority and three storage nodes, all in this process. */
-
-import { basename } from 'node:path';
+/** The companies' network, and the steps that need several operators. */
+import { join } from 'node:path';
+import { Wallet } from 'ethers';
 import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
 import { ChainIndex } from '../../../core/adapters/chain/index/chain-index.ts';
-import { HomeStore } from '../../../core/adapters/home/home-store.ts';
-import { systemClock } from '../../../core/adapters/system/system-clock.ts';
-import type { Hex } from '../../../core/base/bytes.ts';
-import type { Timers } from '../../../core/base/ports.ts';
-import { startOpened } from '../../../core/services/launch/service-home.ts';
+import { systemRandom } from '../../../core/adapters/system/system-random.ts';
+import { isAppError } from '../../../core/base/app-error.ts';
+import { type Hex, toHex } from '../../../core/base/bytes.ts';
+import { networkIn } from '../../../core/services/network/renewal.ts';
+import { proposeFounding, waitUntilFounded } from '../../../core/services/node/founding.ts';
+import { plansAt } from '../../../core/services/node/plans.ts';
 import { changeProxies } from '../../../core/services/operator/changes/proxies.ts';
-import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
-import { ServiceScheduler } from '../../../core/services/scheduler/service-scheduler.ts';
-import { createCertifiedNetwork } from '../../kit/certified-network.ts';
-import { cheapCost } from '../../kit/cheap-passphrase.ts';
+import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
+import type { PlanProgress } from '../../../core/sharing/nodes/plan-progress.ts';
+import type { Ask } from '../../kit/lying-node.ts';
+import { Company, lock } from './company.ts';
+import { routeChainCalls } from './link.ts';
 import type { Story } from './story.ts';
+import { happensSoon, type VirtualTime } from './time.ts';
 
 export const COIN = 10n ** 18n;
-export const lock = { passphrase: 'a passphrase of the simulator', cost: cheapCost };
+const FOUNDERS = 4;
+/** Stands for any running validator. No call leaves the process. */
+const CHECKS_URL = 'http://checks.invalid';
 
-/** An authority or a storage node. */
-export class Service {
-  readonly name: string;
-  /** The parent of the service's schedulers. */
-  readonly scheduler: ServiceScheduler;
-  readonly #home: string;
+export class SimulatedNetwork {
+  /** Includes a company that is joining, or that has left and still runs. */
+  companies: Company[] = [];
+  /** The newest network file. */
+  held!: Awaited<ReturnType<typeof networkIn>>;
+  /** The checks read the chain through this index, which no fault touches. */
+  index!: ChainIndex;
+  readonly #folder: string;
+  readonly #time: VirtualTime;
   readonly #story: Story;
-  #running: { stop(): Promise<void> } | undefined;
+  #created = 0;
 
-  constructor(home: string, timers: Timers, story: Story) {
-    this.name = basename(home);
-    this.#home = home;
+  constructor(folder: string, time: VirtualTime, story: Story) {
+    this.#folder = folder;
+    this.#time = time;
     this.#story = story;
-    this.scheduler = new ServiceScheduler(({ event }) => story.addFault(event), { clock: systemClock, timers });
+    routeChainCalls((origin) => this.#endpointAt(origin));
   }
 
-  get isRunning(): boolean {
-    return this.#running !== undefined;
+  get running(): Company[] {
+    return this.companies.filter(({ isRunning }) => isRunning);
   }
 
-  async start(): Promise<void> {
-    this.#running ??= await startOpened(
-      await HomeStore.open(this.#home, lock),
-      ({ event, data }) => {
-        const line = `${this.name} logs ${event} ${JSON.stringify(data)}`;
-        if (event === 'request-failed') this.#story.addFault(line);
-        else if (/judge|verdict/.test(event)) this.#story.add(line);
-      },
-      (error) => this.#story.addFault(`${this.name} fails: ${error}`),
-      this.scheduler.world,
+  get faults(): string[] {
+    return this.companies.flatMap(({ faults }) => faults);
+  }
+
+  async found(): Promise<void> {
+    const founder = await this.addCompany();
+    while (this.companies.length < FOUNDERS) await this.addCompany();
+    const addresses = await Promise.all(this.companies.map((company) => company.address()));
+    await this.#time.flowDuring(async () => {
+      await this.#approve((await proposeFounding({ home: founder.home, lock, addresses })).id);
+      for (const { home } of this.companies) await waitUntilFounded({ home, lock });
+    });
+    this.#story.add('the companies have founded the network');
+    await this.readAgain();
+  }
+
+  async addCompany(): Promise<Company> {
+    const company = new Company(`company-${String(++this.#created).padStart(2, '0')}`, this.#folder, this.#time, this.#story);
+    this.companies.push(company);
+    await company.create();
+    return company;
+  }
+
+  /** Has all operators approve the plan, and waits until their nodes have carried it out. */
+  async carryOut(propose: () => Promise<PlanProgress | null>): Promise<void> {
+    await this.#time.flowDuring(async () => {
+      const plan = await propose();
+      if (plan === null) throw new Error('the plan changes nothing');
+      await this.#approve(plan.id);
+      for (const company of this.running) {
+        const authority = await company.authority();
+        const isDone = async () => (await plansAt(authority)).some(({ id, state }) => id === plan.id && state === 'done');
+        await this.#until(`${company.name} finishes the plan`, isDone);
+      }
+    });
+    await this.readAgain();
+  }
+
+  /** The authorities pay the coins once the member has enrolled. */
+  async admit(applicationId: Hex, wei: bigint): Promise<void> {
+    for (const { home } of this.companies) {
+      const operator = await openNetworkOperator(home, this.held.network, lock);
+      try {
+        await operator.startingCoins.promise(applicationId, wei);
+        await operator.decide(applicationId, 'approve', '');
+      } finally {
+        await operator.close();
+      }
+    }
+  }
+
+  awaitCoins(account: Hex): Promise<void> {
+    const isPaid = async () => (await this.index.provider.getBalance(account)) > 0n;
+    return this.#time.flowDuring(() => this.#until('the starting coins arrive', isPaid));
+  }
+
+  async confirmName(applicationId: Hex, name: string): Promise<void> {
+    for (const company of this.companies) {
+      const authority = await company.authority();
+      const isAsked = (await authority.names()).some((asked) => asked.applicationId === applicationId);
+      if (isAsked) await authority.decideName({ applicationId, name, outcome: 'confirm', reason: '' });
+    }
+  }
+
+  /** Changes the threshold of the storage nodes, which needs a new market. */
+  async addMarket(): Promise<void> {
+    const threshold = this.held.network.threshold === 2 ? 1 : 2;
+    const change = () => changeProxies(this.#witness.home, lock, { join: [], retire: [], threshold });
+    await this.#time.flowDuring(() =>
+      change().catch(async (error: unknown) => {
+        if (!isAppError(error, 'AUTHORITIES_WAITING')) throw error;
+        await this.#approve(error.data.proposal as Hex);
+        await change();
+      }),
     );
+    await this.readAgain();
+  }
+
+  /** Forgets what the checks have read, after a change or a restore. */
+  async readAgain(): Promise<void> {
+    this.#closeIndex();
+    const files = await Promise.all(this.running.map(({ home }) => networkIn(join(home, 'pkg'))));
+    this.held = files.reduce((newest, file) => (file.network.serial > newest.network.serial ? file : newest));
+    this.index = new ChainIndex(new ChainProvider([CHECKS_URL], this.held.network.chain.chainId), this.held, null);
+  }
+
+  /** Waits until the running companies have the same blocks. Returns their number. */
+  async height(): Promise<number> {
+    let heights: number[] = [];
+    const areEqual = async () => {
+      const replies = await Promise.allSettled(this.running.map(({ ask }) => ask({ method: 'eth_blockNumber', params: [] })));
+      heights = replies.map((reply) => (reply.status === 'fulfilled' ? Number(reply.value) : Number.NaN));
+      return heights.every((height) => height === heights[0]);
+    };
+    if (!(await happensSoon(areEqual))) throw new Error(`the chain endpoints stay at the heights ${heights}`);
+    return heights[0] as number;
+  }
+
+  /** Waits until the validators have noticed who has started or stopped. */
+  async awaitConnections(): Promise<void> {
+    await this.#until('the validators connect', async () => {
+      const validators = this.running.flatMap((company) => company.validators);
+      const keys = validators.map(({ key }) => key);
+      return validators.every(({ peers }) => peers.every(({ name, isCaughtUp }) => isCaughtUp === keys.includes(name)));
+    });
+  }
+
+  /** Sends a free transfer, and returns whether the chain records it. */
+  async makesBlocks(pauseTicks = 1): Promise<boolean> {
+    const { provider } = this.index;
+    const wallet = new Wallet(toHex(systemRandom.bytes(32)));
+    const transfer = { type: 0, chainId: this.held.network.chain.chainId, to: wallet.address, gasLimit: 21_000, gasPrice: 0 };
+    await provider.send('eth_sendRawTransaction', [await wallet.signTransaction(transfer)]);
+    return happensSoon(async () => (await provider.getTransactionCount(wallet.address)) > 0, pauseTicks);
   }
 
   async stop(): Promise<void> {
-    await this.#running?.stop();
-    this.#running = undefined;
+    this.#closeIndex();
+    await Promise.all(this.companies.map((company) => company.stop()));
   }
-}
 
-export type SimulatedNetwork = Awaited<ReturnType<typeof startNetwork>>;
+  get #witness(): Company {
+    return this.running[0] as Company;
+  }
 
-export async function startNetwork(home: string, timers: Timers, story: Story) {
-  const plan = { home, lock, name: 'Simulated network', proxies: 3, threshold: 2 };
-  const onFailure = (error: unknown) => story.addFault(`the ledger fails: ${error}`);
-  const { network, folders, validator, nodes } = await createCertifiedNetwork(plan, onFailure);
-  const held = { network };
-  const authority = new Service(folders.pkg, timers, story);
-  const storageNodes = folders.proxies.map((folder) => new Service(folder, timers, story));
-  const services = [authority, ...storageNodes];
-  for (const service of services) await service.start();
-  const index = new ChainIndex(new ChainProvider([validator.rpcUrl], network.chain.chainId), held, null);
-  return {
-    home,
-    folders,
-    held,
-    validatorUrl: validator.rpcUrl,
-    nodes,
-    authority,
-    storageNodes,
-    services,
-    /** The checks read the chain through this index, which no fault touches. */
-    index,
-    async confirmName(applicationId: Hex, name: string): Promise<void> {
-      await (await openOwnAuthority(home, lock)).decideName({ applicationId, name, outcome: 'confirm', reason: '' });
-    },
-    /** Changes the threshold of the storage nodes, which needs a new market. */
-    async addMarket(): Promise<void> {
-      const threshold = held.network.threshold === 2 ? 1 : 2;
-      held.network = (await changeProxies(home, lock, { join: [], retire: [], threshold })).network;
-    },
-    async stop(): Promise<void> {
-      for (const service of services) await service.stop();
-      index.close();
-      index.provider.destroy();
-      for (const node of [...nodes, validator]) await node.stop();
-    },
-  };
+  #endpointAt(origin: string): Ask | undefined {
+    if (origin === CHECKS_URL) return this.#witness.ask;
+    const company = this.running.find(({ origins }) => origins.has(origin));
+    return company && (async (call) => company.lie(call, company.ask));
+  }
+
+  async #approve(id: Hex): Promise<void> {
+    for (const company of this.running) {
+      const authority = await company.authority();
+      await this.#until(`${company.name} approves`, async () => {
+        const proposal = (await authority.history()).find((each) => each.id === id);
+        if (proposal?.state === 'waiting') await authority.decide(id, 'approved');
+        return proposal !== undefined;
+      });
+    }
+  }
+
+  /** A failed attempt is repeated, because services restart during a change. */
+  async #until(what: string, attempt: () => Promise<boolean>): Promise<void> {
+    let cause: unknown;
+    const tolerate = (error: unknown) => {
+      if (!isAppError(error)) throw error;
+      cause = error;
+      return false;
+    };
+    if (!(await happensSoon(() => attempt().catch(tolerate), 6))) throw new Error(`it never happens that ${what}`, { cause });
+  }
+
+  #closeIndex(): void {
+    this.index?.close();
+    this.index?.provider.destroy();
+  }
 }

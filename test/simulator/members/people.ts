@@ -115,6 +115,8 @@ export class Buyer extends Computer {
   readonly subscriptions = new Map<Owner, Subscription>();
   /** The budget of each subscription that the buyer has ever had. */
   readonly budgets = new Map<string, bigint>();
+  /** The periods whose payment a restore of the network has lost, and that are too late to be sold again. */
+  readonly unpaid: { readonly owner: Owner; readonly day: number }[] = [];
 
   /** Subscribes from the feed's first day on. */
   async subscribe(owner: Owner, table: string): Promise<void> {

@@ -1,7 +1,6 @@
 /** A plant with a weekly shift, a counter, and a gateway that sends every second shift late. It meets only the faults of the network. */
 import { isDeepStrictEqual } from 'node:util';
 import { Zone } from '../../../core/dataset/import/time/zones.ts';
-import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { type InfluxSource, sendLines } from '../../kit/line-protocol.ts';
 import { typedHours } from '../../kit/working-hours.ts';
 import { Computer, type Environment } from './computer.ts';
@@ -40,8 +39,6 @@ export class Plant {
   }
 
   async begin(): Promise<void> {
-    await this.owner.join(entityRoles.owner);
-    await this.buyer.join(entityRoles.consumer);
     const { address, token } = await this.owner.call('source.add', { name: NAME, url: 'influx://127.0.0.1:0' });
     this.#source = { port: Number(new URL(address).port), token: token as string };
     const { link } = await this.owner.call('feed.add', {
@@ -88,8 +85,8 @@ export class Plant {
   }
 
   /** The checks run at night. Only the network and a delivery that it holds up may then need attention. */
-  async *falseAlarms(trades: readonly { readonly buyer: string; readonly state: string }[]) {
-    const paid = trades.filter(({ buyer, state }) => buyer === this.buyer.address && state === 'paid');
+  async *falseAlarms(trades: readonly { readonly buyer: string; readonly state: string; readonly day: number | null }[]) {
+    const paid = trades.filter(({ buyer, state, day }) => day !== null && buyer === this.buyer.address && state === 'paid');
     const isDelivered = paid.length * SHIFT_MINUTES === this.#rows.length * ROW_MINUTES;
     const excused = isDelivered ? ['offline', 'error'] : ['offline', 'overdue', 'error'];
     for (const { name, call } of [this.owner, this.buyer])

@@ -2,25 +2,22 @@
 import { Seeded } from '../seeded.ts';
 import { type Check, checks, type Observed } from './checks.ts';
 import { noteDaysAtRisk } from './deadlines.ts';
-import { type Actor, type Event, events, type Steps } from './events.ts';
+import { events } from './events.ts';
 import { costSoFar, growthOf, type Sample, sampleOfDay } from './growth.ts';
 import { awaitAnnouncements } from './health.ts';
 import { type Trade, takeSnapshot } from './snapshot.ts';
-import { HOUR_MS, MINUTE_MS, startOfDay } from './time.ts';
-import { awaitVerdicts, idle, settle, type World } from './world.ts';
+import type { Actor, Event, Steps } from './steps.ts';
+import { requireNone } from './story.ts';
+import { HOUR_MS, startOfDay } from './time.ts';
+import { checkStatus } from './trading.ts';
+import { awaitVerdicts, idle, POLL_TICK_MS, RETRY_TICK_MS, settle, type World } from './world.ts';
 
 /** Each machine runs on one day of five, so 400 days bring up to 320 deliveries. */
 const MACHINE_DAYS = 5;
-const DAYS_PER_EVENT = 7;
-/** A little longer than a quiet program's pause between two polls of the chain. */
-const POLL_TICK_MS = 11_000;
-/** A little longer than the longest pause before a retry. */
-const RETRY_TICK_MS = 11 * MINUTE_MS;
-
-export class Violation extends Error {}
+const DAYS_PER_EVENT = 6;
 
 interface Planned {
-  readonly actor: Actor;
+  readonly actors: readonly Actor[];
   readonly steps: Steps;
   nextDay: number;
   hasBegun: boolean;
@@ -38,7 +35,8 @@ function planEvents(world: World, days: number, names: readonly string[]): Plann
     const actor = random.pick(event.actors(world));
     const note = (text: string) => world.story.add(`${actor.name} ${text}`);
     const steps = event.play(actor, { world, note, random: new Seeded(random.below(2 ** 32)) });
-    return { actor, steps, nextDay: event.day ?? 1 + random.below(days), hasBegun: false };
+    const actors = [actor, ...(event.occupies?.(world) ?? [])];
+    return { actors, steps, nextDay: event.day ?? 1 + random.below(days), hasBegun: false };
   });
   return planned.sort((left, right) => left.nextDay - right.nextDay);
 }
@@ -47,7 +45,9 @@ function planEvents(world: World, days: number, names: readonly string[]): Plann
 async function playEvents(world: World, plan: Set<Planned>, day: number): Promise<boolean> {
   let hasPlayed = false;
   for (const event of plan) {
-    const isActorBusy = [...plan].some((other) => other !== event && other.hasBegun && other.actor === event.actor);
+    const isActorBusy = [...plan].some(
+      (other) => other !== event && other.hasBegun && other.actors.some((actor) => event.actors.includes(actor)),
+    );
     if (event.nextDay > day || isActorBusy) continue;
     event.hasBegun = true;
     hasPlayed = true;
@@ -83,11 +83,7 @@ function runPlant(world: World, day: number): Promise<void> {
 }
 
 async function check(when: Check['when'], observed: Observed): Promise<void> {
-  for (const { name, violations } of checks.filter((each) => each.when === when)) {
-    const found: string[] = [];
-    for await (const violation of violations(observed)) found.push(violation);
-    if (found.length > 0) throw new Violation(`"${name}" is violated: ${found.join('\n  ')}`);
-  }
+  for (const { name, violations } of checks.filter((each) => each.when === when)) await requireNone(name, violations(observed));
 }
 
 function notePayment({ members, story }: World, { buyer, owner, day }: Trade): void {
@@ -116,6 +112,7 @@ export async function play(world: World, days: number, eventNames: readonly stri
     const isLast = day >= days && plan.size === 0 && day >= lastEventDay + MACHINE_DAYS;
     const isCalm = isLast || day === lastEventDay + 1;
     if (isCalm) await settle(world, RETRY_TICK_MS, 3);
+    await checkStatus(world);
     await awaitAnnouncements(world);
 
     const observed = { ...world, ...(await takeSnapshot(world)), samples };
@@ -131,7 +128,14 @@ export async function play(world: World, days: number, eventNames: readonly stri
     if (isCalm) await check('calm', observed);
     if (!isLast) continue;
     await check('end', observed);
-    const orders = payments.filter((trade) => trade.day === null).length;
-    return { days: day, deliveries: payments.length - orders, orders, growth: growthOf(samples) };
+    const datasets = payments.filter((trade) => trade.day === null);
+    const orders = datasets.filter(({ owner }) => owner !== world.plant.owner.address).length;
+    return {
+      days: day,
+      deliveries: payments.length - datasets.length,
+      orders,
+      trials: datasets.length - orders,
+      growth: growthOf(samples),
+    };
   }
 }

@@ -1,13 +1,16 @@
 /** The virtual clock and timers. The clock also runs by itself, because rate limits and single requests wait in real time. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Timers } from '../../../core/base/ports.ts';
+import type { Clock, Timers } from '../../../core/base/ports.ts';
 import { movableClock } from '../../kit/shifted-clock.ts';
+import { onEveryTick } from './stand-ins/ticks.ts';
 
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 /** Enrolments of this day expire at the end of day 371. */
 const START_MS = Date.UTC(2030, 2, 25);
+const SERVERS_SLEEP_MS = 10 * MINUTE_MS;
+const FLOW = { ticks: 6, ms: 1000 };
+const ATTEMPTS_MAX = 1600;
 
 export const startOfDay = (day: number): number => START_MS + day * DAY_MS;
 export const dayAt = (ms: number): number => Math.floor((ms - START_MS) / DAY_MS);
@@ -18,37 +21,23 @@ interface Timer {
   readonly callback: () => void;
 }
 
-export class VirtualTime implements Timers {
-  readonly #moveClock: (byMs: number) => void;
+class VirtualTimers implements Timers {
   readonly #timers = new Set<Timer>();
-  #elapsedMs = 0;
+  elapsedMs = 0;
   /** The number of timers that have fired. */
   fired = 0;
 
-  /** Sets `Date` of this process and its children, which read the time from `file`. */
-  constructor(file: string) {
-    this.#moveClock = movableClock(file);
-    this.#moveClock(START_MS + HOUR_MS - Date.now());
-  }
-
   after(ms: number, callback: () => void): () => void {
-    const timer = { dueMs: this.#elapsedMs + ms, callback };
+    const timer = { dueMs: this.elapsedMs + ms, callback };
     this.#timers.add(timer);
     if (ms <= 0) setImmediate(() => this.#fire(timer));
     return () => void this.#timers.delete(timer);
   }
 
-  /** Moves the clock, and fires no timer. */
-  skip(ms: number): void {
-    this.#elapsedMs += ms;
-    this.#moveClock(ms);
-  }
-
   /** Fires each overdue timer once, as a computer does when it wakes from sleep. */
-  async fireOverdue(): Promise<void> {
-    const overdue = [...this.#timers].filter(({ dueMs }) => dueMs <= this.#elapsedMs);
+  fireOverdue(): void {
+    const overdue = [...this.#timers].filter(({ dueMs }) => dueMs <= this.elapsedMs);
     for (const timer of overdue.sort((left, right) => left.dueMs - right.dueMs)) this.#fire(timer);
-    await nextTurn();
   }
 
   #fire(timer: Timer): void {
@@ -56,4 +45,71 @@ export class VirtualTime implements Timers {
     this.fired++;
     timer.callback();
   }
+}
+
+export class VirtualTime {
+  readonly members = new VirtualTimers();
+  readonly servers = new VirtualTimers();
+  readonly #moveClock: (byMs: number) => void;
+  #serversWokeMs = 0;
+
+  /** Sets `Date` of this process and its children, which read the time from `file`. */
+  constructor(file: string) {
+    this.#moveClock = movableClock(file);
+    this.#moveClock(START_MS + HOUR_MS - Date.now());
+  }
+
+  get fired(): number {
+    return this.members.fired + this.servers.fired;
+  }
+
+  /** A wrong clock does not change the uptime. */
+  clockOf(computer: { readonly clockErrorMs: number }): Clock {
+    return { nowMs: () => Date.now() + computer.clockErrorMs, uptimeMs: () => Date.now() - START_MS };
+  }
+
+  /** Moves the clock, and fires no timer. */
+  skip(ms: number): void {
+    this.members.elapsedMs += ms;
+    this.servers.elapsedMs += ms;
+    this.#moveClock(ms);
+  }
+
+  /** A trade needs no timer of a server, and their rounds are dear. So they sleep through short ticks. */
+  wakeServers(): void {
+    if (this.servers.elapsedMs < this.#serversWokeMs + SERVERS_SLEEP_MS) return;
+    this.#serversWokeMs = this.servers.elapsedMs;
+    this.servers.fireOverdue();
+  }
+
+  /** Lets the servers' timers run by themselves, for work in which the roles wait for each other. */
+  async flowDuring<Result>(work: () => Promise<Result>): Promise<Result> {
+    const stop = everyTicks(FLOW.ticks, () => {
+      this.skip(FLOW.ms);
+      this.servers.fireOverdue();
+    });
+    try {
+      return await work();
+    } finally {
+      stop();
+      this.#serversWokeMs = -Infinity;
+    }
+  }
+}
+
+function everyTicks(count: number, listener: () => void): () => void {
+  let ticks = 0;
+  return onEveryTick(() => {
+    if (++ticks % count === 0) listener();
+  });
+}
+
+/** Waits for what happens in real time, such as the consensus. It counts the validators' ticks, so a busy computer gets longer. */
+export async function happensSoon(hasHappened: () => Promise<boolean>, pauseTicks = 1): Promise<boolean> {
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    if (await hasHappened()) return true;
+    const pause = Promise.withResolvers<void>();
+    await pause.promise.finally(everyTicks(pauseTicks, pause.resolve));
+  }
+  return false;
 }

@@ -1,57 +1,67 @@
-/** Two owners, three buyers and a plant on a network, and the way in which their time passes. */
+/** Two owners, three buyers and a plant on the companies' network, and the way in which their time passes. */
 import { join } from 'node:path';
-import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import type { Computer, Environment } from './computer.ts';
-import { startNetwork } from './network.ts';
+import { SimulatedNetwork } from './network.ts';
 import { Buyer, Owner } from './people.ts';
 import { Plant } from './plant.ts';
 import type { Story } from './story.ts';
-import { HOUR_MS, VirtualTime } from './time.ts';
+import { HOUR_MS, happensSoon, MINUTE_MS, VirtualTime } from './time.ts';
 
 const TICKS_MAX = 200;
+/** A little longer than a quiet program's pause between two polls of the chain. */
+export const POLL_TICK_MS = 11_000;
+/** A little longer than the longest pause before a retry. */
+export const RETRY_TICK_MS = 11 * MINUTE_MS;
 
 export interface World extends Environment {
   readonly owners: readonly [Owner, Owner];
   readonly buyers: readonly [Buyer, Buyer, Buyer];
   readonly plant: Plant;
-  readonly members: readonly Computer[];
+  readonly members: Computer[];
+  /** The sets of faults under which a trial trade has succeeded. */
+  readonly tradedDespite: Set<string>;
 }
 
 export async function createWorld(seed: number, folder: string, story: Story): Promise<World> {
   const time = new VirtualTime(join(folder, 'clock'));
-  const network = await startNetwork(join(folder, 'network'), time, story);
+  const network = new SimulatedNetwork(folder, time, story);
+  await network.found();
   const environment = { seed, folder, time, story, network };
   const owners = [new Owner('owner-1', environment), new Owner('owner-2', environment)] as const;
   // A day's readings arrive two hours after its end, so this deadline allows a fault of one day.
   owners[1].recordWithinSeconds = 30 * 3600;
   const buyers = [new Buyer('buyer-1', environment), new Buyer('buyer-2', environment), new Buyer('buyer-3', environment)] as const;
-  for (const buyer of buyers) await buyer.join(entityRoles.consumer);
+  const plant = new Plant(environment);
+  const members = [...owners, ...buyers, plant.owner, plant.buyer];
+  for (const buyer of [...buyers, plant.buyer]) await buyer.join(entityRoles.consumer);
+  for (const owner of [...owners, plant.owner]) await owner.join(entityRoles.owner);
+  for (const { address } of members) await network.awaitCoins(address);
   for (const owner of owners) {
-    await owner.join(entityRoles.owner);
     await owner.beginSelling();
     await buyers[0].subscribe(owner, buyers[0].newTable(owner, 'delta'));
   }
   await buyers[1].subscribe(owners[0], buyers[1].newTable(owners[0], 'csv'));
   await buyers[2].subscribe(owners[1], buyers[2].newTable(owners[1], 'delta'));
-  const plant = new Plant(environment);
   await plant.begin();
-  return { ...environment, owners, buyers, plant, members: [...owners, ...buyers, plant.owner, plant.buyer] };
+  return { ...environment, owners, buyers, plant, members, tradedDespite: new Set() };
 }
 
 /** Lets time pass in ticks of `tickMs`, until `quietTicks` of them in a row bring no block. */
 export async function settle(world: World, tickMs: number, quietTicks: number): Promise<void> {
-  const { provider } = world.network.index;
-  let height = await provider.getBlockNumber();
+  let height = await world.network.height();
   let quiet = 0;
   for (let tick = 0; quiet < quietTicks; tick++) {
     if (tick === TICKS_MAX) throw new Error('the programs never stop sending transactions');
     await idle(world);
     world.time.skip(tickMs);
-    await world.time.fireOverdue();
+    world.time.wakeServers();
+    await idle(world);
+    world.time.members.fireOverdue();
     await idle(world);
     const before = height;
-    height = await provider.getBlockNumber();
+    height = await world.network.height();
     quiet = height === before ? quiet + 1 : 0;
   }
 }
@@ -68,14 +78,15 @@ export async function idle({ members, network, time }: World): Promise<void> {
         member = current;
       }
     }
-    for (const { scheduler } of network.services) await scheduler.idle();
+    for (const { scheduler } of network.running) await scheduler.idle();
     await nextTurn();
   }
 }
 
-/** The judge works in a thread, in real time. Without this wait, its week could pass meanwhile. */
-export async function awaitVerdicts({ network }: World): Promise<void> {
-  if (network.services.some(({ isRunning }) => !isRunning)) return;
+/** The judges work in threads, in real time. Without this wait, their week could pass meanwhile. */
+export async function awaitVerdicts({ network, time }: World): Promise<void> {
   const isOverdue = ({ dueAt }: { readonly dueAt: bigint }) => 1000 * Number(dueAt) + HOUR_MS < Date.now();
-  while ((await network.index.offers({ states: ['sold'] })).items.some(isOverdue)) await delay(200);
+  const areDecided = async () => !(await network.index.offers({ states: ['sold'] })).items.some(isOverdue);
+  if (network.faults.length > 0 || (await areDecided())) return;
+  if (!(await time.flowDuring(() => happensSoon(areDecided, 6)))) throw new Error('the judges never decide a sale');
 }

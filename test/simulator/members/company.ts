@@ -1,0 +1,131 @@
+/** One company's computer: a real node with all its roles in this process, a clock, a disk, and what its operator does. */
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { AuthorityOperatorClient } from '../../../core/adapters/http/clients/authority.ts';
+import type { ServiceLog } from '../../../core/adapters/http/server/http-service.ts';
+import type { OrderingStatus } from '../../../core/adapters/validator/rbft-ordering.ts';
+import type { NodeStatusView } from '../../../core/operations/node-status.ts';
+import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
+import { endpointHome, ownNodeCard, type RoleName, roleNames } from '../../../core/services/company/node-folder.ts';
+import { createNode } from '../../../core/services/node/creation.ts';
+import { nodeStatus } from '../../../core/services/node/status.ts';
+import { type RunningNode, startNode } from '../../../core/services/node-runtime/manager.ts';
+import type { RoleLaunch } from '../../../core/services/node-runtime/roles/context.ts';
+import { startRole } from '../../../core/services/node-runtime/roles/role.ts';
+import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
+import { ServiceScheduler } from '../../../core/services/scheduler/service-scheduler.ts';
+import { nodeAddress } from '../../../core/sharing/nodes/card.ts';
+import { cheapCost } from '../../kit/cheap-passphrase.ts';
+import { type Ask, honest } from '../../kit/lying-node.ts';
+import { fullDisks } from './disks.ts';
+import { validatorAt } from './link.ts';
+import type { Story } from './story.ts';
+import type { VirtualTime } from './time.ts';
+
+export const lock = { passphrase: 'a passphrase of the simulator', cost: cheapCost };
+
+/** An honest node never logs these. */
+const faultEvents = ['request-failed', 'misbehaviour', 'votes-lost', 'ledger-damaged', 'stop-failed'];
+const notedEvents = /judge|verdict|plan-(delayed|ended)|failed|-not-(?!reached)/;
+
+export class Company {
+  readonly name: string;
+  readonly home: string;
+  /** The node's present and former origins. */
+  readonly origins = new Set<string>();
+  /** Covers the tasks of all roles. */
+  readonly scheduler: ServiceScheduler;
+  clockErrorMs = 0;
+  /** What the chain endpoint does to its answers. */
+  lie = honest;
+  readonly #story: Story;
+  readonly #launches = new Map<RoleName, RoleLaunch>();
+  readonly #roles = new Map<RoleName, Awaited<ReturnType<typeof startRole>>>();
+  #manager: RunningNode | undefined;
+
+  constructor(name: string, folder: string, time: VirtualTime, story: Story) {
+    this.name = name;
+    this.home = join(folder, name);
+    this.#story = story;
+    this.scheduler = new ServiceScheduler(this.#log, { clock: time.clockOf(this), timers: time.servers });
+  }
+
+  get isRunning(): boolean {
+    return this.#manager !== undefined;
+  }
+
+  /** What the simulator has done to this computer. */
+  get faults(): string[] {
+    if (!this.isRunning) return [`${this.name} is off`];
+    const faults = roleNames.filter((role) => !this.#roles.has(role)).map((role) => `${this.name} has no ${role}`);
+    if (this.clockErrorMs !== 0) faults.push(`${this.name} has a wrong clock`);
+    if (fullDisks.has(this.home)) faults.push(`${this.name} has a full disk`);
+    return faults;
+  }
+
+  get validators(): OrderingStatus[] {
+    return [...(this.#roles.get('validators')?.services.values() ?? [])].flatMap(({ status }) => status?.() ?? []);
+  }
+
+  /** Asks the first validator, which does not lie. */
+  readonly ask: Ask = (call) => validatorAt(this.#roles.get('validators')?.services.get(endpointHome)?.url)(call);
+
+  async create(): Promise<void> {
+    const { card } = await createNode({ home: this.home, lock, name: this.name });
+    this.origins.add(card.url);
+    await this.start();
+  }
+
+  async start(): Promise<void> {
+    const roles = (launch: RoleLaunch) => void this.#launches.set(launch.role, launch);
+    this.#manager = await startNode({ home: this.home, lock, log: this.#log, roles, world: this.scheduler.world });
+    for (const role of roleNames) await this.startRole(role);
+  }
+
+  async stop(): Promise<void> {
+    for (const role of roleNames.toReversed()) await this.stopRole(role);
+    await this.#manager?.stop();
+    this.#manager = undefined;
+  }
+
+  async startRole(role: RoleName): Promise<void> {
+    this.#roles.set(role, await startRole(this.#launches.get(role) as RoleLaunch, this.#log, this.scheduler.world));
+  }
+
+  async stopRole(role: RoleName): Promise<void> {
+    await this.#roles.get(role)?.stop();
+    this.#roles.delete(role);
+  }
+
+  async address(): Promise<string> {
+    return nodeAddress(await ownNodeCard(this.home));
+  }
+
+  authority(): Promise<AuthorityOperatorClient> {
+    return openOwnAuthority(this.home, lock);
+  }
+
+  status(): Promise<NodeStatusView> {
+    return nodeStatus(this.home, () => this.authority(), this.scheduler.world.clock);
+  }
+
+  async saveBackup(): Promise<void> {
+    await saveBackup(await openForBackup(this.home, lock), `${this.home}.backup`, lock.passphrase, { cost: lock.cost, replaces: true });
+  }
+
+  async loseComputer(): Promise<void> {
+    await this.stop();
+    await rm(this.home, { recursive: true });
+  }
+
+  async restoreBackup(options: { readonly sameValidators: boolean }): Promise<void> {
+    await restoreBackup(`${this.home}.backup`, lock.passphrase, this.home, lock, options);
+    await this.start();
+  }
+
+  readonly #log: ServiceLog = ({ event, data }) => {
+    const line = () => `${this.name} logs ${event} ${JSON.stringify(data)}`;
+    if (faultEvents.includes(event)) this.#story.addFault(line());
+    else if (notedEvents.test(event)) this.#story.add(line());
+  };
+}
