@@ -29,6 +29,9 @@ export function typedHex(text: string, byteLength: number): Hex | null {
   return isHex(hex) && hex.length === 2 + 2 * byteLength ? hex : null;
 }
 
+/** A shorter beginning of an id could be a slip, such as the number of a row. */
+export const PREFIX_DIGITS_MIN = 4;
+
 /** Returns the digits of a typed id or of its beginning, in lower case. `0x` is optional. Returns null for any other text. */
 export function typedHexDigits(text: string): string | null {
   return /^(?:0x)?([0-9a-f]+)$/.exec(typedValue(text).toLowerCase())?.[1] ?? null;

@@ -6,7 +6,7 @@ import type { Hex } from '../base/bytes.ts';
 import { tryParseJson } from '../base/json.ts';
 import { isVisibleName } from '../base/names.ts';
 import { verbatim } from '../base/sentence.ts';
-import { typedHex } from '../base/typed-text.ts';
+import { PREFIX_DIGITS_MIN, typedHex } from '../base/typed-text.ts';
 import type { ImportOptions } from '../dataset/import/options.ts';
 import type { Zone } from '../dataset/import/time/zones.ts';
 import { readCoins, readNumber, readWhole } from '../dataset/typed/numbers.ts';
@@ -92,9 +92,6 @@ export function hexArgument(text: string, byteLength: number, what: string): Hex
 export function id32(text: string, kind: 'dataset' | 'request'): Hex {
   return hexArgument(text, 32, `the id of a ${kind}`);
 }
-
-/** A shorter prefix could be a slip, such as the number of a row. */
-const PREFIX_DIGITS_MIN = 4;
 
 /** Returns the only listed id that begins with `digits`. */
 export async function idByPrefix(digits: string, noun: string, list: () => Promise<readonly string[]>): Promise<string> {

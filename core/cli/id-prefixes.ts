@@ -1,7 +1,7 @@
 /** Completes the ids that the user has shortened, before a command runs. The name of a value in the help says which kind of id it is. */
 import type { Command } from 'commander';
 import { mapConcurrently } from '../base/task-queue.ts';
-import { typedHexDigits } from '../base/typed-text.ts';
+import { PREFIX_DIGITS_MIN, typedHexDigits } from '../base/typed-text.ts';
 import type { IdKind } from './listed-ids.ts';
 
 const kindOfName: Readonly<Record<string, IdKind>> = {
@@ -37,7 +37,7 @@ export async function completeIds(command: Command): Promise<void> {
     if (Array.isArray(value)) return mapConcurrently(value, 1, (item) => completed(item, placeholder));
     const kind = kinds[placeholder];
     const digits = typeof value === 'string' ? typedHexDigits(value) : null;
-    if (kind === undefined || digits === null) return value;
+    if (kind === undefined || digits === null || digits.length < PREFIX_DIGITS_MIN) return value;
     if (digits.length >= (kind === 'application' ? 32 : 64)) return `0x${digits}`;
     const { argumentInvalid, idByPrefix } = await import('./arguments.ts');
     if (approvals.includes(name) && !options.refuse && digits.length < APPROVAL_DIGITS)

@@ -35,6 +35,7 @@ test.each([
   ['network fund 0xabcd 1000', '0xabcd', '1000'],
   ['network settlement --paid abcd', '0xabcd-application'],
   ['network members remove abcd', '0xabcd-validator'],
+  ['dataset delete 123', '123'],
   ['purchase fetch 1234', '1234'],
   ['pkg revoke abcd', '0xabcd-application'],
   ['authorities approve abcd --refuse', '0xabcd-proposal'],
