@@ -349,8 +349,8 @@ export const secretPurpose = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('backup-passphrase'), fresh: z.boolean() }),
   z.strictObject({ kind: z.literal('gateway-passphrase') }),
   z.strictObject({ kind: z.literal('machine-password'), user: line(256), address: line(4096) }),
-  /** `user` is the access key's id, and `address` is the endpoint. */
   z.strictObject({ kind: z.literal('webhook-url') }),
+  /** `user` is the access key's id, and `address` is the endpoint. */
   z.strictObject({ kind: z.literal('bucket-secret'), user: line(1024), address: line(4096) }),
 ]);
 export type SecretPurpose = z.infer<typeof secretPurpose>;

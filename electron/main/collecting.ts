@@ -9,7 +9,7 @@ export interface CollectingPorts {
   readonly installation: Pick<Installation, 'state' | 'update'>;
   readonly services: Pick<Services, 'stateOf' | 'isFailing'>;
   readonly power: Pick<Electron.PowerSaveBlocker, 'start' | 'stop'>;
-  /** Called once when the supervisor gives up on a profile's delegate. */
+  /** Called once when a profile's delegate keeps crashing. */
   onFailing(profile: string): void;
 }
 
