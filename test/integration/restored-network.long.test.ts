@@ -1,18 +1,22 @@
 /** One story of a network that is restored several times (docs/spec/reconciliation.md). */
 
-import { cpSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { waitUntilIncluded } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
+import { tradeTools } from '../../core/services/member/home/trade-tools.ts';
+import { askFor, publishDraft } from '../../core/services/member/trade/buying.ts';
 import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { changeProxies } from '../../core/services/operator/changes/proxies.ts';
 import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
+import { datasetIdentity } from '../../core/sharing/dataset-workflow.ts';
 import { deliveryIn } from '../../core/sharing/listings/delivery.ts';
+import { describedHash } from '../../core/sharing/trade/messages.ts';
+import { receiverOf } from '../../core/sharing/trade/tools.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
 import { lock, type RestorableNetwork, type RunningMember, STARTING_WEI, startRestorableNetwork } from '../kit/restorable-network.ts';
@@ -25,6 +29,8 @@ const firstMs = HOUR_MS * (Math.floor(Date.now() / HOUR_MS) - 12);
 const startOf = (period: number) => firstMs + period * HOUR_MS;
 const columns = [{ series: 'press.heat', title: 'heat', unit: 'Cel' }];
 const terms = { price: String(PRICE), checkOnDelivery: true, admits: 'all' } as const;
+const claims = [{ fact: 'values', atLeast: '1' }];
+const anyTemperature = { version: 2 as const, keywords: [], slots: [{ asks: 'temperature', kind: 'number' as const, unit: '', claims }] };
 const soon = <Value>(read: () => Promise<Value> | Value) => expect.poll(read, { timeout: 120_000, interval: 1000 });
 
 let net: RestorableNetwork;
@@ -85,7 +91,7 @@ beforeAll(async () => {
     waitSeconds: 0,
   };
   const { link } = await owner.call('feed.add', { ...terms, ...feed, pseudonymIndex: 0 });
-  const limits = { budget: String(7n * PRICE), fromMs: firstMs, untilMs: startOf(100) };
+  const limits = { budget: String(8n * PRICE), fromMs: firstMs, untilMs: startOf(100) };
   ({ subscriptionId } = await buyer.call('subscription.add', { listing: link, ...limits, path: table, pseudonymIndex: 0 }));
   await soon(() => periodsIn('paid')).toEqual([0]);
 });
@@ -129,7 +135,7 @@ test('lost records, offers and purchases are repeated and paid once, and stops a
   await soon(() => viewOf(buyer)).toMatchObject({ state: 'done', lost: { purchase: 4, request: 1 } });
   expect(buyer.notices).toContain('The network was restored from a backup');
   expect(await buyer.call('market.origin', { offerId: ordered })).toMatchObject({ owner: owner.address, price: terms.price });
-  const replays = lost.filter(({ from }) => from?.toLowerCase() === buyer.address);
+  const replays = buyer.sentIn(lost);
   expect(replays.length).toBeGreaterThan(8);
   for (const { serialized } of replays) await expect(net.provider.send('eth_sendRawTransaction', [serialized])).rejects.toThrow(/nonce/);
 
@@ -181,29 +187,47 @@ test('running programs go back from a lost market only with consent', async () =
   expect(await newcomerTypes(...oldFile)).toMatchObject({ state: 'done' });
 });
 
+test('homes that are restored with the network sell a period under a new key, and pay it once', async () => {
+  const members = [owner, buyer];
+  const paid = [-1, -1, 0, 1, 2, 3, 4, 5];
+  const sellPeriod = async () => {
+    for (const member of members) await member.start();
+    await soon(() => send(5)).toBeUndefined();
+    await soon(() => periodsIn('paid')).toEqual(paid);
+    await soon(rowsInTable).toBe(24);
+    return (await net.offers())[0]?.datasetId;
+  };
+  for (const member of members) await member.stop().then(member.backUp);
+  await net.backUp();
+  const lostId = await sellPeriod();
+  for (const member of members) await member.stop().then(member.restore);
+  await net.restore();
+  // A dataset's key follows from its id.
+  expect(await sellPeriod()).not.toBe(lostId);
+  expect(await net.provider.getBalance(buyer.address)).toBe(STARTING_WEI - BigInt(paid.length) * PRICE);
+});
+
 test('replays before the members return pay nothing twice, and a stopped subscription buys nothing', async () => {
   await net.backUp();
-  await send(5, 6);
-  await soon(rowsInTable).toBe(28);
+  await send(6, 7);
+  await soon(rowsInTable).toBe(32);
   await buyer.call('subscription.stop', { subscriptionId });
   await Promise.all([owner.stop(), buyer.stop()]);
   const lost = await net.restore();
-  const sentBy = ({ address }: RunningMember) => lost.filter(({ from }) => from?.toLowerCase() === address);
-  for (const { serialized } of [...sentBy(owner), ...sentBy(buyer).slice(0, 1)])
-    await waitUntilIncluded(net.provider, await net.provider.send('eth_sendRawTransaction', [serialized]));
+  await net.replay([...owner.sentIn(lost), ...buyer.sentIn(lost).slice(0, 1)]);
   const [sold] = await periodsIn('sold');
   const [open = 0] = await periodsIn('open');
-  expect([sold, open].sort()).toEqual([5, 6]);
+  expect([sold, open].sort()).toEqual([6, 7]);
 
   await owner.start();
   await soon(() => owner.call('reconciliation.get', {})).toMatchObject({ state: 'done', lost: { dataset: 0 }, obstacle: null });
   await buyer.start();
-  await soon(() => periodsIn('paid')).toEqual([-1, -1, 0, 1, 2, 3, 4, sold]);
+  await soon(() => periodsIn('paid')).toEqual([-1, -1, 0, 1, 2, 3, 4, 5, sold]);
   await soon(() => periodsIn('open')).toEqual([]);
   expect(await unpaidStarts()).toEqual([startOf(open)]);
-  expect(await buyer.call('subscription.get', { subscriptionId })).toMatchObject({ state: 'stopped', paid: 6 });
-  expect(await net.provider.getBalance(buyer.address)).toBe(STARTING_WEI - 8n * PRICE);
-  expect(rowsInTable()).toBe(28);
+  expect(await buyer.call('subscription.get', { subscriptionId })).toMatchObject({ state: 'stopped', paid: 7 });
+  expect(await net.provider.getBalance(buyer.address)).toBe(STARTING_WEI - 9n * PRICE);
+  expect(rowsInTable()).toBe(32);
   await buyer.stop();
   expect((await vouchsafe(['network', 'reconcile', '--home', buyer.home], lock)).output).toContain('Received but unpaid: 1');
 });
@@ -224,10 +248,8 @@ test('a period that the retention has deleted is deleted again', async () => {
 
 test('a buyer refuses other data under the id of an offer that it has received', async () => {
   await buyer.start();
-  const claims = [{ fact: 'values', atLeast: '1' }];
-  const words = { version: 2 as const, keywords: [], slots: [{ asks: 'temperature', kind: 'number' as const, unit: '', claims }] };
   const { requestId } = await buyer.call('requirement.publish', {
-    words,
+    words: anyTemperature,
     price: terms.price,
     days: 5,
     exclusiveDays: 0,
@@ -250,14 +272,64 @@ test('a buyer refuses other data under the id of an offer that it has received',
     await advanceSale(home, offerId).finally(() => home.close());
     return offerId;
   };
-  cpSync(cheat.home, `${cheat.home}.copy`, { recursive: true });
+  cheat.backUp();
   await net.backUp();
   const offerId = await offer(20);
   await buyer.call('purchase.accept', { offerId });
   await net.restore();
   await soon(async () => (await viewOf(buyer)).unpaid.map((unpaid) => unpaid.offerId)).toContain(offerId);
-  rmSync(cheat.home, { recursive: true });
-  cpSync(`${cheat.home}.copy`, cheat.home, { recursive: true });
+  cheat.restore();
   expect(await offer(50)).toBe(offerId);
   await expect(buyer.call('purchase.accept', { offerId })).rejects.toMatchObject({ code: 'OFFER_OTHER_DATA' });
+  await buyer.stop();
+});
+
+test('a buyer who replays lost offers gets no key below their price, and no refund for a key', async () => {
+  const seller = await net.join('seller', entityRoles.owner);
+  const thief = await net.join('thief', entityRoles.consumer);
+  thief.backUp();
+  await net.backUp();
+  const selling = await seller.open();
+  const asking = await thief.open();
+  const asked = { price: terms.price, deadline: Math.floor(Date.now() / 1000) + 86_400, exclusiveUntil: 0, everyReading: false };
+  const getOffer = async (first: number) => {
+    const draft = await askFor(asking, anyTemperature, asked, 0);
+    await publishDraft(asking, draft, {});
+    const file = writeReadings(join(net.folder, 'seller.csv'), 10, first);
+    const { datasetId } = await importTable(selling, file, { pseudonymIndex: 0, units: new Map() });
+    await advanceTable(selling, datasetId);
+    const { offerId } = await draftSale(selling, draft.requestId, datasetId);
+    await advanceSale(selling, offerId);
+    return { draft, offerId: BigInt(offerId), identity: datasetIdentity(selling.network, { owner: seller.address, datasetId }) };
+  };
+  const cheap = await getOffer(20);
+  const full = await getOffer(50);
+  await Promise.all([selling.close(), asking.close()]);
+  const lost = await net.restore();
+
+  thief.restore();
+  const home = await thief.open();
+  onTestFinished(() => home.close());
+  const keys = home.keysOf(0);
+  const buy = async (offerId: bigint, value: bigint) => {
+    const { answer, words } = await home.trade.offerWords(offerId);
+    const call = { contract: 'tradeMarket', method: 'buy', arguments: [offerId, describedHash(answer, words)], value } as const;
+    await home.outbox.performAgain('buy', keys.account, call);
+  };
+  await publishDraft(home, { ...cheap.draft, terms: { ...asked, price: '10' } }, {});
+  await publishDraft(home, full.draft, {});
+  await net.replay(seller.sentIn(lost));
+  await buy(cheap.offerId, 10n);
+  await buy(full.offerId, PRICE);
+  const refusal = { code: 'OFFER_OTHER_PRICE' };
+  await expect(home.pkg.datasetKey(keys, cheap.identity, cheap.offerId)).rejects.toMatchObject(refusal);
+  await expect(home.pkg.identityKey(keys, receiverOf(tradeTools(home).place, thief.address, cheap.offerId))).rejects.toMatchObject(refusal);
+  await expect(home.pkg.datasetKey(keys, cheap.identity, full.offerId)).rejects.toMatchObject({ code: 'PKG_OFFER_NOT_YOURS' });
+  await expect(home.pkg.datasetKey(keys, full.identity, full.offerId)).resolves.toBeDefined();
+
+  // The storage nodes have lost the files, which the judge needs.
+  expect(await memberAt(seller.home, lock).types('network', 'reconcile')).toMatchObject({ state: 'done', problem: null });
+  await expect(net.decide(cheap.offerId)).rejects.toMatchObject(refusal);
+  await net.decide(full.offerId);
+  expect(await home.trade.offer(full.offerId)).toMatchObject({ state: 'paid' });
 });

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Transaction } from 'ethers';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
+import { waitUntilIncluded } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { ChainIndex } from '../../core/adapters/chain/index/chain-index.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Timers } from '../../core/base/ports.ts';
@@ -33,6 +34,11 @@ const timers: Timers = {
   },
 };
 
+function replaceFolder(from: string, to: string): void {
+  rmSync(to, { recursive: true, force: true });
+  cpSync(from, to, { recursive: true });
+}
+
 export type RestorableNetwork = Awaited<ReturnType<typeof startRestorableNetwork>>;
 export type RunningMember = Awaited<ReturnType<RestorableNetwork['join']>>;
 
@@ -60,8 +66,7 @@ export async function startRestorableNetwork() {
 
   async function copyWhileStopped(from: string, to: string): Promise<void> {
     for (const service of running.splice(0)) await service.stop();
-    rmSync(to, { recursive: true, force: true });
-    cpSync(from, to, { recursive: true });
+    replaceFolder(from, to);
     skip(OUTAGE_MS);
     events.length = 0;
     running.push(await startValidator({ ...config, port: Number(new URL(rpcUrl).port) }));
@@ -99,6 +104,15 @@ export async function startRestorableNetwork() {
         lost.push(...((await provider.getBlock(height, true))?.prefetchedTransactions ?? []));
       await copyWhileStopped(backup, home);
       return lost.map((transaction) => Transaction.from(transaction));
+    },
+
+    async replay(lost: readonly Transaction[]): Promise<void> {
+      for (const { serialized } of lost) await waitUntilIncluded(provider, await provider.send('eth_sendRawTransaction', [serialized]));
+    },
+
+    async decide(offerId: bigint) {
+      const operator = await openNetworkOperator(home, (await networkIn(home)).network, lock);
+      return operator.judge(offerId, true).finally(() => operator.close());
     },
 
     /** Reads the chain without asking a member. */
@@ -139,6 +153,9 @@ export async function startRestorableNetwork() {
         notices,
         call,
         open: () => openParticipant(place),
+        backUp: () => replaceFolder(place.home, `${place.home}.backup`),
+        restore: () => replaceFolder(`${place.home}.backup`, place.home),
+        sentIn: (lost: readonly Transaction[]) => lost.filter(({ from }) => from?.toLowerCase() === address),
         async start(): Promise<void> {
           program = new KeptProgram(place, host, new Map(), onFailure);
           await program.open();

@@ -3,6 +3,7 @@
  * A buyer has a separate identity for each offer. Only that buyer gets the key of that identity.
  * The owner and the buyers of a dataset can get the dataset's key. A judge can get that key only during the judge's turn.
  */
+
 import { id } from 'ethers/hash';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -17,6 +18,7 @@ import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import type { ChainEntity } from '../../sharing/chain-reader.ts';
 import { identityOfDataset } from '../../sharing/trade/header-check.ts';
 import { isServed } from '../../sharing/trade/market.ts';
+import { requireStatedPrice } from '../../sharing/trade/stated-price.ts';
 import { enrolmentRevoked } from '../hosting/request-authentication.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
@@ -73,6 +75,7 @@ export class KeyRights {
     const { trade, followed } = this.#context;
     const offer = await trade.offer(offerId);
     if (offer !== null && (await this.#isRecorded(offer.datasetId, text))) {
+      await requireStatedPrice(trade, offer);
       if (offer.buyer === requester && isServed(offer, await trade.blockSeconds())) return;
       const turn = turnOf(followed.network, state?.accounts ?? [], offer, requester);
       if (isInTurn(turn, offer, await trade.timeSeconds())) return;
@@ -153,7 +156,9 @@ export class KeyRights {
     const { chain, trade } = this.#context;
     if (!this.#markets().includes(contract)) return (await chain.offer(offerId))?.consumer;
     const offer = await trade.at(contract).offer(offerId);
-    return offer?.state === 'sold' || offer?.state === 'paid' ? offer.buyer : undefined;
+    if (offer?.state !== 'sold' && offer?.state !== 'paid') return undefined;
+    await requireStatedPrice(trade, offer);
+    return offer.buyer;
   }
 }
 

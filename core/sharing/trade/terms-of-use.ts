@@ -13,6 +13,7 @@ import { hexOfLength } from '../enrolment.ts';
 import type { Delivery } from '../listings/delivery.ts';
 import type { PreviewClaim } from './preview-claim.ts';
 import { outliersField } from './stated-outliers.ts';
+import type { StatedPrice } from './stated-price.ts';
 import { roundingShape, type StatedRounding } from './stated-rounding.ts';
 
 /**
@@ -46,11 +47,14 @@ export const statedShape = z.object({
 /** The fields of an offer that the owner states without proof. */
 export type Stated = z.infer<typeof statedShape>;
 
+interface Description extends Stated, Partial<StatedPrice> {
+  readonly rounding: StatedRounding;
+  readonly preview?: PreviewClaim;
+  readonly delivery?: Delivery;
+}
+
 /** Writes an offer's JSON description. The lists of columns are cut to fit. Returns null if the rest is too long for the market. */
-export function describedOffer(
-  mapping: ColumnMapping,
-  { rounding, ...stated }: Stated & { readonly rounding: StatedRounding; readonly preview?: PreviewClaim; readonly delivery?: Delivery },
-): string | null {
+export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: Description): string | null {
   const withColumns = (length: number) =>
     publishedWords({ ...mapping, ...stated, rounding: { ...rounding, columns: rounding.columns.slice(0, length) } });
   const shortest = withColumns(0);

@@ -30,6 +30,7 @@ import { identityOfDataset, type RecordPlace, readHeader } from '../../../sharin
 import type { TradeOffer } from '../../../sharing/trade/market.ts';
 import type { ComparisonResponse, Judgement } from '../../../sharing/trade/messages.ts';
 import { bindingClaimIn, type PreviewClaim } from '../../../sharing/trade/preview-claim.ts';
+import { requireStatedPrice } from '../../../sharing/trade/stated-price.ts';
 import type { AuthorityContext } from '../context.ts';
 import type { JudgeAccess } from '../judge-access.ts';
 import type { Verdicts } from '../verdicts.ts';
@@ -182,6 +183,8 @@ export class Judge {
         consequence: 'Nothing was judged.',
         remedy: 'Look up the id in the list of offers, and try again.',
       });
+    // The buyer of such an offer gets no key, and either side may have cheated. Without a verdict, both get their money back.
+    await requireStatedPrice(this.#options.trade, offer);
     const stored = await this.#options.verdicts.stored(offerId);
     if (stored !== undefined) return stored;
     const promised = await this.#promisedIn(offer);

@@ -26,7 +26,6 @@ export function batchInvalid(count: number): AppError {
   );
 }
 
-/** `cause` says what the enrolment lacks, or why it was not renewed. */
 export function membershipLost(cause: AppError): AppError {
   return new AppError(
     'PKG_NOT_APPROVED',
@@ -47,6 +46,7 @@ export function delegateEnrolmentLost(): AppError {
   });
 }
 
+/** `cause` says what the enrolment lacks, or why it was not renewed. */
 export function notLive(address: Hex, role: keyof typeof roleWords, cause?: AppError): AppError {
   return new AppError(
     'IDENTITY_NOT_LIVE',

@@ -22,8 +22,7 @@ import type { Applicant } from '../../../sharing/pkg-messages.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
 import { bring } from '../../../sharing/workflow.ts';
 import { delegateCannot } from './delegation.ts';
-import type { MemberAuthorities } from './member-authorities.ts';
-import { reportedDelegatesDocument, reportedDocument } from './member-authorities.ts';
+import { type MemberAuthorities, reportedDelegatesDocument, reportedDocument } from './member-authorities.ts';
 import {
   batchInvalid,
   clocksDiffer,

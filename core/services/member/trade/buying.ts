@@ -42,6 +42,7 @@ import {
   requirementOf,
   type StoredTerms,
 } from '../../../sharing/trade/request-workflow.ts';
+import { requireStatedPrice } from '../../../sharing/trade/stated-price.ts';
 import { type Stated, statedIn } from '../../../sharing/trade/terms-of-use.ts';
 import type { TradeTools } from '../../../sharing/trade/tools.ts';
 import { transferOf, type Watch } from '../../../sharing/watch.ts';
@@ -221,6 +222,7 @@ export async function advanceBuying(
     decided: { ...decided, buy: decided.buy || rule !== undefined },
     onFaultyProxy: watch.onFaultyProxy,
     requireAgreed: async ({ owner }) => {
+      await requireStatedPrice(participant.trade, { offerId, requestId: work.requestId });
       await requireSameData(participant, work.offerId, watch);
       await checkNameAtPayment(participant, work.offerId, owner, requirement.named);
       await requireFreeElsewhere(participant.trade, request, work.datasetId);

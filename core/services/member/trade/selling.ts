@@ -23,6 +23,7 @@ import { requireCurrentJudges } from '../../../sharing/authorities/split.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
 import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { statedOutliers } from '../../../sharing/trade/stated-outliers.ts';
+import { statedPrice } from '../../../sharing/trade/stated-price.ts';
 import { roundingOf } from '../../../sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn } from '../../../sharing/trade/terms-of-use.ts';
 import type { Watch } from '../../../sharing/watch.ts';
@@ -240,6 +241,7 @@ async function proveMapping(
   const hash = await loadPoseidon();
   const statement = requirementStatement(commitment, encodeSlots(requirement), positions, tradeBinding(BigInt(offerId)), hash);
   const stated = {
+    ...statedPrice(request),
     terms: listed ? listed.terms : await termsOfDataset(participant, datasetId),
     extent: await (await participant.tables).extent(datasetId),
     rounding: roundingOf(columns),

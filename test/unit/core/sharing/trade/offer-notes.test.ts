@@ -1,4 +1,5 @@
 /** Tests what an offer says about rounding, and what the buyer learns after delivery. */
+
 import { expect, test } from 'vitest';
 import { utf8 } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
@@ -6,6 +7,7 @@ import type { Column } from '../../../../../core/dataset/table/table.ts';
 import { columnMappingOf } from '../../../../../core/proofs/conditions/column-mapping.ts';
 import { type Requirement, WORDS_BYTES_MAX } from '../../../../../core/proofs/conditions/words.ts';
 import { offerNotes } from '../../../../../core/sharing/trade/offer-notes.ts';
+import { statedPrice } from '../../../../../core/sharing/trade/stated-price.ts';
 import { concealedIn, listedIn, roundingOf } from '../../../../../core/sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn, termsHash } from '../../../../../core/sharing/trade/terms-of-use.ts';
 
@@ -27,7 +29,8 @@ const extent = { rows: 100_000_000, period: ['2026-01-01', '2026-01-02'] as [str
 
 function offerOf(all: readonly Column[], positions: readonly number[]) {
   const mapping = columnMappingOf(all, positions);
-  const words = describedOffer(mapping, { terms: termsHash('Terms'), extent, rounding: roundingOf(all) }) as string;
+  const price = statedPrice({ price: 2n ** 128n - 1n, exclusiveUntil: 2n ** 64n - 1n });
+  const words = describedOffer(mapping, { ...price, terms: termsHash('Terms'), extent, rounding: roundingOf(all) }) as string;
   const { rounding } = statedIn(words);
   return { words, rounding, lines: offerNotes(asking(positions.length), mapping, rounding).rounding.map(english) };
 }
