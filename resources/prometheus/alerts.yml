@@ -13,10 +13,16 @@ groups:
         annotations:
           summary: "The network has stopped, or stops with the next failure. Start or repair the validators."
       - alert: VouchsafeTradingStopped
-        expr: vouchsafe_finding{code=~"no-blocks|no-majority|no-storage"} == 1
+        expr: vouchsafe_trading_possible == 0
         for: 2m
         annotations:
-          summary: "Trading has stopped ({{ $labels.code }}). `vouchsafe network health` names the services to start or repair."
+          summary: "Trading has stopped. `vouchsafe network health` names the services to start or repair."
+      # A network of two companies never has one to spare.
+      - alert: VouchsafeNoSpareCompany
+        expr: vouchsafe_tolerates_company_failure == 0 and max_over_time(vouchsafe_tolerates_company_failure[7d]) == 1
+        for: 15m
+        annotations:
+          summary: "The failure of a single company could now stop trading. Switch nothing off, and run `vouchsafe node status`."
       - alert: VouchsafeTransactionsWait
         expr: vouchsafe_finding{code="transactions-waiting"} == 1
         for: 1m
@@ -33,7 +39,7 @@ groups:
         annotations:
           summary: "A clock of {{ or $labels.company $labels.instance }} differs from the others. Turn on automatic time there."
       - alert: VouchsafeServiceBlocked
-        expr: vouchsafe_finding{code=~"cannot-vote|service-blocked"} == 1
+        expr: vouchsafe_finding{code=~"cannot-vote|service-blocked|chain-unreadable"} == 1
         for: 5m
         annotations:
           summary: "A service of {{ or $labels.company $labels.instance }} answers, but cannot work. `vouchsafe network health` says what to do."
@@ -51,7 +57,7 @@ groups:
         expr: vouchsafe_finding{code="task-blocked"} == 1 or on() vouchsafe_blocked_tasks > 0
         for: 5m
         annotations:
-          summary: "A background task keeps failing. `vouchsafe node status` or the log of {{ $labels.home }} says why, and what to do."
+          summary: "A background task keeps failing. `vouchsafe network health` or the log of {{ $labels.home }} says why, and what to do."
       - alert: VouchsafeBackupNeeded
         expr: vouchsafe_finding{code=~"backup-missing|backup-outdated"} == 1
         for: 1h
@@ -67,6 +73,11 @@ groups:
         for: 1d
         annotations:
           summary: "The network uses development keys. Run `vouchsafe node ceremony` before you trade for real money."
+      - alert: VouchsafeValidatorCannotVote
+        expr: min by (instance) (vouchsafe_can_vote) == 0
+        for: 10m
+        annotations:
+          summary: "A validator at {{ $labels.instance }} cannot vote. Check its clock, its disk and its log."
       - alert: VouchsafeValidatorLags
         expr: vouchsafe_lag_blocks > 20
         for: 10m
