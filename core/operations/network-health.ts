@@ -15,6 +15,7 @@ export const findingView = z.strictObject({
     'share-missing',
     'storage-full',
     'service-blocked',
+    'chain-unreadable',
     'unknown',
     'task-blocked',
     'backup-missing',

@@ -11,6 +11,8 @@ export const readinessSchema = z.object({
     .string()
     .pipe(z.enum(['disk', 'quota', 'bucket', 'chain', 'other']).catch('other'))
     .nullable(),
+  /** Whether a background task has been failing for a minute. */
+  hasBlockedTask: z.boolean(),
 });
 export type Readiness = z.infer<typeof readinessSchema>;
 export type ServiceBlocker = NonNullable<Readiness['blocker']>;

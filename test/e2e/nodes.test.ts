@@ -84,6 +84,9 @@ test('a ceremony begins after one approval, and the other company gives it up', 
 test('the app warns before it stops a node that the network needs', async () => {
   const { open, pick, agree } = handsAt(birch.window);
   await open('Overview');
+  await says(birch, 'Network is working');
+  await says(birch, 'The failure of a single company could now stop trading.');
+  await expectGoodLayout(birch, 'node-overview');
   await pick('Actions for this network', 'Stop');
   await birch.window.getByRole('dialog').getByText('Can we switch off now? No').waitFor();
   await expectGoodLayout(birch, 'node-stop');

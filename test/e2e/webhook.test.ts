@@ -1,7 +1,9 @@
 /** An operator and an owner each set a webhook. The operator's reports a full storage node while the app is locked. */
+import { renameSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
-import { startWebhookServer } from '../kit/webhook-server.ts';
+import { startWebhookServer, webhookToken } from '../kit/webhook-server.ts';
 import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { launchSample } from './sample-app.ts';
@@ -37,12 +39,24 @@ test('the Overview and the webhook report a storage node that answers but is ful
   await hands.open('Overview');
   await window.getByText('Network is working', { exact: true }).waitFor();
   await ask(window, 'ownNetwork.setQuotas', { networkId, nodes: [1], quotas: { totalBytesMax: 1e6 } });
+  await window.getByText('Network is working, but needs attention').waitFor();
   await window.getByText('has used up its quota. Raise the quota').waitFor();
   await window.getByText('If one more storage node fails, nobody can make an offer.').waitFor();
   expect.soft(await checkWindow(running, 'operator-storage-full')).toEqual([]);
   await setWebhook('operator-webhook');
+  const file = join(running.userData, 'networks', networkId, 'proxy-2', 'network.json');
+  renameSync(file, `${file}.away`);
   await ask(window, 'lock.lock', {});
   await expect
     .poll(hook.changes, { timeout: 180_000 })
     .toContainEqual(expect.objectContaining({ cause: 'storage-full', state: 'warning' }));
+
+  await ask(window, 'lock.unlock', {});
+  await expect
+    .poll(async () => (await ask(window, 'ownNetwork.health', { networkId })).findings.map(({ code }) => code), {
+      timeout: 180_000,
+      interval: 3000,
+    })
+    .toEqual(['storage-full', 'task-blocked', 'backup-missing', 'development-keys']);
+  expect(JSON.stringify(await ask(window, 'app.logs', { service: null }))).not.toContain(webhookToken);
 }, 900_000);

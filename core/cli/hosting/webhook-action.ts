@@ -33,6 +33,8 @@ export async function webhook(action: WebhookChange['action'] | 'show', options:
 function readUrl({ urlFd, urlFile }: WebhookOptions): Promise<string> {
   return readPassphrase(secretFrom(urlFd, '--url-fd', 'URL of the webhook: ', urlFile)).catch((error: unknown) => {
     if (!isAppError(error)) throw error;
+    if (urlFd === undefined && urlFile !== undefined)
+      throw argumentInvalid('the file of --url-file cannot be read, or its first line is no URL');
     throw argumentInvalid('no URL could be read; paste it at a terminal, or pass it as one line through --url-file or --url-fd');
   });
 }

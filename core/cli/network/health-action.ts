@@ -20,7 +20,7 @@ export function findingsJson({ findings }: NetworkHealth) {
 
 export function healthLines({ trading, waitedSeconds, toleratesCompanyFailure, findings }: NetworkHealth): string[] {
   const summary = [tradingWords[trading]];
-  if (trading === 'possible' && toleratesCompanyFailure === false) summary.push('It may stop if one more company fails.');
+  if (trading === 'possible' && toleratesCompanyFailure === false) summary.push('The failure of a single company could now stop it.');
   if (waitedSeconds === 0) summary.push('No transaction is delayed.');
   else if (waitedSeconds !== null) summary.push(`The oldest transaction has waited ${waitedSeconds} s.`);
   const details = findings.flatMap(({ severity, company, what, remedy }) => [

@@ -9,7 +9,7 @@ import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service
 import { webhookChange } from '../../operations/webhook.ts';
 import { announcedFinding, CHECK_MS, FindingChanges } from '../health/finding-changes.ts';
 import { healthAtAuthority } from '../health/network-health.ts';
-import { addReadinessRoute, ROOM_BYTES_MIN } from '../health/readiness.ts';
+import { addReadinessRoute, type Reporter, ROOM_BYTES_MIN } from '../health/readiness.ts';
 import { Webhook } from '../health/webhook.ts';
 import { failureLog } from '../scheduler/service-scheduler.ts';
 import type { AuthorityContext } from './context.ts';
@@ -17,10 +17,10 @@ import type { AuthorityContext } from './context.ts';
 const DOCUMENT = 'announced-findings';
 const documentShape = z.strictObject({ version: z.literal(1), announced: z.array(announcedFinding) });
 
-export function addHealth(app: FastifyInstance, context: AuthorityContext): void {
+export function addHealth(app: FastifyInstance, context: AuthorityContext, reporter: Reporter): void {
   const { home, documents, clock, scheduler, followed, requireOperator } = context;
   // The authority stores the nonce of every signed request.
-  addReadinessRoute(app, clock, { disk: () => statfs(home).then(({ bavail, bsize }) => bavail * bsize >= ROOM_BYTES_MIN) });
+  addReadinessRoute(app, reporter, { disk: () => statfs(home).then(({ bavail, bsize }) => bavail * bsize >= ROOM_BYTES_MIN) });
 
   const onFault = failureLog(context.log, 'health-not-saved');
   const webhook = new Webhook({ documents, clock, scheduler, sender: () => senderOf(context), onFault });
@@ -28,7 +28,7 @@ export function addHealth(app: FastifyInstance, context: AuthorityContext): void
   const check = async (signal: AbortSignal) => {
     if ((await webhook.view()).host === null) return null;
     tracked ??= new FindingChanges((await documents.load(DOCUMENT, documentShape).catch(onFault))?.announced);
-    const { findings } = await healthAtAuthority(home, followed.network, scheduler.blockedTasks(), clock);
+    const { findings } = await healthAtAuthority(home, followed.network, clock);
     signal.throwIfAborted();
     const changes = tracked.after(findings);
     await webhook.post(changes);

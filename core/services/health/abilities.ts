@@ -12,12 +12,20 @@ import { type Problem, problems } from './problems.ts';
 
 type SurveyedValidator = Pick<MemberStanding, 'key' | 'state' | 'blocker' | 'isConfirmed' | 'clockSkewSeconds'>;
 
+export interface Endpoint {
+  /** The key of the validator behind the endpoint. */
+  readonly key: Hex;
+  readonly height: number;
+  /** Only nodes are asked for it. */
+  readonly release: string | null;
+}
+
 /** The maps hold only the services that answered. */
 export interface ServiceSurvey {
   /** Whether an authority has its share, by its account. */
   readonly authorities: ReadonlyMap<Hex, boolean>;
-  /** The chain endpoints, by URL. `key` is that of the validator behind the endpoint. */
-  readonly endpoints: ReadonlyMap<string, { readonly key: Hex; readonly height: number; readonly release: string }>;
+  /** The chain endpoints, by URL. */
+  readonly endpoints: ReadonlyMap<string, Endpoint>;
   /** The storage nodes of the newest market, by signing key. A release without copies has null. */
   readonly storage: ReadonlyMap<Hex, CopyStatus | null>;
   /** The authorities and storage nodes, by URL. Older releases are missing. */
@@ -92,12 +100,12 @@ export function everyService({ groups, endpoints, authorities, storage }: Abilit
   return [...groups.flat(), ...endpoints, ...authorities, ...storage];
 }
 
-function validatorAbility({ state, blocker, isConfirmed, clockSkewSeconds }: SurveyedValidator, isOfNode: boolean): Ability {
+export function validatorAbility({ state, blocker, isConfirmed, clockSkewSeconds }: SurveyedValidator, isOfNode: boolean): Ability {
   const clock = clockSkewSeconds === null ? null : problems.clock(clockSkewSeconds);
   if (blocker?.code === 'clock') return unable(clock ?? { ...blocker, code: 'clock' });
   if (blocker !== null) return (state === 'running' ? unknown : unable)({ ...blocker, code: 'cannot-vote' });
   if (state !== 'running') return unable(problems.validatorOffline);
-  // A slightly slow validator refuses the others' blocks, but they accept its own. The outcome depends on who leads.
+  // Of two slightly different clocks, the slower one refuses the other's blocks. The outcome depends on who leads.
   if (clock !== null) return unknown(clock);
   return isConfirmed ? able : unknown(isOfNode ? problems.unreported : problems.validatorUnreported);
 }

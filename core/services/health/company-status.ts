@@ -25,7 +25,7 @@ export function companyStatuses(network: Network, survey: ServiceSurvey, ownAcco
     const answers = survey.authorities.has(account) || node?.storage.some((key) => survey.storage.has(key));
     if (!answers && figures.height === null && !figures.validators?.running) return { ...company, state: 'offline', problems: [] };
     if (!isMember(account)) return { ...company, state: 'joining', problems: [] };
-    const findings = warnings.filter((finding) => finding.company === name || members.length === 1);
+    const findings = warnings.filter((finding) => finding.company === name || (finding.company === null && members.length === 1));
     return { ...company, state: findings.length === 0 ? 'working' : 'impaired', problems: findings.map(({ what }) => what) };
   });
 }

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { english } from '../../base/sentence.ts';
 import type { Finding } from '../../operations/network-health.ts';
+import { followsFromNoChain } from './verdict.ts';
 import type { HealthChange } from './webhook.ts';
 
 export const CHECK_MS = 30_000;
@@ -11,8 +12,17 @@ const LASTING_CHECKS = 3;
 const RETURN_CHECKS = 120;
 const SETTLING_CHECKS = 60;
 
-export const announcedFinding = z.object({ code: z.string(), severity: z.string(), company: z.string().nullable(), why: z.string() });
+/** `count` is the number of findings with this code and company. */
+export const announcedFinding = z.object({
+  code: z.string(),
+  severity: z.string(),
+  company: z.string().nullable(),
+  why: z.string(),
+  count: z.int(),
+});
 type Announced = z.infer<typeof announcedFinding>;
+
+const hiddenByDeadChain: readonly string[] = [...followsFromNoChain, 'transactions-waiting'];
 
 const keyOf = ({ code, company }: Pick<Announced, 'code' | 'company'>) => `${code} ${company}`;
 const isOutage = ({ code }: Pick<Announced, 'code'>) => code.endsWith('-offline');
@@ -46,8 +56,7 @@ export class FindingChanges {
     };
     const changes: HealthChange[] = [];
     for (const [key, alike] of present)
-      if (this.#announced.get(key)?.severity !== alike[0]?.severity && hasLasted(key, LASTING_CHECKS))
-        changes.push(this.#raise(key, alike));
+      if (isNews(alike, this.#announced.get(key)) && hasLasted(key, LASTING_CHECKS)) changes.push(this.#raise(key, alike));
     for (const [key, known] of this.#announced) {
       if (present.has(key) || isHidden(known, findings)) continue;
       if (hasLasted(key, this.#flapping.has(key) ? SETTLING_CHECKS : LASTING_CHECKS)) changes.push(this.#resolve(key, known));
@@ -58,7 +67,7 @@ export class FindingChanges {
   #raise(key: string, alike: readonly Finding[]): HealthChange {
     const { code, severity, company } = alike[0] as Finding;
     const joined = (field: 'what' | 'remedy') => [...new Set(alike.map((finding) => english(finding[field])))].join(' ');
-    const announced = { code, severity, company, why: joined('what') };
+    const announced = { code, severity, company, why: joined('what'), count: alike.length };
     this.#announced.set(key, announced);
     if (this.#checks - (this.#resolvedAt.get(key) ?? Number.NEGATIVE_INFINITY) < RETURN_CHECKS) this.#flapping.add(key);
     return changeOf(announced, severity, joined('remedy'));
@@ -72,8 +81,14 @@ export class FindingChanges {
   }
 }
 
-/** A company that stops answering has not mended its disk or its clock. */
+/** The words are not compared, because they hold figures that keep changing. */
+function isNews(alike: readonly Finding[], known: Announced | undefined): boolean {
+  return known === undefined || known.severity !== alike[0]?.severity || alike.length > known.count;
+}
+
+/** A company that stops answering has not mended its disk or its clock. A dead chain hides findings too. */
 function isHidden(known: Announced, findings: readonly Finding[]): boolean {
+  if (hiddenByDeadChain.includes(known.code) && findings.some(({ code }) => code === 'no-blocks')) return true;
   return known.company !== null && !isOutage(known) && findings.some((finding) => finding.company === known.company && isOutage(finding));
 }
 

@@ -1,18 +1,15 @@
 /** Finds what only this computer knows: its blocked tasks and the state of its backups. */
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { isAppError } from '../../base/app-error.ts';
 import { english, sentenceOf } from '../../base/sentence.ts';
-import type { BlockedTask } from '../../operations/blocked-task.ts';
+import { type BlockedTask, hasLasted } from '../../operations/blocked-task.ts';
 import { type Finding, findingView } from '../../operations/network-health.ts';
 import { backupState } from '../company/backup-state.ts';
 import { blockedTasksOf } from '../company/blocked-tasks.ts';
 import { jsonIn, putJson } from '../company/files.ts';
 import { isNode } from '../company/node-folder.ts';
 import { findingOf, problems } from './problems.ts';
-
-/** A task may fail for this long, as it does while another service restarts. */
-const BLOCKED_MS = 60_000;
 
 const relayedFile = 'node-findings.json';
 
@@ -27,18 +24,15 @@ export async function relayLocalFindings(folder: string, nowMs: number): Promise
   await putJson(join(folder, 'pkg', relayedFile), await localFindingsIn(folder, nowMs));
 }
 
-/** `tasks` are the authority's own. In a node, the manager's report includes them. */
-export async function findingsAtAuthority(home: string, tasks: readonly BlockedTask[], nowMs: number): Promise<Finding[]> {
-  const folder = existsSync(join(dirname(home), 'operator')) ? dirname(home) : home;
+export async function findingsAtAuthority(home: string, nowMs: number): Promise<Finding[]> {
+  const parent = dirname(resolve(home));
   const relayed = await jsonIn(join(home, relayedFile), findingView.array());
-  return relayed ?? [...taskFindings(tasks, nowMs), ...(await backupFindings(folder, nowMs))];
+  return relayed ?? backupFindings(existsSync(join(parent, 'operator')) ? parent : home, nowMs);
 }
 
 /** Tasks that fail for the same reason share one finding, which names the first. */
 export function taskFindings(tasks: readonly BlockedTask[], nowMs: number): Finding[] {
-  const lasting = tasks
-    .filter(({ sinceMs }) => Math.abs(nowMs - sinceMs) >= BLOCKED_MS)
-    .sort((left, right) => right.sinceMs - left.sinceMs);
+  const lasting = tasks.filter((task) => hasLasted(task, nowMs)).sort((left, right) => right.sinceMs - left.sinceMs);
   return [...new Map(lasting.map((task) => [english(task.error.what), task])).values()].map(({ home, name, sinceMs, error }) =>
     findingOf(problems.taskBlocked(home === '' ? name : `${home}, ${name}`, sinceMs, sentenceOf(error.what), error.remedy), 'warning'),
   );

@@ -48,8 +48,8 @@ export const problems = {
     problem(
       'clock',
       seconds > 0
-        ? say`A computer's clock is ${duration(seconds)} ahead of the others, so its services refuse work.`
-        : say`A computer's clock is ${duration(-seconds)} behind the others, so its services refuse work.`,
+        ? say`A computer's clock is ${duration(seconds)} ahead of the others, so its services may refuse work.`
+        : say`A computer's clock is ${duration(-seconds)} behind the others, so its services may refuse work.`,
       say`Turn on automatic time on that computer. If its time is right, correct the other clocks.`,
     ),
   shareMissing: problem(
@@ -59,7 +59,7 @@ export const problems = {
   ),
   authorityBlocked(blocker: ServiceBlocker): Problem {
     if (blocker === 'disk') return problem('service-blocked', say`The authority's disk is full, so it issues no keys.`, makeRoom);
-    if (blocker === 'chain') return problem('service-blocked', say`The authority cannot read the chain.`, checkChain);
+    if (blocker === 'chain') return problem('chain-unreadable', say`The authority cannot read the chain.`, checkChain);
     return problem('service-blocked', say`The authority reports that it cannot work.`, readLog);
   },
   storageBlocked: (blocker: ServiceBlocker, url: string): Problem =>
@@ -75,7 +75,7 @@ export const problems = {
         say`The storage node at ${url} cannot use its bucket.`,
         say`Check the bucket and its credentials. The event \`bucket-failed\` in the log gives the reason.`,
       ),
-      chain: problem('service-blocked', say`The storage node at ${url} cannot read the chain.`, checkChain),
+      chain: problem('chain-unreadable', say`The storage node at ${url} cannot read the chain.`, checkChain),
       other: problem('service-blocked', say`The storage node at ${url} reports that it cannot work.`, readLog),
     })[blocker],
   unreported: problem(
@@ -86,10 +86,12 @@ export const problems = {
   validatorUnreported: problem(
     'unknown',
     say`A validator does not report whether it can vote.`,
-    say`Update it, and list its address with \`vouchsafe network nodes --add\`.`,
+    say`If it runs an older release, update it. If the network file lacks its address, add it with \`vouchsafe network nodes --add\`.`,
   ),
   taskBlocked: (name: string, sinceMs: number, what: Sentence, remedy: LocalizedText) =>
     problem('task-blocked', say`A background task (${name}) has been failing since ${new Date(sinceMs)}. ${what}`, remedy),
+  taskBlockedAt: (url: string) =>
+    problem('task-blocked', say`A background task of the service at ${url} keeps failing.`, say`Its log gives the reason and the remedy.`),
   backup: {
     missing: problem('backup-missing', say`This computer knows of no backup of your keys.`, backUp),
     outdated: problem('backup-outdated', say`Your last backup lacks your present key share.`, backUp),

@@ -1,47 +1,54 @@
 /** Lets an authority or a storage node say whether it can work now. The answer is public, so it holds no figures and no error texts. */
-import { setTimeout as wait } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
+import { setResponseTimeout } from '../../adapters/system/timeout.ts';
 import type { Clock } from '../../base/ports.ts';
+import { hasLasted } from '../../operations/blocked-task.ts';
 import { type Readiness, readinessPath, type ServiceBlocker } from '../../sharing/readiness.ts';
+import type { ServiceWorld } from '../scheduler/service-scheduler.ts';
 
 /** A service with less room counts as full, because the next few files would fill it. */
 export const ROOM_BYTES_MIN = 2 ** 20;
 
-/** A survey gives up on a service that answers a second later than the others. */
-const PROBE_WAIT_MS = 500;
-/** A member gives up after this time too. */
-const PROBE_TIMEOUT_MS = 10_000;
+/** A survey waits five seconds for the response. */
+const PROBE_TIMEOUT_MS = 3000;
 
 /** Returns whether all is well. */
 type Check = () => boolean | Promise<boolean>;
 
+/** The parent in `world` knows all tasks of the service. */
+export interface Reporter {
+  readonly clock: Clock;
+  readonly world?: ServiceWorld | undefined;
+}
+
 /** The first check that fails names the blocker. */
-export function addReadinessRoute(app: FastifyInstance, clock: Clock, checks: Partial<Record<ServiceBlocker, Check>>): void {
+export function addReadinessRoute(app: FastifyInstance, { clock, world }: Reporter, checks: Partial<Record<ServiceBlocker, Check>>): void {
   app.get(readinessPath, async (): Promise<Readiness & { version: 2 }> => {
     const passed = await Promise.all(Object.values(checks).map((check) => check()));
     const blocker = (Object.keys(checks) as ServiceBlocker[])[passed.indexOf(false)] ?? null;
-    return { version: 2, nowMs: Math.round(clock.nowMs()), blocker };
+    const nowMs = Math.round(clock.nowMs());
+    const hasBlockedTask = world?.parent?.blockedTasks().some((task) => hasLasted(task, nowMs)) ?? false;
+    return { version: 2, nowMs, blocker, hasBlockedTask };
   });
 }
 
-/**
- * Checks that a call to another machine succeeds. A result is kept for `keepMs`, because anybody may ask.
- * While a slow call runs, the earlier result counts.
- */
+/** Checks that a call to another machine succeeds in time. Anybody may ask, so one call runs at a time, and at most one in `keepMs`. */
 export function probe(call: () => Promise<unknown>, keepMs: number, clock: Clock): Check {
-  let hasPassed = true;
+  let result: ReturnType<Check> = false;
   let begunMs = Number.NEGATIVE_INFINITY;
-  let running: Promise<void> | undefined;
-  const ageMs = () => Math.abs(clock.nowMs() - begunMs);
-  const run = async () => {
+  let isRunning = false;
+  const run = async (resolve: (hasPassed: boolean) => void) => {
+    isRunning = true;
     begunMs = clock.nowMs();
+    const timer = setResponseTimeout(() => resolve(false), PROBE_TIMEOUT_MS).unref();
     const [outcome] = await Promise.allSettled([call()]);
-    hasPassed = outcome.status === 'fulfilled';
-    running = undefined;
+    clearTimeout(timer);
+    isRunning = false;
+    result = outcome.status === 'fulfilled';
+    resolve(result);
   };
-  return async () => {
-    if (ageMs() >= keepMs) running ??= run();
-    await Promise.race([running, wait(PROBE_WAIT_MS, undefined, { ref: false })]);
-    return hasPassed && (running === undefined || ageMs() < PROBE_TIMEOUT_MS);
+  return () => {
+    if (!isRunning && Math.abs(clock.nowMs() - begunMs) >= keepMs) result = new Promise((resolve, reject) => run(resolve).catch(reject));
+    return result;
   };
 }

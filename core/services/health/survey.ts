@@ -1,5 +1,6 @@
 /** Asks every service of a network how it is doing. */
 import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
+import type { Destination } from '../../adapters/http/connection/outgoing.ts';
 import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
 import { askAll } from '../../adapters/http/connection/several-hosts.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
@@ -9,33 +10,56 @@ import type { Clock } from '../../base/ports.ts';
 import { verbatim } from '../../base/sentence.ts';
 import { issuerAt } from '../../sharing/network-certificates.ts';
 import type { Network } from '../../sharing/network-file.ts';
+import { nodeUrls } from '../../sharing/nodes/urls.ts';
 import { readinessPath, readinessSchema } from '../../sharing/readiness.ts';
 import { shareStatusOf } from '../company/authority-cards.ts';
 import { proxyClient } from '../network/proxy-clients.ts';
-import { surveyNetwork, timeoutMs } from '../network/validator-survey.ts';
-import { authoritiesOf, type ServiceSurvey } from './abilities.ts';
+import { surveyWithResponses, timeoutMs } from '../network/validator-survey.ts';
+import { authoritiesOf, type Endpoint, type ServiceSurvey } from './abilities.ts';
 
 export async function surveyServices(network: Network, clock: Clock): Promise<ServiceSurvey> {
-  const isOwnChain = network.chain.genesisHash !== null;
-  const [authorities, endpoints, storage, readiness, { groups, waitingMs }] = await Promise.all([
+  const [authorities, ofAuthorities, { storage, readiness }, chain] = await Promise.all([
     responsesOf(authoritiesOf(network), async (card, signal) => {
       const status = await shareStatusOf(card, network, signal);
       return [card.account, status.account === card.account && status.hasShare];
     }),
-    responsesOf(isOwnChain ? network.chain.rpcUrls : [], async (url, signal) => {
-      const client = new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal);
-      const [{ key, height }, release] = await Promise.all([client.status(), client.release()]);
-      return [url, { key, height, release }];
-    }),
-    responsesOf(network.proxies, async (proxy, signal) => [proxy.signingKey, await proxyClient(network, proxy).copyStatus(signal)]),
-    responsesOf([...authoritiesOf(network), ...network.proxies], async (service, signal) => {
-      const { url, authority = network.authority } = service;
-      const connection = new ServiceConnection({ url, authority, serviceName: verbatim(url), clock, random: systemRandom });
-      return [url, await connection.requestJson({ method: 'GET', path: readinessPath, signal }, readinessSchema)];
-    }),
-    isOwnChain ? surveyNetwork(network, [], clock) : { groups: [], waitingMs: null },
+    readinessOf(authoritiesOf(network), network, clock),
+    surveyStorage(network, clock),
+    surveyChain(network, clock),
   ]);
-  return { authorities, endpoints, storage, readiness, groups, waitingMs };
+  return { authorities, storage, readiness: new Map([...ofAuthorities, ...readiness]), ...chain };
+}
+
+async function surveyStorage(network: Network, clock: Clock): Promise<Pick<ServiceSurvey, 'storage' | 'readiness'>> {
+  const storage = await responsesOf(network.proxies, async (proxy, signal) => [
+    proxy.signingKey,
+    await proxyClient(network, proxy).copyStatus(signal),
+  ]);
+  // A storage node may wait for its bucket or its chain. Each is asked separately, so a quick one does not shorten the others' time.
+  const responding = network.proxies.filter(({ signingKey }) => storage.has(signingKey));
+  const reports = await Promise.all(responding.map((proxy) => readinessOf([proxy], network, clock)));
+  return { storage, readiness: new Map(reports.flatMap((report) => [...report])) };
+}
+
+async function surveyChain(network: Network, clock: Clock): Promise<Pick<ServiceSurvey, 'endpoints' | 'groups' | 'waitingMs'>> {
+  if (network.chain.genesisHash === null) return { endpoints: new Map(), groups: [], waitingMs: null };
+  const ofNodes = (network.nodes ?? []).map(({ url }) => nodeUrls(url).chain);
+  const [{ listed, survey }, releases] = await Promise.all([
+    surveyWithResponses(network, [], clock),
+    responsesOf(ofNodes, async (url, signal) => [url, await new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).release()]),
+  ]);
+  const endpoints = new Map<string, Endpoint>();
+  for (const { url, answer } of listed)
+    if ('status' in answer)
+      endpoints.set(url, { key: answer.status.key, height: answer.status.height, release: releases.get(url) ?? null });
+  return { endpoints, groups: survey.groups, waitingMs: survey.waitingMs };
+}
+
+function readinessOf(services: readonly Destination[], network: Network, clock: Clock): Promise<ServiceSurvey['readiness']> {
+  return responsesOf(services, async ({ url, authority = network.authority }, signal) => {
+    const connection = new ServiceConnection({ url, authority, serviceName: verbatim(url), clock, random: systemRandom });
+    return [url, await connection.requestJson({ method: 'GET', path: readinessPath, signal }, readinessSchema)];
+  });
 }
 
 async function responsesOf<Service, Key, Value>(

@@ -27,7 +27,8 @@ export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: Ow
   const hasDuties = [...abilities.groups.flat(), ...abilities.authorities, ...abilities.storage].some(isOwn);
 
   const refusals = shortages(spareOf(network, abilities, mayRemain));
-  if (refusals.length === 0 && !isEnough(spareOf(network, abilities, remains)))
+  // The others' trading does not depend on a company that has left.
+  if (hasDuties && refusals.length === 0 && !isEnough(spareOf(network, abilities, remains)))
     refusals.push(
       say`It is unknown whether the others can work without you. Ask them to update their nodes and to check their clocks and disks.`,
     );

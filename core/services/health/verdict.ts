@@ -3,9 +3,12 @@ import { english } from '../../base/sentence.ts';
 import { type Finding, findingView, type NetworkHealth } from '../../operations/network-health.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { trustOf } from '../network/trust-view.ts';
-import { type Abilities, abilitiesOf, everyService, type ServiceSurvey } from './abilities.ts';
+import { type Abilities, abilitiesOf, authoritiesOf, everyService, type ServiceSurvey } from './abilities.ts';
 import { isEnough, mayWork, paceOf, type Spare, spareOf, works } from './capacity.ts';
 import { findingOf, problems } from './problems.ts';
+
+/** Without a chain endpoint, these findings would only hide their cause. */
+export const followsFromNoChain: readonly Finding['code'][] = ['no-majority', 'no-storage', 'chain-unreadable', 'task-blocked'];
 
 /** `local` holds what only this computer knows. */
 export function verdictOf(network: Network, survey: ServiceSurvey, local: readonly Finding[] = []): NetworkHealth {
@@ -14,7 +17,8 @@ export function verdictOf(network: Network, survey: ServiceSurvey, local: readon
   const possible = spareOf(network, abilities, mayWork);
   const pace = paceOf(survey.waitingMs);
   const waitedSeconds = survey.waitingMs === null ? null : Math.floor(survey.waitingMs / 1000);
-  const findings = [...shortages(possible), ...serviceFindings(abilities), ...local];
+  const ofServices = [...shortages(possible), ...serviceFindings(abilities), ...tasksOutsideNodes(network, survey)];
+  const findings = [...ofServices.filter(({ code }) => possible.endpoints >= 0 || !followsFromNoChain.includes(code)), ...local];
   if (pace !== 'normal') findings.push(findingOf(problems.waiting(waitedSeconds ?? 0), pace === 'stopped' ? 'critical' : 'warning'));
   if (trustOf(network).contributors.length === 0) findings.push(findingOf(problems.developmentKeys, 'info'));
   const rank = ({ severity }: Finding) => findingView.shape.severity.options.indexOf(severity);
@@ -31,7 +35,8 @@ export function verdictOf(network: Network, survey: ServiceSurvey, local: readon
       authorities: shown('authorities'),
       storage: shown('storage'),
     },
-    toleratesCompanyFailure: network.nodes?.every(({ name }) => isCertain && worksWithout(name)) ?? null,
+    toleratesCompanyFailure:
+      network.nodes === undefined ? null : isCertain && authoritiesOf(network).every(({ name }) => worksWithout(name)),
     findings,
   };
 }
@@ -40,6 +45,16 @@ function shortages({ validators, endpoints, authorities, storage }: Spare): Find
   return [(validators < 0 || endpoints < 0) && problems.noBlocks, authorities < 0 && problems.noMajority, storage < 0 && problems.noStorage]
     .filter((problem) => problem !== false)
     .map((problem) => findingOf(problem, 'critical'));
+}
+
+/** A node shows its tasks to its own operator, with their errors. */
+function tasksOutsideNodes(network: Network, { readiness }: ServiceSurvey): Finding[] {
+  const ofNodes = (network.nodes ?? []).flatMap(({ account, storage }) => [account, ...storage]);
+  const authorities = authoritiesOf(network).filter(({ account }) => !ofNodes.includes(account));
+  const storage = network.proxies.filter(({ signingKey }) => !ofNodes.includes(signingKey));
+  return [...authorities, ...storage]
+    .filter(({ url }) => readiness.get(url)?.hasBlockedTask)
+    .map(({ url }) => findingOf(problems.taskBlockedAt(url), 'warning'));
 }
 
 /** Names each problem of a company once. */

@@ -6,6 +6,7 @@ import { systemClock } from '../../adapters/system/system-clock.ts';
 import type { NetworkHealth } from '../../operations/network-health.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
 import { dutiesIn } from '../company/duties.ts';
+import { type Service, validatorAbility } from '../health/abilities.ts';
 import { healthAtAuthority } from '../health/network-health.ts';
 import { networkFileName } from '../network/folders.ts';
 import { networkIn } from '../network/renewal.ts';
@@ -27,36 +28,39 @@ export const healthGauges: readonly [string, string, (health: NetworkHealth) => 
   ],
 ];
 
+/** By the validator's key. */
+export type ValidatorAbilities = ReadonlyMap<string, Service['ability']>;
+
 /** Lets all gauges of one page share a survey. */
 export class Surveys {
   #health: Promise<NetworkHealth> | undefined;
-  #doubtful: Promise<string[]> | undefined;
+  #validators: Promise<ValidatorAbilities> | undefined;
 
   /** Only an authority in a network reports it. */
   async health(home: string, service: Running): Promise<NetworkHealth | undefined> {
     if (service.name !== 'pkg' || !existsSync(join(home, networkFileName))) return undefined;
-    this.#health ??= networkIn(home).then(({ network }) => healthAtAuthority(home, network, service.blockedTasks(), systemClock));
+    this.#health ??= networkIn(home).then(({ network }) => healthAtAuthority(home, network, systemClock));
     return this.#health;
   }
 
-  /** Returns the keys of the validators that may follow the chain without voting. Only a node's validators know whom to ask. */
-  doubtfulValidators(home: string): Promise<string[]> {
-    this.#doubtful ??= doubtfulIn(dirname(home));
-    return this.#doubtful;
+  /** The result is empty outside a node, because only a node's validators know whom to ask. */
+  validators(home: string): Promise<ValidatorAbilities> {
+    this.#validators ??= abilitiesIn(dirname(home));
+    return this.#validators;
   }
 
   forget(): void {
     this.#health = undefined;
-    this.#doubtful = undefined;
+    this.#validators = undefined;
   }
 }
 
-async function doubtfulIn(folder: string): Promise<string[]> {
+async function abilitiesIn(folder: string): Promise<ValidatorAbilities> {
   // A founder's first validators lie beside the folder of the others.
   const { networkFile } = await dutiesIn(basename(folder) === 'validators' ? folder : join(folder, 'validators'));
-  if (networkFile === undefined) return [];
+  if (networkFile === undefined) return new Map();
   const { groups } = await surveyNetwork(readNetworkFile(networkFile).network);
-  return groups.flat().flatMap(({ key, blocker, clockSkewSeconds }) => (blocker === null && clockSkewSeconds === null ? [] : key));
+  return new Map(groups.flat().map((validator) => [validator.key, validatorAbility(validator, true).ability]));
 }
 
 export function addFindingGauge(registry: Registry, services: ReadonlyMap<string, Running>, surveys: Surveys): void {

@@ -16,7 +16,7 @@ import { viewOfError } from '../hosting/link.ts';
 import { MetricsPage } from '../hosting/metrics-page.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
 import { verificationGauges } from '../network/verification-view.ts';
-import { addFindingGauge, healthGauges, Surveys } from './health-metrics.ts';
+import { addFindingGauge, healthGauges, Surveys, type ValidatorAbilities } from './health-metrics.ts';
 import type { Running } from './service-home.ts';
 
 const responsesChannel = 'http.server.response.finish';
@@ -41,7 +41,7 @@ const gauges: readonly ServiceGauge[] = [
   [
     'spare_validators',
     'Number of further validator failures that the network tolerates, or -1 without a quorum.',
-    async ({ status }, home, surveys) => status && spareIn(status(), await surveys.doubtfulValidators(home)),
+    async ({ status }, home, surveys) => status && spareIn(status(), await surveys.validators(home)),
   ],
   ['can_vote', '1 if this validator knows of nothing that keeps it from voting.', ({ status }) => status && Number(!status().cannotVote)],
   [
@@ -177,13 +177,15 @@ function connectedIn({ peers, groups }: OrderingStatus) {
   return groups.flat().filter((member) => peers.some(({ name, state }) => name === member && state === 'connected'));
 }
 
-function spareIn(status: OrderingStatus, doubtful: readonly string[]): number {
+/** A validator whose state is unknown is never spare, but it is no sign of a stopped chain either. */
+function spareIn(status: OrderingStatus, surveyed: ValidatorAbilities): number {
   const following = [status.key, ...status.peers.filter(({ isCaughtUp }) => isCaughtUp).map(({ name }) => name)];
   const blocked = [status, ...status.colocated].filter(({ cannotVote }) => cannotVote !== null).map(({ key }) => key);
-  const able = following.filter((key) => ![...blocked, ...doubtful].includes(key));
-  const strengths = status.groups.map((group) => ({ members: group.length, able: group.filter((key) => able.includes(key)).length }));
-  const { makesBlocks, membersToSpare } = resilienceOf(strengths);
-  return makesBlocks ? membersToSpare : -1;
+  const possible = following.filter((key) => !blocked.includes(key) && surveyed.get(key) !== 'unable');
+  const certain = possible.filter((key) => surveyed.get(key) !== 'unknown');
+  const resilienceWith = (able: readonly string[]) =>
+    resilienceOf(status.groups.map((group) => ({ members: group.length, able: group.filter((key) => able.includes(key)).length })));
+  return resilienceWith(possible).makesBlocks ? resilienceWith(certain).membersToSpare : -1;
 }
 
 async function bytesIn(path: string): Promise<number> {

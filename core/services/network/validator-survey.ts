@@ -8,6 +8,7 @@ import { askAll } from '../../adapters/http/connection/several-hosts.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import type { Clock } from '../../base/ports.ts';
 import { groupMembersMax, groupMembersMin } from '../../consensus/limits.ts';
 import { type Resilience, resilienceOf } from '../../consensus/resilience.ts';
 import { clockDriftSecondsMax, clockLagSecondsMax, lagMax } from '../../ledger/limits.ts';
@@ -59,7 +60,7 @@ export interface MemberStanding {
   readonly blocker: ({ readonly code: VoteBlocker } & ReturnType<typeof voteBlockerText>) | null;
   /** Whether the validator's own process has reported that it can vote. Older releases report nothing. */
   readonly isConfirmed: boolean;
-  /** How far its clock is ahead of the validators' median (negative if behind). Null if it accepts blocks with that time. */
+  /** How far its clock is ahead of the validators' median (negative if behind). Null within the allowed clock drift. */
   readonly clockSkewSeconds: number | null;
   /** The reported height, or null if the validator did not answer. */
   readonly height: number | null;
@@ -104,6 +105,11 @@ export async function surveyNetwork(
   members: readonly (readonly Hex[])[] = [],
   clock = systemClock,
 ): Promise<NetworkSurvey> {
+  return (await surveyWithResponses(network, members, clock)).survey;
+}
+
+/** Also returns the responses of the validators that the network file lists. */
+export async function surveyWithResponses(network: Network, members: readonly (readonly Hex[])[], clock: Clock) {
   const askedMs = clock.nowMs();
   const urls = chainNodesOf(network);
   const outcomes = await askAll(urls, (url, signal) => new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).status());
@@ -116,7 +122,7 @@ export async function surveyNetwork(
   };
   const listed = withGenesisKeys(network.chain.rpcUrls.map(askedAt), members.flat());
   const own = urls.filter((url) => !network.chain.rpcUrls.includes(url)).map(askedAt);
-  return surveyOf(members, [...listed, ...own], clock.nowMs(), { askedMs, nodes: network.nodes });
+  return { listed, survey: surveyOf(members, [...listed, ...own], clock.nowMs(), { askedMs, nodes: network.nodes }) };
 }
 
 /**
@@ -218,7 +224,7 @@ function withReport(
   const reported = (reporter.key === observed.key ? reporter : reporter.colocated?.find(({ key }) => key === observed.key))?.cannotVote;
   const skew = Math.round((reporter.nowMs - clocks.commonMs) / 1000);
   const isFarOff = Math.abs(skew) > clockLagSecondsMax;
-  const isSlow = -skew > clockDriftSecondsMax + clocks.errorMs / 1000;
+  const isOff = Math.abs(skew) > clockDriftSecondsMax + clocks.errorMs / 1000;
   const ownReason = reported ?? (observed.state === 'mute' ? 'votes-lost' : null);
   const code = isFarOff && ownReason !== 'clock-jumped' ? 'clock' : ownReason;
   const isStopped = observed.state === 'running' && code !== null && code !== 'disk';
@@ -227,7 +233,7 @@ function withReport(
     state: isStopped ? (code === 'behind' ? 'behind' : 'mute') : observed.state,
     blocker: code && { code, ...voteBlockerText(code) },
     isConfirmed: reported === null,
-    clockSkewSeconds: isFarOff || isSlow ? skew : null,
+    clockSkewSeconds: isFarOff || isOff ? skew : null,
   };
 }
 

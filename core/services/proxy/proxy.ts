@@ -324,7 +324,7 @@ async function addProxy(
       ...listingRoom(database, limits, pseudonym),
     };
   });
-  addProxyReadiness(app, { clock, chain, uploads, usage, blobs });
+  addProxyReadiness(app, { clock, world: config.world, chain, uploads, usage, blobs });
   uploads.addRoutes(app);
   headers.addRoutes(app);
   grants.addRoutes(app);

@@ -8,7 +8,7 @@ import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Notice, Skeleton, Stack } from '../../ui/index.ts';
 import { DownParts } from './down-parts.tsx';
 
-const kinds = { working: 'success', weakened: 'warning', unknown: 'warning', down: 'danger' } as const;
+const kinds = { working: 'success', weakened: 'warning', troubled: 'warning', unknown: 'warning', down: 'danger' } as const;
 /** The status is polled, because the window receives no event when a validator fails. */
 const often = { everyMs: 3_000 };
 
@@ -64,5 +64,6 @@ export function Health({
 
 function standingOf(trading: NetworkHealth['trading'], findings: NetworkHealth['findings']): keyof typeof kinds {
   if (trading !== 'possible') return trading === 'stopped' ? 'down' : 'unknown';
-  return findings.some(({ severity }) => severity === 'warning') ? 'weakened' : 'working';
+  if (findings.some(({ code }) => code.endsWith('-offline'))) return 'weakened';
+  return findings.some(({ severity }) => severity === 'warning') ? 'troubled' : 'working';
 }

@@ -86,7 +86,7 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   new PkgEnrolments(context, config.limits).addRoutes(app);
   addRoleRoutes(app, context);
   addGrantedCoinsRoutes(app, context);
-  addHealth(app, context);
+  addHealth(app, context, config);
   const issuer = await KeyIssuer.open(context, approvals);
   issuer.addRoutes(app);
   if (context.followed.network.markets.length > 0) tasks.push(addJudge(app, context, issuer, signatures));

@@ -20,6 +20,19 @@ test('announces what lasts and its end, but no short outage, no new figure, and 
   expect(see(restarted, 3)).toEqual(['resolved clock']);
 });
 
+test('announces a second outage beside the first', () => {
+  const tracked = new FindingChanges();
+  const validator = findingOf(problems.validatorOffline, 'warning');
+  see(tracked, 3, validator);
+  expect(see(tracked, 9, validator, findingOf(problems.storageOffline, 'warning'))).toEqual(['warning service-offline']);
+});
+
+test('does not take a dead chain for the end of a wait', () => {
+  const tracked = new FindingChanges();
+  see(tracked, 3, findingOf(problems.waiting(90), 'warning'));
+  expect(see(tracked, 9, findingOf(problems.noBlocks, 'critical'))).toEqual(['critical no-blocks']);
+});
+
 test('does not take silence for a repair', () => {
   const tracked = new FindingChanges();
   see(tracked, 3, clock());

@@ -85,7 +85,10 @@ function scene(names: string, offline = '', faults: Readonly<Record<string, Faul
     // The clock of the computer that asks is wrong.
     ...surveyOf([], asked, 0, { nodes }),
     readiness: new Map(
-      reports.map(({ url, fault, isStorage }) => [url, { nowMs: clockOf(fault), blocker: (isStorage && fault?.storage) || null }]),
+      reports.map(({ url, fault, isStorage }) => [
+        url,
+        { nowMs: clockOf(fault), blocker: (isStorage && fault?.storage) || null, hasBlockedTask: false },
+      ]),
     ),
     authorities: new Map(online.map(({ account }) => [account, true])),
     endpoints: new Map(online.map(({ url, validators }) => [`${url}/chain`, { key: validators[0] as Hex, height: 9, release }])),
@@ -97,7 +100,7 @@ function scene(names: string, offline = '', faults: Readonly<Record<string, Faul
   };
   const health = () => networkHealthView.parse(verdictOf(network, survey));
   const codes = () => health().findings.flatMap(({ code, company }) => (code === 'development-keys' ? [] : `${company ?? 'all'} ${code}`));
-  return { survey, adviceFor, health, codes, companies: () => companyStatuses(network, survey, '0xa') };
+  return { network, survey, adviceFor, health, codes, companies: () => companyStatuses(network, survey, '0xa') };
 }
 
 test('the reported release is the version of the package', () => {
@@ -196,6 +199,7 @@ test('two companies that wait after a restore have stopped the chain, although e
 test.each<[Fault, string, string]>([
   [{ isOlder: true }, 'unknown', 'working'],
   [{ aheadSeconds: -30 }, 'clock', 'impaired'],
+  [{ aheadSeconds: 30 }, 'clock', 'impaired'],
   [{ cannotVote: 'disk' }, 'cannot-vote', 'impaired'],
 ])('a company with %j gives neither a yes nor a false alarm', (fault, code, state) => {
   const { adviceFor, codes, companies } = scene('abcd', '', { c: fault });
@@ -204,6 +208,24 @@ test.each<[Fault, string, string]>([
   expect(companies()[2]).toMatchObject({ state, validators: { running: 3 } });
   expect(scene('abcd', 'b', { c: fault }).health().trading).toBe('unknown');
   expect(scene('abcdefg', '', { c: fault }).adviceFor('b')).toMatch(/^for-now/);
+});
+
+test('a company that has left need not wait for the others to update', () => {
+  expect(scene('bcde', '', { b: { isOlder: true }, c: { isOlder: true } }).adviceFor('a')).toMatch(/^for-good/);
+});
+
+test('a dead chain is not blamed on the services that read it', () => {
+  const { survey, codes } = scene('ab', '', { a: { storage: 'chain' }, b: { storage: 'chain' } });
+  expect(codes()).toContain('a chain-unreadable');
+  survey.endpoints.clear();
+  expect(codes()).toEqual(['all no-blocks', 'a service-offline', 'b service-offline']);
+});
+
+test('only a service outside the nodes shows a blocked task to everybody', () => {
+  const { network, survey, codes } = scene('abcd');
+  survey.readiness.set('https://0xb50.example', { nowMs: clockOf(), blocker: null, hasBlockedTask: true });
+  expect(codes()).toEqual([]);
+  expect(verdictOf({ ...network, nodes: [] }, survey).findings[0]?.code).toBe('task-blocked');
 });
 
 test('the wrong clock of an older node counts for all its validators', () => {
