@@ -5,6 +5,8 @@ const DAY_MS = 86_400_000;
 export const LONG_JUMP_MS = 60 * DAY_MS;
 /** Smaller steps are corrections of the time or its zone. */
 export const SHORT_JUMP_MS = DAY_MS;
+/** Some systems derive the uptime from the clock in whole seconds, so it can drop a little when the clock is set. */
+const UPTIME_ERROR_MS = 2_000;
 
 export interface ClockReading {
   readonly wallMs: number;
@@ -14,10 +16,13 @@ export interface ClockReading {
 
 /** Returns the sum of the unconfirmed jumps after the reading `now`. It is negative if the clock was set back. */
 export function jumpAfter(jumpedMs: number, last: ClockReading, now: ClockReading): number {
-  const isSameBoot = now.bootId === last.bootId && now.uptimeMs >= last.uptimeMs;
-  // At least this much time has passed, whether or not the computer has restarted.
-  const passedMs = now.uptimeMs >= last.uptimeMs ? now.uptimeMs - last.uptimeMs : now.uptimeMs;
-  const stepMs = now.wallMs - last.wallMs - passedMs;
+  const wallMs = now.wallMs - last.wallMs;
+  const uptimeMs = now.uptimeMs - last.uptimeMs;
+  const hasRestarted = uptimeMs < -UPTIME_ERROR_MS;
+  const isSameBoot = now.bootId === last.bootId && !hasRestarted;
+  // A home or container may have moved to a computer with a longer uptime, which must not look like a clock that was set back.
+  const passedMs = isSameBoot ? uptimeMs : Math.min(hasRestarted ? now.uptimeMs : uptimeMs, Math.max(0, wallMs));
+  const stepMs = wallMs - passedMs;
   // A jump across a restart includes the time that the computer was off, so its correction leaves a rest.
   if (Math.abs(jumpedMs + stepMs) <= Math.min(LONG_JUMP_MS, Math.abs(jumpedMs) / 2)) return 0;
   if (stepMs < -SHORT_JUMP_MS) return jumpedMs + stepMs;

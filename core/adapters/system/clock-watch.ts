@@ -63,13 +63,14 @@ export class ClockWatch {
     return this.jumpedMs() === 0 ? chainSeconds : BigInt(Math.min(Number(chainSeconds), Math.floor(this.trustedMs() / 1000)));
   }
 
-  /** Call it regularly. It writes once an hour, and when the jump changes. A full disk leaves the older reading, which errs safely. */
+  /** Call it regularly. It writes hourly, after a restart, and when the jump changes. A full disk leaves the older reading. */
   async save(): Promise<void> {
     if (this.#clock.uptimeMs === undefined) return;
     this.jumpedMs();
     const { reading, jumpedMs } = this.#state;
     const saved = this.#saved;
-    const isCurrent = saved?.jumpedMs === jumpedMs && Math.abs(reading.wallMs - saved.reading.wallMs) < SAVE_MS;
+    const isSameBoot = saved?.reading.bootId === reading.bootId;
+    const isCurrent = isSameBoot && saved.jumpedMs === jumpedMs && Math.abs(reading.wallMs - saved.reading.wallMs) < SAVE_MS;
     if (!isCurrent) await ifWritable(() => this.#write(this.#state));
   }
 

@@ -8,6 +8,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody, type ServiceLog } from '../../adapters/http/server/http-service.ts';
+import type { ClockWatch } from '../../adapters/system/clock-watch.ts';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
@@ -43,6 +44,7 @@ interface GrantsOptions {
   readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
   readonly keys: ProxyKeys;
   readonly clock: Clock;
+  readonly watch: ClockWatch;
   readonly log: ServiceLog;
   /** Authenticates the signer. Accepts expired pseudonyms too, because a trade must be able to finish after an enrolment has expired. */
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
@@ -140,7 +142,7 @@ export class ProxyGrants {
 
   /** Deletes expired shares, so they do not pile up in a long-running proxy. Uses the local clock and does not ask the chain. */
   #deleteExpired(): void {
-    const nowSeconds = Math.floor(this.#options.clock.nowMs() / 1000);
+    const nowSeconds = Math.floor(this.#options.watch.trustedMs() / 1000);
     const rows = this.#options.database
       .prepare('SELECT * FROM share_grant WHERE share_box IS NOT NULL AND live_until < ?')
       .all(nowSeconds) as unknown as GrantRow[];
@@ -252,7 +254,9 @@ export class ProxyGrants {
     const offer = await chain.offer(offerId);
     const recorded = await chain.grant(offerId);
     const ended = this.#isEnded(offer, recorded) || this.#isPast(BigInt(row.live_until));
-    return { offer, ended, live: !ended && recorded !== null && recorded.live && recorded.grantHash === row.grant_hash };
+    // An unconfirmed jump postpones the deletion, but must not extend the permission.
+    const isExpired = Math.floor(this.#options.clock.nowMs() / 1000) > row.live_until;
+    return { offer, ended, live: !ended && !isExpired && recorded?.live === true && recorded.grantHash === row.grant_hash };
   }
 
   #isEnded(offer: ChainOffer | null, grant: ChainGrant | null): boolean {
@@ -260,7 +264,7 @@ export class ProxyGrants {
   }
 
   #isPast(unixSeconds: bigint): boolean {
-    return BigInt(Math.floor(this.#options.clock.nowMs() / 1000)) > unixSeconds;
+    return BigInt(Math.floor(this.#options.watch.trustedMs() / 1000)) > unixSeconds;
   }
 
   async #fragment(request: FastifyRequest): Promise<SignedFragment> {

@@ -18,10 +18,11 @@ function computer() {
   mkdirSync(home, { recursive: true });
   const now = { wall: START, uptime: DAY, boot: 1 };
   const clock = { nowMs: () => now.wall, uptimeMs: () => now.uptime, bootId: () => String(now.boot) };
-  /** An event is `run`, `set` or `off`, and a number of days. */
+  /** An event is `run`, `set` or `off`, and a number of days. `host` moves the home to a computer with that uptime. */
   const play = (event: string) => {
     const [kind, days] = event.split(' ');
-    now.wall += Number(days) * DAY;
+    if (kind === 'host') Object.assign(now, { uptime: Number(days) * DAY, boot: now.boot + 1 });
+    else now.wall += Number(days) * DAY;
     if (kind === 'run') now.uptime += Number(days) * DAY;
     if (kind === 'off') Object.assign(now, { uptime: 0, boot: now.boot + 1 });
   };
@@ -40,6 +41,10 @@ test.each([
   ['a half-corrected jump', 'set 730, set -365', 365],
   ['an empty battery', 'off -20000, set 20003', 0],
   ['a jump after the clock was set back', 'set -730, run 9, set 365', 365],
+  ['a container that moves between hosts', 'host 400, run 90, host 2, run 90', 0],
+  ['a jump before a move', 'set 365, host 360', 365],
+  ['a jump after a move', 'host 360, set 365', 365],
+  ['a jump after the uptime has dropped by a second', 'run 360, run -0.00001, set 365', 365],
 ])('judges %s', async (_, events, days) => {
   const { home, clock, play } = computer();
   const running = new ClockWatch(home, clock);
