@@ -16,7 +16,7 @@ import { nodePassphrase, startTestNode } from '../kit/nodes.ts';
 
 const HOUR_MS = 3_600_000;
 const YEAR_MS = 365 * 24 * HOUR_MS;
-const patience = { timeout: 240_000, interval: 1000 };
+const patience = { timeout: 100_000, interval: 1000 };
 const folder = mkdtempSync(join(tmpdir(), 'node-truth-'));
 
 type Company = Awaited<ReturnType<typeof start>>;
@@ -29,7 +29,7 @@ const all = () => [alder, birch, cedar, dogwood];
 async function start(name: string, home = join(folder, name)) {
   const time = { aheadMs: 0 };
   const clock = { ...systemClock, nowMs: () => Date.now() + time.aheadMs };
-  const node = await startTestNode(folder, name, { home }, { clock, timers: systemTimers });
+  const node = await startTestNode(folder, name, { home }, { clock, timers: systemTimers }, { host: '127.0.0.1', port: 0 });
   const url = `http://127.0.0.1:${(await readServiceDescription(join(home, endpointHome))).listen.port}`;
   return { ...node, time, clock, url, validator: new ValidatorClient(url, 30_000) };
 }
@@ -44,7 +44,25 @@ const status = () => expect.poll(() => run(alder, 'node', 'status'), patience);
 const voting = ({ validator }: Company) => expect.poll(() => validator.status(), patience);
 const finding = (code: string, company?: string) =>
   expect.arrayContaining([expect.objectContaining({ code, ...(company && { company }) })]);
-const untilWell = () => status().toMatchObject({ trading: 'possible', switchOff: { answer: 'for-now' } });
+const metrics = () => expect.poll(readMetrics, patience);
+
+/** Returns the highest value of each gauge on the four pages of Alder's last start. A finding is named by its code and company. */
+async function readMetrics(): Promise<Record<string, number>> {
+  const values: Record<string, number> = {};
+  for (const { data } of alder.events.filter(({ event }) => event === 'metrics').slice(-4)) {
+    const page = await (await fetch(String(data?.url))).text();
+    for (const [, gauge = '', labels = '', value] of page.matchAll(/^vouchsafe_(\w+)\{(.*)\} (\S+)$/gm)) {
+      const name = gauge === 'finding' ? labels.replace(/.*code="(.*?)".*company="(.*?)".*/, '$1 $2') : gauge;
+      values[name] = Math.max(values[name] ?? Number.NEGATIVE_INFINITY, Number(value));
+    }
+  }
+  return values;
+}
+
+async function untilWell(): Promise<void> {
+  await status().toMatchObject({ trading: 'possible', switchOff: { answer: 'for-now' } });
+  await metrics().toMatchObject({ trading_possible: 1, tolerates_company_failure: 1, spare_validators: 3, spare_storage_nodes: 1 });
+}
 
 /** Sends a transaction to Alder. Returns a function that waits for its block. */
 async function transact(): Promise<() => Promise<void>> {
@@ -80,6 +98,7 @@ test('a storage node that refuses every file does not count', async () => {
   const setQuota = (total: string) => vouchsafe(['proxy', 'quota', '--total', total, '--home', join(cedar.home, 'proxy-1')]);
   expect(await setQuota('1MB')).toMatchObject({ code: 0 });
   await status().toMatchObject({ switchOff: { answer: 'no' }, findings: finding('storage-full', 'Cedar') });
+  await metrics().toMatchObject({ trading_possible: 1, tolerates_company_failure: 0, spare_storage_nodes: 0, 'storage-full Cedar': 1 });
   await setQuota('100GB');
   await untilWell();
 });
@@ -87,11 +106,14 @@ test('a storage node that refuses every file does not count', async () => {
 test('a company whose clock is an hour fast does not count', async () => {
   cedar.time.aheadMs = HOUR_MS;
   await status().toMatchObject({ trading: 'possible', switchOff: { answer: 'no' }, findings: finding('clock', 'Cedar') });
+  await metrics().toMatchObject({ trading_possible: 1, tolerates_company_failure: 0, spare_validators: 1, 'clock Cedar': 1 });
+  const { view } = await alder.validator.status();
   await birch.stop();
   const untilFinal = await transact();
   await status().toMatchObject({ trading: 'stopped', findings: finding('no-blocks') });
+  await metrics().toMatchObject({ trading_possible: 0, spare_validators: -1 });
+  expect((await readMetrics()).transaction_wait_seconds).toBeGreaterThan(0);
   // The next test needs validators that hold each other's VIEW-CHANGEs.
-  const { view } = await alder.validator.status();
   await voting(alder).toSatisfy((now) => now.view > view && now.waitingMs > 0);
   cedar.time.aheadMs = 0;
   await untilFinal();
@@ -99,7 +121,7 @@ test('a company whose clock is an hour fast does not count', async () => {
   await untilWell();
 });
 
-test('two companies restore their validators while the others keep running', async () => {
+test('two restored companies wait until the others have restarted', async () => {
   const secret = join(folder, 'backup-passphrase');
   writeFileSync(secret, 'the passphrase of a backup', { mode: 0o600 });
   const restored = ({ home }: Company) => `${home}-restored`;
@@ -111,14 +133,22 @@ test('two companies restore their validators while the others keep running', asy
   const twin = startService(join(restored(cedar), endpointHome), cedar.lock, () => undefined);
   await expect(twin).rejects.toMatchObject({ code: 'VALIDATOR_RUNS_TWICE' });
   await makeBlock();
-  await Promise.all([birch, cedar, dogwood].map((node) => node.stop()));
+  await Promise.all([cedar, dogwood].map((node) => node.stop()));
 
   cedar = await start('Cedar', restored(cedar));
-  await status().toMatchObject({ trading: 'stopped', switchOff: { answer: 'no' }, findings: finding('cannot-vote', 'Cedar') });
   dogwood = await start('Dogwood', restored(dogwood));
-  await makeBlock();
-  expect(JSON.stringify(cedar.events)).toContain('holds a signature that is missing from the vote log');
-  await birch.start();
+  for (const { name, events } of [cedar, dogwood]) {
+    await expect.poll(() => events.map(({ event }) => event), patience).toContain('restore-waiting');
+    await status().toMatchObject({ trading: 'stopped', switchOff: { answer: 'no' }, findings: finding('cannot-vote', name) });
+    await metrics().toMatchObject({ trading_possible: 0, spare_validators: -1, [`cannot-vote ${name}`]: 1 });
+  }
+  expect(JSON.stringify(await run(alder, 'node', 'status'))).toContain('every other company restarts its node');
+  const untilFinal = await transact();
+  for (const node of [alder, birch]) {
+    await node.stop();
+    await node.start();
+  }
+  await untilFinal();
   await untilWell();
   expect(all().flatMap(({ events }) => events.filter(({ event }) => event === 'misbehaviour'))).toEqual([]);
 });

@@ -17,13 +17,14 @@ export async function startTestNode(
   name: string,
   options: Partial<Parameters<typeof createNode>[0]> = {},
   world = systemWorld,
+  metrics?: { host: string; port: number },
 ) {
   const { home = join(folder, name.toLowerCase()), lock = { passphrase: nodePassphrase, cost: cheapCost } } = options;
   const { card, address } = await createNode({ name, host: '127.0.0.1', port: 0, validatorPort: 0, ...options, home, lock });
   const events: Parameters<ServiceLog>[0][] = [];
   let running: RunningNode | undefined;
   const start = async () => {
-    running ??= await startNode({ home, lock, log: (event) => events.push(event), roles: 'inline', world });
+    running ??= await startNode({ home, lock, log: (event) => events.push(event), roles: 'inline', world, metrics });
   };
   const stop = async () => {
     await running?.stop();
