@@ -21,7 +21,7 @@ export type DurableRecord =
   | { readonly kind: 'raft'; readonly state: RaftState }
   /** The member resumed signing after the recovery of lost votes. It signs nothing in views below `view`. */
   | { readonly kind: 'asked'; readonly view: number }
-  /** Older releases wrote this when they stopped signing for good. It means that the log lacks signatures, and needs recovery. */
+  /** Older releases wrote this if a peer sent back a signature that the log lacks. The member never signs with this log again. */
   | { readonly kind: 'lost' }
   /** Starts an epoch. The following records belong to it. */
   | { readonly kind: 'epoch'; readonly epoch: number; readonly start: EpochStart; readonly members: Members };

@@ -60,6 +60,9 @@ export interface Envelope {
   readonly messages: readonly Message[];
 }
 
+/** Why a member signs nothing (docs/spec/consensus.md, "Whether a validator can vote"). */
+type MuteReason = 'recovering' | 'restore-waiting' | 'votes-lost';
+
 interface RuntimeOptions {
   readonly genesisHash: Hex;
   /** The members in the genesis document. */
@@ -105,6 +108,8 @@ export class Runtime {
   #followed: EpochStart;
   #isEpochOver = false;
   #needsRecovery: boolean;
+  /** Set if this member only follows the chain, in every epoch of this run. */
+  #observesBecause: MuteReason | null = null;
   #isPumping = false;
   #now = 0;
   #polledAt = 0;
@@ -118,7 +123,7 @@ export class Runtime {
   constructor(options: RuntimeOptions) {
     this.#options = options;
     this.#isAuthentic = options.isAuthentic ?? isAuthentic;
-    this.#needsRecovery = options.needsRecovery || options.restored.some(({ kind }) => kind === 'lost');
+    this.#needsRecovery = options.needsRecovery;
     const { genesisHash, members, ledger, restored } = options;
     this.#transactions = new TransactionSpread((transaction) => ledger.isPending(transaction));
     let start: EpochStart = { height: 0, blockHash: genesisHash };
@@ -137,6 +142,7 @@ export class Runtime {
         continue;
       }
       records.push(record);
+      if (record.kind === 'lost') this.#observesBecause = 'votes-lost';
       if (record.kind === 'body') bodies.set(record.block.hash, record.block);
       if (record.kind !== 'final') continue;
       const { height, blockHash } = record.certificate;
@@ -162,12 +168,12 @@ export class Runtime {
 
   /** Whether signing is disabled because the vote log is, or may be, incomplete. */
   get isMute(): boolean {
-    return this.#machine?.status.isMute ?? false;
+    return this.muteReason !== null;
   }
 
-  /** Whether the recovery waits for the lock of a forgotten COMMIT vote. */
-  get lacksLock(): boolean {
-    return this.#machine?.lacksLock ?? false;
+  get muteReason(): MuteReason | null {
+    if (!this.#machine?.status.isMute) return this.#observesBecause;
+    return this.#machine.isWaiting ? 'restore-waiting' : 'recovering';
   }
 
   /** The members of the current epoch. */
@@ -427,6 +433,8 @@ export class Runtime {
   }
 
   #beginEpoch(members: Members, start: EpochStart): void {
+    // The peers drop all signatures of the old epoch, also those of an original that still runs.
+    if (this.#machine?.isWaiting) this.#observesBecause = 'restore-waiting';
     const epoch = this.committee.epoch + 1;
     this.#options.log.append([{ kind: 'epoch', epoch, start, members }], () => undefined);
     this.#followed = start;
@@ -442,7 +450,7 @@ export class Runtime {
     const self = committee.memberWith(this.#options.key);
     const { sign, random } = this.#options;
     this.#machine =
-      self === undefined
+      self === undefined || this.#observesBecause !== null
         ? null
         : new RbftMachine({ committee, self, epochStart, sign, random, restored, needsRecovery: this.#needsRecovery });
     const status = this.#machine?.status;

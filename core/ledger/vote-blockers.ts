@@ -1,13 +1,13 @@
 /** The reasons why a running validator cannot vote, and what its operator can do. */
 import { type Sentence, say } from '../base/sentence.ts';
 
-/** `votes-lost` stands for a mute validator of an older release, and `other` for a reason of a later one. */
+/** `other` stands for a reason of a later release. */
 export const voteBlockers = ['clock-jumped', 'clock', 'restore-waiting', 'recovering', 'votes-lost', 'disk', 'behind', 'other'] as const;
 export type VoteBlocker = (typeof voteBlockers)[number];
 
 const texts: Readonly<Record<VoteBlocker, { readonly what: Sentence; readonly remedy: Sentence }>> = {
   'clock-jumped': {
-    what: say`A validator waits for its operator, because its clock has jumped ahead by more than 60 days.`,
+    what: say`A validator waits for its operator, because its clock has jumped ahead by more than 60 days, or it was unused for that long.`,
     remedy: say`Correct that computer's date. If it is right, confirm it there in the app, or with \`vouchsafe clock confirm\`.`,
   },
   clock: {
@@ -15,16 +15,16 @@ const texts: Readonly<Record<VoteBlocker, { readonly what: Sentence; readonly re
     remedy: say`Correct that computer's clock, and let it follow a time server.`,
   },
   'restore-waiting': {
-    what: say`A restored validator waits, because the others hold its vote for a block that was never finished.`,
-    remedy: say`If no new block comes, every company must restart its node. The validator then continues by itself.`,
+    what: say`A restored validator waits, because the others hold a vote that its backup lacks.`,
+    remedy: say`Make sure that its original is off for good. Then every other company restarts its node. If it still waits, stop all nodes at the same time, and start the restored ones last.`,
   },
   recovering: {
     what: say`A validator must ask the others for its earlier votes, and too few have answered.`,
     remedy: say`Start or restore the other companies' nodes. The validator then continues by itself.`,
   },
   'votes-lost': {
-    what: say`A validator of an older release signs nothing, because it lacks its earlier votes.`,
-    remedy: say`Update Vouchsafe on that computer, and start it again.`,
+    what: say`An older release has muted a validator, because it lacks its earlier votes.`,
+    remedy: say`Update Vouchsafe on that computer. If the validator stays mute, restore its backup again, or replace it.`,
   },
   disk: {
     what: say`A validator's disk is nearly full, so it may stop at any block.`,

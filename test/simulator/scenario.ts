@@ -157,7 +157,8 @@ class Player {
     const byPlace = new Map<string, string[]>();
     for (const { label, isUp, member, epoch, runtime } of world.nodes) {
       const status = runtime.machine?.status;
-      const part = status === undefined ? ', signs nothing' : `, view ${status.view}${status.isEntered ? '' : ' not entered'}`;
+      const part =
+        status === undefined || status.isMute ? ', signs nothing' : `, view ${status.view}${status.isEntered ? '' : ' not entered'}`;
       const place = isUp ? `height ${runtime.final.height}, epoch ${epoch}${member === undefined ? ', no member' : part}` : 'down';
       byPlace.set(place, [...(byPlace.get(place) ?? []), label]);
     }

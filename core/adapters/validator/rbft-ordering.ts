@@ -78,8 +78,8 @@ export type OrderingEvent =
   | { readonly kind: SyncState; readonly height: number; readonly line: string }
   | { readonly kind: 'invalid-block'; readonly height: number; readonly hash: Hex; readonly reason: string }
   | { readonly kind: 'refused-message'; readonly from: Hex; readonly message: string }
-  /** The validator begins or ends waiting for its operator to confirm the time. */
-  | { readonly kind: 'clock-jumped' | 'clock-accepted'; readonly line: string }
+  /** The validator waits for its operator, or has stopped waiting for the clock. */
+  | { readonly kind: 'clock-jumped' | 'restore-waiting' | 'votes-lost' | 'clock-accepted'; readonly line: string }
   /** The validator could not store the snapshot, so it catches up block by block. */
   | { readonly kind: 'copy-given-up'; readonly reason: string }
   /** The ledger lost blocks. The validator neither votes nor answers clients until it has fetched those blocks again. */
@@ -183,7 +183,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   transport.announce();
   spreadTransactions(ledger, runtime);
   const stopTicking = startTicking(runtime, port, peerRound(runtime, peers, onEvent), () => isOver);
-  const stopWatching = watchTime(time, runtime, port, onEvent, fail);
+  const stopWatching = watchBlockers(time, runtime, port, onEvent, fail);
   const isBehind = () => refillTo !== null || peers.syncState !== 'caught-up';
   const voting = reportVoting({ key, genesisHash: ledger.genesisHash, folder, runtime, time, isBehind });
   return {
@@ -222,24 +222,31 @@ async function startTransport(
   return PeerTransport.start({ name, privateKey: keys.transport, genesisHash, ...listen, onEnvelope, random });
 }
 
-/** Once a second, saves the clock's reading, and tells the consensus and the log when the wait for the operator begins or ends. */
-function watchTime(
+/** Once a second, saves the clock's reading, and tells the consensus and the log when a wait for the operator begins or ends. */
+function watchBlockers(
   time: ValidatorClock,
   runtime: Runtime,
   port: OrderedConsensusLedger,
   onEvent: RbftOptions['onEvent'],
   onFailure: (error: unknown) => void,
 ): () => Promise<void> {
-  const { what, remedy } = voteBlockerText('clock-jumped');
+  const announce = (kind: 'clock-jumped' | 'restore-waiting' | 'votes-lost'): void => {
+    const { what, remedy } = voteBlockerText(kind);
+    onEvent({ kind, line: `${english(what)} ${english(remedy)}` });
+  };
+  let lastReason: Runtime['muteReason'] = null;
   let isHeld = false;
   const check = async (): Promise<void> => {
+    const reason = runtime.muteReason;
+    if (reason !== lastReason && reason !== null && reason !== 'recovering') announce(reason);
+    lastReason = reason;
     await time.save();
     const wasHeld = isHeld;
     isHeld = time.hasJumped();
     if (!isHeld) port.resume();
     if (isHeld === wasHeld) return;
     runtime.notifyExecutable();
-    if (isHeld) onEvent({ kind: 'clock-jumped', line: `${english(what)} ${english(remedy)}` });
+    if (isHeld) announce('clock-jumped');
     else onEvent({ kind: 'clock-accepted', line: 'The clock is corrected or confirmed. This validator votes again.' });
   };
   let ticks = 0;

@@ -137,16 +137,8 @@ export class FileVoteLog implements VoteLog {
       await files.sync();
       const needed = neededRecords(records, options.settledHeight());
       const log = new FileVoteLog(options, file, { marker, batches, bytes: length }, needed);
-      if (needed.some(({ kind }) => kind === 'lost')) await log.#markLostAsCut();
-      return { log, records: log.#needed, isCut: (await files.read(cutName)) !== null };
+      return { log, records: needed, isCut: (await files.read(cutName)) !== null };
     });
-  }
-
-  /** Replaces an older release's record `lost` by the marker file, which ends with the recovery. */
-  async #markLostAsCut(): Promise<void> {
-    await markCut(this.#options.files);
-    this.#needed = this.#needed.filter(({ kind }) => kind !== 'lost');
-    await this.#compact();
   }
 
   append(records: readonly DurableRecord[], done: () => void): void {

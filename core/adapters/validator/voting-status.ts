@@ -18,7 +18,7 @@ interface Voter {
   readonly key: Hex;
   readonly genesisHash: Hex;
   readonly folder: string;
-  readonly runtime: Pick<Runtime, 'isMute' | 'lacksLock'>;
+  readonly runtime: Pick<Runtime, 'muteReason'>;
   readonly time: Pick<ValidatorClock, 'hasJumped' | 'differsFromQuorum'>;
   isBehind(): boolean;
 }
@@ -40,7 +40,7 @@ export function reportVoting(voter: Voter) {
 
 function blockerOf({ folder, runtime, time, isBehind }: Voter): VoteBlocker | null {
   if (time.hasJumped()) return 'clock-jumped';
-  if (runtime.isMute) return runtime.lacksLock ? 'restore-waiting' : 'recovering';
+  if (runtime.muteReason !== null) return runtime.muteReason;
   const { bavail, bsize } = statfsSync(folder);
   if (bavail * bsize < FREE_BYTES_MIN) return 'disk';
   if (time.differsFromQuorum()) return 'clock';

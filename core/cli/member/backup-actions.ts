@@ -71,7 +71,8 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
   if (isNode(options.home) && (options.sameValidators || !(await canReplaceValidators(options.home))))
     printMessage(
       'The validators keep their keys, because the chain cannot replace them without this node.',
-      'Start it only while every node that was not lost is running. It learns the newer blocks and its own votes from them.',
+      'Make sure that the original is off for good. Then every other company must restart its node, or the validators may wait for that.',
+      'Start this node only while every node that was not lost is running, because it learns the newer blocks from them.',
     );
   if (summary.kind === 'network' || summary.kind === 'pkg')
     printMessage(

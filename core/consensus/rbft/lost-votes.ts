@@ -6,7 +6,7 @@
 import { assert } from '../../base/assert.ts';
 import type { MemberId } from '../committee.ts';
 import { pollResponseMs, resendMs, tickMs, viewTimeoutMaxMs } from '../limits.ts';
-import type { Certificate, MemberVote } from '../vote.ts';
+import type { Certificate } from '../vote.ts';
 import type { Message } from './message.ts';
 import type { Parts } from './parts.ts';
 
@@ -23,8 +23,8 @@ export class LostVotes {
   /** The highest view and lock that each peer reported. */
   readonly #views = new Map<MemberId, number>();
   readonly #locks = new Map<MemberId, Certificate>();
-  /** The forgotten COMMIT votes in each peer's latest reply. */
-  readonly #commits = new Map<MemberId, readonly MemberVote[]>();
+  /** The peers that hold a forgotten signature, each with its final height when it last sent one. */
+  readonly #holders = new Map<MemberId, number>();
   readonly #respondedAt = new Map<MemberId, number>();
   #finalHeight = 0;
   #askedAt = Number.NEGATIVE_INFINITY;
@@ -43,13 +43,9 @@ export class LostVotes {
     return this.#state === 'recovering';
   }
 
-  /** Whether a peer holds a forgotten COMMIT vote whose lock nobody has. A VIEW-CHANGE without that lock would be amnesia. */
-  get lacksLock(): boolean {
-    const { final, lock } = this.#parts.replica;
-    const locks = [lock, ...this.#locks.values()];
-    const isCovered = ({ height, view }: MemberVote) =>
-      height <= final.height || (height === final.height + 1 && locks.some((known) => known?.height === height && known.view >= view));
-    return this.isMute && ![...this.#commits.values()].flat().every(isCovered);
+  /** Whether a peer holds a signature that the vote log lacks. The signer may be an original that still runs. */
+  get isWaiting(): boolean {
+    return this.#holders.size > 0;
   }
 
   tick(now: number): void {
@@ -89,19 +85,20 @@ export class LostVotes {
     const { book, replica, out } = this.#parts;
     const { votes, viewChange, proposals, finalCertificate, lockCertificate } = known;
     const { height } = replica.final;
-    const lostVotes = votes.filter((vote) => vote.height > height && !book.knowsVote(vote));
-    const lostProposals = proposals.filter((proposal) => proposal.height > height && !book.knowsProposal(proposal));
-    const views = [...lostVotes, ...lostProposals].map(({ view }) => view);
-    if (viewChange !== null && !book.knowsViewChange(viewChange)) views.push(viewChange.newView);
-    if (Math.max(...views) >= replica.view) {
-      // The step is stored at once, because the peer forgets the signature when it restarts.
-      replica.rejoin(Math.max(...views) + 1, null);
-      out.transition(`skipped to view ${replica.view}: member ${from} holds a signature that is missing from the vote log`);
+    const isForgotten =
+      votes.some((vote) => vote.height > height && !book.knowsVote(vote)) ||
+      proposals.some((proposal) => proposal.height > height && !book.knowsProposal(proposal)) ||
+      (viewChange !== null && !book.knowsViewChange(viewChange));
+    const peerHeight = finalCertificate?.height ?? 0;
+    if (isForgotten) {
+      if (!this.isWaiting) out.transition(`waiting: member ${from} holds a signature that is missing from the vote log`);
+      this.#holders.set(from, peerHeight);
+    } else if (this.#holders.get(from) === peerHeight) {
+      // The peer has restarted. At a greater height this is unknown, because each final block clears a running original's votes too.
+      this.#holders.delete(from);
     }
-    const commits = lostVotes.filter(({ phase }) => phase === 'commit');
-    this.#commits.set(from, commits);
     this.#views.set(from, Math.max(known.view, this.#views.get(from) ?? 0));
-    this.#finalHeight = Math.max(this.#finalHeight, finalCertificate?.height ?? 0);
+    this.#finalHeight = Math.max(this.#finalHeight, peerHeight);
     if (lockCertificate !== null && isAbove(lockCertificate, this.#locks.get(from))) this.#locks.set(from, lockCertificate);
     // This member must catch up with the peer's final block before it resumes.
     if (finalCertificate !== null) replica.onCertificate(finalCertificate);
@@ -118,7 +115,7 @@ export class LostVotes {
   #rejoin(hasTimedOut: boolean): void {
     const { committee, replica, book, raft } = this.#parts;
     const { final } = replica;
-    if (final.height < this.#finalHeight || replica.isEpochOver || this.lacksLock) return;
+    if (final.height < this.#finalHeight || replica.isEpochOver || this.isWaiting) return;
     const groups = Array.from({ length: committee.groups }, (_, group) => group);
     const answered = (group: number) => committee.members(group).filter((member) => this.#views.has(member)).length;
     if (groups.filter((group) => answered(group) >= committee.majority(group)).length < committee.quorum) return;

@@ -164,8 +164,9 @@ export class RbftMachine {
     };
   }
 
-  get lacksLock(): boolean {
-    return this.#lostVotes.lacksLock;
+  /** Whether the recovery waits, because a peer holds a forgotten signature. */
+  get isWaiting(): boolean {
+    return this.#lostVotes.isWaiting;
   }
 
   /** This group's supervisor, or null if there is no leader. */
@@ -268,7 +269,8 @@ export class RbftMachine {
         return;
       case 'view-change':
         this.#watch.onViewChange(message.proven.viewChange);
-        this.#replica.onViewChange(message.proven);
+        // Restored members would keep each other waiting if they collected each other's old VIEW-CHANGEs. Current ones are resent.
+        if (!this.#lostVotes.isMute) this.#replica.onViewChange(message.proven);
         return;
       case 'pre-prepare':
         if (message.prePrepare.block.height <= this.#replica.final.height) this.#catchUp.serve(from, message.prePrepare.block.height);

@@ -191,7 +191,7 @@ export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message:
 
 /**
  * Checks that the recovering member (`to`) really made the reported signatures.
- * Otherwise a forged reply could make that member stop signing for good.
+ * Otherwise a forged reply could keep that member from signing.
  */
 function isKnownVotes({ committee, verify }: Trust, to: MemberId, known: Extract<Message, { kind: 'votes-known' }>): boolean {
   const { view, finalCertificate, lockCertificate, votes, viewChange, proposals } = known;

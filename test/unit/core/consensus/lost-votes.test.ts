@@ -226,42 +226,28 @@ describe("when a peer sends back one of the member's own signatures", () => {
   const vote = memberVote(committee, self, { phase: 'prepare', ...slotOf(block, 0) });
   const left = viewChange(committee, self, 3, null, null);
 
-  const late = blockOf(2, 1, 4);
-  const commit = memberVote(committee, self, { phase: 'commit', ...slotOf(block, 0) });
-
   test.each<[string, Partial<Known>]>([
-    ['a vote', { votes: [memberVote(committee, self, { phase: 'prepare', ...slotOf(late, 4) })] }],
-    ['a proposal', { proposals: [proposal(committee, self, 1, 7, late.hash)] }],
-    ['a VIEW-CHANGE', { viewChange: viewChange(committee, self, 4, null, null).viewChange }],
-  ])('the member never signs in the view of %s that its log lacks, even if the peer forgets it', (_, known) => {
-    const told = new Forgetful().answered([4], known);
-    for (const member of [told, new Forgetful(neededRecords(told.records, 0))]) {
-      member
-        .answered(quorum)
-        .enter(4)
-        .prePrepare(blockOf(3, 1, 4), 4);
-      expect(member.signed).toEqual([]);
-      member.enter(8).prePrepare(blockOf(3, 1, 8), 8);
-      expect(member.signed).toEqual(['prepare 8']);
-    }
-  });
-
-  test.each<[string, (member: Forgetful) => Forgetful]>([
-    ['a peer has its lock', (member) => member.answered([5], { lockCertificate: certificate(committee, 'prepare', slotOf(block, 0)) })],
-    ['the peer has restarted', (member) => member.answered([2])],
-    [
-      'its height is final',
-      (member) => member.hear(0, { kind: 'blocks', blocks: [{ block, certificate: certificate(committee, 'commit', slotOf(block, 0)) }] }),
-    ],
-  ])('a forgotten COMMIT vote makes the member wait until %s', (_, release) => {
-    const member = new Forgetful().answered([2], { votes: [commit] }).answered(quorum);
+    ['a vote', { votes: [vote] }],
+    ['a proposal', { proposals: [proposal(committee, self, 1, 3, block.hash)] }],
+    ['a VIEW-CHANGE', { viewChange: left.viewChange }],
+  ])('the member waits until every peer has restarted that holds %s which its log lacks', (_, known) => {
+    const member = new Forgetful().answered([2, 4], known).answered(quorum);
+    expect(member.machine.isWaiting).toBe(true);
+    expect(member.machine.status).toMatchObject({ isMute: true, view: 0 });
     member
       .enter(8)
       .prePrepare(blockOf(3, 1, 8), 8)
       .wait(60_000);
     expect(member.signed).toEqual([]);
-    expect(member.machine.lacksLock).toBe(true);
-    expect(release(member).wait(tickMs).machine.status.isMute).toBe(false);
+    expect(member.answered([2]).machine.status.isMute).toBe(false);
+  });
+
+  test('the member keeps waiting if a final block has cleared the vote, because its original may still run', () => {
+    const final = certificate(committee, 'commit', slotOf(block, 0));
+    const member = new Forgetful().answered([4], { votes: [vote] });
+    member.hear(0, { kind: 'blocks', blocks: [{ block, certificate: final }] }).answered(quorum, { finalCertificate: final });
+    expect(member.machine.status).toMatchObject({ isMute: true, final: { height: 1 } });
+    expect(new Forgetful(member.records).answered(quorum, { finalCertificate: final }).machine.status.isMute).toBe(false);
   });
 
   test('the member may sign again if its log has that signature', () => {
@@ -272,7 +258,7 @@ describe("when a peer sends back one of the member's own signatures", () => {
     const older = viewChange(committee, self, 2, null, null).viewChange;
     const member = new Forgetful(log).answered([4], { votes: [vote], viewChange: older }).answered(quorum, { viewChange: left.viewChange });
     expect(member.machine.status.isMute).toBe(false);
-    expect(member.machine.status.view).toBe(3);
+    expect(member.machine.isWaiting).toBe(false);
   });
 
   test('the member ignores the reply if the signature is invalid', () => {
@@ -280,7 +266,7 @@ describe("when a peer sends back one of the member's own signatures", () => {
     const others = memberVote(committee, 4, { phase: 'prepare', ...slotOf(block, 0) });
     for (const invalidVote of [forged, others]) {
       const member = new Forgetful().answered([4], { votes: [invalidVote] });
-      expect(member.machine.status.view).toBe(0);
+      expect(member.machine.isWaiting).toBe(false);
       expect(member.answered(quorum.filter((from) => from !== 4)).machine.status.isMute).toBe(true);
     }
   });

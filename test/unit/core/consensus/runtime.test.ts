@@ -295,9 +295,11 @@ test('spends no time on verifying outdated messages or unrequested replies', () 
 });
 
 describe('a validator whose votes are lost', () => {
-  test('follows the chain without voting until its peers answer, even after a restart', () => {
+  test('follows the chain without voting, even after a restart', () => {
     const node = new Node([{ kind: 'lost' }, { kind: 'body', block: last }, final]);
+    expect(node.runtime.muteReason).toBe('votes-lost');
     expect(node.runtime.isMute).toBe(true);
+    expect(node.runtime.machine).toBeNull();
     expect(node.runtime.final.height).toBe(1);
     const next = blockOf(2, 2, 0, last.hash);
     prePrepare(node, nextCommittee, next);

@@ -60,20 +60,6 @@ describe('on a real disk', () => {
   });
   afterEach(() => rm(folder, { recursive: true }));
 
-  it('lets a validator that an older release muted recover, and keeps its votes', async () => {
-    const files = filesIn(folder);
-    const logId = await FileVoteLog.create(files);
-    const { log } = await open(files, logId);
-    await written(log, [...votes(2), { kind: 'lost' }]);
-    await log.close();
-    for (const isCut of [true, false]) {
-      const opened = await open(files, logId);
-      expect(opened).toMatchObject({ records: votes(2), isCut });
-      await opened.log.confirmCut();
-      await opened.log.close();
-    }
-  });
-
   it('returns the appended records after restarts and compaction', async () => {
     const files = filesIn(folder);
     const logId = await FileVoteLog.create(files);
