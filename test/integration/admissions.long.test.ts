@@ -101,7 +101,9 @@ test('different amounts wait for a decision, and only one of them is paid', { ti
   await expect.poll(() => proposal(c, 'Pay 11 '), patiently).toMatchObject({ state: 'waiting', remarks, waitsFor: ['Company B'] });
   await expect.poll(() => proposal(c, 'Pay 12 '), patiently).toBeDefined();
   await approve(c, (await proposal(c, 'Pay 11 '))?.id as string);
-  expect((await approve(c, (await proposal(c, 'Pay 12 '))?.id as string)).errors).toContain('has already received starting coins');
+  // A background round can drop the other amount between the signature and the payment.
+  const refusal = /has already (received|signed other) starting coins/;
+  expect((await approve(c, (await proposal(c, 'Pay 12 '))?.id as string)).errors).toMatch(refusal);
   await expect.poll(() => proposal(b, 'Pay 12 '), patiently).toMatchObject({ state: 'dropped' });
   expect([await coinsOf(mia), await coinsOf(max)]).toEqual(['40', '11']);
 });

@@ -23,18 +23,23 @@ export function paymentPolicy(context: AuthorityContext, starting: StartingSigna
       if (BigInt(value) > (await treasuryWei())) return { kind: 'refuse', reason: say`the treasury does not hold enough coins` };
       const coins = formatCoins(BigInt(value));
       const owner = ownerOf(context, target);
+      const member = applications.byPseudonym(target)?.name;
       const recipient = owner ?? say`the account ${target}`;
       const words = [
         coins === '1' ? say`Pay 1 coin from the treasury to ${recipient}.` : say`Pay ${coins} coins from the treasury to ${recipient}.`,
       ];
       if (owner === undefined) words.push(say`Your authority has no record of its owner.`);
-      if (isStartingCoins)
+      if (isStartingCoins && member === undefined)
+        words.push(
+          say`These are starting coins. Your authority cannot tell whether the member has already received some in another account.`,
+        );
+      else if (isStartingCoins)
         words.push(
           say`These are starting coins. Your authority signs them once for each member, after a majority has approved the amount.`,
         );
       else if (reason !== null) words.push(say`The member gets this in addition to its starting coins.`);
       if (paysStartingCoins(call)) words.push(say`That signature never expires.`);
-      return { kind: 'ask', words: listed(words, ' '), member: applications.byPseudonym(target)?.name, isStartingCoins };
+      return { kind: 'ask', words: listed(words, ' '), member, isStartingCoins };
     },
   };
 }

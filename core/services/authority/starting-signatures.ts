@@ -3,10 +3,11 @@
  * Invariant: the chosen call is on disk before its signature exists. It stays for good, because the signature never expires.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { paymentEffect } from '../../adapters/chain/call-effects.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
-import { APPROVAL_SECONDS, type Approval, paysStartingCoins } from '../../sharing/authorities/approvals.ts';
+import { APPROVAL_SECONDS, type Approval, paysStartingCoins, STARTING_COINS_UNTIL } from '../../sharing/authorities/approvals.ts';
 import { type AuthoritiesCall, callSchema } from '../../sharing/authorities/calls.ts';
 import type { Approvals } from './approvals.ts';
 import { lacksComments } from './comments.ts';
@@ -14,6 +15,10 @@ import type { AuthorityContext } from './context.ts';
 import { callRefused } from './signatures.ts';
 
 const documentOf = (account: Hex) => `signed-starting-coins-${account.slice(2)}`;
+
+export function startingCoinsCall(account: Hex, wei: string): AuthoritiesCall {
+  return { ...paymentEffect(account, BigInt(wei)), until: STARTING_COINS_UNTIL };
+}
 
 export class StartingSignatures {
   readonly #context: AuthorityContext;
@@ -35,11 +40,11 @@ export class StartingSignatures {
 
   /** Returns why the authority cannot sign these starting coins, or null if it can. */
   async refusal(call: AuthoritiesCall): Promise<Sentence | null> {
-    const { documents, authorities } = this.#context;
+    const { authorities } = this.#context;
     const others = (calls: (AuthoritiesCall | undefined)[]) => calls.flatMap((one) => (isDeepStrictEqual(one, call) ? [] : (one ?? [])));
-    const signed = others(await Promise.all(this.#accountsOf(call).map((account) => documents.load(documentOf(account), callSchema))));
+    const signed = others(await this.#signedBeside(call));
     const proposed = others((await this.#proposalsBeside(call)).map((approval) => approval.call));
-    for (const other of [...signed, ...proposed])
+    for (const other of [...signed, ...proposed, ...others([this.#grantedBeside(call)])])
       if (await authorities?.isMade(other)) return say`the member has already received starting coins`;
     return signed.length > 0 ? say`it has already signed other starting coins for this member` : null;
   }
@@ -54,6 +59,23 @@ export class StartingSignatures {
       if (refusal !== null) throw callRefused(refusal);
       await this.#context.documents.save(documentOf(call.target), callSchema, call);
     });
+  }
+
+  /** Returns the starting coins that this authority has signed for the member whom `payment` pays. */
+  async #signedBeside(payment: AuthoritiesCall): Promise<(AuthoritiesCall | undefined)[]> {
+    const { documents, followed, keys } = this.#context;
+    const stored = await Promise.all(this.#accountsOf(payment).map((account) => documents.load(documentOf(account), callSchema)));
+    // Release 0.2.0 signs each call that it approves, and stores only the proposal.
+    const own = followed.network.authorities?.members.find(({ account }) => account === keys.account.address);
+    const older = (await this.#proposalsBeside(payment)).filter(({ isStartingCoins }) => isStartingCoins === undefined);
+    return [...stored, ...older.filter(({ signed }) => own && signed.includes(own.name)).map(({ call }) => call)];
+  }
+
+  /** Returns the call for the operator's own grant. The grant outlasts the stored proposals. */
+  #grantedBeside({ target }: AuthoritiesCall): AuthoritiesCall | undefined {
+    const member = this.#context.applications.byPseudonym(target);
+    const account = member?.enrolments[0]?.enrolment.pseudonym;
+    return account && member?.startingCoins && startingCoinsCall(account, member.startingCoins.wei);
   }
 
   /** Whether the call was made before the first proposal of the member's starting coins expired. */

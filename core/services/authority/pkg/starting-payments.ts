@@ -3,14 +3,13 @@
  * Invariant: the authority approves at most one call for each member by itself.
  */
 import type { FastifyInstance } from 'fastify';
-import { paymentEffect } from '../../../adapters/chain/call-effects.ts';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { STARTING_COINS_UNTIL, startingCoinsSchema } from '../../../sharing/authorities/approvals.ts';
+import { startingCoinsSchema } from '../../../sharing/authorities/approvals.ts';
 import { applicationUnknown } from '../../../sharing/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import type { Proposals } from '../proposals.ts';
-import type { StartingSignatures } from '../starting-signatures.ts';
+import { type StartingSignatures, startingCoinsCall } from '../starting-signatures.ts';
 import type { Application } from './state.ts';
 
 const POLL_MS = 1000;
@@ -57,7 +56,7 @@ export class StartingPayments {
 
   async #propose(applicationId: Hex, account: Hex): Promise<void> {
     const { wei } = await this.#update(applicationId, (known) => ({ ...known, stage: 'due' }));
-    const call = { ...paymentEffect(account, BigInt(wei)), until: STARTING_COINS_UNTIL };
+    const call = startingCoinsCall(account, wei);
     if ((await this.#signatures.refusal(call)) === null) await this.#proposals.propose(call);
     await this.#update(applicationId, (known) => ({ ...known, stage: 'proposed' }));
   }

@@ -38,15 +38,17 @@ function authority(documents = new MemoryDocuments(), day = 0) {
   const now = start + day * 86_400;
   const state = { changes: 1, accounts: companies.map(({ account }) => account), threshold: 3, blockSeconds: now };
   const enrolments = [first, second].map((pseudonym) => ({ enrolment: { pseudonym } }));
+  const member = { name: 'Mia', enrolments, startingCoins: { wei: '11', stage: 'granted' } };
+  const paid = new Set<string>();
   const context = {
     documents,
     followed,
     keys: birch.keys,
     clock: { nowMs: () => now * 1000 },
     log: () => undefined,
-    authorities: { state: async () => state, isMade: async () => false },
+    authorities: { state: async () => state, isMade: async ({ value }: AuthoritiesCall) => paid.has(value) },
     provider: { getBalance: async () => 100n },
-    applications: { byPseudonym: () => ({ name: 'Mia', enrolments, startingCoins: { wei: '11', stage: 'granted' } }) },
+    applications: { byPseudonym: (account: Hex) => ([first, second].includes(account) ? member : undefined) },
   } as unknown as AuthorityContext;
   const approvals = new Approvals(context);
   const signatures = new Signatures(context, approvals);
@@ -65,7 +67,7 @@ function authority(documents = new MemoryDocuments(), day = 0) {
     return signatures.collect(call);
   };
   const ordinary = (wei: bigint) => ({ ...paymentEffect(first, wei), until: deadlineAfter(now) });
-  return { documents, approvals, approving, signed, approve, ordinary };
+  return { documents, approvals, approving, signed, paid, approve, ordinary };
 }
 
 it('signs no amount until a majority has approved it, and says whom it waits for', async () => {
@@ -93,6 +95,26 @@ it('refuses another amount or pseudonym, also after a restart a year later', asy
   await approve(starting(11n));
   for (const call of [starting(12n), starting(11n, second)])
     await expect(authority(documents, 365).approve(call)).rejects.toThrow('already signed other starting coins');
+});
+
+it('counts a signature that it gave with 0.2.0, also after that proposal has expired', async () => {
+  const { approvals, documents } = authority();
+  const terms = { id: repeated('01', 32), words: 'Pay.', proposer: 'Birch', needed: 3, untilMs: STARTING_COINS_UNTIL * 1000 };
+  await approvals.ask({ ...terms, call: starting(11n), signed: ['Birch'] });
+  for (const day of [0, 8])
+    await expect(authority(documents, day).approve(starting(12n))).rejects.toThrow('already signed other starting coins');
+});
+
+it('finds its paid grant on the chain, when an update or a restore has left no record of the signature', async () => {
+  const { approve, paid } = authority();
+  paid.add('11');
+  await expect(approve(starting(12n, second))).rejects.toThrow('already received starting coins');
+});
+
+it('warns that an unknown account can belong to a member who has been paid', async () => {
+  const { approve, approvals } = authority();
+  await approve(starting(11n, repeated('a3', 20)));
+  expect(english((await approvals.list())[0]!.words)).toContain('cannot tell whether the member has already received some');
 });
 
 it('takes the early payment of a company with 0.1.0 for the starting coins', async () => {
