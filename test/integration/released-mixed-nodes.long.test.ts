@@ -1,6 +1,6 @@
 /**
  * Birch's node and the member Rita run 61c4464. The nodes of Alder and Cedar, and the member Nina, run this program.
- * Every trade and payment needs Birch, because at most one other node runs then. After Birch's update, the nodes hold ceremonies.
+ * Every trade and payment needs Birch, because at most one other node runs then. The ceremonies use tiny circuits.
  * The tests build on each other.
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -81,10 +81,26 @@ const markets = async () => (await networkIn(join(alder.home, 'pkg'))).network.m
 
 /** Checks who made the newest keys, and that both members verify them. */
 async function expectKeysOf(...expected: string[]): Promise<void> {
-  const contributors = (await markets()).at(-1)?.ceremony?.contributors ?? [];
-  expect(contributors.map(({ phase, name }) => `${phase} ${name}`).sort()).toEqual(expected);
+  const listed = async () => (await markets()).at(-1)?.ceremony?.contributors ?? [];
+  await expect.poll(async () => (await listed()).map(({ phase, name }) => `${phase} ${name}`).sort(), patiently).toEqual(expected);
+  const contributors = await listed();
   for (const member of [rita, nina])
     await expect.poll(() => member.types('ceremony', 'check'), patiently).toMatchObject({ keys: { kind: 'ceremony', contributors } });
+}
+
+/** Holds a ceremony with the released commands, and returns the id of the proposal. */
+async function holdWithMember(host: Company, member: Member, name: string): Promise<string> {
+  await types(host, 'ceremony', 'begin', publicFile);
+  expect(await refusal(host, 'ceremony', 'finish')).toContain('CEREMONY_EMPTY');
+  await member.types('ceremony', 'contribute', '--name', name);
+  const errors = await refusal(host, 'ceremony', 'finish');
+  expect(errors).toContain('AUTHORITIES_WAITING');
+  return /authorities approve (0x\w{64})/.exec(errors)?.[1] as string;
+}
+
+async function expectNoSignature(company: Company, id: string): Promise<void> {
+  const approval = () => refusal(company, 'authorities', 'approve', id);
+  await expect.poll(approval, patiently).toContain('lack a contribution of this node, which needs a new ceremony whose host runs 0.3.0');
 }
 
 afterAll(async () => {
@@ -113,6 +129,16 @@ test('a ceremony names the node that is too old, and proposes nothing', async ()
 test('an owner of 61c4464 sells to a new buyer', async () => sell(rita, nina, await draft(rita)));
 
 test('a new owner sells to a buyer of 61c4464', async () => sell(nina, rita, await draft(nina)));
+
+test('a new node says why it does not sign the keys of a host of 61c4464', async () => {
+  await expectNoSignature(alder, await holdWithMember(birch, nina, 'Nina'));
+  await types(birch, 'ceremony', 'cancel');
+});
+
+test('a new host holds a ceremony with a member and a node of 61c4464', async () => {
+  await approve(await holdWithMember(alder, rita, 'Rita'), birch);
+  await expectKeysOf('2 Alder', '2 Rita');
+});
 
 test('the node of 61c4464 adds a new node, and both make a payment without the founder', async () => {
   cedarNode = await startTestNode(folder, 'Cedar');
@@ -191,17 +217,21 @@ test('a ceremony without a file survives restarts, and a member of 61c4464 verif
   expect(readdirSync(join(cedar.home, 'pkg', 'contribution'))).toEqual([]);
 });
 
+test('a ceremony with a public file continues after its host is killed', async () => {
+  const { id } = await types(newBirch, 'node', 'ceremony', publicFile, '--again', '--no-wait');
+  await approve(id, alder, cedar);
+  await birchNode.says('ceremony-turn-lent', 2);
+  await birchNode.end('SIGKILL');
+  await startBirch(current);
+  expect(await types(alder, 'node', 'ceremony')).toMatchObject({ id, state: 'done' });
+  await expectKeysOf('2 Alder', '2 Birch', '2 Cedar');
+});
+
 test('in a ceremony with members, the running nodes contribute, and only they sign', async () => {
-  const { length } = await markets();
   await cedarNode.stop();
-  await types(alder, 'ceremony', 'begin', publicFile);
-  await expect.poll(() => rita.types('ceremony', 'contribute', '--name', 'Rita'), patiently).toMatchObject({ rehearsal: false });
-  expect(await refusal(alder, 'ceremony', 'finish')).toContain('AUTHORITIES_WAITING');
+  const id = await holdWithMember(alder, nina, 'Nina');
   await cedarNode.start();
-  const refused = { authority: cedarNode.card.authority.account, reason: expect.stringContaining('lack a contribution of this node') };
-  await expect.poll(() => alderNode.events.map(({ data }) => data), patiently).toContainEqual(expect.objectContaining(refused));
-  const proposals: { id: string; words: string }[] = await types(alder, 'authorities', 'approve');
-  await approve(proposals.find(({ words }) => words.includes('"Rita"'))?.id ?? '', newBirch);
-  await expect.poll(markets, patiently).toHaveLength(length + 1);
-  await expectKeysOf('2 Alder', '2 Birch', '2 Rita');
+  await expectNoSignature(cedar, id);
+  await approve(id, newBirch);
+  await expectKeysOf('2 Alder', '2 Birch', '2 Nina');
 });

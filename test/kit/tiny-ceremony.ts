@@ -19,13 +19,18 @@ export async function enableTinyCeremonies(folder: string) {
   await writeTinyCircuit(join(folder, 'requirement.r1cs'), 20, 7);
   await writeTinyCircuit(join(folder, 'readings.r1cs'), 20, 3);
   await writeKnownPowers(privateFile, POWER);
-  const sections = new Map(await readSections(privateFile, 'ptau'));
-  for (const id of Object.values(chainSection)) sections.delete(id);
-  await writeSections(publicFile, 'ptau', sections);
   const preload = join(folder, 'tiny-ceremony.mjs');
-  writeFileSync(preload, preloadFor(createHash('sha256').update(readFileSync(publicFile)).digest('hex')));
+  writeFileSync(preload, preloadFor(await writeAsPublic(privateFile, publicFile)));
   process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=${pathToFileURL(preload)}`;
   return { publicFile, privateFile };
+}
+
+/** Copies a phase 1 file without its contributions, which gives it the format of a public file. Returns the copy's SHA-256. */
+export async function writeAsPublic(powers: string, out: string): Promise<string> {
+  const sections = new Map(await readSections(powers, 'ptau'));
+  for (const id of Object.values(chainSection)) sections.delete(id);
+  await writeSections(out, 'ptau', sections);
+  return createHash('sha256').update(readFileSync(out)).digest('hex');
 }
 
 function preloadFor(hash: string): string {

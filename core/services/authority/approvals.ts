@@ -89,8 +89,7 @@ export class Approvals {
       const { needed, awaited } = proposal;
       if (known !== undefined && this.#isCurrent(known))
         return { ...known, needed, ...(awaited && { awaited }), signed: [...new Set([...known.signed, ...proposal.signed])] };
-      const untilMs = Math.min(proposal.untilMs, this.#base.clock.nowMs() + APPROVAL_SECONDS * 1000);
-      const added = { ...proposal, untilMs, state: 'waiting' as const };
+      const added = { ...proposal, untilMs: this.#deadlineOf(proposal), state: 'waiting' as const };
       const others = all.filter((other) => other !== known && other.untilMs > this.#base.clock.nowMs());
       requireRoom([...others, added], added.proposer);
       this.#base.log({ event: 'approval-needed', data: { id: added.id } });
@@ -136,6 +135,11 @@ export class Approvals {
     );
   }
 
+  /** Stores a proposal that this authority cannot sign, unless it is known. */
+  async addDropped(proposal: Omit<Approval, 'state'>): Promise<void> {
+    await this.#update(proposal.id, (known) => known ?? { ...proposal, untilMs: this.#deadlineOf(proposal), state: 'dropped' });
+  }
+
   /** Stores another company's comments in place of its earlier ones. Ignores unknown ids. */
   addComments(company: string, comments: readonly Comment[]): Promise<void> {
     const byProposal = new Map(comments.map(({ id, ...comment }) => [id, { ...comment, company }]));
@@ -167,6 +171,10 @@ export class Approvals {
       const { id, outcome, reason } = readJsonBody(bodyBytes(request), approvalDecisionSchema);
       return { version: 3, ...(await this.decide(id, outcome, reason)), support: undefined };
     });
+  }
+
+  #deadlineOf({ untilMs }: Pick<Approval, 'untilMs'>): number {
+    return Math.min(untilMs, this.#base.clock.nowMs() + APPROVAL_SECONDS * 1000);
   }
 
   #isCurrent({ state, untilMs }: Approval): boolean {

@@ -35,8 +35,7 @@ import {
 import type { AuthoritiesReader, AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import { type AuthorityCard, NETWORK_FILE_BYTES_MAX } from '../../sharing/network-file.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
-import type { Approvals } from './approvals.ts';
-import { othersAmong } from './approvals.ts';
+import { type Approvals, othersAmong } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 
 /** The size limit of a request that contains a call and its `support`: data needed to check the call, such as a network file. */
@@ -59,8 +58,8 @@ export type Ruling =
       readonly isApproved?: boolean;
       readonly isStartingCoins?: boolean;
     }
-  /** `reason` is a clause without a full stop. */
-  | { readonly kind: 'refuse'; readonly reason: Sentence };
+  /** `reason` is a clause without a full stop. With `words`, the operator sees the call as a dropped proposal. */
+  | { readonly kind: 'refuse'; readonly reason: Sentence; readonly words?: Sentence };
 
 /** Decides whether the authority signs calls of one kind, such as payments. */
 export interface CallPolicy {
@@ -122,30 +121,31 @@ export class Signatures {
   ): Promise<Approval['state'] | 'checking'> {
     const state = await this.#reader.state();
     const ruling = await this.#rule(call, support, state, proposer.account);
-    if (ruling.kind === 'refuse') throw callRefused(ruling.reason);
+    const id = this.idOf(call);
+    const terms = { id, call, proposer: proposer.name, needed: state.threshold, untilMs: call.until * 1000 };
+    if (ruling.kind === 'refuse') {
+      const refusal = callRefused(ruling.reason);
+      if (ruling.words) await this.#approvals.addDropped({ ...terms, words: ruling.words, signed: [], outcome: refusal.sentences.what });
+      throw refusal;
+    }
     if (ruling.kind !== 'ask') return ruling.kind === 'sign' ? 'approved' : 'checking';
     const isOwn = proposer.account === this.#context.keys.account.address;
     if (!isOwn) {
       if (outlivesProposal(call, this.#nowSeconds(state))) throw callRefused(say`its deadline is more than 7 days away`);
       if (ruling.isApproved) return 'approved';
     }
-    const id = this.idOf(call);
     const signers = signatures.map((signature) => signerOf(id, signature));
     // An authority asks only for calls that it has approved, also while it holds its own signature back.
     if (!isOwn && ruling.isStartingCoins) signers.push(proposer.account);
     const signed = this.#namesOf(signers, state);
-    const terms = { needed: state.threshold, untilMs: call.until * 1000 };
     // Only a network file is checked. Other text would be passed on in this company's name, and fill its room at the other authorities.
     const namesFile = argumentsOf(call, 'authorities', this.#domain.contract, 'name') !== null;
     return this.#approvals.ask({
-      id,
+      ...terms,
       words: ruling.words,
       member: ruling.member,
-      proposer: proposer.name,
       signed,
       awaited: othersAmong(this.#members(state), this.#context),
-      ...terms,
-      call,
       isStartingCoins: ruling.isStartingCoins,
       support: namesFile ? support : undefined,
     });

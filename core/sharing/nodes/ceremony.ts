@@ -93,7 +93,7 @@ export function ceremonyStep({ name, report }: NodeState, nodes: readonly NodeSt
   const { hosted, unsigned } = report;
   const awaited = awaitedNodes(hosted, nodes);
   if (awaited.length > 0) return say`Phase ${hosted.phase} of the ceremony waits for these nodes: ${namesOf(awaited)}.`;
-  if (hosted.phase === 1) return say`${name} is preparing phase 2 of the ceremony. That can take over an hour.`;
+  if (hosted.phase === 1) return say`${name} is preparing phase 2 of the ceremony. That is its longest step.`;
   if (unsigned.length === 0) return say`${name} is opening a market with the new keys.`;
   return say`These nodes have yet to check and sign the new keys: ${unsigned.join(', ')}.`;
 }

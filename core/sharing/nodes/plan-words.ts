@@ -50,7 +50,7 @@ function ceremonyWords(effects: PlanEffects): Sentence {
     say`${proposerOf(effects)} wants to replace the proving keys of the network "${start.name}" in a ceremony.`,
     plan.ceremony?.powers
       ? say`Phase 1 is a public file, which your node checks. Every node contributes to phase 2.`
-      : say`Every node contributes to both phases, which can take hours.`,
+      : say`Every node contributes to both phases, which is much slower than with a public file.`,
     say`Your node then signs a market with the new keys, but only if they hold the contributions of all nodes.`,
     say`Earlier requests keep the old keys. All companies must approve, and keep their nodes running.`,
     say`The proposal has the code ${planCode(planId(plan))}.`,

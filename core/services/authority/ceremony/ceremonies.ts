@@ -1,6 +1,6 @@
 /**
  * An authority's part in ceremonies: as host, as contributor and as signer (docs/spec/proving.md, "A ceremony among nodes").
- * While a ceremony is proposed or open, one task exchanges reports with all nodes, and wakes the other tasks.
+ * While a ceremony is planned or waits for nodes, one task exchanges reports with all nodes, and wakes the other tasks.
  */
 import { AppError } from '../../../base/app-error.ts';
 import { listed, say } from '../../../base/sentence.ts';
@@ -49,6 +49,8 @@ export class Ceremonies {
   readonly #driver: CeremonyDriver;
   readonly #task: Task;
   readonly #proposing = createQueue();
+  /** The phase that the operator wants to close, in a ceremony without a plan. */
+  #finishingPhase: 1 | 2 | undefined;
 
   private constructor(context: AuthorityContext, store: PlanStore, signatures: Signatures) {
     const plannedFiles = () => openCeremonies(store).flatMap(({ effects }) => effects.plan.ceremony?.powers ?? []);
@@ -110,29 +112,36 @@ export class Ceremonies {
   /** Begins a ceremony that the operator leads. */
   begin(beginning: Beginning): Progress {
     this.#requireNoPlan();
-    this.#task.wake(REPORT_MS);
+    if (this.host.info().ceremony === null) this.#finishingPhase = undefined;
     return this.host.begin(beginning, (powers) => {
       if (this.#hasNodes && !beginning.isRehearsal && !trustsPowers(powers, this.#contributor.codesFor(null))) throw foreignPowers();
     });
   }
 
-  /** Closes a phase for the operator, once each node has contributed that can. Nodes of an older release sign without contributing. */
+  /**
+   * Closes a phase for the operator, once each node has contributed that can. Nodes of an older release sign without contributing.
+   * The nodes come last, so that they take no turn from the members.
+   */
   close(phase: 1 | 2): Progress {
     this.#requireNoPlan();
     const open = this.#openToNodes;
-    if (open?.phase !== phase) return this.host.close(phase);
+    if (open?.phase !== phase || open.contributors.at(-1)?.phase !== phase || this.host.isClosing) return this.host.close(phase);
+    if (this.#finishingPhase !== phase) this.#inviteNodes(phase);
     const nodes = this.#parts.reports.nodes(null);
     const awaited = awaitedNodes(open, nodes).filter(({ isTooOld }) => !isTooOld);
     const working = awaited.find(({ failure }) => failure === undefined);
     if (working !== undefined) return { step: say`Waiting for the node of ${working.name}`, fraction: 0 };
+    if (this.host.step.isRunning) return { step: say`Waiting for the host`, fraction: 0 };
     const lacksOwn = withAccount(awaited, this.#context.keys.account.address) !== undefined;
-    if (lacksOwn || nodes.length - awaited.length < majorityOf(nodes.length))
-      throw new AppError('CEREMONY_NODES_MISSING', {
-        what: say`These nodes have not contributed, and would not sign the keys: ${namesOf(awaited)}.`,
-        consequence: 'The phase stays open.',
-        remedy: 'A running node contributes by itself. Ask these companies to check `vouchsafe node status`, then finish the phase.',
-      });
+    if (lacksOwn || nodes.length - awaited.length < majorityOf(nodes.length)) throw nodesMissing(awaited);
     return this.host.close(phase);
+  }
+
+  #inviteNodes(phase: 1 | 2): void {
+    this.#finishingPhase = phase;
+    this.host.turn.end();
+    this.#parts.reports.forget();
+    this.#task.wake();
   }
 
   /** Discards the hosted ceremony. Its plan ends too, because it would begin the ceremony again. */
@@ -164,7 +173,8 @@ export class Ceremonies {
     const plan = running?.id ?? null;
     this.#contributor.follow(plan);
     if (running === undefined || this.#driver.task.blockingError === null) this.#driver.task.wake();
-    const open = this.host.plan === plan ? this.#openToNodes : undefined;
+    const invites = this.host.plan === plan && (plan !== null || this.#openToNodes?.phase === this.#finishingPhase);
+    const open = invites ? this.#openToNodes : undefined;
     if (open === undefined && openCeremonies(store).length === 0) return this.#proposing(() => this.#rest());
     const nodes = await reports.refresh(plan, open === undefined ? [] : awaitedNodes(open, reports.nodes(plan)));
     for (const stored of openCeremonies(store))
@@ -180,6 +190,15 @@ export class Ceremonies {
     await this.host.clear();
     return null;
   }
+}
+
+function nodesMissing(awaited: readonly NodeState[]): AppError {
+  const failures = awaited.flatMap(({ failure }) => failure ?? []);
+  return new AppError('CEREMONY_NODES_MISSING', {
+    what: listed([say`These nodes have not contributed, and would not sign the keys: ${namesOf(awaited)}.`, ...failures], ' '),
+    consequence: 'The phase stays open.',
+    remedy: 'Finish the phase when these nodes work again. If a node has missed phase 1, discard the ceremony and begin again.',
+  });
 }
 
 function showProgress(stored: StoredPlan, nodes: readonly NodeState[]): void {

@@ -72,7 +72,7 @@ export class NodeContributor {
     if (this.task.blockingError === null) this.task.wake();
   }
 
-  async #run(stopped: AbortSignal): Promise<null> {
+  async #run(stopped: AbortSignal): Promise<number | null> {
     const [host] = this.#invitations.values();
     if (host === undefined) {
       await this.#space.clear();
@@ -86,7 +86,8 @@ export class NodeContributor {
       // After another contributor's turn, the host invites this node again.
       if (!planChanged.aborted && !isAppError(error, 'CEREMONY_BUSY')) throw error;
     }
-    return null;
+    // If the host invites no more, the next run deletes the files.
+    return RETRY_MS_MAX;
   }
 
   async #contribute(host: AuthorityCard, plan: Hex | null, signal: AbortSignal): Promise<void> {

@@ -192,6 +192,11 @@ export class CeremonyHost {
     });
   }
 
+  /** Whether the step that ends the open phase has begun. */
+  get isClosing(): boolean {
+    return this.step.has(`close-${this.#state?.phase}`);
+  }
+
   /** Ends a phase, even during a member's turn. After phase 1, phase 2 begins. */
   close(phase: 1 | 2): Progress {
     const state = this.#requireState();

@@ -11,6 +11,13 @@ import type { CeremonyHost } from './host.ts';
 
 const invalidCodes = ['CEREMONY_INVALID', 'CEREMONY_KEY_INVALID', 'CEREMONY_POWERS_INVALID'];
 
+/** An honest host can cause this, so the operator must be able to find the proposal. */
+const lacksOwnCode = {
+  kind: 'refuse',
+  reason: say`its proving keys lack a contribution of this node, which needs a new ceremony whose host runs 0.3.0 or later`,
+  words: say`Use proving keys to which your node has not contributed.`,
+} as const;
+
 /**
  * Returns a function that checks the proposed proving keys in the background. Until the check ends, that function's ruling is `wait`.
  * If a download fails, a later call restarts the check. In a network with nodes, the keys must hold `ownCodes`.
@@ -20,8 +27,7 @@ export function proposedKeysCheck(host: CeremonyHost, ownCodes: () => OwnCode[])
   return async (known, next) => {
     const market = next.markets.at(-1) as TradeMarket;
     if (market.ceremony === undefined) return { kind: 'refuse', reason: say`its proving keys do not come from a ceremony` };
-    if (known.nodes !== undefined && !listsNode(market.ceremony, ownCodes()))
-      return { kind: 'refuse', reason: say`its proving keys lack a contribution of this node` };
+    if (known.nodes !== undefined && !listsNode(market.ceremony, ownCodes())) return lacksOwnCode;
     const id = digestOf([known.circuits, market.circuits, market.ceremony]);
     if (host.hasChecked(id)) return { kind: 'ask', words: ceremonyWords(market.ceremony) };
     if (id === refused) return { kind: 'refuse', reason: say`its proving keys failed their check` };

@@ -30,6 +30,10 @@ export class NodeReports {
     return this.#cards.map(({ name, account }) => known.find((node) => node.account === account) ?? { name, account });
   }
 
+  forget(): void {
+    this.#last = undefined;
+  }
+
   async refresh(plan: Hex | null, invited: readonly NodeState[]): Promise<NodeState[]> {
     const earlier = new Map(this.nodes(plan).map(({ account, report }) => [account, report]));
     const nodes = (await this.ask(plan, invited)).map((node) => ({ ...node, report: node.report ?? earlier.get(node.account) }));

@@ -24,7 +24,9 @@ export async function propose(context: AuthorityContext, store: PlanStore, reque
   const start = await verifiedState(context);
   const own = await authorityNodeCard(context.home);
   const requested = (file: string) => changeFor(request, own, file);
-  const same = store.all().filter(({ effects: { plan } }) => keyOf(plan) === keyOf(requested(plan.start.file)));
+  const same = store
+    .all()
+    .filter(({ effects: { plan } }) => plan.ceremony === undefined && keyOf(plan) === keyOf(requested(plan.start.file)));
   // An authority that missed a waiting plan cannot accept it after the network file has changed.
   const open = same.findLast(
     (stored) => store.unfinished().includes(stored) && (isAgreed(stored) || stored.effects.plan.start.file === start.file),
