@@ -12,7 +12,7 @@ test('buys through subscriptions, an order and shares while things go wrong for 
   const { status, output } = simulateMembers(`--days 6 --seed 1 --events ${events},${ofCompanies}`);
   expect(status, output).toBe(0);
   expect(output).toMatch(/all checks hold; \d+ days, deliveries: [1-9]\d*, orders: 2, trial trades: [1-9]/);
-}, 1_800_000);
+});
 
 test.each(canaries)('can still put in the fault: $name', ({ edit }) => {
   expect(editedSource(edit)).not.toContain(edit.find);

@@ -66,14 +66,13 @@ async function* forgottenPayments(world: World, lost: readonly Trade[]) {
     }
 }
 
-async function restoreNodes({ network, time }: World): Promise<void> {
+async function restoreNodes({ network, story }: World): Promise<void> {
   await Promise.all(network.companies.map((company) => company.loseComputer()));
-  await time.flowDuring(async () => {
-    for (const company of network.companies) await company.restoreBackup({ sameValidators: true });
-    await network.readAgain();
-    // Restored validators go through several view changes first.
-    if (!(await network.makesBlocks(5))) throw new Error('the restored chain makes no block');
-  });
+  await Promise.all(network.companies.map((company) => company.restoreBackup({ sameValidators: true })));
+  await network.readAgain();
+  // Restored validators go through several view changes first.
+  if (!(await network.makesBlocks(5))) throw new Error('the restored chain makes no block');
+  story.add('the restored chain makes blocks');
 }
 
 async function consent({ name, call }: Computer, { story }: World): Promise<void> {

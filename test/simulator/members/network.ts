@@ -16,10 +16,12 @@ import type { Ask } from '../../kit/lying-node.ts';
 import { Company, lock } from './company.ts';
 import { routeChainCalls } from './link.ts';
 import type { Story } from './story.ts';
-import { happensSoon, type VirtualTime } from './time.ts';
+import { happensSoon, pause, type VirtualTime } from './time.ts';
 
 export const COIN = 10n ** 18n;
 const FOUNDERS = 4;
+/** Each step makes all servers poll. So it waits for their running tasks, but not for ever, because one may wait for a timer. */
+const FLOW = { stepMs: 2500, ticksMin: 6, ticksMax: 40 };
 /** Stands for any running validator. No call leaves the process. */
 const CHECKS_URL = 'http://checks.invalid';
 
@@ -54,7 +56,7 @@ export class SimulatedNetwork {
     const founder = await this.addCompany();
     while (this.companies.length < FOUNDERS) await this.addCompany();
     const addresses = await Promise.all(this.companies.map((company) => company.address()));
-    await this.#time.flowDuring(async () => {
+    await this.flowDuring(async () => {
       await this.#approve((await proposeFounding({ home: founder.home, lock, addresses })).id);
       for (const { home } of this.companies) await waitUntilFounded({ home, lock });
     });
@@ -69,9 +71,22 @@ export class SimulatedNetwork {
     return company;
   }
 
+  async idle(): Promise<void> {
+    for (const { scheduler } of this.running) await scheduler.idle();
+  }
+
+  /** Lets the servers' time pass by itself, for work in which the roles wait for each other. */
+  async flowDuring<Result>(work: () => Promise<Result>): Promise<Result> {
+    const working = work();
+    const ended = working.then(() => 'ended');
+    const nextStep = () => Promise.race([this.idle(), pause(FLOW.ticksMax)]).then(() => pause(FLOW.ticksMin));
+    while ((await Promise.race([ended, nextStep()])) !== 'ended') this.#time.advanceServers(FLOW.stepMs);
+    return working;
+  }
+
   /** Has all operators approve the plan, and waits until their nodes have carried it out. */
   async carryOut(propose: () => Promise<PlanProgress | null>): Promise<void> {
-    await this.#time.flowDuring(async () => {
+    await this.flowDuring(async () => {
       const plan = await propose();
       if (plan === null) throw new Error('the plan changes nothing');
       await this.#approve(plan.id);
@@ -99,7 +114,7 @@ export class SimulatedNetwork {
 
   awaitCoins(account: Hex): Promise<void> {
     const isPaid = async () => (await this.index.provider.getBalance(account)) > 0n;
-    return this.#time.flowDuring(() => this.#until('the starting coins arrive', isPaid));
+    return this.flowDuring(() => this.#until('the starting coins arrive', isPaid));
   }
 
   async confirmName(applicationId: Hex, name: string): Promise<void> {
@@ -114,7 +129,7 @@ export class SimulatedNetwork {
   async addMarket(): Promise<void> {
     const threshold = this.held.network.threshold === 2 ? 1 : 2;
     const change = () => changeProxies(this.#witness.home, lock, { join: [], retire: [], threshold });
-    await this.#time.flowDuring(() =>
+    await this.flowDuring(() =>
       change().catch(async (error: unknown) => {
         if (!isAppError(error, 'AUTHORITIES_WAITING')) throw error;
         await this.#approve(error.data.proposal as Hex);

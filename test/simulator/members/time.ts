@@ -9,7 +9,6 @@ export const DAY_MS = 24 * HOUR_MS;
 /** Enrolments of this day expire at the end of day 371. */
 const START_MS = Date.UTC(2030, 2, 25);
 const SERVERS_SLEEP_MS = 10 * MINUTE_MS;
-const FLOW = { ticks: 6, ms: 1000 };
 const ATTEMPTS_MAX = 1600;
 
 export const startOfDay = (day: number): number => START_MS + day * DAY_MS;
@@ -82,34 +81,29 @@ export class VirtualTime {
     this.servers.fireOverdue();
   }
 
-  /** Lets the servers' timers run by themselves, for work in which the roles wait for each other. */
-  async flowDuring<Result>(work: () => Promise<Result>): Promise<Result> {
-    const stop = everyTicks(FLOW.ticks, () => {
-      this.skip(FLOW.ms);
-      this.servers.fireOverdue();
-    });
-    try {
-      return await work();
-    } finally {
-      stop();
-      this.#serversWokeMs = -Infinity;
-    }
+  /** Moves the clock, and fires only the servers' timers. They also wake at the next tick, to notice what has changed. */
+  advanceServers(ms: number): void {
+    this.skip(ms);
+    this.servers.fireOverdue();
+    this.#serversWokeMs = -Infinity;
   }
 }
 
-function everyTicks(count: number, listener: () => void): () => void {
-  let ticks = 0;
-  return onEveryTick(() => {
-    if (++ticks % count === 0) listener();
+/** Waits in real time. It counts the validators' ticks, so a busy computer gets longer. */
+export function pause(ticks: number): Promise<void> {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  let passed = 0;
+  const stop = onEveryTick(() => {
+    if (++passed === ticks) resolve();
   });
+  return promise.finally(stop);
 }
 
-/** Waits for what happens in real time, such as the consensus. It counts the validators' ticks, so a busy computer gets longer. */
+/** Waits for what happens in real time, such as the consensus. */
 export async function happensSoon(hasHappened: () => Promise<boolean>, pauseTicks = 1): Promise<boolean> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     if (await hasHappened()) return true;
-    const pause = Promise.withResolvers<void>();
-    await pause.promise.finally(everyTicks(pauseTicks, pause.resolve));
+    await pause(pauseTicks);
   }
   return false;
 }

@@ -78,15 +78,15 @@ export async function idle({ members, network, time }: World): Promise<void> {
         member = current;
       }
     }
-    for (const { scheduler } of network.running) await scheduler.idle();
+    await network.idle();
     await nextTurn();
   }
 }
 
 /** The judges work in threads, in real time. Without this wait, their week could pass meanwhile. */
-export async function awaitVerdicts({ network, time }: World): Promise<void> {
+export async function awaitVerdicts({ network }: World): Promise<void> {
   const isOverdue = ({ dueAt }: { readonly dueAt: bigint }) => 1000 * Number(dueAt) + HOUR_MS < Date.now();
   const areDecided = async () => !(await network.index.offers({ states: ['sold'] })).items.some(isOverdue);
   if (network.faults.length > 0 || (await areDecided())) return;
-  if (!(await time.flowDuring(() => happensSoon(areDecided, 6)))) throw new Error('the judges never decide a sale');
+  if (!(await network.flowDuring(() => happensSoon(areDecided, 6)))) throw new Error('the judges never decide a sale');
 }

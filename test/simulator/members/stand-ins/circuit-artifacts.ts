@@ -2,13 +2,14 @@
 import { statSync } from 'node:fs';
 import { sha256OfFile } from '../../../../core/adapters/proving/artifact-store.ts';
 import { trapdoorVerifyingKey } from '../../../bench/trapdoor.ts';
+import { memoized } from './recent.ts';
 
 export { circuitArtifactNames, constraintsOf } from '../../../../core/adapters/proving/circuit-artifacts.ts';
 
 export async function makeMissingCircuits(): Promise<void> {}
 
-export async function circuitArtifacts(circuit: string) {
+export const circuitArtifacts = memoized(async (circuit: string) => {
   const path = import.meta.filename;
   const file = { path, sha256: await sha256OfFile(path), bytes: statSync(path).size };
   return { witnessCalculator: file, provingKey: file, verifyingKey: trapdoorVerifyingKey(circuit) };
-}
+});

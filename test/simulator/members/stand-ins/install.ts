@@ -1,13 +1,15 @@
 /** Wraps the product's dearest modules, so that all companies and members fit into one process. */
 import { registerHooks } from 'node:module';
 import { keccak256, SigningKey } from 'ethers';
+import { loadMclBn254 } from '../../../../core/adapters/ledger/mcl-bn254.ts';
 import { loadKeccak256 } from '../../../../core/adapters/ledger/wasm-keccak.ts';
 import { memoized } from './recent.ts';
 
 /** Each has a stand-in of the same name in this folder. */
 const replaced = [
-  'adapters/chain/verified/local-call.ts',
-  'adapters/ledger/ethereumjs-evm.ts',
+  'adapters/chain/contract-calls.ts',
+  'adapters/chain/ethers-authorities.ts',
+  'adapters/chain/network-check.ts',
   'adapters/ledger/json-rpc-server.ts',
   'adapters/proving/circuit-artifacts.ts',
   'adapters/validator/ticks.ts',
@@ -16,18 +18,42 @@ const replaced = [
   'services/authority/keeper/keeper-client.ts',
 ];
 
+/** All programs share the results of these functions. */
+const shared = {
+  'adapters/ledger/wasm-keccak.ts': 'loadKeccak256',
+  'adapters/system/node-ed25519.ts': 'rememberingVerifier',
+  'ledger/genesis.ts': 'genesisHash',
+  'sharing/network-file.ts': 'networkFileHash',
+};
+
+const urlOf = (path: string) => new URL(path, import.meta.url).href;
+const coreUrlOf = (path: string) => urlOf(`../../../../core/${path}`);
+
 /** Call it before importing the product. Only a stand-in itself then gets the real module. */
 export async function installStandIns(): Promise<void> {
   keccak256.register(await loadKeccak256());
   SigningKey.recoverPublicKey = memoized(SigningKey.recoverPublicKey);
   SigningKey.computePublicKey = memoized(SigningKey.computePublicKey);
-  const urlOf = (path: string) => new URL(path, import.meta.url).href;
-  const standIns = new Map(replaced.map((path) => [urlOf(`../../../../core/${path}`), urlOf(`./${path.split('/').at(-1)}`)]));
+  const precompiles = await loadMclBn254();
+  precompiles.pairing = memoized(precompiles.pairing.bind(precompiles));
+  precompiles.mul = memoized(precompiles.mul.bind(precompiles));
+
+  const standIns = new Map(replaced.map((path) => [coreUrlOf(path), urlOf(`./${path.split('/').at(-1)}`)]));
+  for (const [path, name] of Object.entries(shared)) standIns.set(coreUrlOf(path), memoizingModule(coreUrlOf(path), name));
   registerHooks({
     resolve(specifier, context, next) {
       const resolved = next(specifier, context);
       const url = standIns.get(resolved.url);
-      return url === undefined || url === context.parentURL ? resolved : { ...resolved, url };
+      return url === undefined || url === context.parentURL ? resolved : { url };
     },
   });
+}
+
+function memoizingModule(url: string, name: string): string {
+  const source = `
+    import { ${name} as real } from "${url}";
+    import { memoized } from "${urlOf('./recent.ts')}";
+    export * from "${url}";
+    export const ${name} = memoized(real);`;
+  return `data:text/javascript,${encodeURIComponent(source)}`;
 }

@@ -7,6 +7,9 @@ export const createMclEngine = once(async () => {
   const engine = await createReal();
   return Object.assign(engine, {
     pairingProduct: memoized(engine.pairingProduct),
+    multiplyG1: memoized(engine.multiplyG1),
+    multiplyG2: memoized(engine.multiplyG2),
+    powerGt: memoized(engine.powerGt),
     hashToG2: memoized(engine.hashToG2),
     decodeG1: memoized(engine.decodeG1),
     decodeG2: memoized(engine.decodeG2),
