@@ -6,7 +6,7 @@ import { join } from 'node:path';
 const MEMORY = '/dev/shm';
 const ROOM_BYTES = 4e9;
 
-/** Prefers memory unless `TMPDIR` is set, because twelve validators flush every vote. */
+/** Prefers memory unless `TMPDIR` is set, because the databases of twelve validators flush every block. */
 export function newRunFolder(): string {
   const memory = process.env.TMPDIR === undefined && existsSync(MEMORY) ? statfsSync(MEMORY) : undefined;
   const hasRoom = memory !== undefined && memory.bavail * memory.bsize > ROOM_BYTES;

@@ -70,8 +70,8 @@ async function restoreNodes({ network, story }: World): Promise<void> {
   await Promise.all(network.companies.map((company) => company.loseComputer()));
   await Promise.all(network.companies.map((company) => company.restoreBackup({ sameValidators: true })));
   await network.readAgain();
-  // Restored validators go through several view changes first.
-  if (!(await network.makesBlocks(5))) throw new Error('the restored chain makes no block');
+  // Restored validators go through several view changes first, so they get two minutes.
+  if (!(await network.makesBlocks(120_000))) throw new Error('the restored chain makes no block');
   story.add('the restored chain makes blocks');
 }
 

@@ -20,6 +20,8 @@ import { happensSoon, pause, type VirtualTime } from './time.ts';
 
 export const COIN = 10n ** 18n;
 const FOUNDERS = 4;
+/** Longer than the longest view timeout. */
+const BLOCK_MS_MAX = 40_000;
 /** Each step makes all servers poll. So it waits for their running tasks, but not for ever, because one may wait for a timer. */
 const FLOW = { stepMs: 2500, ticksMin: 6, ticksMax: 40 };
 /** Stands for any running validator. No call leaves the process. */
@@ -155,7 +157,7 @@ export class SimulatedNetwork {
       heights = replies.map((reply) => (reply.status === 'fulfilled' ? Number(reply.value) : Number.NaN));
       return heights.every((height) => height === heights[0]);
     };
-    if (!(await happensSoon(areEqual))) throw new Error(`the chain endpoints stay at the heights ${heights}`);
+    if (!(await happensSoon(areEqual, BLOCK_MS_MAX))) throw new Error(`the chain endpoints stay at the heights ${heights}`);
     return heights[0] as number;
   }
 
@@ -169,12 +171,12 @@ export class SimulatedNetwork {
   }
 
   /** Sends a free transfer, and returns whether the chain records it. */
-  async makesBlocks(pauseTicks = 1): Promise<boolean> {
+  async makesBlocks(withinMs = BLOCK_MS_MAX): Promise<boolean> {
     const { provider } = this.index;
     const wallet = new Wallet(toHex(systemRandom.bytes(32)));
     const transfer = { type: 0, chainId: this.held.network.chain.chainId, to: wallet.address, gasLimit: 21_000, gasPrice: 0 };
     await provider.send('eth_sendRawTransaction', [await wallet.signTransaction(transfer)]);
-    return happensSoon(async () => (await provider.getTransactionCount(wallet.address)) > 0, pauseTicks);
+    return happensSoon(async () => (await provider.getTransactionCount(wallet.address)) > 0, withinMs);
   }
 
   async stop(): Promise<void> {
@@ -211,7 +213,7 @@ export class SimulatedNetwork {
       cause = error;
       return false;
     };
-    if (!(await happensSoon(() => attempt().catch(tolerate), 6))) throw new Error(`it never happens that ${what}`, { cause });
+    if (!(await happensSoon(() => attempt().catch(tolerate)))) throw new Error(`it never happens that ${what}`, { cause });
   }
 
   #closeIndex(): void {

@@ -1,5 +1,6 @@
 /** The virtual clock and timers. The clock also runs by itself, because rate limits and single requests wait in real time. */
 import type { Clock, Timers } from '../../../core/base/ports.ts';
+import { tickMs } from '../../../core/consensus/limits.ts';
 import { movableClock } from '../../kit/shifted-clock.ts';
 import { onEveryTick } from './stand-ins/ticks.ts';
 
@@ -9,7 +10,7 @@ export const DAY_MS = 24 * HOUR_MS;
 /** Enrolments of this day expire at the end of day 371. */
 const START_MS = Date.UTC(2030, 2, 25);
 const SERVERS_SLEEP_MS = 10 * MINUTE_MS;
-const ATTEMPTS_MAX = 1600;
+const PAUSE_TICKS_MAX = 8;
 
 export const startOfDay = (day: number): number => START_MS + day * DAY_MS;
 export const dayAt = (ms: number): number => Math.floor((ms - START_MS) / DAY_MS);
@@ -100,10 +101,12 @@ export function pause(ticks: number): Promise<void> {
 }
 
 /** Waits for what happens in real time, such as the consensus. */
-export async function happensSoon(hasHappened: () => Promise<boolean>, pauseTicks = 1): Promise<boolean> {
-  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+export async function happensSoon(hasHappened: () => Promise<boolean>, withinMs = 4 * MINUTE_MS): Promise<boolean> {
+  for (let attempt = 1, waitedMs = 0; waitedMs < withinMs; attempt++) {
     if (await hasHappened()) return true;
-    await pause(pauseTicks);
+    const ticks = Math.min(attempt, PAUSE_TICKS_MAX);
+    await pause(ticks);
+    waitedMs += ticks * tickMs;
   }
   return false;
 }

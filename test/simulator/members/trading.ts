@@ -39,8 +39,8 @@ function conditionOf({ network }: World): string {
   return `${network.faults.join(' and ') || 'no node has a fault'}, under network file ${network.held.network.serial}`;
 }
 
-/** Switches the node off even after a no, because the others' status must then say what follows. Returns the answer. */
-export async function askAndSwitchOff(world: World, company: Company) {
+/** Switches the node off even after a no, because the others' status must then say what follows. */
+export async function askAndSwitchOff(world: World, company: Company): Promise<void> {
   const { answer, reasons } = (await company.status()).switchOff;
   world.story.add(`${company.name} switches off after the answer "${answer}": ${reasons.map((reason) => english(reason)).join(' ')}`);
   await company.stop();
@@ -48,7 +48,6 @@ export async function askAndSwitchOff(world: World, company: Company) {
   const failure = answer === 'no' ? null : await trialFailure(world);
   if (failure !== null) throw Violation.of('a yes to switching off leaves trading alive', [`${conditionOf(world)}: ${failure}`]);
   await checkStatus(world);
-  return answer;
 }
 
 /** Unless every company's status says that trading has stopped, a trade must succeed. Each set of faults gets one trial. */

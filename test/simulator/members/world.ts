@@ -88,5 +88,5 @@ export async function awaitVerdicts({ network }: World): Promise<void> {
   const isOverdue = ({ dueAt }: { readonly dueAt: bigint }) => 1000 * Number(dueAt) + HOUR_MS < Date.now();
   const areDecided = async () => !(await network.index.offers({ states: ['sold'] })).items.some(isOverdue);
   if (network.faults.length > 0 || (await areDecided())) return;
-  if (!(await network.flowDuring(() => happensSoon(areDecided, 6)))) throw new Error('the judges never decide a sale');
+  if (!(await network.flowDuring(() => happensSoon(areDecided)))) throw new Error('the judges never decide a sale');
 }

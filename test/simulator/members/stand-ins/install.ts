@@ -15,6 +15,7 @@ const replaced = [
   'adapters/validator/ticks.ts',
   'crypto/mcl-engine.ts',
   'crypto/request-key.ts',
+  'ledger/limits.ts',
   'services/authority/keeper/keeper-client.ts',
 ];
 
