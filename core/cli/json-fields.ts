@@ -399,6 +399,7 @@ export const jsonFields = {
   ),
   'pkg refuse': decision,
   'pkg revoke': decision,
+  'pkg revoke-pseudonym': object({ address: text }),
   'pkg name': object(operator.decidedNameView.shape),
   'pkg role': object(operator.decidedRoleView.shape),
   'pkg compare': object({ sameFile: flag, ...omit(operator.comparisonView, 'isSameFile') }),

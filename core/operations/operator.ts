@@ -71,6 +71,8 @@ export const operatorOperations = {
   ...foundingOperations,
   'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView)),
   'ownNetwork.decide': operator.task(decision, views.applicationView, { cancellable: false }),
+  /** For a pseudonym whose application a restore has lost. */
+  'ownNetwork.revokePseudonym': operator.action(z.strictObject({ address }), done),
   /** The request repeats the name, because the member may have replaced it during the operator's check. */
   'ownNetwork.decideName': operator.action(
     applicationRef.extend({ name: z.string(), outcome: z.enum(['confirm', 'refuse']), reason: z.string().max(500) }),

@@ -507,6 +507,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'ownNetwork.decideRole': { networkId, applicationId: `0x${'11'.repeat(16)}`, role: 'owner', outcome: 'approve', reason: '' },
   'ownNetwork.decideName': { networkId, applicationId: `0x${'11'.repeat(16)}`, name: 'Metering Ltd', outcome: 'confirm', reason: '' },
   'ownNetwork.decide': { networkId, applicationId: `0x${'11'.repeat(16)}`, outcome: 'approve', reason: '' },
+  'ownNetwork.revokePseudonym': { networkId, address: `0x${'11'.repeat(20)}` },
   'ownNetwork.fund': { networkId, address: `0x${'11'.repeat(20)}`, amount: '1' },
   'ownNetwork.file': { networkId },
   'ownNetwork.settlement': { networkId },

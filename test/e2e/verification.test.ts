@@ -105,3 +105,14 @@ test('a buyer goes back with the file of the operator, and sees what it has rece
   await window.getByText(/trading goes on/).waitFor({ state: 'hidden' });
   await says(running, 'Received but unpaid');
 });
+
+test('the operator revokes a pseudonym without a member', async () => {
+  const { become, type, press, agree } = handsAt(running.window);
+  await become('Operator');
+  await running.window.evaluate(() => location.assign('#/advanced/revoke'));
+  await type({ 'Address of the pseudonym': `0x${'12'.repeat(20)}` });
+  await expectGoodLayout(running, 'restore-revoke');
+  await press('Revoke…');
+  await agree('Revoke');
+  await says(running, 'The pseudonym is revoked.', 120_000);
+});

@@ -333,3 +333,17 @@ test('a buyer who replays lost offers gets no key below their price, and no refu
   await net.decide(full.offerId);
   expect(await home.trade.offer(full.offerId)).toMatchObject({ state: 'paid' });
 });
+
+test('the operator revokes a pseudonym that has replayed its lost enrolment', async () => {
+  await net.backUp();
+  const stranger = await net.join('stranger', entityRoles.consumer);
+  await net.replay(await net.restore());
+  const home = await stranger.open();
+  onTestFinished(() => home.close());
+  const entity = async () => (await home.index.tablesDespiteLoss()).tables.item('entity', stranger.address);
+  const operatorTypes = (...words: string[]) => vouchsafe(['pkg', ...words, '--network-home', net.home], lock);
+  expect(await entity()).toMatchObject({ revoked: false });
+  expect((await operatorTypes('list')).output).not.toContain('stranger');
+  expect(await operatorTypes('revoke-pseudonym', stranger.address)).toMatchObject({ output: `${stranger.address} is revoked\n` });
+  expect(await entity()).toMatchObject({ revoked: true });
+});

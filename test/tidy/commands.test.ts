@@ -167,6 +167,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'network misbehaviour': ['ownNetwork.misbehaviour'],
   validator: ['ownNetwork.startGroup', 'validator.start'],
   'pkg list': ['ownNetwork.applications'],
+  'pkg revoke-pseudonym': ['ownNetwork.revokePseudonym'],
   'pkg role': ['ownNetwork.decideRole'],
   'pkg name': ['ownNetwork.decideName'],
   'pkg approve': ['ownNetwork.decide'],

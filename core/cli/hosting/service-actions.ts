@@ -10,7 +10,7 @@ import { type Running, startService } from '../../services/launch/service-home.t
 import { ServiceScheduler } from '../../services/scheduler/service-scheduler.ts';
 import { chainAt, createValidator } from '../../services/validator/creation.ts';
 import { reasonSchema } from '../../sharing/pkg-messages.ts';
-import { argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../arguments.ts';
+import { addressArgument, argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, print, printEvent, printFields, printLog, printMessage } from '../output.ts';
 import { roleOf, roleWord } from '../role-words.ts';
@@ -159,6 +159,13 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
         "Members type their own names. Check the company's register entry, and call a number from an independent source. Then decide with `vouchsafe pkg name`.",
       );
   });
+}
+
+export async function revokePseudonym(text: string, options: OperatorOptions): Promise<void> {
+  const address = addressArgument(text);
+  await withOperator({ ...options, home: options.networkHome }, (call) => call('ownNetwork.revokePseudonym', { address }));
+  addResult<'pkg revoke-pseudonym'>({ address });
+  print(`${address} is revoked`);
 }
 
 /** Approves, refuses or revokes an application. */

@@ -56,6 +56,9 @@ export function serviceCommands(): Command[] {
     .option('--no-wait', "do not wait for the member's enrolment; a sole operator then repeats the command to pay");
   decision('refuse');
   decision('revoke');
+  operator('revoke-pseudonym', 'revoke a pseudonym whose application a restore has lost; a known member is revoked with it')
+    .argument('<address>', 'the address that the settlement shows instead of a name')
+    .action(async (text, options) => (await actions()).revokePseudonym(text, options));
   operator('name', "confirm a member's public name, after checking its register entry and calling a number from an independent source")
     .argument('<application>', 'id of the application')
     .argument('<name>', 'exactly the name that you have checked')

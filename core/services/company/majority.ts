@@ -5,8 +5,7 @@ import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
-import { isAppError } from '../../base/app-error.ts';
-import { assert } from '../../base/assert.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { approvalsMissing, deadlineAfter } from '../../sharing/authorities/approvals.ts';
 import { type AuthoritiesCall, callDigest, callSchema } from '../../sharing/authorities/calls.ts';
@@ -25,14 +24,25 @@ export async function majorityOf(provider: ChainProvider, network: Network, own:
   return (await majority.reader.state()).networkFile === null ? null : majority;
 }
 
+/** @throws AppError `CHANGE_NEEDS_SPLIT` */
+export function authoritiesOf({ authorities }: Network): NonNullable<Network['authorities']> {
+  if (authorities !== undefined) return authorities;
+  throw new AppError('CHANGE_NEEDS_SPLIT', {
+    what: "This network's PKG has not been split into authorities.",
+    consequence: 'Nothing was changed.',
+    remedy: 'Split the PKG first, in the app or with `vouchsafe authorities split`.',
+  });
+}
+
 export class Majority {
   readonly contract: Hex;
   readonly reader: AuthoritiesReader;
   readonly #chainId: bigint;
   readonly #own: AuthorityOperatorClient;
 
-  constructor(provider: ChainProvider, { authorities, chain }: Network, own: AuthorityOperatorClient) {
-    assert(authorities !== undefined, 'a majority needs authorities');
+  constructor(provider: ChainProvider, network: Network, own: AuthorityOperatorClient) {
+    const authorities = authoritiesOf(network);
+    const { chain } = network;
     this.contract = authorities.contract;
     this.reader = createAuthoritiesReader(provider, authorities.contract, chain.confirmations);
     this.#chainId = BigInt(chain.chainId);

@@ -84,6 +84,7 @@ export interface NetworkOperator {
    * @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*`
    */
   decide(applicationId: Hex, outcome: 'approve' | 'refuse' | 'revoke', reason: string): Promise<OperatedApplication>;
+  revokePseudonym(pseudonym: Hex): Promise<void>;
   /** Asks the judge to check an offer. If `decide` is true, the judge also sends its verdict to the chain at once. */
   judge(offerId: bigint, decide: boolean): Promise<NonNullable<JudgementResponse['judgement']>>;
   /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
@@ -161,6 +162,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
       if (outcome === 'revoke') await powers.revoke(applicationId);
       return applicationOf(applicationId);
     },
+    revokePseudonym: (pseudonym) => powers.revokePseudonym(pseudonym),
     judge: (offerId, decide) => answered(() => pkg.judgement(signer, offerId, decide)),
     compare: (datasets) => answered(() => pkg.comparison(signer, datasets)),
     fund: (account, wei) => powers.pay(account, wei),

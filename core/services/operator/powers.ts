@@ -18,7 +18,7 @@ import { createQueue } from '../../base/task-queue.ts';
 import { encodeMembershipOrder, type MembershipOrder } from '../../ledger/system-transactions.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import type { Network } from '../../sharing/network-file.ts';
-import { type Majority, majorityOf } from '../company/majority.ts';
+import { Majority, majorityOf } from '../company/majority.ts';
 import { passPowers } from '../founding/hand-over.ts';
 import { paymentName, resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';
 
@@ -94,13 +94,19 @@ export class OperatorPowers {
       }
       return;
     }
-    for (const pseudonym of (await pkg.pseudonyms(authority.signer))[applicationId] ?? []) {
-      try {
-        if (!(await isRevoked(pseudonym))) await majority.make(revocationEffect(registry, pseudonym));
-      } catch (error) {
-        // Another authority may have revoked the pseudonym first.
-        if (!(await isRevoked(pseudonym))) throw error;
-      }
+    for (const pseudonym of (await pkg.pseudonyms(authority.signer))[applicationId] ?? []) await this.revokePseudonym(pseudonym);
+  }
+
+  /** Needs no record of the pseudonym's member. A sole authority is its own majority. */
+  async revokePseudonym(pseudonym: Hex): Promise<void> {
+    const { provider, network, authority } = this.#parts;
+    const registry = network.contracts.entityRegistry;
+    const isRevoked = () => isRevokedIn(provider, registry, pseudonym);
+    try {
+      if (!(await isRevoked())) await new Majority(provider, network, authority).make(revocationEffect(registry, pseudonym));
+    } catch (error) {
+      // Another authority may have revoked the pseudonym first.
+      if (!(await isRevoked())) throw error;
     }
   }
 

@@ -149,6 +149,10 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
         const members = isCommand ? [] : await open.members();
         return viewOfApplication(members.find((member) => member.applicationId === id) ?? decided, await requestsAt(open.authority));
       }),
+    'ownNetwork.revokePseudonym': async ({ address }) => {
+      await operator.use((open) => open.revokePseudonym(address as Hex));
+      return {};
+    },
     'ownNetwork.decideName': ({ applicationId, name, outcome, reason }) =>
       operator.use((open) => open.authority.decideName({ applicationId: applicationId as Hex, name: companyName(name), outcome, reason })),
     'ownNetwork.decideRole': async ({ applicationId, role, outcome, reason }) => {

@@ -17,10 +17,12 @@ import { Funding } from './funding.tsx';
 import { JoinedValidators } from './joined-validators.tsx';
 import { Logs } from './logs.tsx';
 import { Pace } from './pace.tsx';
+import { Revocation } from './revocation.tsx';
 import { Services } from './services.tsx';
 
 export default function Advanced() {
   const t = useTexts('network');
+  const ofRestore = useTexts('restore');
   const { network, choice } = useOwnNetwork();
   const [, navigate] = useLocation();
   const openNext = useNextScreen();
@@ -48,6 +50,7 @@ export default function Advanced() {
     { id: 'pace', label: t('pace'), content: running(<Pace networkId={networkId} />) },
     { id: 'services', label: t('services'), content: services },
     { id: 'coins', label: t('fund'), content: running(<Funding networkId={networkId} />) },
+    { id: 'revoke', label: ofRestore('revoke'), content: running(<Revocation networkId={networkId} />) },
   ];
   const tabs = [
     ...(network === null ? [] : ofNetwork),

@@ -14,7 +14,6 @@ import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { poll } from '../../../adapters/system/polling.ts';
-import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
 import { networkNameMax } from '../../../base/limits.ts';
 import { withoutJoiners } from '../../../base/names.ts';
@@ -27,6 +26,7 @@ import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
 import { type AuthorityCard, authorityCard, type Network, signNetworkFile } from '../../../sharing/network-file.ts';
 import { runChange } from '../../authority/changes/run-change.ts';
 import { cardAt, infoAt, ownDestination } from '../../company/authority-cards.ts';
+import { authoritiesOf } from '../../company/majority.ts';
 import { inOperatorHome, openOperatorKeys } from '../../company/operator-keys.ts';
 import { JUDGE_WEI } from '../../founding/deployment.ts';
 import { handOver, hasDeployed, requireUpdatedValidators } from '../../founding/hand-over.ts';
@@ -194,13 +194,4 @@ const fundAuthorities = asking(async (provider: ChainProvider, treasuryKey: Hex,
 async function untilServing(home: string, signal: AbortSignal | undefined): Promise<void> {
   const allRespond = async () => (await surveyAuthorities(home)).members.every(({ answers }) => answers) || undefined;
   await poll(allRespond, { everyMs: POLL_MS, forMs: JOIN_MS, signal });
-}
-
-function authoritiesOf({ authorities }: Network): NonNullable<Network['authorities']> {
-  if (authorities !== undefined) return authorities;
-  throw new AppError('CHANGE_NEEDS_SPLIT', {
-    what: "This network's PKG has not been split into authorities.",
-    consequence: 'Nothing was changed.',
-    remedy: 'Split the PKG first, in the app or with `vouchsafe authorities split`.',
-  });
 }

@@ -1,0 +1,48 @@
+/** Revokes a pseudonym whose member the authority does not know, as after a restore. */
+import { useState } from 'react';
+import { typedHex } from '../../../core/base/typed-text.ts';
+import { call } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, ConfirmDialog, Row, Stack, Text, TextField, toast } from '../../ui/index.ts';
+
+export function Revocation({ networkId }: { readonly networkId: string }) {
+  const t = useTexts('restore');
+  const ofNetwork = useTexts('network');
+  const [typed, setTyped] = useState('');
+  const [isAsking, setAsking] = useState(false);
+  const address = typedHex(typed, 20);
+  const revoke = async () => {
+    if (address === null) return;
+    await call('ownNetwork.revokePseudonym', { networkId, address });
+    toast({ kind: 'success', text: t('revoke.done') });
+    setTyped('');
+  };
+  return (
+    <Stack gap={4}>
+      <Text tone="quiet">{t('revoke.lead')}</Text>
+      <TextField
+        label={t('revoke.address')}
+        value={typed}
+        onChange={setTyped}
+        mono
+        placeholder="0x…"
+        problem={typed !== '' && address === null ? ofNetwork('problem.address') : null}
+      />
+      <Row>
+        <Button isDisabled={address === null} onPress={() => setAsking(true)}>
+          {t('revoke.ask')}
+        </Button>
+      </Row>
+      <ConfirmDialog
+        isOpen={isAsking}
+        danger
+        onClose={() => setAsking(false)}
+        title={t('revoke.title')}
+        confirmLabel={t('revoke')}
+        onConfirm={revoke}
+      >
+        <p>{t('revoke.text')}</p>
+      </ConfirmDialog>
+    </Stack>
+  );
+}
