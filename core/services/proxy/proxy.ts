@@ -249,12 +249,11 @@ async function addProxy(
   const usage = new StorageUsage(database, limits);
   const common = { database, clock, limits, usage, damaged, log, authenticateOwner, authenticateReader, requireKept, requireFileKept };
   const watch = new ClockWatch(config.home, clock);
-  const trustedClock = { nowMs: () => watch.trustedMs() };
   scheduler.repeat('clock-jumped', CLOCK_POLL_MS, () => checkClock(watch));
   let sales: ProxySales | undefined;
   const uploads = await ProxyUploads.open({
     ...common,
-    clock: trustedClock,
+    clock: { nowMs: () => watch.trustedMs() },
     folder: join(config.home, 'uploads'),
     blobs,
     authenticateUploader: authenticated({ ...liveOwner, bodyFollows: true }),
@@ -263,7 +262,7 @@ async function addProxy(
   const headers = new ProxyHeaders({ ...common, engine, network, requireFreeDisk: () => uploads.requireFreeDisk(0) });
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
   const kept = { database, log, engine, headers, shares, chain, freshness, network, keys, orders, watch, authenticateReceiver };
-  const grants = new ProxyGrants({ ...kept, clock: trustedClock, authenticateParty });
+  const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
   const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
   const deletions = new ProxyDeletions({ ...kept, trade: config.sales?.trade, uploads, grants, authenticate });
   const files = {
