@@ -87,7 +87,6 @@ beforeAll(async () => {
   const { id } = await run(alder, ...found, '--no-wait');
   for (const node of [birch, cedar, dogwood]) await vi.waitFor(() => run(node, 'authorities', 'approve', id), patience);
   await run(alder, ...found);
-  await untilWell();
 });
 afterAll(async () => {
   await Promise.all(all().map((node) => node.stop()));
@@ -95,6 +94,7 @@ afterAll(async () => {
 });
 
 test('a storage node that refuses every file does not count', async () => {
+  await untilWell();
   const setQuota = (total: string) => vouchsafe(['proxy', 'quota', '--total', total, '--home', join(cedar.home, 'proxy-1')]);
   expect(await setQuota('1MB')).toMatchObject({ code: 0 });
   await status().toMatchObject({ switchOff: { answer: 'no' }, findings: finding('storage-full', 'Cedar') });

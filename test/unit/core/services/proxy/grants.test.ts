@@ -116,6 +116,16 @@ describe('a proxy', () => {
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
   });
 
+  it('neither serves nor deletes a share that has expired by an unconfirmed jump of the clock', async () => {
+    Object.assign(world.clock, { uptimeMs: () => 0 });
+    const { consumer, trade } = await delivered();
+    world.clock.offsetMs = 2 * 24 * 3600 * 1000;
+    world.enrolOnChain(trade.consumer, entityRoles.consumer);
+    expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
+    world.clock.offsetMs = 0;
+    expect(await codeOf(consumer.fragment(trade.offerId))).toBe('no error');
+  });
+
   it('deletes expired shares when the next grant arrives', async () => {
     const { service, info, owner, trade } = await delivered();
     const later = await createTrade(world, [{ signingKey: fromHex(info.signingKey) }]);
