@@ -18,7 +18,8 @@ import { openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../
 import { Link, type Port } from '../../core/services/hosting/link.ts';
 import { startService } from '../../core/services/launch/service-home.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
-import { createParticipant } from '../../core/services/member/home/participant-home.ts';
+import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
+import { withCommandProgram } from '../../core/services/member/running/command-program.ts';
 import { chainAt, createValidator } from '../../core/services/validator/creation.ts';
 import { openValidatorKeys } from '../../core/services/validator/state.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
@@ -367,6 +368,12 @@ describe('a network hosted in the app', () => {
     const coins = await vi.waitFor(() => person.coins(address), { timeout: 120_000, interval: 500 });
     await again.ask('ownNetwork.fund', { networkId, address, amount: '1' });
     expect(await person.coins(address)).toBe(coins + 1n);
+    await expect(person.chain.entity(address)).rejects.toThrow('The network was restored');
+    await person.close();
+    const config = { home: person.home, lock: { key } };
+    const output = { warn: () => undefined, onError: (error: Error) => expect.unreachable(error.message) };
+    expect(await withCommandProgram(config, output, (call) => call('reconciliation.get', {}))).toMatchObject({ state: 'done' });
+    person = await openParticipant(config);
     expect(await person.chain.entity(address)).toEqual(before);
     const [application] = await again.ask('ownNetwork.applications', { networkId });
     expect(application).toMatchObject({ state: 'revoked', name: 'Ada Beispiel', pseudonyms: 1 });
