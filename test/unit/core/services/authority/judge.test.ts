@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { Judge, type JudgeOptions } from '../../../../../core/services/authority/judge/judge.ts';
+import { ServiceScheduler } from '../../../../../core/services/scheduler/service-scheduler.ts';
 import type { TradeOffer } from '../../../../../core/sharing/trade/market.ts';
 import type { Judgement } from '../../../../../core/sharing/trade/messages.ts';
 
@@ -40,6 +41,7 @@ beforeEach(() => {
     applications: { byPseudonym: (owner: Hex) => (owner.startsWith('0xa') ? { applicationId: 'a' } : undefined) },
     access: { dueSales: async () => sold },
     log: () => undefined,
+    scheduler: new ServiceScheduler(() => undefined).start(),
     folder,
   } as unknown as JudgeOptions);
 });
