@@ -8,7 +8,7 @@ export const works = ({ ability }: Service) => ability === 'able';
 export const mayWork = ({ ability }: Service) => ability !== 'unable';
 
 /** How many more services of each kind can fail. A negative number means too few, and an external chain has no limit. */
-export type Spare = Readonly<Record<'validators' | 'endpoints' | 'authorities' | 'storage', number>>;
+export type Spare = Readonly<Record<'validators' | 'endpoints' | 'authorities' | 'storage' | 'catalogue', number>>;
 
 export function spareOf(network: Network, abilities: Abilities, counts: (service: Service) => boolean): Spare {
   const { groups, endpoints, authorities, storage } = abilities;
@@ -17,12 +17,15 @@ export function spareOf(network: Network, abilities: Abilities, counts: (service
     groups.map((group) => ({ members: group.length, able: group.filter(counts).length })),
   );
   const validators = groups.length > 0 && makesBlocks ? membersToSpare : -1;
+  const receipts = 2 * network.threshold - 1;
+  const servesReads = (service: Service) => counts(service.problem?.code === 'storage-full' ? { ...service, ability: 'able' } : service);
   return {
     validators: isExternal ? Number.POSITIVE_INFINITY : validators,
     endpoints: isExternal ? Number.POSITIVE_INFINITY : endpoints.filter(counts).length - 1,
     authorities: authorities.filter(counts).length - majorityOf(authorities.length),
-    // An offer needs this many receipts.
-    storage: storage.filter(counts).length - (2 * network.threshold - 1),
+    storage: storage.filter(counts).length - receipts,
+    // A listing may have reached only as many nodes as an offer, and its reader must hear one of them.
+    catalogue: storage.filter(servesReads).length - (storage.length - receipts + 1),
   };
 }
 

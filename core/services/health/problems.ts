@@ -29,6 +29,11 @@ export const problems = {
     say`Too few storage nodes take files, so nobody can make an offer.`,
     say`Start or repair the storage nodes.`,
   ),
+  noCatalogue: problem(
+    'no-storage',
+    say`Too few storage nodes answer, so nobody can read the catalogue or a listing.`,
+    say`Start or repair the storage nodes.`,
+  ),
   waiting: (seconds: number) =>
     problem(
       'transactions-waiting',

@@ -48,11 +48,12 @@ export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: Ow
   return { answer: 'for-now', reasons };
 }
 
-function shortages({ validators, endpoints, authorities, storage }: Spare): Sentence[] {
+function shortages({ validators, endpoints, authorities, storage, catalogue }: Spare): Sentence[] {
   return [
     validators < 0 && say`The other validators that can vote are too few to make blocks.`,
     endpoints < 0 && say`No other company's chain endpoint answers, so members could not reach the chain.`,
     authorities < 0 && say`The other working authorities are no majority, so keys and disputes would wait.`,
     storage < 0 && say`The other storage nodes that take files are too few for new offers.`,
+    storage >= 0 && catalogue < 0 && say`The other storage nodes are too few for members to read the catalogue or a listing.`,
   ].filter((reason) => reason !== false);
 }

@@ -33,7 +33,7 @@ export function verdictOf(network: Network, survey: ServiceSurvey, local: readon
     spare: {
       validators: network.chain.genesisHash === null ? null : pace === 'stopped' ? -1 : shown('validators'),
       authorities: shown('authorities'),
-      storage: shown('storage'),
+      storage: Math.min(shown('storage'), shown('catalogue')),
     },
     toleratesCompanyFailure:
       network.nodes === undefined ? null : isCertain && authoritiesOf(network).every(({ name }) => worksWithout(name)),
@@ -41,8 +41,13 @@ export function verdictOf(network: Network, survey: ServiceSurvey, local: readon
   };
 }
 
-function shortages({ validators, endpoints, authorities, storage }: Spare): Finding[] {
-  return [(validators < 0 || endpoints < 0) && problems.noBlocks, authorities < 0 && problems.noMajority, storage < 0 && problems.noStorage]
+function shortages({ validators, endpoints, authorities, storage, catalogue }: Spare): Finding[] {
+  return [
+    (validators < 0 || endpoints < 0) && problems.noBlocks,
+    authorities < 0 && problems.noMajority,
+    storage < 0 && problems.noStorage,
+    storage >= 0 && catalogue < 0 && problems.noCatalogue,
+  ]
     .filter((problem) => problem !== false)
     .map((problem) => findingOf(problem, 'critical'));
 }

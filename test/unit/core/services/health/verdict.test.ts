@@ -116,6 +116,18 @@ test('neither of two companies may pause', () => {
   expect(scene('ab').adviceFor('b')).toMatch(/^no: .*make blocks.*no majority.*new offers/);
 });
 
+test('counts the storage nodes that a reader of the catalogue needs, including a full one', () => {
+  const { survey, adviceFor, health, codes } = scene('abcdefg', '', { c: { storage: 'disk' } });
+  survey.storage.delete('0xg50');
+  expect(adviceFor('b')).toMatch(/^for-now/);
+  survey.storage.delete('0xf50');
+  expect(health()).toMatchObject({ trading: 'possible', spare: { storage: 0 }, toleratesCompanyFailure: false });
+  for (const name of 'bc') expect(adviceFor(name)).toMatch(/^no: .*read the catalogue/);
+  survey.storage.delete('0xe50');
+  expect(health().trading).toBe('stopped');
+  expect(codes()).toContain('all no-storage');
+});
+
 test('an authority without its share does not count', () => {
   const { survey, adviceFor, codes } = scene('abcd');
   survey.authorities.set('0xc', false);
