@@ -36,9 +36,14 @@ export const companyEvents: Readonly<Record<string, Event>> = {
   ),
 
   // biome-ignore lint/correctness/useYield: The event ends on its first day.
-  'new-market': companyEvent(async function* (_company, _other, { world }) {
-    world.story.add('the companies open a new market');
-    await world.network.addMarket();
+  'new-market': companyEvent(async function* (company, _, context) {
+    const { network, story } = context.world;
+    story.add('the companies open a market whose catalogue needs every storage node');
+    await network.addMarket(1);
+    await catchUp(context);
+    await switchOffBriefly(company, context);
+    story.add('the companies open a market with the usual threshold');
+    await network.addMarket(2);
   }),
 
   'full-disk': companyEvent(async function* (company, other, context) {

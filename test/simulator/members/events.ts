@@ -120,6 +120,9 @@ export const events: Readonly<Record<string, Event>> = {
   }),
 
   phrase: event(buyers, async function* (buyer, context) {
+    // The phrase restores no decision to buy, so the offer for a waiting order would stay open.
+    const orders = async () => (await buyer.call('order.list', {})).items;
+    yield* waitFor(context, 'no order waits', async () => (await orders()).every(({ state }) => state !== 'waiting' && state !== 'buying'));
     context.note('loses its home, and restores it from the recovery phrase');
     yield* command(context, () => buyer.restoreFromPhrase());
     for (const [owner, { table }] of buyer.subscriptions) yield* subscribeAgain(buyer, owner, table, context);

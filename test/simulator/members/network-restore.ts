@@ -17,7 +17,7 @@ export async function* restoreAll(context: Context): Steps {
   const savedHeight = await network.height();
   const savedDay = today();
 
-  await network.addMarket();
+  await network.addMarket(1);
   await settle(world, RETRY_TICK_MS, 1);
   const newcomer = new Computer(`newcomer-${savedDay}`, world);
   await newcomer.join(entityRoles.consumer);

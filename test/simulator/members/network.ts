@@ -128,8 +128,7 @@ export class SimulatedNetwork {
   }
 
   /** Changes the threshold of the storage nodes, which needs a new market. */
-  async addMarket(): Promise<void> {
-    const threshold = this.held.network.threshold === 2 ? 1 : 2;
+  async addMarket(threshold: number): Promise<void> {
     const change = () => changeProxies(this.#witness.home, lock, { join: [], retire: [], threshold });
     await this.flowDuring(() =>
       change().catch(async (error: unknown) => {
