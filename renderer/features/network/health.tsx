@@ -50,10 +50,10 @@ export function Health({
         ))}
         {trading === 'possible' && (
           <div>
-            {toleratesCompanyFailure === false && <p>{t('health.noSpareCompany')}</p>}
             {spare.validators !== null && <p>{t('spareMembers', { count: spare.validators })}</p>}
             {children}
             <p>{t('spareStorage', { count: spare.storage })}</p>
+            {toleratesCompanyFailure === false && <p>{t('health.noSpareCompany')}</p>}
             {waitedSeconds !== null && <p>{t('health.waited', { count: waitedSeconds })}</p>}
           </div>
         )}
