@@ -164,7 +164,7 @@ test('after its update, the node continues in the same folder', async () => {
 });
 
 test('a ceremony needs every node, and no other file than a public one', async () => {
-  expect(await refusal(alder, 'node', 'ceremony')).toMatch(/Cedar.*CEREMONY_NODES_MISSING/s);
+  expect(await refusal(alder, 'node', 'ceremony')).toMatch(/CEREMONY_NODES_MISSING.*Cedar/s);
   await cedarNode.start();
   expect(await refusal(alder, 'node', 'ceremony', privateFile)).toContain('It is not a public file.');
   expect(await refusal(alder, 'node', 'ceremony', join(alder.home, 'network.json'))).toContain('CEREMONY_POWERS_INVALID');
