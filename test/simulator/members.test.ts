@@ -7,8 +7,8 @@ test('buys through subscriptions, an order and shares while things go wrong for 
   // The events that last for weeks are left to longer runs.
   const events =
     'name,order,shared-dataset,shared-feed,storage-outage,chain-outage,lying-node,null-receipts,clock-jump,backup,phrase,new-column,damaged-table,compaction';
-  // The restore of all companies opens a new market too.
-  const ofCompanies = 'full-disk,wrong-clock,move,join-and-leave,restore-one,restore-all';
+  // Joining, leaving and the restore of all companies each open a new market.
+  const ofCompanies = 'full-disk,wrong-clock,move,join-and-leave,restore-one,restore-all,authority-outage';
   const { status, output } = simulateMembers(`--days 6 --seed 1 --events ${events},${ofCompanies}`);
   expect(status, output).toBe(0);
   expect(output).toMatch(/all checks hold; \d+ days, deliveries: [1-9]\d*, orders: 2, trial trades: [1-9]/);
