@@ -16,7 +16,8 @@ import { nodePassphrase, startTestNode } from '../kit/nodes.ts';
 
 const HOUR_MS = 3_600_000;
 const YEAR_MS = 365 * 24 * HOUR_MS;
-const patience = { timeout: 100_000, interval: 1000 };
+/** The first yes needs three copies of the proving keys, and all nodes share this process. */
+const patience = { timeout: 240_000, interval: 2000 };
 const folder = mkdtempSync(join(tmpdir(), 'node-truth-'));
 
 type Company = Awaited<ReturnType<typeof start>>;
