@@ -62,6 +62,11 @@ export function describedOffer(mapping: ColumnMapping, { rounding, ...stated }: 
     const outliers = { ...stated.outliers, columns: stated.outliers.columns.slice(0, -1) };
     return describedOffer(mapping, { ...stated, rounding, outliers });
   }
+  if (shortest === null && stated.price !== undefined) {
+    // A listing of 0.2.0 may leave no room for the price, and must still sell.
+    const { price: _, exclusiveUntil: __, ...rest } = stated;
+    return describedOffer(mapping, { ...rest, rounding });
+  }
   return shortest && withColumns(WORDS_BYTES_MAX - utf8(shortest).length);
 }
 

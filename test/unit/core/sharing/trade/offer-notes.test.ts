@@ -87,6 +87,17 @@ test('an offer of 1,024 rounded columns fits into the market, even with the long
   expect(concealedIn(rounding, last, longest)).toEqual([]);
 });
 
+test('an offer omits its price only if nothing else makes room', () => {
+  const wordsWith = (titleLength: number, price: { price?: string }) => {
+    const all = [number('t'.repeat(titleLength), 2, false)];
+    return describedOffer(columnMappingOf(all, [0]), { ...price, terms: null, extent, rounding: roundingOf(all) }) as string;
+  };
+  const room = WORDS_BYTES_MAX - wordsWith(0, {}).length;
+  expect(JSON.parse(wordsWith(room - '"price":"500",'.length, { price: '500' })).price).toBe('500');
+  expect(JSON.parse(wordsWith(room, { price: '500' }))).toEqual(JSON.parse(wordsWith(room, {})));
+  expect(wordsWith(room, { price: '500' })).toHaveLength(WORDS_BYTES_MAX);
+});
+
 test('the buyer finds rounding that the offer left out or stated as finer', () => {
   const titles = (claimed: readonly Column[] | null) => concealedIn(claimed && roundingOf(claimed), [1], columns).map(({ title }) => title);
   expect(titles(null)).toEqual(['Secret clock', 'Secret A']);
