@@ -39,6 +39,8 @@ test('an operator without a checkpoint sees the steps, and publishes one', async
     const file = join(home, 'network.json');
     writeFileSync(file, signNetworkFile({ ...JSON.parse(readFileSync(file, 'utf8')).network, checkpoint: undefined }, operatorKey));
   });
+  // The restore will lose this trade. It comes before the checkpoint, whose new file restarts the profiles.
+  await tradeSample(running.window, running.sample);
   await become('Operator');
   await says(running, /This network has no checkpoint/, 60_000);
   await expectGoodLayout(running, 'checkpoint-steps');
@@ -49,7 +51,6 @@ test('an operator without a checkpoint sees the steps, and publishes one', async
 test('a member reads that answers are verified, and verifies again after a restore', async () => {
   const { window } = running;
   const { become, press } = handsAt(window);
-  await tradeSample(window, running.sample);
   const { validatorId, listed } = await ask(window, 'validator.join', { network: { own: networkId }, host: '127.0.0.1' });
   await ask(window, 'validator.follow', { validatorId, height: (await ask(window, 'ownNetwork.validators', { networkId })).height });
   const { blockNumber } = await ask(window, 'ownNetwork.changeValidators', {

@@ -93,12 +93,12 @@ beforeAll(async () => {
   const { link } = await owner.call('feed.add', { ...terms, ...feed, pseudonymIndex: 0 });
   const limits = { budget: String(8n * PRICE), fromMs: firstMs, untilMs: startOf(100) };
   ({ subscriptionId } = await buyer.call('subscription.add', { listing: link, ...limits, path: table, pseudonymIndex: 0 }));
-  await soon(() => periodsIn('paid')).toEqual([0]);
 });
 afterEach(() => expect(net.faults.splice(0)).toEqual([]));
 afterAll(() => net.end());
 
 test('lost records, offers and purchases are repeated and paid once, and stops and deletions stay', async () => {
+  await soon(() => periodsIn('paid')).toEqual([0]);
   const words = (await buyer.call('subscription.get', { subscriptionId })).conditions;
   const asking = { words, price: terms.price, days: 5, exclusiveDays: 0, checkOnDelivery: true, pseudonymIndex: 0 };
   const closed = await buyer.call('requirement.publish', asking);
@@ -183,7 +183,7 @@ test('running programs go back from a lost market only with consent', async () =
   await soon(() => periodsIn('paid')).toEqual([-1, -1, 0, 1, 2, 3, 4]);
   await soon(() => viewOf(buyer)).toMatchObject({ state: 'done', unpaid: [] });
   expect(rowsInTable()).toBe(20);
-  expect((await vouchsafe(['network', 'reconcile', '--home', newcomer.home], lock)).errors).toMatch(/network reconcile --accept \w{4}-/);
+  expect((await vouchsafe(['network', 'reconcile', '--home', newcomer.home], lock)).output).toMatch(/network reconcile --accept \w{4}-/);
   expect(await newcomerTypes(...oldFile)).toMatchObject({ state: 'done' });
 });
 
