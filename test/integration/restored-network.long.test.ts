@@ -135,6 +135,7 @@ test('lost records, offers and purchases are repeated and paid once, and stops a
   await soon(() => viewOf(buyer)).toMatchObject({ state: 'done', lost: { purchase: 4, request: 1 } });
   expect(buyer.notices).toContain('The network was restored from a backup');
   expect(await buyer.call('market.origin', { offerId: ordered })).toMatchObject({ owner: owner.address, price: terms.price });
+  expect((await buyer.call('received.list', { offerId: ordered })).items).toMatchObject([{ owner: owner.address }]);
   const replays = buyer.sentIn(lost);
   expect(replays.length).toBeGreaterThan(8);
   for (const { serialized } of replays) await expect(net.provider.send('eth_sendRawTransaction', [serialized])).rejects.toThrow(/nonce/);

@@ -123,6 +123,7 @@ function Unpaid({ rows }: { readonly rows: readonly UnpaidView[] }) {
       <ShortTable
         label={t('unpaid')}
         rows={rows}
+        lines={2}
         rowKey={({ offerId }) => offerId}
         columns={[
           { id: 'title', header: t('unpaid.data'), width: '3fr', cell: ({ title, datasetId }) => title || datasetId.slice(0, 10) },
@@ -130,7 +131,7 @@ function Unpaid({ rows }: { readonly rows: readonly UnpaidView[] }) {
           {
             id: 'owner',
             header: t('unpaid.owner'),
-            width: '2fr',
+            width: '3fr',
             cell: ({ owner }) => owner && <PersonName address={owner} side="owner" plain />,
           },
           { id: 'price', header: t('unpaid.price'), width: '2fr', align: 'end', cell: ({ price }) => price && <Price wei={price} /> },

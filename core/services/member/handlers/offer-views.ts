@@ -16,6 +16,7 @@ import { delegatesIn } from '../delegates/records.ts';
 import { blockingErrorOf, type Member, secondsView, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import { boughtNamed, type OfferSeen, offerSeen } from '../trade/buying.ts';
+import { storedOrigin } from '../trade/origin.ts';
 import { type OwnTrade, pricedOffer, sidesIn } from '../trade/own-trades.ts';
 import { knownRequest } from './requests.ts';
 
@@ -77,7 +78,7 @@ function isInProgress(agenda: Member['agenda'], { side, offerId, offer, work }: 
 }
 
 function waitsFor({ side, work }: OwnTrade, turn: Turn | null): OfferView['waitsFor'] {
-  if (turn === null) return 'me';
+  if (turn === null) return work?.state === 'ended' ? 'nobody' : 'me';
   if (work?.state === 'refused' && turn.waitsFor !== 'nobody') return 'pkg';
   const party = ({ owner: 'owner', buyer: 'consumer', judge: 'pkg', nobody: 'nobody' } as const)[turn.waitsFor];
   return party === side ? 'me' : party;
@@ -90,6 +91,8 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
   const dataset = await member.participant.documents.load(datasetDocument(ownId), datasetWorkSchema);
   const known = await whileOnline(() => knownRequest(member, requestId as Hex), undefined);
   const price = known?.request.price ?? BigInt(view.price);
+  // The chain lacks a draft, and a purchase that a restore has lost.
+  const owned = view.owner === nobody ? (dataset ?? (await storedOrigin(member.participant, offerId))) : view;
   const { sale } = view;
   // The market records no reason. But up to the request's deadline, only the owner can end an open offer.
   const isTakenBack = sale?.state === 'unsold' && known !== undefined && BigInt(sale.atSeconds) <= known.request.deadline;
@@ -97,7 +100,7 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
     ...view,
     ...(isTakenBack && { sale: { ...sale, isTakenBack } }),
     datasetName: (dataset ?? (await deletionOf(member.participant.documents, ownId)))?.name ?? null,
-    owner: view.owner === nobody ? (dataset?.owner ?? nobody) : view.owner,
+    owner: owned?.owner ?? nobody,
     consumer: known?.request.buyer ?? view.consumer,
     price: String(price),
     deposit: String(depositOf({ price })),

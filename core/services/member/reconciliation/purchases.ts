@@ -75,6 +75,7 @@ async function lostPaymentOf(
     ...(await home.records(recordDocument('0x'), recordSchema)),
     ...(await home.records(orderDocument('0x'), orderRecordSchema)),
   ];
+  const asked = request && requirementOf(request);
   const listed = accepted.find(({ listing }) => listing.listingId === listingId);
   return {
     version: 1,
@@ -82,7 +83,7 @@ async function lostPaymentOf(
     datasetId,
     pseudonymIndex,
     listingId,
-    title: listed?.listing.title ?? (request && requirementOf(request).title) ?? '',
+    title: listed?.listing.title ?? asked?.title ?? asked?.slots.map(({ asks }) => asks).join(', ') ?? '',
     owner: origin?.owner ?? null,
     price: request?.terms.price ?? null,
     delivery: origin?.delivery ?? null,
