@@ -7,13 +7,13 @@ import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { askValidators } from '../../core/adapters/chain/epoch-reader.ts';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import type { Hex } from '../../core/base/bytes.ts';
+import { backupState } from '../../core/services/company/backup-state.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { plansAt } from '../../core/services/node/plans.ts';
 import { surveyAuthorities } from '../../core/services/operator/inspection/authorities.ts';
 import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import { serve, vouchsafe } from '../kit/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../kit/nodes.ts';
-import { backupState } from '../../core/services/company/backup-state.ts';
 
 /** Up to 24 validators share this process, which may get only a part of a core. */
 const patience = { timeout: 1_800_000, interval: 500 };
