@@ -39,8 +39,9 @@ export async function resume(member: Member, job: Job, caller: Attendant): Promi
 async function isObsolete(participant: ReadingHome, { kind, id }: Job, { code }: AppError): Promise<boolean> {
   // A listing forgets an offer that has ended or that it takes back. Another task may have added its job at that moment.
   if (kind === 'offer') return code === 'OFFER_UNKNOWN';
-  if (kind !== 'purchase' || (await boughtNamed(participant, id))?.state !== 'bought') return false;
-  // The key of a paid purchase is given out only for a time. Afterwards, the views show that its data is missing.
+  const state = kind === 'purchase' ? (await boughtNamed(participant, id))?.state : undefined;
+  if (state !== 'found' && state !== 'bought') return false;
+  // The file and key of a paid purchase are given out only for a time. Afterwards, the views show that its data is missing.
   const offer = await participant.trade.offer(BigInt(id));
   return offer?.state === 'paid' && !isServed(offer, await participant.trade.blockSeconds());
 }
