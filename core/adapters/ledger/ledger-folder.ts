@@ -1,38 +1,19 @@
-/**
- * Manages the ledger's folder, and a second folder next to it for a copy (snapshot) of another validator's ledger.
- * One atomic rename marks a copy as complete. At the next start, a complete copy replaces the ledger, and an incomplete copy is deleted.
- * A crash at any point is therefore safe.
- */
+/** Opens, replaces and copies the ledger's folder. */
 
 import { existsSync } from 'node:fs';
-import { rm, statfs } from 'node:fs/promises';
-import { AppError, isAppError } from '../../base/app-error.ts';
-import { say } from '../../base/sentence.ts';
-import { LedgerCopy, type LedgerCopyOptions } from '../../ledger/ledger-copy.ts';
-import { type LedgerStore, pendingRange, type StoreView } from '../../ledger/ledger-store.ts';
-import { mempoolTransactionsMax } from '../../ledger/limits.ts';
-import { flushFolder, renameDurably, writing } from '../system/atomic-file.ts';
+import { isAppError } from '../../base/app-error.ts';
+import type { LedgerStore, StoreView } from '../../ledger/ledger-store.ts';
+import { renameDurably, writing } from '../system/atomic-file.ts';
 import { inBatches } from './checked-store.ts';
+import { adoptCopy } from './copy-folder.ts';
 import { openLevelLedgerStore } from './level-ledger-store.ts';
-
-/**
- * A copy must leave this many bytes free on the disk. On a full disk, the validator could not write its ledger or vote log, and would stop.
- */
-const freeBytesMin = 536_870_912;
-
-const unfinished = (folder: string): string => `${folder}-copy`;
-const whole = (folder: string): string => `${folder}-next`;
 
 /**
  * Opens the store in a folder, and creates the folder if needed.
  * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_STORE_CORRUPT`
  */
 export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
-  if (existsSync(whole(folder))) {
-    await rm(folder, { recursive: true, force: true });
-    await renameDurably(whole(folder), folder);
-  }
-  await rm(unfinished(folder), { recursive: true, force: true });
+  await adoptCopy(folder);
   return openLevelLedgerStore(folder);
 }
 
@@ -65,80 +46,4 @@ export async function copyLedger(ledger: StoreView, folder: string): Promise<voi
   } finally {
     await copy.close();
   }
-}
-
-interface CopyFolderOptions extends Omit<LedgerCopyOptions, 'store'> {
-  /** Overrides {@link freeBytesMin} in tests. */
-  readonly freeBytesMin?: number;
-}
-
-/** Builds a copy of another validator's ledger in a folder next to our own ledger's folder. */
-export class CopyFolder {
-  readonly #folder: string;
-  readonly #options: CopyFolderOptions;
-  #freeBytesMin: number;
-  #begun: { readonly store: LedgerStore; readonly copy: LedgerCopy | null } | null = null;
-
-  constructor(folder: string, options: CopyFolderOptions) {
-    this.#folder = folder;
-    this.#options = options;
-    this.#freeBytesMin = options.freeBytesMin ?? freeBytesMin;
-  }
-
-  /**
-   * Starts a copy, and reuses the blocks that our current ledger already has. Returns null if the caller cancels through `isWanted`.
-   * This method can throw `DISK_FULL`, and so can later writes to the copy.
-   */
-  async begin(present: LedgerStore, isWanted: () => boolean): Promise<LedgerCopy | null> {
-    await this.discard();
-    const opened = await openLevelLedgerStore(unfinished(this.#folder));
-    const write: LedgerStore['write'] = async (writes) => {
-      await requireRoom(this.#folder, this.#freeBytesMin);
-      await opened.write(writes);
-    };
-    const store = { ...opened, write };
-    this.#begun = { store, copy: null };
-    const own = present.freeze();
-    try {
-      const copy = await LedgerCopy.begin({ ...this.#options, store }, own, isWanted);
-      this.#begun = { store, copy };
-      return copy;
-    } finally {
-      await own.close();
-    }
-  }
-
-  async discard(): Promise<void> {
-    await this.#begun?.store.close();
-    this.#begun = null;
-    await rm(unfinished(this.#folder), { recursive: true, force: true });
-  }
-
-  /** Adds our pending transactions to the copy, and marks the copy as complete. The copy replaces the ledger at the next start. */
-  async finish(present: LedgerStore): Promise<void> {
-    if (this.#begun === null || this.#begun.copy === null) return;
-    const { store, copy } = this.#begun;
-    // Skip the check for free space. The last write is small, and the old ledger will soon be deleted.
-    this.#freeBytesMin = 0;
-    const waiting = await present.scan({ ...pendingRange, limit: mempoolTransactionsMax + 1 });
-    await copy.finish(waiting.map(([key, value]) => ({ key, value })));
-    await store.close();
-    this.#begun = null;
-    await flushFolder(unfinished(this.#folder));
-    await renameDurably(unfinished(this.#folder), whole(this.#folder));
-  }
-}
-
-async function requireRoom(folder: string, bytes: number): Promise<void> {
-  const disk = await statfs(folder);
-  if (disk.bavail * disk.bsize >= bytes) return;
-  throw new AppError(
-    'DISK_FULL',
-    {
-      what: say`Copying the ledger from other validators would leave less than ${bytes} bytes free on the disk of ${folder}.`,
-      consequence: 'The copy was cancelled. The existing ledger catches up block by block.',
-      remedy: 'If that takes too long, free some disk space and start the validator again.',
-    },
-    { data: { path: folder, bytes } },
-  );
 }

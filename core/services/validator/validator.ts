@@ -2,10 +2,11 @@
 
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { ListenAddress } from '../../adapters/http/server/http-service.ts';
+import { CopyFolder } from '../../adapters/ledger/copy-folder.ts';
 import { createEthereumjsEvm } from '../../adapters/ledger/ethereumjs-evm.ts';
 import { type JsonRpcServer, startJsonRpcServer } from '../../adapters/ledger/json-rpc-server.ts';
 import { loadLedgerCrypto } from '../../adapters/ledger/ledger-crypto.ts';
-import { CopyFolder, copyLedger, openLedgerFolder } from '../../adapters/ledger/ledger-folder.ts';
+import { copyLedger, openLedgerFolder } from '../../adapters/ledger/ledger-folder.ts';
 import { loadMclBn254 } from '../../adapters/ledger/mcl-bn254.ts';
 import { rememberingVerifier } from '../../adapters/system/node-ed25519.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';

@@ -3,7 +3,8 @@
  * the source folder, the target folder, and a number of steps. It kills itself after that number of steps.
  */
 import { writeSync } from 'node:fs';
-import { CopyFolder, openLedgerFolder } from '../../../../../core/adapters/ledger/ledger-folder.ts';
+import { CopyFolder } from '../../../../../core/adapters/ledger/copy-folder.ts';
+import { openLedgerFolder } from '../../../../../core/adapters/ledger/ledger-folder.ts';
 import { openLevelLedgerStore } from '../../../../../core/adapters/ledger/level-ledger-store.ts';
 import { type LedgerCopy, pastBlocks, statePart } from '../../../../../core/ledger/ledger-copy.ts';
 import { copyOptions } from '../../../../kit/copied-chain.ts';
