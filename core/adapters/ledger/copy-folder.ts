@@ -72,9 +72,14 @@ export class CopyFolder {
     }
   }
 
-  async discard(): Promise<void> {
+  /** Closes an unfinished copy, and leaves it on the disk. */
+  async close(): Promise<void> {
     await this.#begun?.store.close();
     this.#begun = null;
+  }
+
+  async discard(): Promise<void> {
+    await this.close();
     await rm(unfinished(this.#folder), { recursive: true, force: true });
   }
 
