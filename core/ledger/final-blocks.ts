@@ -4,7 +4,7 @@ import { Decoder } from '../base/codec.ts';
 import { say } from '../base/sentence.ts';
 import { type Block, type BlockCertificate, blockHash, decodeBlock, decodeCertificate } from './block.ts';
 import type { StoredBlock } from './chain-verifier.ts';
-import { corruptStore } from './head-record.ts';
+import { corruptStore, storedHeight } from './head-record.ts';
 import { blockKey, certificateKey, heightKey, receiptsKey, type StoreView, transactionKey } from './ledger-store.ts';
 import { logQueryBlocksMax, logResultBytesMax, logResultsMax } from './limits.ts';
 import { type LogFilter, matchesLog } from './log-filter.ts';
@@ -44,6 +44,21 @@ interface FinalBlocksOptions {
 
 const recentBlocksMax = 64;
 
+/**
+ * Reads a block, its receipts or its certificate. Returns undefined only above the head, and for the genesis block's certificate.
+ * @throws AppError `LEDGER_STORE_CORRUPT`
+ */
+export function finalEntry(store: Pick<StoreView, 'get'>, keyOf: (height: number) => Uint8Array, height: number): Uint8Array | undefined {
+  const key = keyOf(height);
+  const value = store.get(key);
+  if (value !== undefined) return value;
+  if (height > storedHeight(store) || (height === 0 && keyOf === certificateKey)) return undefined;
+  // The store writes in another thread, so the block may have arrived since the first read.
+  const arrived = store.get(key);
+  if (arrived === undefined) throw corruptStore(say`Block ${height} is missing.`);
+  return arrived;
+}
+
 export class FinalBlocks {
   readonly #options: FinalBlocksOptions;
   readonly #recent = new Map<number, FinalBlock>();
@@ -63,8 +78,8 @@ export class FinalBlocks {
     const recent = this.#recent.get(height);
     if (recent !== undefined) return recent;
     const { store } = this.#options;
-    const blockBytes = store.get(blockKey(height));
-    const receiptBytes = store.get(receiptsKey(height));
+    const blockBytes = finalEntry(store, blockKey, height);
+    const receiptBytes = finalEntry(store, receiptsKey, height);
     if (blockBytes === undefined || receiptBytes === undefined) return undefined;
     const block = decodeBlock(blockBytes);
     const transactions = block.transactions.map((raw) => {
@@ -82,8 +97,8 @@ export class FinalBlocks {
 
   /** Returns a final block with its certificate. Returns undefined for the genesis block, which has no certificate. */
   certifiedAt(height: number): { readonly block: Block; readonly certificate: BlockCertificate } | undefined {
-    const block = this.#options.store.get(blockKey(height));
-    const certificate = this.#options.store.get(certificateKey(height));
+    const block = finalEntry(this.#options.store, blockKey, height);
+    const certificate = finalEntry(this.#options.store, certificateKey, height);
     return block === undefined || certificate === undefined
       ? undefined
       : { block: decodeBlock(block), certificate: decodeCertificate(certificate) };
@@ -133,7 +148,7 @@ export class FinalBlocks {
   /** Returns a block's matching logs. It does not decode the transactions, because recovering their senders is slow. */
   #logsAt(height: number, filter: LogFilter): PlacedLog[] {
     const { store, keccak256 } = this.#options;
-    const receiptBytes = store.get(receiptsKey(height));
+    const receiptBytes = finalEntry(store, receiptsKey, height);
     if (receiptBytes === undefined) return [];
     const found = numberedLogs(decodeReceipts(new Decoder(receiptBytes))).filter(({ log }) => matchesLog(filter, log));
     if (found.length === 0) return [];

@@ -4,6 +4,7 @@ import { AppError } from '../base/app-error.ts';
 import { equalBytes, fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../base/codec.ts';
 import { type LocalizedText, say } from '../base/sentence.ts';
+import { headKey, type StoreView } from './ledger-store.ts';
 
 const tag = 'vouchsafe:ledger-store';
 const formatVersion = 1;
@@ -41,6 +42,13 @@ export function decodeHeadRecord(bytes: Uint8Array): HeadRecord {
     if (error instanceof DecodeError) throw corruptStore(say`The record of the last final block is damaged (${error.message}).`);
     throw error;
   }
+}
+
+/** Returns the height of the last final block in a store. @throws AppError `LEDGER_STORE_CORRUPT` */
+export function storedHeight(store: Pick<StoreView, 'get'>): number {
+  const bytes = store.get(headKey);
+  if (bytes === undefined) throw corruptStore('The ledger folder holds data but no record of its last final block.');
+  return decodeHeadRecord(bytes).height;
 }
 
 function newerVersion(version: number): AppError {

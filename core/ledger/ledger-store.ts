@@ -34,6 +34,23 @@ export interface LedgerStore extends StoreView {
   freeze(): StoreView;
 }
 
+export interface CheckOptions {
+  readonly signal?: AbortSignal;
+  /** Makes the check rest for nine tenths of the time. */
+  readonly isPaced?: boolean;
+  /** Receives the number of checked entries, and the number of all entries. */
+  onProgress?(done: number, total: number): void;
+}
+
+/** A store that detects damage. Its reads throw `LEDGER_STORE_CORRUPT`. */
+export interface CheckedStore extends LedgerStore {
+  /**
+   * Verifies all entries of a snapshot, while writes continue. Returns false if the signal or `close` cancelled the check.
+   * @throws AppError `LEDGER_STORE_CORRUPT`
+   */
+  check(options?: CheckOptions): Promise<boolean>;
+}
+
 /** First byte of each kind of key. */
 const prefix = {
   head: 'H',
@@ -97,6 +114,10 @@ export const accountRange = range('account');
 export const stateRanges = [accountRange, range('code'), range('slot')];
 /** The key ranges that hold the trie nodes, which are derived from the state. */
 export const trieRanges = [range('node'), range('storageNode')];
+/** The key ranges whose entries never change, and where neither a hash nor the head shows which entries must exist. */
+export const indexRanges = (['epoch', 'height', 'log', 'topic', 'transaction'] as const).map(range);
+/** The key ranges whose entries change, and which no hash covers. They do not grow with the ledger's age. */
+export const openingRanges = (['head', 'topicMark', 'pending'] as const).map(range);
 /** The key ranges that hold the final blocks and their indexes, in key order. */
 export const historyRanges = (
   ['topicMark', 'block', 'epoch', 'certificate', 'height', 'log', 'topic', 'receipts', 'transaction'] as const

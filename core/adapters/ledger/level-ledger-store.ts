@@ -4,7 +4,7 @@ import type { ClassicLevel } from 'classic-level';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { corruptStore } from '../../ledger/head-record.ts';
-import type { LedgerStore, StoreView, StoreWrite } from '../../ledger/ledger-store.ts';
+import type { CheckedStore, LedgerStore, StoreView } from '../../ledger/ledger-store.ts';
 import { flushFolder } from '../system/atomic-file.ts';
 import { checkedStore } from './checked-store.ts';
 
@@ -15,11 +15,12 @@ const writeBufferBytes = 16_777_216;
 
 /**
  * Opens the store in a folder, and creates the folder if needed.
+ * A store that an older program wrote is read once in full. Meanwhile, `onUpgrade` receives the number of entries read.
  * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_PLATFORM_UNSUPPORTED`, `LEDGER_STORE_CORRUPT`
  */
-export async function openLevelLedgerStore(folder: string): Promise<LedgerStore> {
+export async function openLevelLedgerStore(folder: string, onUpgrade?: (entries: number) => void): Promise<CheckedStore> {
   const plain = await openLevel(folder);
-  return checkedStore(plain, () => damaged(folder)).catch(async (error: unknown) => {
+  return checkedStore(plain, () => damaged(folder), onUpgrade).catch(async (error: unknown) => {
     await plain.close();
     throw error;
   });
@@ -42,7 +43,8 @@ export async function openLevel(folder: string): Promise<LedgerStore> {
   const view = (snapshot?: Snapshot): Omit<StoreView, 'close'> => ({
     get: (key) => {
       try {
-        return database.getSync(key, { snapshot });
+        // Without options, the library takes a faster path.
+        return snapshot === undefined ? database.getSync(key) : database.getSync(key, { snapshot });
       } catch (error) {
         throw readingError(folder, error);
       }
@@ -66,7 +68,13 @@ export async function openLevel(folder: string): Promise<LedgerStore> {
     ...view(),
     write: async (writes) => {
       try {
-        await database.batch(writes.map(operation), { sync: true });
+        // A chained batch costs less per entry than an array of operations.
+        const batch = database.batch();
+        for (const { key, value } of writes) {
+          if (value === null) batch.del(key);
+          else batch.put(key, value);
+        }
+        await batch.write({ sync: true });
         // On macOS, LevelDB's sync does not flush the drive's cache, but flushing the folder does.
         if (process.platform === 'darwin') await flushFolder(folder);
       } catch (error) {
@@ -104,10 +112,6 @@ async function loadLevel() {
       { cause },
     );
   }
-}
-
-function operation({ key, value }: StoreWrite): { type: 'put'; key: Uint8Array; value: Uint8Array } | { type: 'del'; key: Uint8Array } {
-  return value === null ? { type: 'del', key } : { type: 'put', key, value };
 }
 
 /**

@@ -24,7 +24,9 @@ test.each(['key', 'value'] as const)('detects a single flipped bit in a %s on di
     const at = bytes.indexOf(entry[part].subarray(8, 20));
     bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
     writeFileSync(table, bytes);
-    await expect(openLevelLedgerStore(folder)).rejects.toMatchObject({ code: 'LEDGER_STORE_CORRUPT' });
+    const reopened = await openLevelLedgerStore(folder);
+    await expect(reopened.check()).rejects.toMatchObject({ code: 'LEDGER_STORE_CORRUPT' });
+    await reopened.close();
   }),
 );
 
@@ -59,7 +61,8 @@ test.each(['missing', 'outdated', 'hidden from get'])('reports damage if an entr
     const isHidden = fault === 'hidden from get';
     if (!isHidden) await plain.write([{ ...entry, value: fault === 'missing' ? null : old }]);
     const get: LedgerStore['get'] = (key) => (isHidden && toHex(key) === toHex(entry.key) ? undefined : plain.get(key));
-    await expect(checkedStore({ ...plain, get }, damaged)).rejects.toThrow('damaged');
+    const reopened = await checkedStore({ ...plain, freeze: () => ({ ...plain.freeze(), get }) }, damaged);
+    await expect(reopened.check()).rejects.toThrow('damaged');
     await store.close();
   }),
 );
@@ -71,6 +74,7 @@ test('reopens after concurrent writes, deletions and repeated keys', () =>
     const batches = [batchOf(null), batchOf('a', 'b'), batchOf(''), batchOf('c', null), batchOf(null, 'd')];
     await Promise.all([...batches.map(store.write), store.close()]);
     const reopened = await openLevelLedgerStore(folder);
+    expect(await reopened.check()).toBe(true);
     expect(toHex(reopened.get(entry.key) as Uint8Array)).toBe(toHex(utf8('d')));
     await reopened.close();
   }));
