@@ -139,7 +139,8 @@ export async function checkedStore(plain: LedgerStore, damaged: () => Error, onU
   };
 }
 
-function checksumView(plain: StoreView, damaged: () => Error): StoreView {
+/** Verifies only the checksum of each entry that it reads. */
+export function checksumView(plain: StoreView, damaged: () => Error): StoreView {
   const checked = (key: Uint8Array, stored: Uint8Array): Uint8Array => {
     if (!hasChecksum(key, stored)) throw damaged();
     return stored.subarray(0, -checksumBytes);
