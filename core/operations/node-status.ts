@@ -33,6 +33,23 @@ const changeStatus = z.strictObject({
 });
 export type ChangeStatus = z.infer<typeof changeStatus>;
 
+const diskForecast = z.strictObject({
+  /** Some network file systems report more than the largest safe integer. */
+  freeBytes: z.number(),
+  /** Null while the node has too little history. */
+  growthBytesPerDay: z.int().nullable(),
+  /** Null if the growth is unknown or 0. */
+  daysUntilFull: z.number().nullable(),
+});
+export type DiskForecast = z.infer<typeof diskForecast>;
+
+export function diskOutlook({ growthBytesPerDay, daysUntilFull }: DiskForecast): 'unknown' | 'steady' | 'soon' | 'later' | 'distant' {
+  if (growthBytesPerDay === null) return 'unknown';
+  if (daysUntilFull === null) return 'steady';
+  if (daysUntilFull < 30) return 'soon';
+  return daysUntilFull <= 2 * 365 ? 'later' : 'distant';
+}
+
 export const nodeStatusView = z.strictObject({
   name: line(80),
   address: line(400),
@@ -47,6 +64,7 @@ export const nodeStatusView = z.strictObject({
    */
   membership: z.enum(['waiting', 'unlisted', 'outdated', 'listed', 'removed']),
   ...networkHealthView.shape,
+  disk: diskForecast,
   companies: z.array(companyStatus),
   changes: z.array(changeStatus),
   /** What a network of this size does not withstand. */

@@ -1,6 +1,6 @@
 /** Implements `vouchsafe node status`. */
 import { english } from '../../base/sentence.ts';
-import type { CompanyStatus, NodeStatusView } from '../../operations/node-status.ts';
+import { type CompanyStatus, type DiskForecast, diskOutlook, type NodeStatusView } from '../../operations/node-status.ts';
 import { findingsJson, healthLines } from '../network/health-action.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { addResult, alignedRows, print, printFields } from '../output.ts';
@@ -16,7 +16,7 @@ export async function status(options: HomeOptions): Promise<void> {
   const { name, address, companies, limits, switchOff } = seen;
   addResult<'node status'>(seen);
   const ports = `${seen.port} for members, ${seen.validatorPort} for validators`;
-  printFields({ company: name, network: seen.network ?? 'none yet', address, ports });
+  printFields({ company: name, network: seen.network ?? 'none yet', address, ports, disk: diskWords(seen.disk) });
   if (seen.authorityError !== null)
     print('', seen.authorityError, `If your node is stopped, start it with: ${command('node up', options.home)}`);
   if (companies.length > 0) print('', ...alignedRows([headers, ...companies.map(cellsOf)]));
@@ -29,6 +29,24 @@ export async function status(options: HomeOptions): Promise<void> {
   }
   if (seen.changes.length === 0 && seen.membership !== 'listed') print('', ...nextStep(seen.membership, address, options.home));
   print('', `Can we switch off now? ${answerWords[switchOff.answer]}`, ...switchOff.reasons.map((reason) => `  ${reason}`));
+}
+
+function diskWords(disk: DiskForecast): string {
+  const days = Math.max(1, disk.daysUntilFull ?? 0);
+  const rate = `at ${sizeWords(disk.growthBytesPerDay ?? 0)} a day`;
+  const full = `full in about ${days} ${days === 1 ? 'day' : 'days'} ${rate}`;
+  const outlooks = {
+    unknown: 'the node must run for three days to estimate when it will be full',
+    steady: 'its use is not growing',
+    soon: `${full}. Make room, or enlarge the disk.`,
+    later: full,
+    distant: `enough for more than two years ${rate}`,
+  };
+  return `${sizeWords(disk.freeBytes)} free; ${outlooks[diskOutlook(disk)]}`;
+}
+
+function sizeWords(bytes: number): string {
+  return bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
 }
 
 function inEnglish(seen: NodeStatusView) {

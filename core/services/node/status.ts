@@ -16,6 +16,7 @@ import { hasJoined } from '../authority/home.ts';
 import { readChainState } from '../company/duties.ts';
 import { readNode } from '../company/node-folder.ts';
 import { companyStatuses } from '../health/company-status.ts';
+import { diskForecastIn } from '../health/disk-forecast.ts';
 import { localFindingsIn } from '../health/local-findings.ts';
 import { surveyServices } from '../health/survey.ts';
 import { switchOffAdvice } from '../health/switch-off.ts';
@@ -53,7 +54,8 @@ export async function nodeStatus(
   if (isFounding || changes.some(({ isApproved }) => isApproved))
     status.switchOff = { answer: 'no', reasons: [say`An approved change is under way. Wait until it has ended.`] };
   const { port, validatorPort } = place;
-  return { name: card.authority.name, address: nodeAddress(card), port, validatorPort, authorityError, changes, ...status };
+  const disk = await diskForecastIn(home, clock.nowMs());
+  return { name: card.authority.name, address: nodeAddress(card), port, validatorPort, authorityError, changes, disk, ...status };
 }
 
 async function networkStatus(home: string, card: NodeCard, clock: Clock): Promise<NetworkStatus> {

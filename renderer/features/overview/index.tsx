@@ -14,6 +14,7 @@ import { Health } from '../network/health.tsx';
 import { isUp, useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { WebhookSection } from '../network/webhook.tsx';
 import { CompanyTable } from '../node/company-table.tsx';
+import { DiskForecast } from '../node/disk-forecast.tsx';
 import { NodeChanges } from '../node/node-changes.tsx';
 import { useNodeStatus } from '../node/node-status.ts';
 import { monthName } from '../settlement/statement.ts';
@@ -104,6 +105,7 @@ function NetworkOverview({ network, choice }: { readonly network: OwnNetworkView
               <NetworkFigures networkId={networkId} members={members} months={months} />
               <Decisions pending={pending} unsettled={unsettled} kind={{ review: kindOf('review'), settle: kindOf('settle') }} />
               {network.isNode && <CompanyTable network={network} />}
+              {network.isNode && <DiskForecast network={network} />}
             </>
           )}
         </WhileRunning>

@@ -1,0 +1,50 @@
+/** Estimates when a node's disk will be full. It watches the whole disk, because logs, backups and other programs fill it too. */
+import { statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { tryParseJson } from '../../base/json.ts';
+import type { DiskForecast } from '../../operations/node-status.ts';
+import { putJson, textIn } from '../company/files.ts';
+
+const DAY_MS = 86_400_000;
+const HISTORY_MS = 15 * DAY_MS;
+/** Three days lie between four samples. */
+const SAMPLES_MIN = 4;
+
+const historyFile = 'disk-history.json';
+const sampleShape = z.object({ atMs: z.number(), usedBytes: z.int().min(0) });
+type Sample = z.infer<typeof sampleShape>;
+
+/** Adds a sample if the last one is a day old. */
+export async function recordDiskUse(folder: string, nowMs: number): Promise<void> {
+  const samples = await samplesIn(folder, nowMs);
+  if (samples.some(({ atMs }) => nowMs - atMs < DAY_MS)) return;
+  const { blocks, bfree, bsize } = await statfs(folder);
+  await putJson(join(folder, historyFile), [...samples, { atMs: nowMs, usedBytes: (blocks - bfree) * bsize }]);
+}
+
+export async function diskForecastIn(folder: string, nowMs: number): Promise<DiskForecast> {
+  const { bavail, bsize } = await statfs(folder);
+  return forecastOf(await samplesIn(folder, nowMs), bavail * bsize);
+}
+
+/** The higher of two rates counts. The mean misses the growth after a clean-up, and the median misses a weekly upload. */
+export function forecastOf(samples: readonly Sample[], freeBytes: number): DiskForecast {
+  if (samples.length < SAMPLES_MIN) return { freeBytes, growthBytesPerDay: null, daysUntilFull: null };
+  const rates = samples.slice(1).map((sample, before) => dailyGrowth(samples[before] as Sample, sample));
+  const median = rates.toSorted((left, right) => left - right)[Math.floor((rates.length - 1) / 2)] as number;
+  const mean = dailyGrowth(samples[0] as Sample, samples.at(-1) as Sample);
+  const growthBytesPerDay = Math.round(Math.max(0, median, mean));
+  return { freeBytes, growthBytesPerDay, daysUntilFull: growthBytesPerDay === 0 ? null : Math.floor(freeBytes / growthBytesPerDay) };
+}
+
+function dailyGrowth(from: Sample, to: Sample): number {
+  return (to.usedBytes - from.usedBytes) / Math.max(1, (to.atMs - from.atMs) / DAY_MS);
+}
+
+/** A damaged history counts as empty, and the next sample replaces it. Samples from the future come from a wrong clock. */
+async function samplesIn(folder: string, nowMs: number): Promise<Sample[]> {
+  const text = (await textIn(join(folder, historyFile))) ?? '[]';
+  const samples = sampleShape.array().safeParse(tryParseJson(text)).data ?? [];
+  return samples.filter(({ atMs }) => atMs <= nowMs && nowMs - atMs <= HISTORY_MS);
+}

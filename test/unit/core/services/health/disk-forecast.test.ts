@@ -1,0 +1,41 @@
+/** Tests the estimate of when a node's disk will be full. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { diskOutlook } from '../../../../../core/operations/node-status.ts';
+import { diskForecastIn, forecastOf, recordDiskUse } from '../../../../../core/services/health/disk-forecast.ts';
+
+const DAY_MS = 86_400_000;
+
+test.each([
+  ['too little history', [0, 10, 20], null, 'unknown'],
+  ['even growth', [0, 10, 20, 30], 200, 'later'],
+  ['quick growth', [0, 100, 200, 300], 20, 'soon'],
+  ['slow growth', [0, 1, 2, 3], 2000, 'distant'],
+  ['growth around a clean-up', [900, 910, 100, 110], 200, 'later'],
+  ['a weekly upload', [0, 0, 0, 70, 70, 70, 70, 70], 200, 'later'],
+  ['a file that comes and goes', [0, 500, 0, 500, 0], null, 'steady'],
+  ['shrinking use', [30, 20, 10, 0], null, 'steady'],
+])('forecasts from %s', (_, used, days, outlook) => {
+  const samples = used.map((usedBytes, day) => ({ atMs: day * DAY_MS, usedBytes }));
+  const forecast = forecastOf(samples, 2000);
+  expect([forecast.daysUntilFull, diskOutlook(forecast)]).toEqual([days, outlook]);
+});
+
+test('keeps one sample a day, and starts again after damage or a wrong clock', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-disk-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'disk-history.json');
+  const after = async (...days: number[]) => {
+    for (const day of days) await recordDiskUse(folder, day * DAY_MS);
+    const { growthBytesPerDay } = await diskForecastIn(folder, Math.max(...days) * DAY_MS);
+    return { samples: JSON.parse(readFileSync(path, 'utf8')).length, isKnown: growthBytesPerDay !== null };
+  };
+  expect(await after(1, 1.5, 2, 3, 3.9)).toEqual({ samples: 3, isKnown: false });
+  expect(await after(4)).toEqual({ samples: 4, isKnown: true });
+  expect(await after(400)).toEqual({ samples: 1, isKnown: false });
+  expect(await after(5, 6)).toEqual({ samples: 2, isKnown: false });
+  writeFileSync(path, '[{');
+  expect(await after(7)).toEqual({ samples: 1, isKnown: false });
+});
