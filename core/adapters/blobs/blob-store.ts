@@ -4,7 +4,7 @@
  */
 
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rm, stat } from 'node:fs/promises';
+import { mkdir, open, opendir, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { Hex } from '../../base/bytes.ts';
@@ -30,7 +30,7 @@ export interface BlobStore {
    * The S3 store omits this method on purpose. An operator may restore an older database from a backup while the bucket stays unchanged.
    * If the service could list that bucket, it would treat all newer blobs as orphans and remove them.
    */
-  list?(): Promise<Hex[]>;
+  list?(): AsyncIterable<Hex>;
   close?(): void;
 }
 
@@ -77,7 +77,7 @@ export class DiskBlobStore implements BlobStore {
     await flushFolder(this.#folder);
   }
 
-  async list(): Promise<Hex[]> {
-    return (await readdir(this.#folder)).filter((name) => fileNamePattern.test(name)).map((name): Hex => `0x${name}`);
+  async *list(): AsyncIterable<Hex> {
+    for await (const { name } of await opendir(this.#folder)) if (fileNamePattern.test(name)) yield `0x${name}`;
   }
 }

@@ -7,7 +7,7 @@ import type { ProxyClient } from '../../adapters/http/clients/proxy.ts';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { type InventoryCursor, type InventoryItem, PAGE_ITEMS } from '../../sharing/copies.ts';
+import { type InventoryItem, PAGE_ITEMS } from '../../sharing/copies.ts';
 import type { CopyQueue, QueuedItem } from './copy-queue.ts';
 
 export interface Peer {
@@ -36,7 +36,7 @@ interface CopierOptions {
 /** A peer's turn ends after this time, or after this many failures. */
 const TURN_MS = 20_000;
 const TURN_FAILURES = 10;
-/** An item that nobody serves is forgotten after this many attempts, which take 30 days. */
+/** An item that nobody serves is set aside after this many attempts, which take 30 days. */
 const ATTEMPTS_MAX = 730;
 /** A retired peer that has been unread for this many rounds is asked only once in as many. */
 const RETIRED_ROUNDS = 30;
@@ -44,7 +44,8 @@ const absentCodes = ['NOT_FOUND', 'PROXY_HEADER_UNKNOWN', 'PROXY_TERMS_UNKNOWN',
 
 export class Copier {
   readonly #options: CopierOptions;
-  readonly #cursors = new Map<Hex, InventoryCursor>();
+  /** The run of each peer that has answered since this proxy started. */
+  readonly #runs = new Map<Hex, Hex>();
   /** For each peer whose inventory cannot be read, the number of rounds since the last success. */
   readonly #failedRounds = new Map<Hex, number>();
 
@@ -82,12 +83,14 @@ export class Copier {
   async #read({ client, signingKey }: Peer): Promise<boolean> {
     const { queue, index, signal } = this.#options;
     const untilMs = performance.now() + TURN_MS;
-    if (queue.takeOverflow(signingKey)) this.#cursors.delete(signingKey);
+    queue.rewindAfterOverflow(signingKey);
     do {
-      const { items, next } = await client.inventory(this.#cursors.get(signingKey), signal);
+      const { items, next } = await client.inventory(queue.cursor(signingKey), signal);
+      // A restart of either side may have removed the cause of a failure.
+      if (this.#runs.get(signingKey) !== next.run) queue.retryAll(signingKey);
+      this.#runs.set(signingKey, next.run);
       if (!queue.hasRoom(signingKey)) return false;
-      queue.add(signingKey, await index.reading(() => this.#unsettled(items)));
-      this.#cursors.set(signingKey, next);
+      queue.add(signingKey, await index.reading(() => this.#unsettled(items)), next);
       if (items.length < PAGE_ITEMS) return true;
     } while (performance.now() < untilMs);
     return false;
@@ -128,7 +131,7 @@ export class Copier {
     const outcome = await this.#copy(item, peer);
     const isOnlyAway = outcome === 'away' && !peer.isRetired;
     if (outcome === 'settled') queue.settle(item);
-    else if (outcome === 'invalid' || (item.attempts >= ATTEMPTS_MAX && !isOnlyAway)) queue.drop(item);
+    else if (outcome === 'invalid' || (item.attempts >= ATTEMPTS_MAX && !isOnlyAway)) queue.setAside(item);
     else queue.postpone(item, outcome === 'away');
     return outcome;
   }

@@ -50,7 +50,6 @@ export class ProxyCopies {
     const { signal } = options.scheduler;
     this.#options = options;
     this.#datasets = new DatasetCopies(options, signal);
-    this.#queue = new CopyQueue(options.database, options.clock);
     const kinds = new Map([
       ['deletion', this.#datasets.deletion],
       ['dataset', this.#datasets.dataset],
@@ -61,6 +60,7 @@ export class ProxyCopies {
       ['preview', previewCopies(options, signal)],
       ['name', nameCopies(options, signal)],
     ]);
+    this.#queue = new CopyQueue(options.database, options.clock, [...kinds.keys()]);
     this.#copier = new Copier({ kinds, queue: this.#queue, index: options.index, log: options.log, signal });
     this.#status = this.#statusOf(0, this.#peers());
   }

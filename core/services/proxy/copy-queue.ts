@@ -1,9 +1,12 @@
-/** Stores the items that other proxies have listed and this one lacks. Each peer has its own rows, so it can crowd out only its own. */
+/**
+ * Stores the items that other proxies have listed and this one lacks. Each peer has its own rows, so it can crowd out only its own.
+ * Invariant: a page's items and the cursor after them are stored together, so neither a crash nor a restore skips an item.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import { inTransaction } from '../../adapters/home/service-database.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
-import type { InventoryItem } from '../../sharing/copies.ts';
+import type { InventoryCursor, InventoryItem } from '../../sharing/copies.ts';
 
 /** Added in version 7 of the proxy's database. `missing` is 0 while the chain has no record of the item, or the peer does not serve it. */
 export const copyQueueSchema = `
@@ -20,6 +23,20 @@ CREATE TABLE copy_queue (
 ) STRICT;
 CREATE INDEX copy_queue_due ON copy_queue (peer, kind = 'deletion', due_ms)`;
 
+/**
+ * Added in version 9. `kinds` are those that the reader knew, because it has skipped all others.
+ * `overflow_ms` is the time at which the first of too many unconfirmed items was dropped.
+ */
+export const copyCursorSchema = `
+CREATE TABLE copy_cursor (
+  peer TEXT PRIMARY KEY,
+  run TEXT NOT NULL,
+  position INTEGER NOT NULL,
+  kinds TEXT NOT NULL,
+  overflow_ms INTEGER
+) STRICT`;
+
+const NEVER_MS = Number.MAX_SAFE_INTEGER;
 const PEER_ROWS_MAX = 250_000;
 /** Any owner can upload headers without a record. They must not fill a peer's rows. */
 const PEER_UNCONFIRMED_MAX = 10_000;
@@ -33,20 +50,31 @@ export interface QueuedItem extends InventoryItem {
 export class CopyQueue {
   readonly #database: DatabaseSync;
   readonly #clock: Clock;
-  /** For each peer with too many unconfirmed items, the time at which the first was dropped. */
-  readonly #overflowMs = new Map<Hex, number>();
+  readonly #kinds: string;
 
-  constructor(database: DatabaseSync, clock: Clock) {
+  constructor(database: DatabaseSync, clock: Clock, kinds: readonly string[]) {
     this.#database = database;
     this.#clock = clock;
+    this.#kinds = kinds.toSorted().join();
+  }
+
+  /** Returns undefined if the peer's inventory must be read from its beginning. */
+  cursor(peer: Hex): InventoryCursor | undefined {
+    const stored = this.#database.prepare('SELECT run, position FROM copy_cursor WHERE peer = ? AND kinds = ?');
+    return stored.get(peer, this.#kinds) as InventoryCursor | undefined;
   }
 
   hasRoom(peer: Hex): boolean {
     return Number(this.#database.prepare('SELECT COUNT(*) AS count FROM copy_queue WHERE peer = ?').get(peer)?.count) < PEER_ROWS_MAX;
   }
 
-  add(peer: Hex, items: readonly (InventoryItem & { readonly isMissing: boolean })[]): void {
-    if (items.length === 0) return;
+  add(peer: Hex, items: readonly (InventoryItem & { readonly isMissing: boolean })[], next: InventoryCursor): void {
+    const cursor = this.cursor(peer);
+    if (items.length === 0 && cursor?.run === next.run && cursor.position === next.position) return;
+    const advance = this.#database.prepare(
+      `INSERT INTO copy_cursor VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE
+       SET run = excluded.run, position = excluded.position, kinds = excluded.kinds, overflow_ms = IFNULL(overflow_ms, excluded.overflow_ms)`,
+    );
     const insert = this.#database.prepare('INSERT OR REPLACE INTO copy_queue VALUES (?, ?, ?, ?, ?, ?, 0, 0)');
     const trim = this.#database.prepare(
       `DELETE FROM copy_queue WHERE rowid IN
@@ -54,16 +82,21 @@ export class CopyQueue {
     );
     inTransaction(this.#database, () => {
       for (const { kind, id, revision, mark, isMissing } of items) insert.run(kind, id, revision, peer, mark, Number(isMissing));
-      const { changes } = trim.run(peer, PEER_UNCONFIRMED_MAX);
-      if (changes > 0 && !this.#overflowMs.has(peer)) this.#overflowMs.set(peer, this.#clock.nowMs());
+      const overflows = items.length > 0 && trim.run(peer, PEER_UNCONFIRMED_MAX).changes > 0;
+      advance.run(peer, next.run, next.position, this.#kinds, overflows ? Math.floor(this.#clock.nowMs()) : null);
     });
   }
 
-  /** Returns true once, when the peer's dropped items are due for a retry. The caller must then add its whole inventory again. */
-  takeOverflow(peer: Hex): boolean {
-    const sinceMs = this.#overflowMs.get(peer);
-    if (sinceMs === undefined || this.#clock.nowMs() - sinceMs < RETRY_MS.most) return false;
-    return this.#overflowMs.delete(peer);
+  /** Forgets the peer's cursor when its dropped items are due for a retry. Reading again also brings back what was set aside. */
+  rewindAfterOverflow(peer: Hex): void {
+    const rewind = this.#database.prepare('DELETE FROM copy_cursor WHERE peer = ? AND ABS(? - overflow_ms) >= ?');
+    if (rewind.run(peer, this.#clock.nowMs(), RETRY_MS.most).changes === 0) return;
+    this.#database.prepare('DELETE FROM copy_queue WHERE peer = ? AND due_ms = ?').run(peer, NEVER_MS);
+  }
+
+  /** Makes all items of the peer due, also those that were set aside. */
+  retryAll(peer: Hex): void {
+    this.#database.prepare('UPDATE copy_queue SET due_ms = 0 WHERE peer = ? AND due_ms > 0').run(peer);
   }
 
   /** Queues the repair of each damaged file from this peer. */
@@ -88,9 +121,10 @@ export class CopyQueue {
       .run(Number(isMissing), dueMs, row);
   }
 
-  /** Removes the item for one peer. */
-  drop({ row }: QueuedItem): void {
-    this.#database.prepare('DELETE FROM copy_queue WHERE rowid = ?').run(row);
+  /** Stops asking one peer for the item, until {@link retryAll}. A repair begins again in the next round. */
+  setAside({ row, kind }: QueuedItem): void {
+    if (kind === 'repair') this.#database.prepare('DELETE FROM copy_queue WHERE rowid = ?').run(row);
+    else this.#database.prepare('UPDATE copy_queue SET missing = 0, due_ms = ? WHERE rowid = ?').run(NEVER_MS, row);
   }
 
   /** Removes the item for all peers. */

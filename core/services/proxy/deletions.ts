@@ -68,8 +68,13 @@ export class ProxyDeletions {
   }
 
   /** Carries out the orders that had to wait or were interrupted. @throws AppError `CHAIN_UNREACHABLE`, `PROXY_BUCKET_FAILED` */
-  async deleteEnded(): Promise<void> {
-    for (const order of this.#options.orders.unfinished()) await this.#carryOut(order);
+  async deleteEnded(signal: AbortSignal): Promise<void> {
+    for (const order of this.#options.orders.unfinished()) {
+      if (signal.aborted) return;
+      await this.#carryOut(order);
+      // An order that still waits needs no input or output, and many would keep the members' requests waiting.
+      await new Promise(setImmediate);
+    }
   }
 
   /** Takes an order that another proxy has passed on. The caller must have checked its mark. */

@@ -4,7 +4,8 @@
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { toHex } from '../../base/bytes.ts';
+import { inTransaction } from '../../adapters/home/service-database.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
 import { decodedOrNothing } from '../../base/codec.ts';
 import type { Random } from '../../base/ports.ts';
 import { decodeSourceContext } from '../../crypto/context.ts';
@@ -55,6 +56,15 @@ CREATE TRIGGER unlist_preview AFTER DELETE ON preview WHEN old.name LIKE 'listin
   DELETE FROM inventory WHERE kind = 'preview' AND id = old.dataset_id;
 END`;
 
+/**
+ * Added in version 9. Each start is a run, and `last_position` is the last position that this database has of an earlier run.
+ * A restored node uses the later positions again, so a reader who has seen those must step back.
+ */
+export const inventoryRunSchema =
+  'CREATE TABLE inventory_run (number INTEGER PRIMARY KEY, run TEXT NOT NULL UNIQUE, last_position INTEGER) STRICT';
+
+const RUNS_KEPT = 10_000;
+
 interface InventoryOptions {
   readonly database: DatabaseSync;
   readonly random: Random;
@@ -63,8 +73,13 @@ interface InventoryOptions {
 
 type Row = InventoryItem & { readonly position: number; readonly context: Uint8Array | null };
 
+/** Call it before anything is added to the inventory. */
 export function addInventoryRoute(app: FastifyInstance, { database, random, authenticatePeer }: InventoryOptions): void {
   const run = toHex(random.bytes(16));
+  beginRun(database, run);
+  const resume = database.prepare(
+    'SELECT MIN(:position, IFNULL(last_position, :position)) AS position FROM inventory_run WHERE run = :run',
+  );
   const page = database.prepare(
     `SELECT position, kind, id, revision, mark, context FROM inventory
      LEFT JOIN deletion ON kind = 'deletion' AND dataset_id = id
@@ -74,9 +89,18 @@ export function addInventoryRoute(app: FastifyInstance, { database, random, auth
   type Route = { Params: { run: string; position: string } };
   app.get<Route>('/v2/inventory/:run/:position(^\\d{1,15}$)', async (request): Promise<InventoryPage> => {
     await authenticatePeer(request);
-    const after = request.params.run === run ? Number(request.params.position) : 0;
+    const cursor = { run: request.params.run, position: Number(request.params.position) };
+    const after = Number(resume.get(cursor)?.position ?? 0);
     const rows = page.all(after, PAGE_ITEMS) as Row[];
     return { version: 2, items: rows.map(itemOf), next: { run, position: rows.at(-1)?.position ?? after } };
+  });
+}
+
+function beginRun(database: DatabaseSync, run: Hex): void {
+  inTransaction(database, () => {
+    database.exec('UPDATE inventory_run SET last_position = IFNULL((SELECT MAX(position) FROM inventory), 0) WHERE last_position IS NULL');
+    const { lastInsertRowid } = database.prepare('INSERT INTO inventory_run (run) VALUES (?)').run(run);
+    database.prepare('DELETE FROM inventory_run WHERE number <= ?').run(Number(lastInsertRowid) - RUNS_KEPT);
   });
 }
 

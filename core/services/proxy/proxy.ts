@@ -43,14 +43,14 @@ import type { Freshness } from '../hosting/service-chain.ts';
 import { failureLog, ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
 import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './catalogue.ts';
 import { type Copying, ProxyCopies } from './copies.ts';
-import { copyQueueSchema } from './copy-queue.ts';
+import { copyCursorSchema, copyQueueSchema } from './copy-queue.ts';
 import { DamagedFiles, damagedFileSchema } from './damaged-files.ts';
 import { DeletionOrders, deletionSchema } from './deletion-orders.ts';
 import { ProxyDeletions } from './deletions.ts';
 import { fileCheckSchema } from './file-checks.ts';
 import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { ProxyHeaders } from './headers.ts';
-import { addInventoryRoute, inventorySchema } from './inventory.ts';
+import { addInventoryRoute, inventoryRunSchema, inventorySchema } from './inventory.ts';
 import { addListingRoutes, listingRoom, listingTables } from './listings.ts';
 import { addNameRoutes, nameTables } from './names.ts';
 import { peerAuthentication } from './peer-authentication.ts';
@@ -62,7 +62,7 @@ import { ProxyShares } from './shares.ts';
 import { openProxyKeys, proxySchema } from './state.ts';
 import { bucketOf, openBlobs } from './storage.ts';
 import { ProxyUploads, type UploadLimits, type UploadStorage } from './uploads.ts';
-import { StorageUsage, type UsageLimits } from './usage.ts';
+import { StorageUsage, type UsageLimits, usageSchema } from './usage.ts';
 
 interface ProxyLimits extends UploadLimits, UsageLimits, CatalogueLimits, PreviewLimits {
   readonly signerRate: RateLimit;
@@ -167,6 +167,8 @@ export type ProxyStorage = UploadStorage & GrantStorage & Required<QuotaSettings
 interface ProxyReports {
   /** Returns storage statistics from the database. This method is cheap enough to be called every second. */
   storage(): Promise<ProxyStorage>;
+  /** The size of the encrypted files in the home, which is 0 with a bucket. */
+  localFileBytes(): number;
   copies(): Promise<CopyStatus | undefined>;
 }
 
@@ -181,11 +183,12 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
     listingTables,
     `${inventorySchema}; ${copyQueueSchema}; ${damagedFileSchema}; ${fileCheckSchema}`,
     nameTables,
+    `${inventoryRunSchema}; ${copyCursorSchema}; ${usageSchema}`,
   ]);
   const scheduler = new ServiceScheduler(config.log, config.world);
   try {
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
-    database.exec('PRAGMA secure_delete = ON');
+    database.exec('PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY');
     const options = {
       name: say`storage node`,
       logName: 'proxy',
@@ -210,8 +213,12 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
 }
 
 /** Neither the start nor the stop waits for the deletion, because its duration grows with the number of trades. */
-function deleteEndedDaily(scheduler: ServiceScheduler, holders: readonly { deleteEnded(): Promise<void> }[], log: ServiceLog): void {
-  const deleteEnded = async () => void (await mapConcurrently(holders, 1, (holder) => holder.deleteEnded()));
+function deleteEndedDaily(
+  scheduler: ServiceScheduler,
+  holders: readonly { deleteEnded(signal: AbortSignal): Promise<void> }[],
+  log: ServiceLog,
+): void {
+  const deleteEnded = async () => void (await mapConcurrently(holders, 1, (holder) => holder.deleteEnded(scheduler.signal)));
   const onFailure = (error: unknown) =>
     failureLog(log, isAppError(error, 'CHAIN_UNREACHABLE') ? 'chain-unreachable' : 'request-failed', { service: 'proxy' })(error);
   scheduler.repeat('deletion-failed', deletionMs, deleteEnded, { onFailure, isInterruptible: true }).start();
@@ -259,6 +266,7 @@ async function addProxy(
     authenticateUploader: authenticated({ ...liveOwner, bodyFollows: true }),
     requireFree: async (sha256) => sales?.requireFree(sha256),
   });
+  scheduler.repeat('stray-files-not-removed', deletionMs, () => uploads.removeStrayFiles(scheduler.signal));
   const headers = new ProxyHeaders({ ...common, engine, network, requireFreeDisk: () => uploads.requireFreeDisk(0) });
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
   const kept = { database, log, engine, headers, shares, chain, freshness, network, keys, orders, watch, authenticateReceiver };
@@ -339,7 +347,11 @@ async function addProxy(
   const quotaUse = quotaWatch({ limits, read: async () => (await config.quotas?.()) ?? {}, storage: () => uploads.storage(), log });
   await quotaUse();
   scheduler.repeat('quotas-not-applied', quotaPollMs, async () => void (await quotaUse()));
-  return { storage: async () => ({ ...(await quotaUse()), ...grants.storage() }), copies: async () => copies?.status };
+  return {
+    storage: async () => ({ ...(await quotaUse()), ...grants.storage() }),
+    localFileBytes: () => (bucket === null ? usage.totals().bytes : 0),
+    copies: async () => copies?.status,
+  };
 }
 
 /** These routes are public, because a new member has no pseudonym yet. The client checks the hash of each file that it downloads. */

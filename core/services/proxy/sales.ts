@@ -81,6 +81,9 @@ CREATE TABLE sale_grant (
   share_box BLOB NOT NULL
 ) STRICT`;
 
+/** The index answers without input or output, so the members' requests get their turn only between two pages. */
+const PAGE_OFFERS = 100;
+
 interface SaleIds {
   readonly offer_id: string;
   readonly request_id: Hex;
@@ -125,14 +128,26 @@ export class ProxySales {
   }
 
   /** Deletes the shares and previews of offers that have ended. Asks the chain once for all offers. @throws AppError `CHAIN_UNREACHABLE` */
-  async deleteEnded(): Promise<void> {
-    const { database, index, trade, log } = this.#options;
-    const ended: string[] = [];
+  async deleteEnded(signal: AbortSignal): Promise<void> {
+    const { database, index, trade } = this.#options;
+    const page = database.prepare('SELECT rowid, offer_id, request_id FROM sale_grant WHERE rowid > ? ORDER BY rowid LIMIT ?');
     await index.reading(async () => {
       await trade.blockSeconds(); // builds the index even without offers, so the first owner need not wait for it
-      for (const row of database.prepare('SELECT offer_id, request_id FROM sale_grant').all() as unknown as SaleIds[])
-        if ((await this.#boundUntil(row)) === null) ended.push(row.offer_id);
+      for (let after = 0; !signal.aborted; ) {
+        const rows = page.all(after, PAGE_OFFERS) as unknown as (SaleIds & { rowid: number })[];
+        await this.#deleteEndedAmong(rows);
+        const last = rows[PAGE_OFFERS - 1];
+        if (last === undefined) return;
+        after = last.rowid;
+        await new Promise(setImmediate);
+      }
     });
+  }
+
+  async #deleteEndedAmong(rows: readonly SaleIds[]): Promise<void> {
+    const { database, log } = this.#options;
+    const ended: string[] = [];
+    for (const row of rows) if ((await this.#boundUntil(row)) === null) ended.push(row.offer_id);
     if (ended.length === 0) return;
     deletePreviews(database, ended);
     database.prepare('DELETE FROM sale_grant WHERE offer_id IN (SELECT value FROM json_each(?))').run(JSON.stringify(ended));

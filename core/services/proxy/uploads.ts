@@ -8,7 +8,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdir, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { pipeline } from 'node:stream/promises';
 import { type Configstore, FileStore } from '@tus/file-store';
 import { Server as TusServer } from '@tus/server';
@@ -92,6 +92,7 @@ export class ProxyUploads {
   readonly #options: UploadsOptions;
   readonly #store: FileStore;
   readonly #tus: TusServer;
+  readonly #knownFile: StatementSync;
   /** Uploads whose hash is being checked. */
   readonly #finishing = new Map<string, Promise<void>>();
   /** The files that the proxy is removing. A storage bucket (storage.ts) reports such a file as present until the removal ends. */
@@ -101,6 +102,9 @@ export class ProxyUploads {
 
   private constructor(options: UploadsOptions) {
     this.#options = options;
+    this.#knownFile = options.database.prepare(
+      'SELECT 1 FROM ciphertext WHERE sha256 = :sha256 UNION ALL SELECT 1 FROM upload WHERE sha256 = :sha256',
+    );
     this.#store = new FileStore({ directory: options.folder, configstore: uploadStates(options.database) });
     this.#tus = new TusServer({
       path: uploadPath,
@@ -244,10 +248,25 @@ export class ProxyUploads {
       if (written === null && (await blobs.size(upload.sha256)) === upload.size) this.#record(upload);
       else if (written === upload.size) await this.#finish(upload).catch((error: unknown) => this.#logRecovery(upload, error));
     }
-    const known = new Set(
-      (database.prepare('SELECT sha256 FROM ciphertext').all() as unknown as { sha256: Hex }[]).map(({ sha256 }) => sha256),
-    );
-    for (const sha256 of (await blobs.list?.()) ?? []) if (!known.has(sha256)) await blobs.remove(sha256);
+  }
+
+  /** Removes the files that the database does not know, as after a restore. Uploads and copies may run meanwhile. */
+  async removeStrayFiles(signal: AbortSignal): Promise<void> {
+    for await (const sha256 of this.#options.blobs.list?.() ?? []) {
+      if (signal.aborted) return;
+      if (this.#isStray(sha256)) await this.#removeBlob(sha256);
+    }
+  }
+
+  /** An upload or a copy has its row before its file is stored. A store that cannot be listed keeps unknown files. */
+  #isStray(sha256: Hex): boolean {
+    return this.#options.blobs.list !== undefined && this.#knownFile.get({ sha256 }) === undefined;
+  }
+
+  #removeBlob(sha256: Hex): Promise<void> {
+    const removal = this.#removing.get(sha256) ?? this.#options.blobs.remove(sha256);
+    this.#removing.set(sha256, removal);
+    return removal.finally(() => this.#removing.delete(sha256));
   }
 
   #logRecovery(upload: UploadRow, error: unknown): void {
@@ -263,7 +282,7 @@ export class ProxyUploads {
     const id = uploadIdOf(owner.pseudonym, sha256);
     await this.#settled(id);
     await this.#removing.get(sha256);
-    if ((await this.#intactSize(sha256)) === size) {
+    if (!this.#isStray(sha256) && (await this.#intactSize(sha256)) === size) {
       // Another owner may have uploaded the same file. Record this owner too, so the proxy keeps the file until both have deleted it.
       inTransaction(database, () => {
         requireFileKept(owner.pseudonym, sha256);
@@ -385,6 +404,7 @@ export class ProxyUploads {
       await this.#drop(upload.id);
       throw error;
     }
+    await this.#removing.get(upload.sha256);
     await blobs.adopt(upload.sha256, path);
     damaged.remove(upload.sha256);
     this.#record(upload);
@@ -469,14 +489,10 @@ export class ProxyUploads {
 
   /** Gives the owner's quota back, and removes the file unless another owner holds it too. */
   async #release(sha256: Hex, owner: Hex): Promise<void> {
-    const { database, blobs } = this.#options;
+    const { database } = this.#options;
     const holders = database.prepare('SELECT owner FROM ciphertext WHERE sha256 = ?').all(sha256);
-    if (holders.length === 1 && holders[0]?.owner === owner) {
-      // The row goes last. After a crash or a failure, a repeated request then still finds the file, also in a bucket.
-      const removal = this.#removing.get(sha256) ?? blobs.remove(sha256);
-      this.#removing.set(sha256, removal);
-      await removal.finally(() => this.#removing.delete(sha256));
-    }
+    // The row goes last. After a crash or a failure, a repeated request then still finds the file, also in a bucket.
+    if (holders.length === 1 && holders[0]?.owner === owner) await this.#removeBlob(sha256);
     database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ?').run(sha256, owner);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Counts what a proxy stores, so that checking a quota takes the same time however many files there are.
- * Each start counts again, and triggers keep the counts in temporary tables. The database's file holds none of this.
+ * Triggers keep the counts, so a start counts nothing.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
@@ -16,31 +16,30 @@ export interface UsageLimits {
   readonly overheadBytes: number;
 }
 
-/** Two owners may have uploaded the same file. Each pays for it, but the total counts it once. */
-const counters = `
-PRAGMA temp_store = MEMORY;
-CREATE TEMP TABLE owner_usage (owner TEXT PRIMARY KEY, items INTEGER, bytes INTEGER);
+/** Added in version 9. Two owners may have uploaded the same file. Each pays for it, but the total counts it once. */
+export const usageSchema = `
+CREATE TABLE owner_usage (owner TEXT PRIMARY KEY, items INTEGER, bytes INTEGER);
 INSERT INTO owner_usage SELECT owner, COUNT(*), SUM(size)
   FROM (SELECT owner, size FROM ciphertext UNION ALL SELECT owner, 0 FROM header) GROUP BY owner;
-CREATE TEMP TABLE total_usage AS SELECT COUNT(*) AS files, IFNULL(SUM(size), 0) AS bytes, (SELECT COUNT(*) FROM header) AS headers
-  FROM (SELECT DISTINCT sha256, size FROM ciphertext);
-CREATE TEMP TRIGGER file_added AFTER INSERT ON main.ciphertext BEGIN
+CREATE TABLE total_usage AS SELECT COUNT(*) AS files, IFNULL(SUM(size), 0) AS bytes, (SELECT COUNT(*) FROM header) AS headers
+  FROM (SELECT size FROM ciphertext GROUP BY sha256);
+CREATE TRIGGER file_added AFTER INSERT ON ciphertext BEGIN
   INSERT INTO owner_usage VALUES (new.owner, 1, new.size) ON CONFLICT DO UPDATE SET items = items + 1, bytes = bytes + new.size;
   UPDATE total_usage SET files = files + 1, bytes = bytes + new.size WHERE (SELECT COUNT(*) FROM ciphertext WHERE sha256 = new.sha256) = 1;
 END;
-CREATE TEMP TRIGGER file_removed AFTER DELETE ON main.ciphertext BEGIN
+CREATE TRIGGER file_removed AFTER DELETE ON ciphertext BEGIN
   UPDATE owner_usage SET items = items - 1, bytes = bytes - old.size WHERE owner = old.owner;
   UPDATE total_usage SET files = files - 1, bytes = bytes - old.size WHERE NOT EXISTS (SELECT 1 FROM ciphertext WHERE sha256 = old.sha256);
 END;
-CREATE TEMP TRIGGER header_added AFTER INSERT ON main.header BEGIN
+CREATE TRIGGER header_added AFTER INSERT ON header BEGIN
   INSERT INTO owner_usage VALUES (new.owner, 1, 0) ON CONFLICT DO UPDATE SET items = items + 1;
   UPDATE total_usage SET headers = headers + 1;
 END;
-CREATE TEMP TRIGGER header_removed AFTER DELETE ON main.header BEGIN
+CREATE TRIGGER header_removed AFTER DELETE ON header BEGIN
   UPDATE owner_usage SET items = items - 1 WHERE owner = old.owner;
   UPDATE total_usage SET headers = headers - 1;
 END;
-CREATE TEMP VIEW charge AS SELECT owner, NULL AS upload, items, bytes FROM owner_usage UNION ALL SELECT owner, id, 1, size FROM upload`;
+CREATE VIEW charge AS SELECT owner, NULL AS upload, items, bytes FROM owner_usage UNION ALL SELECT owner, id, 1, size FROM upload`;
 
 type Totals = Readonly<Record<'files' | 'bytes' | 'headers', number>>;
 
@@ -51,7 +50,6 @@ export class StorageUsage {
   constructor(database: DatabaseSync, limits: UsageLimits) {
     this.#database = database;
     this.#limits = limits;
-    database.exec(counters);
   }
 
   totals(): Totals {

@@ -52,6 +52,8 @@ export interface JudgeOptions
 const POLL_MS = 10 * 60 * 1000;
 /** The maximum number of owners whose sales are judged at the same time. */
 const PERSONS_AT_ONCE = 4;
+/** The judge remembers this many passed checks. */
+const PASSED_MAX = 10_000;
 /** The memory limit of the thread that parses untrusted data. */
 export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
 
@@ -192,6 +194,7 @@ export class Judge {
     if (this.#passed.has(judged)) return { ok: true };
     const first = await this.#judgeOnce(offer, promised);
     const second = first.ok ? first : await this.#judgeOnce(offer, promised);
+    if (this.#passed.size >= PASSED_MAX) this.#passed.clear();
     if (second.ok) this.#passed.add(judged);
     if (first.ok || second.ok || second.step === first.step) return second;
     throw new Error(`the two checks disagree: the first failed at step ${first.step}, the second at step ${second.step}`);

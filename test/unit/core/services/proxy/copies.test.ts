@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, expect, test, vi } from 'vitest';
 import { DiskBlobStore } from '../../../../../core/adapters/blobs/blob-store.ts';
+import { copyServiceDatabase } from '../../../../../core/adapters/home/service-database.ts';
+import { ProxyClient } from '../../../../../core/adapters/http/clients/proxy.ts';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { previewHash } from '../../../../../core/dataset/table/preview.ts';
@@ -41,6 +43,23 @@ function pass({ world, owner }: Scene, minutes: number): void {
 function alter({ home }: Node, statement: string): void {
   using database = new DatabaseSync(join(home, 'proxy.sqlite'));
   database.exec(statement);
+}
+
+/** Saves the database of a running node. Returns a function that restores it. */
+async function backUp(node: Node): Promise<() => Promise<void>> {
+  const path = join(node.home, 'proxy.sqlite');
+  await copyServiceDatabase(path, `${path}.saved`);
+  return async () => {
+    await node.stop();
+    cpSync(`${path}.saved`, path);
+    await node.restart();
+  };
+}
+
+/** Returns a function that lists the kinds of all items that any node has read since this call. */
+function watchInventories(): () => string[] {
+  const { mock } = vi.spyOn(ProxyClient.prototype, 'inventory');
+  return () => mock.settledResults.flatMap((page) => (page.type === 'fulfilled' ? page.value.items.map(({ kind }) => kind) : []));
 }
 
 /** Stores two versions of a listing, its preview, a catalogue entry and terms. */
@@ -262,6 +281,117 @@ test('copies the new files of a node that was restored from an old backup', asyn
   expect(await second.has(later)).toBe(true);
 });
 
+test('reads only new items after both nodes have restarted', async () => {
+  const { dataset, first, second, record } = await twoNodes();
+  first.retire();
+  await first.delete(dataset);
+  await second.round();
+  const read = watchInventories();
+  await first.restart();
+  await first.upload(record());
+  await first.restart();
+  await second.restart();
+  expect([await second.round(), read()]).toEqual([complete, ['dataset']]);
+});
+
+test('steps back to the end of a backup that a node made while it ran', async () => {
+  const { first, second, record } = await twoNodes();
+  first.retire();
+  const restore = await backUp(first);
+  await first.upload(record());
+  await second.round();
+  await second.stop();
+  await restore();
+  const later = record();
+  await first.upload(later);
+  await first.restart();
+  const read = watchInventories();
+  await second.restart();
+  expect([await second.round(), await second.has(later), read()]).toEqual([complete, true, ['dataset']]);
+});
+
+test('copies the files and deletions again that its own backup lacks', async () => {
+  const { dataset, first, second, record } = await twoNodes();
+  await second.round();
+  const restore = await backUp(second);
+  const later = record();
+  await first.upload(later);
+  await first.delete(dataset);
+  await second.round();
+  await restore();
+  expect([await second.round(), await second.has(dataset), await second.has(later)]).toEqual([complete, false, true]);
+});
+
+test('reads everything again once it knows more kinds of items', async () => {
+  const { first, second } = await twoNodes();
+  first.retire();
+  await second.round();
+  alter(second, "UPDATE copy_cursor SET kinds = 'deletion'");
+  const read = watchInventories();
+  await second.round();
+  await second.round();
+  expect(read()).toEqual(['dataset']);
+});
+
+test('asks for a refused item again only after its node has restarted', async () => {
+  const scene = await twoNodes();
+  const { first, second } = scene;
+  await first.client().putTerms('For research.');
+  alter(first, "UPDATE terms SET text = 'Other terms.'");
+  await second.round();
+  pass(scene, 61);
+  expect([await second.round(), scene.logged('copy-refused').length]).toEqual([complete, 1]);
+  alter(first, "UPDATE terms SET text = 'For research.'");
+  await first.restart();
+  await second.round();
+  expect(await second.client().terms(termsHash('For research.'))).toBe('For research.');
+});
+
+test('counts the files of a database in format 8', async () => {
+  const { first } = await twoNodes();
+  const usage = async () => [{ ...(await first.storage()), freeBytes: 0 }, (await first.client().limits())?.usedBytes];
+  const before = await usage();
+  await first.stop();
+  for (const name of ['file_added', 'file_removed', 'header_added', 'header_removed']) alter(first, `DROP TRIGGER ${name}`);
+  for (const name of ['owner_usage', 'total_usage', 'copy_cursor', 'inventory_run']) alter(first, `DROP TABLE ${name}`);
+  alter(first, 'DROP VIEW charge; PRAGMA user_version = 8');
+  await first.restart();
+  expect(await usage()).toEqual(before);
+});
+
+test('deletes an ended share behind several pages of shares that must stay', async () => {
+  const { world, trade, market, dataset, first, logged } = await twoNodes();
+  alter(
+    first,
+    `WITH RECURSIVE numbers(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 200)
+     INSERT INTO sale_grant SELECT n, format('0x%064x', n), '', '', x'', x'', x'' FROM numbers`,
+  );
+  const asked = askOnChain(world, trade);
+  const offerId = tradeOfferId(asked.requestId, dataset.record.datasetId);
+  await first.client().keepGrant(offerId, await makeGrant(world, market, dataset, asked));
+  setOffer(trade, dataset, asked, 'at-fault', trade.now);
+  await first.restart();
+  await expect.poll(() => logged('share-deleted')).toEqual([{ offerId: String(offerId) }]);
+});
+
+test('scans no table that grows with the sales when it starts, copies, signs or deletes', async () => {
+  const { world, trade, market, dataset, first, second } = await twoNodes();
+  const { mock } = vi.spyOn(DatabaseSync.prototype, 'prepare');
+  await second.restart();
+  await second.round();
+  const asked = askOnChain(world, trade);
+  await first.client().keepGrant(tradeOfferId(asked.requestId, dataset.record.datasetId), await makeGrant(world, market, dataset, asked));
+  await first.delete(dataset);
+  await second.round();
+  await second.storage();
+  using database = new DatabaseSync(join(first.home, 'proxy.sqlite'));
+  const steps = [...new Set(mock.calls.map(([sql]) => sql))].flatMap((sql) => database.prepare(`EXPLAIN QUERY PLAN ${sql}`).all());
+  const scans = steps
+    .map(({ detail }) => String(detail))
+    .filter((step) => /^SCAN (ciphertext|header|deletion|inventory|sale_grant)\b/.test(step));
+  expect(scans).toEqual(['SCAN deletion USING INDEX deletion_unfinished']);
+});
+
 test('reads past pages of unknown and unrecorded items, and past a damaged header', async () => {
   const { first, second, record } = await twoNodes();
   alter(
@@ -288,6 +418,7 @@ test('copies a dataset that unrecorded headers have pushed out of the queue', as
   await first.upload(record());
   world.chain.records.clear();
   await second.round();
+  await second.restart();
   world.chain.records.set(dataset.record.datasetId, dataset.record);
   pass(scene, 61);
   expect([await second.round(), await second.has(dataset)]).toEqual([complete, true]);

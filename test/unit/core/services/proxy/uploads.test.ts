@@ -359,7 +359,7 @@ describe('ciphertext transfers', () => {
     const client = await world.proxyClient(again.url, owner);
     expect(await client.hasCiphertext(file.sha256)).toBe(true);
     expect(await client.hasCiphertext(bad.sha256)).toBe(false);
-    expect(readdirSync(join(world.folder, 'proxy', 'ciphertexts'))).toEqual([file.sha256.slice(2)]);
+    await expect.poll(() => readdirSync(join(world.folder, 'proxy', 'ciphertexts'))).toEqual([file.sha256.slice(2)]);
   });
 
   it('an unfinished upload can be cancelled', async () => {
