@@ -13,9 +13,9 @@ export function isHeadless(argv: readonly string[]): boolean {
 
 /**
  * Runs the command that follows `--headless` in `argv`, then exits.
- * Call this function before Electron's `ready` event, and do not start the windowed app afterwards.
+ * Await this function at the top level of the entry point, before Electron's `ready` event. Do not start the windowed app afterwards.
  */
-export function runHeadless(argv: readonly string[]): void {
+export async function runHeadless(argv: readonly string[]): Promise<void> {
   // Set this switch before the `ready` event, because Electron connects to the display at that moment.
   if (process.platform === 'linux') app.commandLine.appendSwitch('ozone-platform', 'headless');
   // Keep Chromium's non-fatal messages (no message bus, no GPU) out of the command's output.
@@ -29,6 +29,8 @@ export function runHeadless(argv: readonly string[]): void {
   const args = argv.slice(argv.indexOf(headlessSwitch) + 1).filter((word) => !isChromiumSwitch(word));
   // This word ends Electron's switches, and is not part of the command (own-process.ts).
   if (args[0] === '--') args.shift();
+  // Chromium starts only when the entry point has ended. A source never lets it end, which saves two thirds of its memory.
+  if (process.platform === 'linux' && args[0] === programWords.source) await run(args).catch(() => process.exit(1));
   let done = false;
   // Electron normally quits when it receives a signal. Prevent that, because the command must clean up first.
   app.on('before-quit', (event) => {
@@ -51,7 +53,7 @@ const ownPrograms = new Map<string | undefined, () => Promise<unknown>>([
   [programWords.ceremony, () => import('../core/adapters/ceremony/ceremony-process.ts')],
   [programWords.prover, () => import('../core/adapters/proving/prover-process.ts')],
   [programWords.keeper, () => import('../core/services/authority/keeper/keeper-process.ts')],
-  [programWords.source, () => import('../core/adapters/sources/source-process.ts')],
+  [programWords.source, loadSource],
 ]);
 
 /**
@@ -73,6 +75,10 @@ async function run(args: readonly string[]): Promise<number> {
 /** A packaged app has the command line's bundle in its archive, beside the bundle of this file (build.ts). */
 function loadCommandLine(): Promise<typeof import('../core/cli/command-line.ts')> {
   return app.isPackaged ? import(new URL('cli/command-line.js', import.meta.url).href) : import('../core/cli/command-line.ts');
+}
+
+function loadSource(): Promise<unknown> {
+  return app.isPackaged ? import(new URL('cli/source-process.js', import.meta.url).href) : import('../core/adapters/sources/source-process.ts');
 }
 
 /** Returns whether an argument is meant for Chromium instead of the command. No command has an option with one of these names. */

@@ -1,11 +1,12 @@
 /**
  * Bundles the command line, because loading hundreds of modules one by one would take a third of a short command's time.
- * Child processes and threads still run from source. `core/cli/main.ts` also runs without this bundle, with exact stack traces.
+ * A source's process is bundled too, because a plant runs many, and stripping types would cost each of them memory for good.
+ * Other child processes and threads run from source. `core/cli/main.ts` also runs without this bundle, with exact stack traces.
  */
 import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Plugin, rolldown } from 'rolldown';
+import { type OutputOptions, type Plugin, rolldown } from 'rolldown';
 import { jsonHelp } from './json-help.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -39,10 +40,15 @@ async function buildForCheckout(): Promise<void> {
   for (const old of earlier.toSorted().slice(0, -BUILDS_KEPT)) rmSync(join(folder, old), { recursive: true });
 }
 
-/** Writes `main.js`, `command-line.js` and their chunks to `folder`, which must be inside the project. */
+/** Writes `main.js`, `command-line.js`, `source-process.js` and their chunks to `folder`, which must be inside the project. */
 export async function bundleCommands(folder: string): Promise<void> {
+  await writeBundle(folder, ['cli/main.ts', 'cli/command-line.ts'], { codeSplitting: { groups: chunks } });
+  await writeBundle(folder, ['adapters/sources/source-process.ts'], { chunkFileNames: 'source-[name]-[hash].js' });
+}
+
+async function writeBundle(folder: string, entries: readonly string[], output: OutputOptions): Promise<void> {
   const bundle = await rolldown({
-    input: ['main.ts', 'command-line.ts'].map((file) => join(core, 'cli', file)),
+    input: entries.map((file) => join(core, file)),
     cwd: root,
     platform: 'node',
     preserveEntrySignatures: 'allow-extension',
@@ -50,9 +56,9 @@ export async function bundleCommands(folder: string): Promise<void> {
     external: (id, importer = '') => importer.startsWith(core) && isPackage(id) && !bundledPackages.test(id),
     // Only a provider of ethers that Vouchsafe does not use imports this copy of ws.
     treeshake: { moduleSideEffects: [{ test: /node_modules.ws\b/, sideEffects: false }] },
-    plugins: [sourceUrls(folder), plainHttp(), nativeBase64(), finishedJsonHelp()],
+    plugins: [sourceUrls(folder), bundledSource(), plainHttp(), nativeBase64(), finishedJsonHelp()],
   });
-  await bundle.write({ dir: folder, format: 'esm', comments: { jsdoc: false }, codeSplitting: { groups: chunks } });
+  await bundle.write({ dir: folder, format: 'esm', comments: { jsdoc: false }, ...output });
   await bundle.close();
 }
 
@@ -72,6 +78,12 @@ function sourceUrls(folder: string): Plugin {
       },
     },
   };
+}
+
+/** Makes the bundle start the bundled source. It must follow {@link sourceUrls}, which would replace the bundle's own URL. */
+function bundledSource(): Plugin {
+  const handler = (code: string) => code.replace("'../sources/source-process.ts'", "new URL('source-process.js', import.meta.url).href");
+  return { name: 'bundled-source', transform: { filter: { id: /own-process\.ts$/ }, handler } };
 }
 
 function finishedJsonHelp(): Plugin {

@@ -23,7 +23,7 @@ const paintMsMax = 2_000;
 
 app.setName('Vouchsafe');
 const shortened = wordsWithoutLongLink(process.argv);
-if (isHeadless(process.argv)) runHeadless(process.argv);
+if (isHeadless(process.argv)) await runHeadless(process.argv);
 else if (shortened !== null) startAgain(shortened);
 else if (app.requestSingleInstanceLock()) openWindows();
 else leave();

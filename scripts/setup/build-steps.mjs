@@ -33,7 +33,7 @@ const buildSteps = {
   commands: {
     text: 'bundling the command line',
     program: 'core/cli/build.ts',
-    reads: ['core/cli/main.ts'],
+    reads: ['core/cli/main.ts', 'core/adapters/sources/source-process.ts'],
     writes: ['build/cli/main.js'],
   },
   windows: {

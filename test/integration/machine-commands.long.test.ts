@@ -157,7 +157,7 @@ test('a question names the command that mends it, and the series goes on under a
 
 test("only a source's process has loaded the libraries, and no output or file holds a secret", () => {
   const loads = readFileSync(beside('loads'), 'utf8').trim().split('\n');
-  expect(loads.filter((line) => !basename(line).startsWith('source-process.ts '))).toEqual([]);
+  expect(loads.filter((line) => !basename(line).startsWith('source-process.js '))).toEqual([]);
   expect(loads.map((line) => line.split(' ').at(-1))).toEqual(expect.arrayContaining(['mqtt', 'node-opcua']));
   const files = readdirSync(home, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   const texts = [output, ...files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'))];

@@ -15,6 +15,7 @@ import type { SeriesSettings } from '../journal/series-register.ts';
 import { writing } from '../system/atomic-file.ts';
 import { ClockWatch } from '../system/clock-watch.ts';
 import { retry } from '../system/polling.ts';
+import { releaseGarbage } from '../system/small-heap.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { type Question, type Reply, replyTo } from './exploring.ts';
 import { loadKind, type SourceKindName } from './kinds.ts';
@@ -44,6 +45,8 @@ export type SourceNews =
 const NEWS_MS = 1000;
 const FACTS_MAX = 20;
 const TIDY_MS = 60_000;
+/** By this time a source has connected. A quiet one would keep the garbage of its start for long. */
+const SETTLED_MS = 10_000;
 
 let order: SourceOrder;
 let started: Promise<JournalWriter> | undefined;
@@ -118,6 +121,7 @@ async function start({ kind, place }: SourceOrder): Promise<JournalWriter> {
     remember: (pinned) => send({ pinned }),
     inform: (facts) => send({ facts: facts.slice(0, FACTS_MAX) }),
   });
+  setTimeout(releaseGarbage, SETTLED_MS);
   return journal;
 }
 

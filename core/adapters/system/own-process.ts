@@ -1,6 +1,7 @@
 /**
  * Starts one of Vouchsafe's own programs as a child process: the command line, the prover, a ceremony job, a share keeper or a source.
  * On plain Node, and when Electron runs in Node mode, the child runs the program's source file.
+ * The bundled command line starts a source from its bundle instead (core/cli/build.ts).
  * A packaged app has no Node mode, because Electron's build option (fuse) RunAsNode is off.
  * A packaged app therefore starts a second copy of itself without windows, and selects the program with a command-line argument.
  */
@@ -51,13 +52,15 @@ export function startOwnProcess(
   const executable = type === 'utility' ? process.env[executableVariable] : undefined;
   // Turn off Chromium's sandbox. On Linux, a child process of a service may lack the privilege to start the sandbox. Turning it off is
   // safe, because the sandbox applies only to web pages, and the child opens no web page.
-  if (executable) return spawn(executable, ['--no-sandbox', headlessSwitch, ...own], { stdio, serialization });
+  // A source also does without the two processes from which Chromium would start others, because a plant runs many sources.
+  const unsandboxed = program === 'source' ? ['--no-sandbox', '--no-zygote'] : ['--no-sandbox'];
+  if (executable) return spawn(executable, [...unsandboxed, headlessSwitch, ...own], { stdio, serialization });
   if (type !== 'browser') {
     const file = fileURLToPath(new URL(programs[program], import.meta.url));
     return spawn(process.execPath, [file, ...args], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' }, stdio, serialization });
   }
   const app = defaultApp ? [fileURLToPath(new URL('../../..', import.meta.url))] : [];
   // If this process runs without Chromium's sandbox, the child needs the same switch.
-  const inherited = process.argv.filter((arg) => arg === '--no-sandbox');
-  return spawn(process.execPath, [...inherited, ...app, headlessSwitch, ...own], { stdio, serialization });
+  const switches = program === 'source' || process.argv.includes('--no-sandbox') ? unsandboxed : [];
+  return spawn(process.execPath, [...switches, ...app, headlessSwitch, ...own], { stdio, serialization });
 }
