@@ -103,6 +103,11 @@ groups:
         for: 10m
         annotations:
           summary: "{{ $labels.home }} has less than 2 GB free. Make room."
+      - alert: VouchsafeDiskFillingUp
+        expr: vouchsafe_disk_full_in_seconds < 30 * 86400
+        for: 1h
+        annotations:
+          summary: "The disk of {{ $labels.home }} will be full within 30 days. Make room, or enlarge it."
       - alert: VouchsafeQuotaNearlyUsed
         expr: vouchsafe_stored_bytes / vouchsafe_quota_bytes >= 0.8
         for: 10m

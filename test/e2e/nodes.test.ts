@@ -86,6 +86,7 @@ test('the app warns before it stops a node that the network needs', async () => 
   await open('Overview');
   await says(birch, 'Network is working');
   await says(birch, 'The failure of a single company could now stop trading.');
+  await says(birch, 'The node must run for three days to estimate when the disk will be full.');
   await expectGoodLayout(birch, 'node-overview');
   await pick('Actions for this network', 'Stop');
   await birch.window.getByRole('dialog').getByText('Can we switch off now? No').waitFor();

@@ -69,6 +69,18 @@ test('each role serves its metrics', async () => {
   for (const name of ['validator-6', 'pkg', 'proxy-2']) expect(pages).toContain(`vouchsafe_home_bytes{home="${name}"}`);
 });
 
+test('the status and the metrics say when the disk will be full, once the node has some history', async () => {
+  const status = async () => (await vouchsafe(['node', 'status', '--home', home], { passphrase })).output;
+  const path = join(home, 'disk-history.json');
+  expect(await status()).toContain('must run for three days');
+  const [{ atMs }] = JSON.parse(readFileSync(path, 'utf8'));
+  writeFileSync(path, JSON.stringify([0, 1, 2, 3].map((day) => ({ atMs: atMs - (3 - day) * 86_400_000, usedBytes: day * 1e15 }))));
+  expect(await status()).toContain('full in about 1 day');
+  const urls = alder.transcript().match(/(?<=metrics \{"url":")[^"]+/g) ?? [];
+  const pages = await Promise.all(urls.map(async (url) => (await fetch(url)).text()));
+  expect(pages.join()).toMatch(/^vouchsafe_disk_full_in_seconds\S+ 0$/m);
+});
+
 test('`node up` refuses another host for a node that the network lists', async () => {
   expect((await vouchsafe(['node', 'up', '--home', home, '--host', 'localhost'], { passphrase })).errors).toContain('node move');
 });

@@ -87,7 +87,7 @@ export class Copier {
     do {
       const { items, next } = await client.inventory(queue.cursor(signingKey), signal);
       // A restart of either side may have removed the cause of a failure.
-      if (this.#runs.get(signingKey) !== next.run) queue.retryAll(signingKey);
+      if (this.#runs.get(signingKey) !== next.run) queue.retryFailed(signingKey);
       this.#runs.set(signingKey, next.run);
       if (!queue.hasRoom(signingKey)) return false;
       queue.add(signingKey, await index.reading(() => this.#unsettled(items)), next);

@@ -94,9 +94,9 @@ export class CopyQueue {
     this.#database.prepare('DELETE FROM copy_queue WHERE peer = ? AND due_ms = ?').run(peer, NEVER_MS);
   }
 
-  /** Makes all items of the peer due, also those that were set aside. */
-  retryAll(peer: Hex): void {
-    this.#database.prepare('UPDATE copy_queue SET due_ms = 0 WHERE peer = ? AND due_ms > 0').run(peer);
+  /** Makes the peer's missing items due, and those that were set aside. New items still come first. */
+  retryFailed(peer: Hex): void {
+    this.#database.prepare('UPDATE copy_queue SET due_ms = 1 WHERE peer = ? AND due_ms > 1 AND (missing OR due_ms = ?)').run(peer, NEVER_MS);
   }
 
   /** Queues the repair of each damaged file from this peer. */
@@ -121,7 +121,7 @@ export class CopyQueue {
       .run(Number(isMissing), dueMs, row);
   }
 
-  /** Stops asking one peer for the item, until {@link retryAll}. A repair begins again in the next round. */
+  /** Stops asking one peer for the item, until {@link retryFailed}. A repair begins again in the next round. */
   setAside({ row, kind }: QueuedItem): void {
     if (kind === 'repair') this.#database.prepare('DELETE FROM copy_queue WHERE rowid = ?').run(row);
     else this.#database.prepare('UPDATE copy_queue SET missing = 0, due_ms = ? WHERE rowid = ?').run(NEVER_MS, row);

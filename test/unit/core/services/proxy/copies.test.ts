@@ -360,7 +360,8 @@ test('counts the files of a database in format 8', async () => {
 });
 
 test('deletes an ended share behind several pages of shares that must stay', async () => {
-  const { world, trade, market, dataset, first, logged } = await twoNodes();
+  const { world, trade, market, dataset, first, second, logged } = await twoNodes();
+  second.retire();
   alter(
     first,
     `WITH RECURSIVE numbers(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 200)
@@ -376,11 +377,12 @@ test('deletes an ended share behind several pages of shares that must stay', asy
 
 test('scans no table that grows with the sales when it starts, copies, signs or deletes', async () => {
   const { world, trade, market, dataset, first, second } = await twoNodes();
+  first.retire();
   const { mock } = vi.spyOn(DatabaseSync.prototype, 'prepare');
   await second.restart();
   await second.round();
   const asked = askOnChain(world, trade);
-  await first.client().keepGrant(tradeOfferId(asked.requestId, dataset.record.datasetId), await makeGrant(world, market, dataset, asked));
+  await second.client().keepGrant(tradeOfferId(asked.requestId, dataset.record.datasetId), await makeGrant(world, market, dataset, asked));
   await first.delete(dataset);
   await second.round();
   await second.storage();
