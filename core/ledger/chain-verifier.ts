@@ -56,6 +56,17 @@ export interface StoredBlock {
   readonly receipts: Uint8Array;
 }
 
+/** A block's encoded header and receipts, without its transactions. */
+export interface StoredReceipts {
+  readonly header: Uint8Array;
+  readonly receipts: Uint8Array;
+}
+
+/** Receipts that match their header. */
+export interface LinkedReceipts extends HashedHeader {
+  readonly receipts: readonly Receipt[];
+}
+
 export interface HashedHeader {
   readonly hash: Hex;
   readonly header: BlockHeader;
@@ -149,7 +160,7 @@ export class ChainVerifier {
     for (const stored of blocks) {
       const { hash, block } = this.block(stored.block);
       requirePlace(block.header, from + linked.length, linked.at(-1)?.hash);
-      linked.push({ hash, block, receipts: this.#receiptsOf(block, stored.receipts) });
+      linked.push({ hash, block, receipts: this.#receiptsOf(block.header, stored.receipts, block.transactions) });
     }
     return linked;
   }
@@ -165,14 +176,24 @@ export class ChainVerifier {
     return linked;
   }
 
-  #receiptsOf({ header, transactions }: Block, bytes: Uint8Array): Receipt[] {
+  /** Checks consecutive headers with their receipts. All of them are true if the hash of the last one is. */
+  linkedReceipts(from: number, blocks: readonly StoredReceipts[]): LinkedReceipts[] {
+    const headers = blocks.map(({ header }) => header);
+    return this.linkedHeaders(from, headers).map(({ hash, header }, place) => {
+      return { hash, header, receipts: this.#receiptsOf(header, (blocks[place] as StoredReceipts).receipts) };
+    });
+  }
+
+  /** The root covers the number and the types of the receipts. A released validator sends no types, so `transactions` supplies them. */
+  #receiptsOf(header: BlockHeader, bytes: Uint8Array, transactions?: Block['transactions']): Receipt[] {
     const mismatch = () => new VerificationError(say`the receipts of block ${header.height} do not match its header`);
     const given = decoded(() => decodeReceipts(new Decoder(bytes)));
-    if (given.length !== transactions.length) throw mismatch();
+    if (transactions ? given.length !== transactions.length : given.some(({ type }) => type > 2)) throw mismatch();
     // The root does not cover `gasUsed` and `contractAddress`, so the given values are dropped.
     const receipts = given.map((receipt, index): Receipt => {
       const gasUsed = receipt.cumulativeGasUsed - (given[index - 1]?.cumulativeGasUsed ?? 0n);
-      return { ...receipt, type: transactionTypeOf(transactions[index] as Uint8Array), gasUsed, contractAddress: null };
+      const type = transactions ? transactionTypeOf(transactions[index] as Uint8Array) : receipt.type;
+      return { ...receipt, type, gasUsed, contractAddress: null };
     });
     // The bloom of a single receipt is that of its block. This saves one hash for each address and topic.
     const bloomOf = ({ logs }: Receipt) => (receipts.length === 1 ? header.logsBloom : logsBloom(logs, this.keccak256));

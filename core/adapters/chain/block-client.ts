@@ -1,11 +1,12 @@
 /** Fetches blocks from one validator. It checks the form and size of each answer; the caller must verify the content. */
+
 import { isError, type JsonRpcPayload, makeError } from 'ethers';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { type BlockCertificate, blockHeaderBytes, certificateBytesMax, decodeBlock, headerBytesMax } from '../../ledger/block.ts';
-import { type CertifiedBytes, decoded, type StoredBlock, VerificationError } from '../../ledger/chain-verifier.ts';
+import { type CertifiedBytes, decoded, type StoredBlock, type StoredReceipts, VerificationError } from '../../ledger/chain-verifier.ts';
 import type { BlockSource } from '../../ledger/chain-walk.ts';
 import { quantity } from '../../ledger/ethereum-json.ts';
 import { type GenesisDocument, parseGenesisDocument } from '../../ledger/genesis.ts';
@@ -15,6 +16,7 @@ import { encodeReceipts } from '../../ledger/receipt.ts';
 import { epochAfter } from '../../ledger/system-transactions.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { Payload } from './chain-node.ts';
+import { unpackReceipts } from './packed-receipts.ts';
 
 /** A released validator needs one call for each block. One request holds at most this many calls. */
 const callsMax = 100;
@@ -49,6 +51,7 @@ const latestSchema = z.object({ number: count, hash });
 const headersSchema = listOf(hexBytes(headerBytesMax), batchBlocksMax);
 const storedSchema = z.object({ block: encoded, receipts: encoded });
 const batchSchema = z.object({ blocks: listOf(storedSchema, batchBlocksMax), certificate: certificateSchema }).nullable();
+const receiptBatchSchema = z.object({ earlier: z.string(), last: storedSchema, certificate: certificateSchema }).nullable();
 const logSchema = z.object({ address: hexOfLength(20), topics: listOf(hash, 4), data: encoded });
 /** The verifier computes the fields that are 0 or null here. */
 const receiptSchema = z
@@ -67,6 +70,11 @@ const receiptsSchema = listOf(receiptSchema, blockTransactionsMax).transform(enc
 export interface BlockBatch {
   readonly blocks: StoredBlock[];
   readonly certificate: BlockCertificate;
+}
+
+/** A batch whose `earlier` blocks come without their transactions. */
+export interface ReceiptBatch extends BlockBatch {
+  readonly earlier: StoredReceipts[];
 }
 
 /** A node's response to one call. Nothing in it has been checked. */
@@ -123,6 +131,19 @@ export class BlockClient implements BlockSource {
     return batch;
   }
 
+  /** Like {@link blocks}, but only the last block is whole. An older validator sends all blocks whole. */
+  async receipts(from: number, to: number): Promise<ReceiptBatch | null> {
+    const batch = await this.#call('vouchsafe_receipts', [from, to], receiptBatchSchema).catch((error: unknown) => {
+      if (!isUnknownMethod(error)) throw error;
+      return undefined;
+    });
+    if (batch === undefined) return this.blocks(from, to).then((whole) => whole && { ...whole, earlier: [] });
+    if (batch === null) return null;
+    const earlier = decoded(() => unpackReceipts(batch.earlier));
+    if (earlier.length > to - from) throw malformed('vouchsafe_receipts');
+    return { earlier, blocks: [batch.last], certificate: batch.certificate };
+  }
+
   async #releasedHead(known: Hex | undefined): Promise<z.output<typeof headSchema>> {
     const latest = await this.#call('eth_getBlockByNumber', ['latest', false], latestSchema);
     if (latest.hash === known || latest.number === 0) return latest;
@@ -156,7 +177,7 @@ export class BlockClient implements BlockSource {
     try {
       return await this.#call(method, params, schema);
     } catch (error) {
-      if (!isError(error, 'UNKNOWN_ERROR') || (error.error as { code?: unknown } | undefined)?.code !== rpcErrorCodes.method) throw error;
+      if (!isUnknownMethod(error)) throw error;
       this.#memory.isReleased = true;
       return undefined;
     }
@@ -197,6 +218,10 @@ function resultOf<Result>(method: string, reply: Reply, schema: z.ZodType<Result
   const parsed = schema.safeParse(reply.result);
   if (!parsed.success) throw malformed(method);
   return parsed.data;
+}
+
+function isUnknownMethod(error: unknown): boolean {
+  return isError(error, 'UNKNOWN_ERROR') && (error.error as { code?: unknown } | undefined)?.code === rpcErrorCodes.method;
 }
 
 function malformed(method: string): VerificationError {

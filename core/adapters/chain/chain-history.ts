@@ -64,7 +64,7 @@ export function createChainHistory(index: ChainIndex): ChainHistory {
         blockNumber: block.number,
       })),
     records: async (owner, afterBlock) =>
-      (await own('DataRecorded', 'owner', owner, afterBlock)).map(({ args, block, transactionHash }) => ({
+      (await index.withTransactions(await own('DataRecorded', 'owner', owner, afterBlock))).map(({ args, block, transactionHash }) => ({
         datasetId: args.datasetId,
         recordedAt: Number(args.recordedAt),
         blockNumber: block.number,
@@ -73,7 +73,7 @@ export function createChainHistory(index: ChainIndex): ChainHistory {
     offersMade: async (owner) => offerIds(await own('OfferMade', 'owner', owner)),
     acceptances: async (consumer) => offerIds(await own('OfferAccepted', 'consumer', consumer)),
     requests: async (buyer) =>
-      (await own('Published', 'buyer', buyer)).map(({ args, block, transactionHash }) => ({
+      (await index.withTransactions(await own('Published', 'buyer', buyer))).map(({ args, block, transactionHash }) => ({
         requestId: args.requestId,
         blockNumber: block.number,
         transactionHash,

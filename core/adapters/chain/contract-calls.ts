@@ -1,4 +1,5 @@
 /** Encodes calls, reads state and decodes events with the types of the contracts' ABIs. All results are plain data. */
+import { isUtf8 } from 'node:buffer';
 import type { BlockTag, EventFragment, JsonRpcProvider, ParamType, Result } from 'ethers';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -63,23 +64,44 @@ export function decodeEvent<Contract extends Name>(contract: Contract, log: Enco
 }
 
 /**
- * Decodes an event that has only hashes, addresses and unsigned numbers. Returns null for any other log.
- * Most events are of this kind, and ethers is the slowest part of building the index.
+ * Decodes an event of hashes, addresses, unsigned numbers, fixed lists of numbers, and texts. Returns null for any other log.
+ * All events of a sale are of this kind, and ethers would be the slowest part of building the index.
  */
 function wordFields({ inputs }: EventFragment, log: EncodedLog): object | null {
   const topics = log.topics.slice(1);
-  const args: Record<string, string | bigint> = {};
   let end = 2;
-  for (const { name, type, indexed } of inputs) {
+
+  function read(input: ParamType): unknown {
+    const { type, indexed } = input;
+    if (input.isArray()) {
+      if (indexed || input.arrayLength < 0 || input.arrayChildren.type !== 'uint256') return null;
+      const items = Array.from({ length: input.arrayLength }, () => read(input.arrayChildren));
+      return items.includes(null) ? null : items;
+    }
     if (!indexed) end += 64;
     const word = indexed ? topics.shift() : `0x${log.data.slice(end - 64, end)}`;
     if (word?.length !== 66) return null;
-    if (type === 'bytes32') args[name] = word.toLowerCase();
-    else if (type === 'address') args[name] = `0x${word.slice(-40).toLowerCase()}`;
-    else if (/^uint\d+$/.test(type)) args[name] = BigInt.asUintN(Number(type.slice(4)), BigInt(word));
-    else return null;
+    if (type === 'bytes32') return word.toLowerCase();
+    if (type === 'address') return `0x${word.slice(-40).toLowerCase()}`;
+    if (type.startsWith('uint')) return BigInt.asUintN(Number(type.slice(4)), BigInt(word));
+    return type === 'string' && !indexed ? textAt(log.data, Number(word)) : null;
+  }
+
+  const args: Record<string, unknown> = {};
+  for (const input of inputs) {
+    args[input.name] = read(input);
+    if (args[input.name] === null) return null;
   }
   return args;
+}
+
+/** Reads the text whose length stands at the byte `offset`. Returns null if it is cut off or invalid. */
+function textAt(data: string, offset: number): string | null {
+  const start = 2 + 2 * offset + 64;
+  if (start > data.length) return null;
+  const length = Number(`0x${data.slice(start - 64, start)}`);
+  const bytes = Buffer.from(data.slice(start, start + 2 * length), 'hex');
+  return bytes.length === length && isUtf8(bytes) ? bytes.toString() : null;
 }
 
 const eventsByTopic = new Map<Name, Map<string, EventFragment>>();

@@ -5,6 +5,7 @@ import type { IndexStatus } from '../../../sharing/chain-index.ts';
 import { notifySlowService } from '../../http/connection/slow-services.ts';
 
 const NOTICE_MS = 5000;
+const SHORT_BLOCKS_MAX = 2000;
 
 export class BuildProgress {
   /** Null until the first batch is stored. */
@@ -19,6 +20,10 @@ export class BuildProgress {
     this.#last = last;
     this.#clock = clock;
     this.#notified = { atMs: clock.nowMs(), percent: null };
+  }
+
+  get isLong(): boolean {
+    return this.#last - this.#first > SHORT_BLOCKS_MAX;
   }
 
   reach(block: number): void {

@@ -26,11 +26,13 @@ import type {
 } from '../../../sharing/chain-index.ts';
 import type { TradePayment } from '../../../sharing/settlement.ts';
 import type { SaleState } from '../../../sharing/trade/market.ts';
+import { whileOnline } from '../../../sharing/while-online.ts';
 import { retry } from '../../system/polling.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { chainFailure } from '../chain-failure.ts';
 import { abiOf } from '../contract-artifacts.ts';
 import { asking, findLogs } from '../contract-events.ts';
+import { createEthersChainReader } from '../ethers-chain-reader.ts';
 import type { ChainProvider } from '../ethers-provider.ts';
 import { BuildProgress } from './build-progress.ts';
 import type { Subjects } from './event-effects.ts';
@@ -43,12 +45,14 @@ import {
   type IndexedNetwork,
   NodeBehind,
   type StoredEvent,
+  unreadTransaction,
 } from './final-events.ts';
 import { faultOf } from './index-file.ts';
 import { IndexStore } from './index-store.ts';
 import type { IndexTables } from './index-tables.ts';
 import { QueriedEvents } from './queried-events.ts';
 import { timelineEntry } from './timeline-entry.ts';
+import { TransactionHashes } from './transaction-hashes.ts';
 import { VerifiedEvents } from './verified-events.ts';
 
 export const indexFileName = 'chain-index.sqlite';
@@ -59,12 +63,15 @@ const LAG_MS = 3000;
 const OWN_BLOCK_MS = 60_000;
 /** How long a reader that accepts old data waits for the chain. */
 const PATIENCE_MS = 3000;
+const BUILD_POLL_MS = 100;
 
 export interface ReadingOptions {
   /** Answer from the stored index if the chain is away or slow. {@link ChainIndex.status} then says how old the response is. */
   readonly orOld?: boolean;
   /** Skip catching up if the index matched the chain this recently. */
   readonly freshMs?: number;
+  /** With `orOld`: during a long first build, fail as if the chain were away, instead of waiting. */
+  readonly skipsBuild?: boolean;
 }
 
 /** A home whose documents follow from the chain, and so must hear of lost blocks (docs/spec/reconciliation.md). */
@@ -79,6 +86,12 @@ export interface ChainDependent {
   noteRead(head: BlockMark, accounts: readonly Hex[] | 'all'): Promise<void>;
 }
 
+interface Holder {
+  readonly network: IndexedNetwork;
+  /** Whether the home may have sent transactions. If not, the first build skips the transactions of the blocks. */
+  hasHistory?(): Promise<boolean>;
+}
+
 interface Reading extends ReadingOptions {
   /** Nested readings share this object. `own` is the own block that was expected when the catch-up began. */
   readonly shared: { isOver: boolean; own?: OwnBlock; caughtUp?: Promise<unknown>; waited?: Promise<void> | undefined };
@@ -91,7 +104,7 @@ interface OwnBlock {
 
 export class ChainIndex {
   readonly provider: ChainProvider;
-  readonly #held: { readonly network: IndexedNetwork };
+  readonly #held: Holder;
   readonly #clock: Clock;
   #path: string | null;
   readonly #chain: EventSource;
@@ -99,6 +112,7 @@ export class ChainIndex {
   readonly #readings = new AsyncLocalStorage<Reading | undefined>();
   readonly #listeners = new Set<(changes: ChainChanges) => void>();
   readonly #remembered = new Map<string, { readonly revision: number; readonly response: Promise<unknown> }>();
+  readonly #hashes = new TransactionHashes();
   readonly #mutex = createQueue();
   /** The catch-up that has not begun yet. Callers cannot share a running one, because it may have missed their block. */
   #next: Promise<BlockMark> | undefined;
@@ -114,13 +128,7 @@ export class ChainIndex {
    * @param held The index reads `held.network` at each use, because a running service can get a newer network file.
    * @param home The folder of the index's file. If it is null, the index is kept in memory.
    */
-  constructor(
-    provider: ChainProvider,
-    held: { readonly network: IndexedNetwork },
-    home: string | null,
-    clock = systemClock,
-    dependent?: ChainDependent,
-  ) {
+  constructor(provider: ChainProvider, held: Holder, home: string | null, clock = systemClock, dependent?: ChainDependent) {
     // Only a network's own chain can prove a loss.
     this.#dependent = provider.follower === null ? undefined : dependent;
     this.#clock = clock;
@@ -259,7 +267,34 @@ export class ChainIndex {
 
   async events(filter: EventFilter, page?: IndexPage): Promise<Found<IndexedEvent>> {
     const { items, total } = await this.read((tables) => tables.events(filter, page));
-    return { items: items.map(indexedEvent), total };
+    return { items: (await this.withTransactions(items)).map(indexedEvent), total };
+  }
+
+  /** Whether a pseudonym was ever enrolled. Asks the registry instead of waiting for the first build. */
+  async isEnrolled(pseudonym: Hex): Promise<boolean> {
+    const { contracts, chain } = this.network;
+    return (await createEthersChainReader(this.provider, contracts, chain.confirmations).entity(pseudonym)) !== null;
+  }
+
+  /** Adds the transaction hashes that the first build has skipped. A reader of old data does without them while the chain is away. */
+  async withTransactions<Event extends StoredEvent>(events: readonly Event[]): Promise<Event[]> {
+    const { follower } = this.provider;
+    const completed = events.map((event) =>
+      event.transactionHash === unreadTransaction ? { ...event, transactionHash: this.#hashes.known(event) ?? unreadTransaction } : event,
+    );
+    if (follower === null) return completed;
+    const fetchAll = async () => {
+      try {
+        for (const [place, event] of completed.entries())
+          if (event.transactionHash === unreadTransaction)
+            completed[place] = { ...event, transactionHash: await this.#hashes.fetch(follower, event) };
+      } catch (error) {
+        throw failureOf(error);
+      }
+    };
+    if (!this.#reading?.orOld) await fetchAll();
+    else if (this.#trouble === null) await whileOnline(fetchAll, undefined);
+    return completed;
   }
 
   /** Catches up as needed, and then looks into the tables. @throws AppError `CHAIN_UNREACHABLE` */
@@ -339,9 +374,16 @@ export class ChainIndex {
       const isFresh = trouble === null && checkedAtMs !== null && ageMs >= 0 && ageMs < freshMs && (block ?? 0) >= this.#own.number;
       Object.assign(shared, { own: this.#own, caughtUp: isFresh ? Promise.resolve() : this.catchUp(), waited: undefined });
     }
-    if (!orOld || this.#store.progress.checkedAtMs === null) return shared.caughtUp;
+    if (!orOld) return shared.caughtUp;
+    if (this.#store.progress.checkedAtMs === null) return reading.skipsBuild ? this.#waitForShortBuild(shared.caughtUp) : shared.caughtUp;
     shared.waited ??= this.#waitBriefly(shared.caughtUp);
     return shared.waited;
+  }
+
+  async #waitForShortBuild(caughtUp: Promise<unknown> | undefined): Promise<unknown> {
+    const ended = Promise.allSettled([caughtUp]);
+    while (!this.#building?.isLong) if ((await Promise.race([ended, delay(BUILD_POLL_MS, 'late')])) !== 'late') return caughtUp;
+    throw stillBuilding();
   }
 
   async #waitBriefly(caughtUp: Promise<unknown> | undefined): Promise<void> {
@@ -401,9 +443,10 @@ export class ChainIndex {
     const authorities = network.authorities?.contract;
     const addresses = [...contracts.keys(), ...(authorities ? [authorities] : [])];
     this.#building = new BuildProgress(isNew ? this.provider.firstBlock : first, head.number, this.#clock);
+    const skipsTransactions = isNew && this.#building.isLong && !(await this.#held.hasHistory?.());
     const accounts = new Set<Hex>();
     for (let from = first; store.progress.cursor?.hash !== head.hash; ) {
-      const { logs, end, parentHash } = await this.#chain.batch(addresses, from, head);
+      const { logs, end, parentHash } = await this.#chain.batch(addresses, from, head, skipsTransactions);
       if (store !== this.#store) break;
       // The chain can be replaced between two batches.
       if (parentHash !== undefined && parentHash !== (store.progress.cursor?.hash ?? parentHash)) throw new NodeBehind();
@@ -512,6 +555,14 @@ function nodeBehind(cause: unknown): AppError {
     },
     { cause },
   );
+}
+
+function stillBuilding(): AppError {
+  return new AppError('CHAIN_UNREACHABLE', {
+    what: "Vouchsafe is still reading the network's history.",
+    consequence: 'Requests and trades appear when it has finished.',
+    remedy: 'Leave Vouchsafe running. Meanwhile you can apply, import files and connect sources.',
+  });
 }
 
 function indexClosed(): AppError {

@@ -23,7 +23,7 @@ export function applyEvent(tables: IndexTables, event: StoredEvent): Subjects[] 
   if (event.event !== 'Closed') return [subjects];
   // An open offer has the deadline of its request.
   const open = tables.offers({ requestId, states: ['open'] }).items;
-  for (const offer of open) tables.putOffer({ ...offer, dueAt: BigInt(event.block.seconds) });
+  for (const offer of open) tables.updateOffer({ ...offer, dueAt: BigInt(event.block.seconds) });
   return [subjects, ...open];
 }
 
@@ -69,7 +69,7 @@ function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subje
     }
     case 'Bought': {
       const offer = earlier(tables.offer(event.args.offerId));
-      tables.putOffer({ ...offer, state: 'sold', dueAt: event.args.dueAt });
+      tables.updateOffer({ ...offer, state: 'sold', dueAt: event.args.dueAt });
       changeUse(offer.datasetId, () => ({ sold: true }));
       return offer;
     }
@@ -78,7 +78,7 @@ function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subje
       const { offerId, requestId, datasetId, owner, buyer, price } = offer;
       const { exclusiveUntil } = earlier(tables.request(requestId));
       const state = earlier(saleStates[Number(event.args.state)]);
-      tables.putOffer({ ...offer, state, dueAt: BigInt(atSeconds) });
+      tables.updateOffer({ ...offer, state, dueAt: BigInt(atSeconds) });
       const exclusive = exclusiveUntil !== 0n && { exclusiveUntil: state === 'paid' ? exclusiveUntil : 0n };
       changeUse(datasetId, ({ running }) => ({ running: running - 1, ...exclusive }));
       const paid = { version: 2, offerId, requestId, datasetId, atSeconds } as const;

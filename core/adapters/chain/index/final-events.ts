@@ -31,6 +31,7 @@ export type StoredEvent = {
       readonly args: ContractEvents[Contract][Name];
       readonly address: Hex;
       readonly block: BlockMark;
+      /** Can be {@link unreadTransaction}. */
       readonly transactionHash: Hex;
       /** See {@link positionOf}. */
       readonly position: number;
@@ -43,7 +44,7 @@ export type IndexedNetwork = Pick<Network, 'contracts' | 'markets' | 'authoritie
   readonly chain: Pick<Network['chain'], 'chainId' | 'confirmations'>;
 };
 
-interface FinalLog extends Pick<StoredEvent, 'address' | 'block' | 'transactionHash'> {
+export interface FinalLog extends Pick<StoredEvent, 'address' | 'block' | 'transactionHash'> {
   readonly topics: readonly Hex[];
   readonly data: Hex;
   readonly logIndex: number;
@@ -62,8 +63,11 @@ export interface EventSource {
   head(confirmations: number): Promise<Header>;
   hashAt(block: number): Promise<Hex | null>;
   /** Returns the wanted logs of a bounded number of blocks, in order. They start at `from`, and end at `head` at the latest. */
-  batch(addresses: readonly Hex[], from: number, head: BlockMark): Promise<Batch>;
+  batch(addresses: readonly Hex[], from: number, head: BlockMark, skipsTransactions?: boolean): Promise<Batch>;
 }
+
+/** Stands for the hash of a transaction whose block was read without its transactions. */
+export const unreadTransaction: Hex = '0x';
 
 /** The node lacks a block that it, or another node, has shown before. */
 export class NodeBehind extends Error {}

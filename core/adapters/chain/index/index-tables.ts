@@ -2,6 +2,7 @@
  * The tables of the index: the events, the state that follows from them, and the lookups.
  * The tables hold the events of all members alike, so they do not show whose home they are in.
  */
+
 import type { SQLInputValue } from 'node:sqlite';
 import type { Hex } from '../../../base/bytes.ts';
 import type {
@@ -20,13 +21,14 @@ import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import type { PaidPrices } from '../../../sharing/rates.ts';
 import type { TradePayment } from '../../../sharing/settlement.ts';
 import type { DatasetUse, SaleState } from '../../../sharing/trade/market.ts';
+import { Concerns, concernsSchema } from './concerns.ts';
 import { type BlockMark, positionOf, type StoredEvent } from './final-events.ts';
 import { IndexDamaged, IndexFile } from './index-file.ts';
 import { decodeRow, encodeRow, subjectOf } from './row-codec.ts';
 import { SharedTexts, sharedTextsSchema } from './shared-texts.ts';
 
 /** Raise this number after any change of the tables or of their content. */
-const FORMAT = 4;
+const FORMAT = 5;
 
 /**
  * `body` holds the whole item. The other columns serve lookups, and hold the keys of ids, accounts, names and amounts.
@@ -34,7 +36,7 @@ const FORMAT = 4;
  */
 const schema = `${sharedTextsSchema};
 CREATE TABLE event (seq INTEGER PRIMARY KEY, body BLOB) STRICT;
-CREATE TABLE concern (subject INT, name INT, seq INT, PRIMARY KEY (subject, name, seq)) STRICT, WITHOUT ROWID;
+${concernsSchema};
 CREATE TABLE request (seq INTEGER PRIMARY KEY, id INT UNIQUE, market INT, buyer INT, deadline INT, exclusive INT, body BLOB) STRICT;
 CREATE INDEX request_deadline ON request (deadline, market);
 CREATE INDEX request_buyer ON request (buyer, deadline, market);
@@ -47,6 +49,11 @@ CREATE INDEX offer_dataset ON offer (dataset, state);
 CREATE INDEX offer_owner ON offer (owner, state, request, period);
 CREATE INDEX offer_buyer ON offer (buyer, state);
 CREATE INDEX offer_state ON offer (lower(state));
+CREATE TABLE pair (owner INT, buyer INT, offers INT, PRIMARY KEY (owner, buyer)) STRICT, WITHOUT ROWID;
+CREATE TABLE paid (
+  request INT, day INT, payer INT, payee INT, wei INT, count INT, PRIMARY KEY (payee, request, day, wei)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX paid_payer ON paid (payer);
 CREATE TABLE payment (seq INTEGER PRIMARY KEY, payer INT, payee INT, kind TEXT, seconds INT, wei INT, body BLOB) STRICT;
 CREATE INDEX payment_payer ON payment (payer, seconds, kind, wei);
 CREATE INDEX payment_payee ON payment (payee, seconds, kind, wei);
@@ -104,20 +111,20 @@ interface Items {
 /** A condition in SQL, and the value of each `?` in it. A condition without a value is left out. */
 type Condition = readonly [sql: string, value: SQLInputValue | readonly (string | number)[] | undefined];
 const DAY_SECONDS = 86_400;
-const KEPT_MAX = 256;
+const ALL_TIME = [0, Number.MAX_SAFE_INTEGER] as const;
 const among = 'IN (SELECT value FROM json_each(?))';
 
 export class IndexTables {
   readonly file: IndexFile;
   readonly #texts: SharedTexts;
-  /** Recent results of `#positionsOf`, and their subjects. Finding a member's events takes longer with every trade. */
-  readonly #kept = { positions: new Map<string, readonly number[]>(), subjects: new Set<Hex>() };
+  readonly #concerns: Concerns;
   /** The subjects of {@link revisionOf}. */
   readonly #revisions = new Map<Hex, number>();
 
   constructor(path: string | null) {
     this.file = new IndexFile(path, FORMAT, schema);
     this.#texts = new SharedTexts(this.file);
+    this.#concerns = new Concerns(this.file);
   }
 
   inTransaction<Result>(work: () => Result): Result {
@@ -125,6 +132,7 @@ export class IndexTables {
       return this.file.inTransaction(work);
     } catch (error) {
       this.#texts.clearCache(); // it has keys that were rolled back
+      this.#concerns.clearCounts();
       throw error;
     }
   }
@@ -172,6 +180,13 @@ export class IndexTables {
       }
   }
 
+  /** Returns the period of each paid offer of one owner under a request, in ascending order. Reads no offer's body. */
+  paidPeriods(owner: Hex, requestId: Hex): (number | null)[] {
+    const sql = `SELECT json_group_array(period) AS periods FROM offer INDEXED BY offer_owner
+      WHERE owner = ? AND state = 'paid' AND request = ?`;
+    return JSON.parse(this.file.rows(sql, this.#key(owner), this.#key(requestId))[0]?.periods as string);
+  }
+
   /** Returns the number and the sum of the prices that an account has received (`to`) or paid (`from`). */
   prices(side: 'to' | 'from', account: Hex, within?: readonly [sinceSeconds: number, beforeSeconds: number]): PriceTotal {
     if (within === undefined) return this.item('prices', account, side) ?? { count: 0, wei: 0n };
@@ -183,7 +198,47 @@ export class IndexTables {
   }
 
   /** Counts the same prices for each day in UTC. SQLite's integers are too small for a sum of wei. */
-  dailyPrices(side: 'to' | 'from', account: Hex, within: readonly [number, number] = [0, Number.MAX_SAFE_INTEGER]): PaidPrices[] {
+  dailyPrices(side: 'to' | 'from', account: Hex, [since, before]: readonly [number, number] = ALL_TIME): PaidPrices[] {
+    const sinceSeconds = Math.min(before, Math.ceil(since / DAY_SECONDS) * DAY_SECONDS);
+    const beforeSeconds = Math.max(sinceSeconds, before - (before % DAY_SECONDS));
+    const wholeDays = this.dailyPayments({ [side]: [subjectOf(account)], kind: 'price', sinceSeconds, beforeSeconds });
+    return [
+      ...this.#countedPrices(side, account, [since, sinceSeconds]),
+      ...wholeDays.map(({ wei, atSeconds, count = 1 }) => ({ wei, atSeconds, count })),
+      ...this.#countedPrices(side, account, [beforeSeconds, before]),
+    ];
+  }
+
+  /** Counts an account's prices for each request and each day in UTC. */
+  pricesByRequest(side: 'to' | 'from', account: Hex): (PaidPrices & { readonly requestId: Hex })[] {
+    const sql = `SELECT request, day, wei, count FROM paid WHERE ${side === 'to' ? 'payee' : 'payer'} = ?`;
+    return this.file.rows(sql, this.#key(account)).map(({ request, day, wei, count }) => ({
+      requestId: this.#texts.get(Number(request)) as Hex,
+      atSeconds: Number(day),
+      wei: BigInt(this.#texts.get(Number(wei))),
+      count: Number(count),
+    }));
+  }
+
+  /** Returns an account's newest paid offers, without passing its older ones. */
+  newestPaid(side: 'to' | 'from', account: Hex, limit: number, within: readonly [number, number] = ALL_TIME): IndexedOffer[] {
+    const sql = `SELECT body FROM payment WHERE ${side === 'to' ? 'payee' : 'payer'} = ? AND kind = 'price' AND seconds >= ? AND seconds < ?
+      ORDER BY seconds DESC, seq DESC LIMIT ?`;
+    const payments = this.#bodies<IndexedPayment>(sql, this.#key(account), ...within, Number.isFinite(limit) ? limit : -1);
+    return payments.flatMap(({ offerId }) => this.offer(offerId) ?? []);
+  }
+
+  /** Counts the offers between each owner and buyer, if one of them is among `parties`. */
+  tradingPairs(parties: readonly Hex[]): { owner: Hex; buyer: Hex; offers: number }[] {
+    const { where, values } = whereOf(this.#offerConditions({ parties }));
+    return this.file.rows(`SELECT owner, buyer, offers FROM pair WHERE ${where}`, ...values).map(({ owner, buyer, offers }) => ({
+      owner: this.#texts.get(Number(owner)) as Hex,
+      buyer: this.#texts.get(Number(buyer)) as Hex,
+      offers: Number(offers),
+    }));
+  }
+
+  #countedPrices(side: 'to' | 'from', account: Hex, within: readonly [number, number]): PaidPrices[] {
     const sql = `SELECT wei, MIN(seconds) AS atSeconds, COUNT(*) AS count FROM payment
       WHERE ${side === 'to' ? 'payee' : 'payer'} = ? AND kind = 'price' AND seconds >= ? AND seconds < ? GROUP BY seconds / 86400, wei`;
     const rows = this.file.rows(sql, this.#key(account), ...within) as { wei: number; atSeconds: number; count: number }[];
@@ -201,9 +256,13 @@ export class IndexTables {
   }
 
   events(filter: EventFilter, { offset = 0, limit = Number.POSITIVE_INFINITY }: IndexPage = {}): Found<StoredEvent> {
-    const positions = this.#positionsOf(filter);
+    const names = this.#keys(filter.names);
+    const except = this.#keys(filter.except);
+    const hasName = (name: number) => (names?.includes(name) ?? true) && !except?.includes(name);
+    const subjects = filter.about.map((subject) => this.#key(subject));
+    const { positions, total } = this.#concerns.newest({ subjects, hasName }, offset + limit);
     const sql = `SELECT body FROM event WHERE seq ${among} ORDER BY seq DESC`;
-    return { items: this.#bodies(sql, JSON.stringify(positions.slice(offset, offset + limit))), total: positions.length };
+    return { items: this.#bodies(sql, JSON.stringify(positions.slice(offset))), total };
   }
 
   /** Returns the events of one name that concern `subject`, oldest first. */
@@ -263,13 +322,20 @@ export class IndexTables {
   }
 
   /** A stored offer keeps its position. */
-  putOffer(offer: IndexedOffer, position: number | null = null): void {
+  putOffer(offer: IndexedOffer, position: number): void {
     const { offerId, market, requestId, datasetId, owner, buyer, state } = offer;
     const sql = `INSERT INTO offer VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       ON CONFLICT (id) DO UPDATE SET state = excluded.state, period = excluded.period, body = excluded.body`;
     const keys = this.#added(subjectOf(offerId), market, requestId, datasetId, owner, buyer);
     const period = deliveryIn(offer.words)?.period ?? null;
+    if (this.offer(offerId) === undefined)
+      this.file.rows('INSERT INTO pair VALUES (?, ?, 1) ON CONFLICT DO UPDATE SET offers = offers + 1', ...this.#added(owner, buyer));
     this.file.rows(sql, position, ...keys, state, period, this.#encoded(offer));
+  }
+
+  /** Stores a new state or deadline. */
+  updateOffer(offer: IndexedOffer): void {
+    this.file.rows('UPDATE offer SET state = ?, body = ? WHERE id = ?', offer.state, this.#encoded(offer), this.#key(offer.offerId));
   }
 
   addPayment(payment: IndexedPayment, position: number): void {
@@ -284,6 +350,8 @@ export class IndexTables {
     this.file.rows('INSERT OR REPLACE INTO daily VALUES (?, ?, ?, ?, ?, ?)', ...columnsAt(day), this.#encoded(daily));
 
     if (kind !== 'price') return;
+    const counting = 'INSERT INTO paid VALUES (?, ?, ?, ?, ?, 1) ON CONFLICT DO UPDATE SET count = count + 1';
+    this.file.rows(counting, this.#texts.add(payment.requestId), day, ...this.#added(from, to, String(wei)));
     for (const side of ['to', 'from'] as const) {
       const total = this.prices(side, payment[side]);
       this.putItem('prices', payment[side], { count: total.count + 1, wei: total.wei + wei }, side);
@@ -297,21 +365,21 @@ export class IndexTables {
   addConcern(subject: Hex | bigint, { event, position }: StoredEvent): void {
     const id = subjectOf(subject);
     this.#noteChange(id);
-    this.file.rows('INSERT OR IGNORE INTO concern VALUES (?, ?, ?)', ...this.#added(id, event), position);
+    this.#concerns.add(this.#texts.add(id), this.#texts.add(event), position);
   }
 
   /** Records that the events of one name that concern `subject` also concern `other`. */
   shareConcern(subject: Hex, name: string, other: Hex): void {
     this.#noteChange(other);
-    const sql = 'INSERT OR IGNORE INTO concern SELECT ?, name, seq FROM concern WHERE subject = ? AND name = ?';
-    this.file.rows(sql, ...this.#added(other, subject, name));
+    const nameKey = this.#texts.add(name);
+    for (const position of this.#concerns.named(this.#key(subject), nameKey)) this.#concerns.add(this.#texts.add(other), nameKey, position);
   }
 
   /** Deletes the events above a block, and all state. Yields the remaining events, oldest first. */
   *cutAt(block: number): Generator<StoredEvent> {
-    this.#forget();
+    this.#concerns.clearCounts();
     this.file.rows('DELETE FROM event WHERE seq >= ?', positionOf(block + 1));
-    for (const table of ['concern', 'request', 'offer', 'payment', 'daily', 'item']) this.file.rows(`DELETE FROM ${table}`);
+    for (const table of ['concern', 'request', 'offer', 'payment', 'daily', 'pair', 'paid', 'item']) this.file.rows(`DELETE FROM ${table}`);
     const after = (position: number) => this.#bodies<StoredEvent>('SELECT body FROM event WHERE seq > ? ORDER BY seq LIMIT 1', position)[0];
     for (let event = after(-1); event !== undefined; event = after(event.position)) yield event;
   }
@@ -362,33 +430,8 @@ export class IndexTables {
     ];
   }
 
-  /** Returns the positions of the matching events, newest first. */
-  #positionsOf({ about, names, except }: EventFilter): readonly number[] {
-    const subjects = about.map(subjectOf);
-    const key = JSON.stringify([subjects, names, except]);
-    const known = this.#kept.positions.get(key);
-    if (known !== undefined) return known;
-    const { where, values } = whereOf([
-      [`subject ${among}`, this.#keys(subjects)],
-      [`name ${among}`, this.#keys(names)],
-      [`name NOT ${among}`, this.#keys(except)],
-    ]);
-    const rows = this.file.rows(`SELECT DISTINCT +seq AS position FROM concern WHERE ${where} ORDER BY position DESC`, ...values);
-    const positions = rows.map(({ position }) => Number(position));
-    if (this.#kept.positions.size >= KEPT_MAX) this.#forget();
-    this.#kept.positions.set(key, positions);
-    for (const subject of subjects) this.#kept.subjects.add(subject);
-    return positions;
-  }
-
   #noteChange(subject: Hex): void {
-    if (this.#kept.subjects.has(subject)) this.#forget();
     if (this.#revisions.has(subject)) this.#revisions.set(subject, this.revisionOf(subject) + 1);
-  }
-
-  #forget(): void {
-    this.#kept.positions.clear();
-    this.#kept.subjects.clear();
   }
 
   /** Finds the positions of the matching rows, and reads only one page of them. */

@@ -64,8 +64,10 @@ function indexedTrade(index: ChainIndex, markets: () => Hex[]): TradeReader {
     },
     blockSeconds: () => index.read((_, cursor) => BigInt(cursor.seconds)),
     timeSeconds: () => index.timeSeconds(),
-    timeline: ({ offerId, requestId, datasetId }) =>
-      index.read((tables) => tables.timeline('tradeMarket', { offerId, requestId, datasetId }).map(timelineEntry)),
+    async timeline({ offerId, requestId, datasetId }) {
+      const events = await index.read((tables) => tables.timeline('tradeMarket', { offerId, requestId, datasetId }));
+      return (await index.withTransactions(events)).map(timelineEntry);
+    },
   };
 }
 

@@ -46,14 +46,15 @@ export function encodeRow(row: unknown, texts: SharedTexts): Uint8Array {
     else if (typeof value === 'number') writeHead(tags.number, value);
     else if (typeof value === 'bigint' && field === 'offerId') writeHead(tags.offerId, texts.add(subjectOf(value)));
     else if (typeof value === 'bigint') writeDigits(tags.bigint, value.toString(16));
-    else if (/hash$/i.test(field) && isHex(value)) writeDigits(tags.hash, value.slice(2));
+    else if ((field === 'hash' || field.endsWith('Hash')) && isHex(value)) writeDigits(tags.hash, value.slice(2));
     else if (typeof value === 'string') writeHead(tags.text, texts.add(value));
     else if (Array.isArray(value)) {
       writeHead(tags.list, value.length);
       for (const item of value) write(item);
     } else {
-      writeHead(tags.object, texts.add(Object.keys(value as object).join()));
-      for (const [name, item] of Object.entries(value as object)) write(item, name);
+      const names = Object.keys(value as object);
+      writeHead(tags.object, texts.addFields(names));
+      for (const name of names) write((value as Record<string, unknown>)[name], name);
     }
   }
 
@@ -88,11 +89,10 @@ export function decodeRow(stored: unknown, texts: SharedTexts): unknown {
     if (tag === tags.bigint) return BigInt(readHex(number));
     if (tag === tags.hash) return readHex(number);
     if (tag === tags.list) return Array.from({ length: number }, read);
-    const text = texts.get(number);
-    if (tag === tags.text) return text;
-    if (tag === tags.offerId) return BigInt(text);
+    if (tag === tags.text) return texts.get(number);
+    if (tag === tags.offerId) return BigInt(texts.get(number));
     const object: Record<string, unknown> = {};
-    for (const name of text === '' ? [] : text.split(',')) object[name] = read();
+    for (const name of texts.fields(number)) object[name] = read();
     return object;
   }
 

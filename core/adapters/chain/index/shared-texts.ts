@@ -30,6 +30,8 @@ export class SharedTexts {
   readonly #file: IndexFile;
   readonly #keys = new Map<string, number>();
   readonly #texts = new Map<number, string>();
+  /** There are few lists of field names. Joining and splitting them for each row would be slow. */
+  readonly #fields = new Map<number, readonly string[]>();
   #cachedCharacters = 0;
 
   constructor(file: IndexFile) {
@@ -68,7 +70,23 @@ export class SharedTexts {
     return text;
   }
 
+  /** Like {@link add}, for the field names of an object. */
+  addFields(names: readonly string[]): number {
+    for (const [key, known] of this.#fields)
+      if (known.length === names.length && known.every((name, place) => name === names[place])) return key;
+    const key = this.add(names.join());
+    this.#fields.set(key, names);
+    return key;
+  }
+
+  fields(key: number): readonly string[] {
+    const names = this.#fields.get(key) ?? this.get(key).split(',').filter(Boolean);
+    this.#fields.set(key, names);
+    return names;
+  }
+
   clearCache(): void {
+    this.#fields.clear();
     this.#keys.clear();
     this.#texts.clear();
     this.#cachedCharacters = 0;

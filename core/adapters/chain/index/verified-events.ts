@@ -1,11 +1,21 @@
 /** Takes the events of a network's own chain from all receipts of every verified block, so no node can omit one. */
 
-import { type Hex, toHex } from '../../../base/bytes.ts';
-import type { Anchor, LinkedBlock } from '../../../ledger/chain-verifier.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { Anchor, HashedHeader, LinkedBlock } from '../../../ledger/chain-verifier.ts';
+import { numberedLogs } from '../../../ledger/final-blocks.ts';
 import { logsOf } from '../../../ledger/linked-block.ts';
 import { matchesLog } from '../../../ledger/log-filter.ts';
+import type { Log } from '../../../ledger/receipt.ts';
 import type { Follower } from '../verified/follower.ts';
-import { type Batch, type BlockMark, type EventSource, indexedTopics, NodeBehind } from './final-events.ts';
+import {
+  type Batch,
+  type BlockMark,
+  type EventSource,
+  type FinalLog,
+  indexedTopics,
+  NodeBehind,
+  unreadTransaction,
+} from './final-events.ts';
 
 export class VerifiedEvents implements EventSource {
   readonly #follower: Follower;
@@ -22,25 +32,27 @@ export class VerifiedEvents implements EventSource {
     return this.#follower.hashAt(block);
   }
 
-  async batch(addresses: readonly Hex[], from: number, head: BlockMark): Promise<Batch> {
+  async batch(addresses: readonly Hex[], from: number, head: BlockMark, skipsTransactions = false): Promise<Batch> {
     // The genesis block has no events.
     const first = Math.max(1, from);
     if (first > head.number) return { logs: [], end: head };
-    const blocks = await this.#follower.blocks(first, head.number);
-    const end = markOf(blocks.at(-1) as LinkedBlock);
+    const { earlier, blocks } = skipsTransactions
+      ? await this.#follower.receipts(first, head.number)
+      : { earlier: [], blocks: await this.#follower.blocks(first, head.number) };
+    const last = blocks.at(-1) as LinkedBlock;
+    const end = markOf(last.hash, last.block);
     if (end.number === head.number && end.hash !== head.hash) throw new NodeBehind();
     const { keccak256 } = await this.#follower.verifier();
     const filter = { addresses, topics: [indexedTopics()] };
-    const logs = blocks.flatMap((linked) =>
-      logsOf(linked, keccak256, (log) => matchesLog(filter, log)).map(({ log, transactionHash, logIndex }) => ({
-        ...log,
-        data: toHex(log.data),
-        block: markOf(linked),
-        transactionHash,
-        logIndex,
-      })),
-    );
-    return { logs, end, parentHash: (blocks[0] as LinkedBlock).block.header.parentHash };
+    const isWanted = (log: Log) => matchesLog(filter, log);
+    const logs: FinalLog[] = [];
+    for (const linked of earlier)
+      for (const { log, logIndex } of numberedLogs(linked.receipts))
+        if (isWanted(log)) logs.push(finalLog(log, markOf(linked.hash, linked), logIndex, unreadTransaction));
+    for (const linked of blocks)
+      for (const { log, logIndex, transactionHash } of logsOf(linked, keccak256, isWanted))
+        logs.push(finalLog(log, markOf(linked.hash, linked.block), logIndex, transactionHash));
+    return { logs, end, parentHash: (earlier[0] ?? (blocks[0] as LinkedBlock).block).header.parentHash };
   }
 }
 
@@ -48,6 +60,10 @@ export function markOfAnchor({ height, hash, timestampSeconds }: Anchor): BlockM
   return { number: height, hash, seconds: timestampSeconds };
 }
 
-function markOf({ hash, block: { header } }: LinkedBlock): BlockMark {
+function finalLog({ address, topics, data }: Log, block: BlockMark, logIndex: number, transactionHash: Hex): FinalLog {
+  return { address, topics, data: `0x${Buffer.from(data).toString('hex')}`, block, logIndex, transactionHash };
+}
+
+function markOf(hash: Hex, { header }: Pick<HashedHeader, 'header'>): BlockMark {
   return { number: header.height, hash, seconds: header.timestampSeconds };
 }

@@ -13,7 +13,7 @@ import type { NodeLink } from '../node-link.ts';
 import { AnchorMissing, behind, forked, isBehind, noUsableNode } from './failures.ts';
 import { Heads } from './heads.ts';
 import { claimedBlock } from './hints.ts';
-import { findTransaction, linkDown, readBlocks, type TransactionPlace } from './history.ts';
+import { findTransaction, type LinkedBatch, linkDown, readBlocks, readReceipts, type TransactionPlace } from './history.ts';
 import { KnownChain, MARK_EVERY } from './known-chain.ts';
 import { makeNewBlock } from './new-block.ts';
 import { type BlockNode, Nodes, type Outcome, type Search, type Transport } from './nodes.ts';
@@ -106,6 +106,12 @@ export class Follower {
   async blocks(from: number, to: number): Promise<LinkedBlock[]> {
     await this.#markDownTo(from);
     return this.#ask((node, heads) => readBlocks(heads, node, from, to));
+  }
+
+  /** Like {@link blocks}, for a reader that needs no transactions. */
+  async receipts(from: number, to: number): Promise<LinkedBatch> {
+    await this.#markDownTo(from);
+    return this.#ask((node, heads) => readReceipts(heads, node, from, to));
   }
 
   /** Returns null above the head. */

@@ -1,10 +1,12 @@
 /** Reads blocks at or below the anchor from one node (R2, R3), and finds transactions in them (R5). */
+
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { encodeBlock } from '../../../ledger/block.ts';
-import { type BlockId, type LinkedBlock, VerificationError } from '../../../ledger/chain-verifier.ts';
+import { type BlockId, type LinkedBlock, type LinkedReceipts, requirePlace, VerificationError } from '../../../ledger/chain-verifier.ts';
 import { headersBelow } from '../../../ledger/chain-walk.ts';
 import { epochAfter } from '../../../ledger/system-transactions.ts';
+import type { ReceiptBatch } from '../block-client.ts';
 import { behind } from './failures.ts';
 import type { Heads } from './heads.ts';
 import { claimedBlock, falseReceipt, positionIn, receiptHeight } from './hints.ts';
@@ -16,11 +18,15 @@ export interface TransactionPlace {
   readonly index: number;
 }
 
-const idOf = ({ hash, block }: LinkedBlock): BlockId => ({ height: block.header.height, hash });
+/** Consecutive blocks. The `earlier` ones come first, and lack their transactions. */
+export interface LinkedBatch {
+  readonly earlier: LinkedReceipts[];
+  readonly blocks: LinkedBlock[];
+}
 
 /** Returns the first blocks of a range, at least one. */
 export async function readBlocks(heads: Heads, node: BlockNode, from: number, to: number): Promise<LinkedBlock[]> {
-  const { chain, verifier } = heads;
+  const { chain } = heads;
   const cached = from === to ? chain.cachedBlock(from) : undefined;
   if (cached !== undefined) return [cached];
   const mark = chain.markFrom(from);
@@ -30,7 +36,24 @@ export async function readBlocks(heads: Heads, node: BlockNode, from: number, to
   const end = Math.min(to, mark.height);
   const batch = from > end ? null : await node.client.blocks(from, end);
   if (batch === null) throw behind(from - 1, chain.anchor);
-  const blocks = verifier.linked(from, batch.blocks);
+  return (await verified(heads, node, from, { ...batch, earlier: [] })).blocks;
+}
+
+/** Returns the first blocks of a range, with as few transactions as the node allows. */
+export async function readReceipts(heads: Heads, node: BlockNode, from: number, to: number): Promise<LinkedBatch> {
+  const end = Math.min(to, heads.chain.markFrom(from).height);
+  const batch = from > end ? null : await node.client.receipts(from, end);
+  if (batch === null) throw behind(from - 1, heads.chain.anchor);
+  return verified(heads, node, from, batch);
+}
+
+async function verified(heads: Heads, node: BlockNode, from: number, batch: ReceiptBatch): Promise<LinkedBatch> {
+  const { chain, verifier } = heads;
+  const earlier = verifier.linkedReceipts(from, batch.earlier);
+  const blocks = verifier.linked(from + earlier.length, batch.blocks);
+  const firstWhole = (blocks[0] as LinkedBlock).block;
+  requirePlace(firstWhole.header, from + earlier.length, earlier.at(-1)?.hash);
+  const ids = [...earlier, ...blocks].map(({ hash }, place): BlockId => ({ height: from + place, hash }));
   const last = blocks.at(-1) as LinkedBlock;
   const { header } = last.block;
   const { epoch } = chain.anchor;
@@ -40,14 +63,14 @@ export async function readBlocks(heads: Heads, node: BlockNode, from: number, to
       throw new VerificationError(say`block ${header.height} is not part of the verified chain`);
   } else if (chain.hashAt(header.height) !== last.hash) {
     verifier.certify(epoch, header, batch.certificate);
-    const parent = { height: from - 1, hash: (blocks[0] as LinkedBlock).block.header.parentHash };
-    const isConflict = epochAfter(last.block) !== null || [parent, ...blocks.map(idOf)].some((id) => chain.contradicts(id));
+    const parent = { height: from - 1, hash: (earlier[0] ?? firstWhole).header.parentHash };
+    const isConflict = epochAfter(last.block) !== null || [parent, ...ids].some((id) => chain.contradicts(id));
     if (isConflict)
       await heads.refuse({ node, certified: { block: encodeBlock(last.block), certificate: batch.certificate } }, header.height);
   }
-  for (const linked of blocks) chain.remember(idOf(linked));
+  for (const id of ids) chain.remember(id);
   chain.cache(last);
-  return blocks;
+  return { earlier, blocks };
 }
 
 /** Learns the hashes from the next mark down to `height`. The certificates of an ended epoch prove nothing. */

@@ -3,7 +3,10 @@ import { expect, test } from 'vitest';
 import { abiOf } from '../../../../../core/adapters/chain/contract-artifacts.ts';
 import { decodeEvent } from '../../../../../core/adapters/chain/contract-calls.ts';
 
-function sample(type: string, name: string) {
+function sample(type: string, name: string): unknown {
+  if (type === 'string') return `\ufeff${name} in °C 🌡`.repeat(5);
+  const length = Number(/\[(\d+)]$/.exec(type)?.[1]);
+  if (length > 0) return Array.from({ length }, (_, place) => sample('uint256', name + place));
   if (type === 'bytes32') return id(name);
   return type === 'address' ? id(name).slice(0, 42) : BigInt.asUintN(Number(type.slice(4)), BigInt(id(name)));
 }
@@ -13,7 +16,7 @@ test.each(['entityRegistry', 'dataRecords', 'sharingMarket', 'tradeMarket'] as c
   (contract) => {
     expect.hasAssertions();
     abiOf(contract).forEachEvent((event) => {
-      if (!event.inputs.every(({ type }) => /^(bytes32|address|uint\d+)$/.test(type))) return;
+      if (!event.inputs.every(({ type }) => /^(bytes32|address|string|uint\d+|uint256\[\d+])$/.test(type))) return;
       const args = Object.fromEntries(event.inputs.map(({ name, type }) => [name, sample(type, name)]));
       const log = abiOf(contract).encodeEventLog(event, Object.values(args));
       expect(decodeEvent(contract, log)).toEqual({ event: event.name, args });

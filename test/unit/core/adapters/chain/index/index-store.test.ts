@@ -73,3 +73,36 @@ it('decodes any row as it was', () => {
     }),
   );
 });
+
+it('pages and counts the events of several accounts while new ones arrive', () => {
+  const growing = IndexStore.open(null, feedNetwork);
+  const about = [feedOwner, ...tables.tradingPairs([feedOwner]).map(({ buyer }) => buyer)];
+  for (const event of events.slice(0, 30)) {
+    growing.append([event], event.block, feedNetwork);
+    for (const filter of [{ about }, { about: about.slice(1) }, { about, except: ['Bought'] }, { about, names: ['Offered'] }]) {
+      const { items } = growing.tables.events(filter);
+      expect(growing.tables.events(filter, { offset: 1, limit: 2 })).toEqual({ items: items.slice(1, 3), total: items.length });
+    }
+  }
+  expect(growing.tables.events({ about }).items.reverse()).toEqual(events.slice(0, 30));
+});
+
+it('sums and pages the prices of any span like the single payments', () => {
+  const seconds = fc.integer({ min: -800, max: 30 }).map((hours) => cursor.seconds + 3600 * hours);
+  const isRight = (sinceSeconds: number, beforeSeconds: number) => {
+    const within = [sinceSeconds, beforeSeconds] as const;
+    const { items, total } = tables.payments({ to: [feedOwner], sinceSeconds, beforeSeconds }, { limit: 2 });
+    expect(tables.prices('to', feedOwner, within)).toEqual({ count: total, wei: BigInt(total) * 10n ** 17n });
+    expect(tables.newestPaid('to', feedOwner, 2, within)).toMatchObject(items.map(({ offerId }) => ({ offerId })));
+  };
+  fc.assert(fc.property(seconds, seconds, isRight), { seed: 1 });
+});
+
+it('counts offers by partner and prices by request, also after the chain went back', () => {
+  const other = IndexStore.open(null, feedNetwork);
+  other.append(events.slice(0, 13), cursor, feedNetwork);
+  other.rewind((events[8] as StoredEvent).block);
+  expect(other.tables.tradingPairs([feedOwner])).toMatchObject([{ owner: feedOwner, offers: 2 }]);
+  expect(other.tables.pricesByRequest('to', feedOwner)).toMatchObject([{ count: 2, wei: 10n ** 17n }]);
+  expect(other.tables.pricesByRequest('from', feedOwner)).toEqual([]);
+});
