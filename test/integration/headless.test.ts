@@ -4,8 +4,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { descendants } from '../bench/trade/meter.ts';
 import { hasSandbox } from '../kit/sandbox.ts';
+import { sourceScene } from '../kit/source-scene.ts';
 
 const project = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -46,6 +48,23 @@ describe('the app without windows', () => {
     expect(errors).toContain('HOME_NOT_A_SERVICE');
     expect(output).toBe('');
     expect(code).toBe(1);
+  });
+
+  test('runs a source, which on Linux is a single process', async () => {
+    const scene = await sourceScene();
+    // With these, this process starts its children as the app's main process does.
+    Object.assign(process, { type: 'browser', defaultApp: true });
+    vi.stubEnv('ELECTRON_RUN_AS_NODE', undefined);
+    vi.stubEnv('XDG_CONFIG_HOME', join(folder, 'config'));
+    onTestFinished(async () => {
+      Object.assign(process, { type: undefined, defaultApp: undefined });
+      vi.unstubAllEnvs();
+      await scene.close();
+    });
+    const { write } = await scene.listener('plant');
+    expect((await write('oven heat=7 1700000000')).status).toBe(204);
+    expect(await scene.read('plant', 'oven.heat')).toEqual([[1_700_000_000_000, '7']]);
+    if (process.platform === 'linux') expect(descendants(String(process.pid))).toHaveLength(1);
   });
 
   test('creates a network, runs one of its validators, and stops on a signal', async () => {

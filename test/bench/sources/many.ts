@@ -1,47 +1,68 @@
 /** Measures the memory of the sources' processes when each machine has a source of its own. Needs Linux's /proc. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { begin, serve } from '../../kit/command-line.ts';
 import { setTimeout as delay } from 'node:timers/promises';
 import { HOUR_MS, hourOfLines } from '../../kit/feed-scene.ts';
 import { sendLines } from '../../kit/line-protocol.ts';
 import { startOpcuaServer } from '../../kit/opcua-server.ts';
-import { type SourceScene, sourceScene } from '../../kit/source-scene.ts';
+import { admit, type Member, typist } from '../../kit/typing-member.ts';
 import { freePortsInARow } from '../../kit/story-network.ts';
 import { usageOf } from '../feeds/usage.ts';
 import { figure } from '../figures.ts';
 
 /** In this time, a process returns the memory that its start has needed. */
 const REST_MS = 45_000;
+const SERVICES = 17;
+const lock = { passphrase: 'the passphrase of a benchmark' };
 
+/** The sources run under `vouchsafe run`, because only the bundled command line starts them from their bundle. */
 export async function manySources(): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-sources-'));
+  const network = join(folder, 'net');
+  try {
+    await typist(lock)('network', 'create', '--home', network, '--first-port', '0');
+    const services = await serve(['network', 'start', '--home', network], SERVICES, lock);
+    await measureKinds(network).finally(() => services.stop());
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+async function measureKinds(network: string): Promise<void> {
   const lastHourMs = (Math.floor(Date.now() / HOUR_MS) - 1) * HOUR_MS;
-  await measure(50, 'with the write API', async (scene, name) => {
+  await measure(network, 50, 'with the write API', async ({ types }, name) => {
     const port = await freePortsInARow(1);
-    const { token } = await scene.call('source.add', { name, url: `influx://127.0.0.1:${port}` });
-    await sendLines({ port, token: token ?? '' }, hourOfLines(lastHourMs, 1));
+    const { token } = await types('source', 'add', name, `influx://127.0.0.1:${port}`);
+    await sendLines({ port, token }, hourOfLines(lastHourMs, 1));
   });
   const server = await startOpcuaServer();
   try {
-    const picks = [server.add('Press/Heat', { value: 0 }).id];
-    await measure(8, 'for OPC UA', (scene, name) =>
-      scene.call('source.add', { name, url: server.address, access: { fingerprint: server.fingerprint }, picks }),
+    const { id } = server.add('Press/Heat', { value: 0 });
+    await measure(network, 8, 'for OPC UA', ({ types }, name) =>
+      types('source', 'add', name, server.address, '--fingerprint', server.fingerprint, '--pick', id, '--no-test'),
     );
   } finally {
     await server.stop();
   }
 }
 
-async function measure(count: number, kind: string, add: (scene: SourceScene, name: string) => Promise<unknown>): Promise<void> {
-  const scene = await sourceScene();
+async function measure(network: string, count: number, kind: string, add: (owner: Member, name: string) => Promise<unknown>): Promise<void> {
+  const owner = await admit(network, lock, `owner-${count}`, lock);
+  const program = begin(['run', '--home', owner.home], lock);
   try {
-    for (let machine = 0; machine < count; machine++) await add(scene, `m${machine}`);
-    await scene.until(async () => (await scene.call('source.list', {})).every(({ readings }) => readings > 0));
+    await program.says('ready: ');
+    for (let machine = 0; machine < count; machine++) await add(owner, `m${machine}`);
+    while ((await owner.types('source', 'list')).some(({ readings }: { readings: number }) => readings === 0)) await delay(1000);
     await delay(REST_MS);
-    const children = usageOf(process).megabytes.slice(1);
+    const children = usageOf(program).megabytes.slice(1);
     const megabytes = children.reduce((sum, each) => sum + each);
     const what = `Memory of ${count} separate sources ${kind}, at rest`;
     const result = `${megabytes} MB, or ${Math.round(megabytes / count)} MB each`;
     process.stdout.write(`${what}: ${result}\n`);
     figure(what, result);
   } finally {
-    await scene.close();
+    await program.end('SIGTERM');
   }
 }
