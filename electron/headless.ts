@@ -78,7 +78,9 @@ function loadCommandLine(): Promise<typeof import('../core/cli/command-line.ts')
 }
 
 function loadSource(): Promise<unknown> {
-  return app.isPackaged ? import(new URL('cli/source-process.js', import.meta.url).href) : import('../core/adapters/sources/source-process.ts');
+  return app.isPackaged
+    ? import(new URL('cli/source-process.js', import.meta.url).href)
+    : import('../core/adapters/sources/source-process.ts');
 }
 
 /** Returns whether an argument is meant for Chromium instead of the command. No command has an option with one of these names. */

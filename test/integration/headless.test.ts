@@ -50,7 +50,7 @@ describe('the app without windows', () => {
     expect(code).toBe(1);
   });
 
-  test('runs a source, which on Linux is a single process', async () => {
+  test('runs a source as a single process', async () => {
     const scene = await sourceScene();
     // With these, this process starts its children as the app's main process does.
     Object.assign(process, { type: 'browser', defaultApp: true });
@@ -64,7 +64,7 @@ describe('the app without windows', () => {
     const { write } = await scene.listener('plant');
     expect((await write('oven heat=7 1700000000')).status).toBe(204);
     expect(await scene.read('plant', 'oven.heat')).toEqual([[1_700_000_000_000, '7']]);
-    if (process.platform === 'linux') expect(descendants(String(process.pid))).toHaveLength(1);
+    expect(descendants(String(process.pid))).toHaveLength(1);
   });
 
   test('creates a network, runs one of its validators, and stops on a signal', async () => {

@@ -96,7 +96,9 @@ export class CopyQueue {
 
   /** Makes the peer's missing items due, and those that were set aside. New items still come first. */
   retryFailed(peer: Hex): void {
-    this.#database.prepare('UPDATE copy_queue SET due_ms = 1 WHERE peer = ? AND due_ms > 1 AND (missing OR due_ms = ?)').run(peer, NEVER_MS);
+    this.#database
+      .prepare('UPDATE copy_queue SET due_ms = 1 WHERE peer = ? AND due_ms > 1 AND (missing OR due_ms = ?)')
+      .run(peer, NEVER_MS);
   }
 
   /** Queues the repair of each damaged file from this peer. */

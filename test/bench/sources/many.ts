@@ -2,13 +2,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { begin, serve } from '../../kit/command-line.ts';
 import { setTimeout as delay } from 'node:timers/promises';
+import { begin, serve } from '../../kit/command-line.ts';
 import { HOUR_MS, hourOfLines } from '../../kit/feed-scene.ts';
 import { sendLines } from '../../kit/line-protocol.ts';
 import { startOpcuaServer } from '../../kit/opcua-server.ts';
-import { admit, type Member, typist } from '../../kit/typing-member.ts';
 import { freePortsInARow } from '../../kit/story-network.ts';
+import { admit, type Member, typist } from '../../kit/typing-member.ts';
 import { usageOf } from '../feeds/usage.ts';
 import { figure } from '../figures.ts';
 
@@ -48,7 +48,12 @@ async function measureKinds(network: string): Promise<void> {
   }
 }
 
-async function measure(network: string, count: number, kind: string, add: (owner: Member, name: string) => Promise<unknown>): Promise<void> {
+async function measure(
+  network: string,
+  count: number,
+  kind: string,
+  add: (owner: Member, name: string) => Promise<unknown>,
+): Promise<void> {
   const owner = await admit(network, lock, `owner-${count}`, lock);
   const program = begin(['run', '--home', owner.home], lock);
   try {
