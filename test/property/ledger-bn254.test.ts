@@ -7,7 +7,7 @@ import { bn254 } from '@noble/curves/bn254.js';
 import fc from 'fast-check';
 import mcl from 'mcl-wasm';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { loadMclBn254 } from '../../core/adapters/ledger/mcl-bn254.ts';
+import { loadMclBn254, preparedPointsMax } from '../../core/adapters/ledger/mcl-bn254.ts';
 import { concatBytes, toBigEndian, toHex } from '../../core/base/bytes.ts';
 
 const seed = 20_261_122;
@@ -132,6 +132,33 @@ describe('BN254 precompiles', () => {
       }),
       { seed, numRuns: 8 },
     );
+  });
+
+  describe('with prepared points', () => {
+    const left = (factor: bigint): Uint8Array => {
+      const { x, y } = bn254.G1.Point.BASE.multiplyUnsafe(Fr.create(factor)).toAffine();
+      return concatBytes(word(x), word(y));
+    };
+    const right = (factor: bigint): Uint8Array => encodeG2(bn254.G2.Point.BASE.multiplyUnsafe(factor).toAffine());
+
+    it('agree with the stock implementation when a point returns with valid, invalid and infinite partners', () => {
+      const lefts = [left(3n), left(4n), new Uint8Array(64), concatBytes(word(1n), word(3n)), left(3n)];
+      const rights = [right(5n), new Uint8Array(128), ...fc.sample(foreignG2, { seed, numRuns: 1 })];
+      for (const second of rights)
+        for (const first of lefts) {
+          const input = concatBytes(first, second, left(-3n), second);
+          const expected = outcome(stock, 'pairing', input);
+          expect([outcome(fast, 'pairing', input), outcome(fast, 'pairing', input)]).toEqual([expected, expected]);
+        }
+    });
+
+    it('stay correct if one input has more points than the cache', () => {
+      const factors = Array.from({ length: preparedPointsMax + 5 }, (_, index) => BigInt(index + 1));
+      const pairs = factors.flatMap((factor) => [left(1n), right(factor)]);
+      const sum = factors.reduce((total, factor) => total + factor);
+      expect(outcome(fast, 'pairing', concatBytes(...pairs, left(-sum), right(1n)))).toBe(toHex(word(1n)));
+      expect(outcome(fast, 'pairing', concatBytes(...pairs, left(1n - sum), right(1n)))).toBe(toHex(word(0n)));
+    });
   });
 
   it('refuse a point that is on the twisted curve but outside G2', () => {

@@ -5,12 +5,25 @@
 import { createRequire } from 'node:module';
 import { dirname, sep } from 'node:path';
 import type { EVMBN254Interface } from '@ethereumjs/evm';
+import { type Hex, toHex } from '../../base/bytes.ts';
 
 type Mcl = typeof import('mcl-wasm');
 type Fp = InstanceType<Mcl['Fp']>;
 type Fp2 = InstanceType<Mcl['Fp2']>;
 type G1 = InstanceType<Mcl['G1']>;
 type G2 = InstanceType<Mcl['G2']>;
+type GT = InstanceType<Mcl['GT']>;
+
+/** A point of G2 that is valid and not infinity. */
+interface PreparedG2 {
+  /** The coefficients of the point's Miller loop. They occupy WebAssembly memory until `destroy` is called. */
+  readonly lines: InstanceType<Mcl['PrecomputedG2']>;
+  /** The latest loop, with its point of G1. A Groth16 check always pairs the key's beta with the same alpha. */
+  last?: { readonly left: Hex; readonly loop: GT };
+}
+
+/** Three of the four G2 points in a Groth16 check belong to the key, so the most recently used points stay prepared. */
+export const preparedPointsMax = 64;
 
 const fieldBytes = 32;
 const g1Bytes = 64;
@@ -19,7 +32,7 @@ const pairBytes = g1Bytes + g2Bytes;
 
 let loaded: Promise<EVMBN254Interface> | undefined;
 
-/** Loads the precompiles. They are stateless, so all ledgers in a process share them. */
+/** Loads the precompiles. Their results depend only on the input, so all ledgers in a process share them. */
 export function loadMclBn254(): Promise<EVMBN254Interface> {
   loaded ??= load();
   return loaded;
@@ -50,6 +63,7 @@ class MclBn254 implements EVMBN254Interface {
   readonly #mcl: Mcl;
   readonly #one: Fp;
   readonly #one2: Fp2;
+  readonly #prepared = new Map<Hex, PreparedG2>();
 
   constructor(mcl: Mcl) {
     this.#mcl = mcl;
@@ -70,17 +84,44 @@ class MclBn254 implements EVMBN254Interface {
   }
 
   pairing(input: Uint8Array): Uint8Array {
-    const pairs: [G1, G2][] = [];
+    const loops: GT[] = [];
     for (let start = 0; start < input.length; start += pairBytes) {
-      const left = this.#g1(input.subarray(start, start + g1Bytes));
-      const right = this.#g2(input.subarray(start + g1Bytes, start + pairBytes));
-      if (!left.isZero() && !right.isZero()) pairs.push([left, right]);
+      const loop = this.#millerLoop(input.subarray(start, start + g1Bytes), input.subarray(start + g1Bytes, start + pairBytes));
+      if (loop !== null) loops.push(loop);
     }
-    const loops = pairs.map(([left, right]) => this.#mcl.millerLoop(left, right));
     const product = loops.length === 0 ? null : loops.reduce((joined, loop) => this.#mcl.mul(joined, loop));
     const result = new Uint8Array(32);
     result[31] = product === null || this.#mcl.finalExp(product).isOne() ? 1 : 0;
     return result;
+  }
+
+  /** Validates both points. Returns null if one is infinity, because their pairing is then 1. */
+  #millerLoop(leftBytes: Uint8Array, rightBytes: Uint8Array): GT | null {
+    const left = toHex(leftBytes);
+    const point = this.#g1(leftBytes);
+    const right = this.#prepare(rightBytes);
+    if (point.isZero() || right === null) return null;
+    if (right.last?.left !== left) right.last = { left, loop: this.#mcl.precomputedMillerLoop(point, right.lines) };
+    return right.last.loop;
+  }
+
+  /** Returns null for infinity. The result is valid only until the next call. */
+  #prepare(bytes: Uint8Array): PreparedG2 | null {
+    const key = toHex(bytes);
+    let prepared = this.#prepared.get(key);
+    if (prepared === undefined) {
+      const point = this.#g2(bytes);
+      if (point.isZero()) return null;
+      prepared = { lines: new this.#mcl.PrecomputedG2(point) };
+    }
+    this.#prepared.delete(key);
+    this.#prepared.set(key, prepared);
+    for (const [oldest, { lines }] of this.#prepared) {
+      if (this.#prepared.size <= preparedPointsMax) break;
+      lines.destroy();
+      this.#prepared.delete(oldest);
+    }
+    return prepared;
   }
 
   /** Parses a coordinate. Throws if the coordinate is greater than or equal to the field's modulus. */
