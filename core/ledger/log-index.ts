@@ -3,8 +3,10 @@
  * The entries for addresses are part of every ledger (block-writes.ts). The entries for topics are missing from a ledger that
  * an older program wrote or continued. A mark says how far they reach, and opening a ledger adds the rest.
  */
-import { concatBytes, toBigEndian } from '../base/bytes.ts';
+import { toBigEndian } from '../base/bytes.ts';
 import { Decoder } from '../base/codec.ts';
+import { say } from '../base/sentence.ts';
+import { corruptStore } from './head-record.ts';
 import { type LedgerStore, logKey, receiptsKey, type StoreView, type StoreWrite, topicKey, topicMarkKey } from './ledger-store.ts';
 import { logQueryBlocksMax } from './limits.ts';
 import type { LogFilter } from './log-filter.ts';
@@ -31,12 +33,12 @@ export function topicWrites(height: number, receipts: readonly Receipt[]): Store
 export async function completeTopics(store: LedgerStore, headHeight: number): Promise<void> {
   const mark = store.get(topicMarkKey);
   const to = receiptsKey(headHeight + 1);
-  for (let from = receiptsKey((mark === undefined ? 0 : heightIn(mark)) + 1); ; ) {
-    const entries = await store.scan({ from, to, ...batch });
-    const last = entries.at(-1);
-    if (last === undefined) return;
+  for (let height = (mark === undefined ? 0 : heightIn(mark)) + 1; height <= headHeight; ) {
+    const entries = await store.scan({ from: receiptsKey(height), to, ...batch });
+    const gap = entries.length === 0 ? 0 : entries.findIndex(([key], index) => heightIn(key) !== height + index);
+    if (gap >= 0) throw corruptStore(say`The receipts of block ${height + gap} are missing.`);
     await store.write(entries.flatMap(([key, value]) => topicWrites(heightIn(key), decodeReceipts(new Decoder(value)))));
-    from = concatBytes(last[0], Uint8Array.of(0));
+    height += entries.length;
   }
 }
 

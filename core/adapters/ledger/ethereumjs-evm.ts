@@ -16,7 +16,8 @@ import type { AccountState, BlockContext, CallOutcome, CallRequest, Evm, Transac
 import { blockGasMax } from '../../ledger/limits.ts';
 import type { Log } from '../../ledger/receipt.ts';
 import { fixParameters, type SignedTransaction } from '../../ledger/transaction.ts';
-import { FlatState, StateOverlay, type StateStore } from './flat-state.ts';
+import { FlatState, StateOverlay } from './flat-state.ts';
+import type { StateStore } from './stored-state.ts';
 
 const zeroHash = new Uint8Array(32);
 

@@ -7,11 +7,12 @@ import type { AccountFields, StateManagerInterface } from '@ethereumjs/common';
 import { RLP } from '@ethereumjs/rlp';
 import { Account, type Address, createAccountFromRLP, KECCAK256_NULL, KECCAK256_RLP } from '@ethereumjs/util';
 import { assert } from '../../base/assert.ts';
-import { equalBytes, fromHex, toHex } from '../../base/bytes.ts';
+import { equalBytes, fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { StateChange, StateSource } from '../../ledger/evm.ts';
-import { accountKey, codeKey, type LedgerStore, nodeKey, type StoreWrite, slotKey, storageNodeKey } from '../../ledger/ledger-store.ts';
+import { accountKey, codeKey, nodeKey, type StoreWrite, slotKey, storageNodeKey } from '../../ledger/ledger-store.ts';
 import { cachedCodeBytesMax, cachedEntriesMax } from '../../ledger/limits.ts';
 import { type Keccak256, MerklePatriciaTrie, type NodeReader } from '../../ledger/merkle-patricia-trie.ts';
+import { type StateStore, StoredState } from './stored-state.ts';
 
 const noBytes = new Uint8Array(0);
 
@@ -27,23 +28,13 @@ interface FlatChange extends StateChange {
   readonly storageTries: ReadonlyMap<string, MerklePatriciaTrie>;
 }
 
-/** The state only reads the store. The ledger writes it. */
-export type StateStore = Pick<LedgerStore, 'get'>;
-
-function flatSource(store: StateStore): StateSource {
-  return {
-    account: (address) => store.get(accountKey(address)),
-    slot: (address, slot) => store.get(slotKey(address, slot)),
-    code: (hash) => store.get(codeKey(hash)),
-  };
-}
-
 /** The committed state. */
 export class FlatState {
   readonly keccak256: Keccak256;
   readonly #store: StateStore;
   readonly #source: StateSource;
   readonly #accountNodes: NodeReader = (path) => this.#store.get(nodeKey(path));
+  #stateRoot: Hex;
   #accountTrie: MerklePatriciaTrie;
   readonly #storageTries = new Map<string, MerklePatriciaTrie>();
   readonly #accounts = new Map<string, Account | null>();
@@ -53,8 +44,17 @@ export class FlatState {
   #cachedCodeBytes = 0;
 
   /** Opens the state in `store`. `stateRoot` is the root of that state. */
-  constructor(store: StateStore, keccak256: Keccak256, stateRoot: Uint8Array, source = flatSource(store)) {
-    this.#source = source;
+  constructor(store: StateStore, keccak256: Keccak256, stateRoot: Uint8Array, source?: StateSource) {
+    const tries = {
+      root: () => this.#stateRoot,
+      accounts: () => this.forkAccountTrie(),
+      storage: (bytes: Uint8Array) => {
+        const address = toHex(bytes);
+        return this.forkStorageTrie(address, this.account(address)?.storageRoot ?? KECCAK256_RLP);
+      },
+    };
+    this.#source = source ?? new StoredState(store, keccak256, tries);
+    this.#stateRoot = toHex(stateRoot);
     this.#store = store;
     this.keccak256 = keccak256;
     this.#accountTrie = this.#openAccountTrie(stateRoot);
@@ -119,6 +119,7 @@ export class FlatState {
     for (const [hash, code] of codes) this.#keepCode(hash, code);
     for (const [address, trie] of storageTries) this.#storageTries.set(address, trie.fork(this.#storageNodes(address)));
     this.#accountTrie = accountTrie.fork(this.#accountNodes);
+    this.#stateRoot = change.stateRoot;
     this.#cachedCount += accounts.size;
     this.#dropFullTries(fromHex(change.stateRoot));
     this.trim();

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { checkedStore } from '../../../../../core/adapters/ledger/checked-store.ts';
 import { openLevel, openLevelLedgerStore } from '../../../../../core/adapters/ledger/level-ledger-store.ts';
 import { toHex, utf8 } from '../../../../../core/base/bytes.ts';
-import { blockKey, codeKey, type LedgerStore } from '../../../../../core/ledger/ledger-store.ts';
+import { blockKey, codeKey, headKey, type LedgerStore, logKey, pendingKey } from '../../../../../core/ledger/ledger-store.ts';
 import { withFolder } from '../../../../kit/ledger-network.ts';
 
 const entry = { key: codeKey(sha256(utf8('key'))), value: sha256(utf8('value')) };
@@ -84,6 +84,89 @@ test('reports damage if the store loses its metadata entries, and does not run t
     const plain = await openLevel(folder);
     await (await checkedStore(plain, damaged)).write([entry]);
     await plain.write([Uint8Array.of(255), Uint8Array.of(255, 0)].map((key) => ({ key, value: null })));
+    await expect(checkedStore(plain, damaged)).rejects.toThrow('damaged');
+    await plain.close();
+  }));
+
+const address = toHex(new Uint8Array(20));
+const logEntries = (from: number, length: number) =>
+  Array.from({ length }, (_, index) => ({ key: logKey(address, from + index), value: new Uint8Array(0) }));
+
+test('opens with the same number of reads at any size', () =>
+  withFolder(async (folder) => {
+    const plain = await openLevel(folder);
+    const readsWith = async (length: number) => {
+      await (await checkedStore(plain, damaged)).write([{ ...entry, key: headKey }, ...logEntries(0, length)]);
+      let reads = 0;
+      const get: LedgerStore['get'] = (key) => {
+        reads++;
+        return plain.get(key);
+      };
+      const scan: LedgerStore['scan'] = async (range) => {
+        const entries = await plain.scan(range);
+        reads += entries.length;
+        return entries;
+      };
+      await checkedStore({ ...plain, get, scan }, damaged);
+      return reads;
+    };
+    expect(await readsWith(1)).toBe(await readsWith(1_000));
+    await plain.close();
+  }));
+
+test('checks beside writes, reports progress, and ends on a signal or on closing', () =>
+  withFolder(async (folder) => {
+    const store = await openLevelLedgerStore(folder);
+    await store.write(logEntries(0, 1_200));
+    const progress: string[] = [];
+    const check = store.check({ isPaced: true, onProgress: (done, total) => progress.push(`${done}/${total}`) });
+    await store.write(logEntries(1_200, 10));
+    expect(await check).toBe(true);
+    expect(progress).toEqual(['500/1200', '1000/1200', '1200/1200']);
+    const cancel = new AbortController();
+    expect(await store.check({ signal: cancel.signal, onProgress: () => cancel.abort() })).toBe(false);
+    const interrupted = store.check();
+    await store.close();
+    expect([await interrupted, await store.check()]).toEqual([false, false]);
+  }));
+
+test.each([
+  ['head record', headKey],
+  ['pending transaction', pendingKey(toHex(entry.value))],
+])('does not open with a missing or outdated %s', (_, key) =>
+  withFolder(async (folder) => {
+    const plain = await openLevel(folder);
+    const store = await checkedStore(plain, damaged);
+    await store.write([{ key, value: utf8('old') }]);
+    const old = plain.get(key) as Uint8Array;
+    await store.write([{ key, value: utf8('new') }]);
+    for (const value of [old, null]) {
+      await plain.write([{ key, value }]);
+      await expect(checkedStore(plain, damaged)).rejects.toThrow('damaged');
+    }
+    await store.close();
+  }),
+);
+
+test('upgrades what an older program added, resumes after a failed write, and refuses a damaged store', () =>
+  withFolder(async (folder) => {
+    const plain = await openLevel(folder);
+    // An older program writes the entries and their sum, but no summary and no mirror.
+    const writeOlder: LedgerStore['write'] = (writes) => plain.write(writes.filter(({ key }) => toHex(key) <= '0xff00'));
+    await checkedStore(plain, damaged);
+    const older = await checkedStore({ ...plain, write: writeOlder }, damaged);
+    await older.write(logEntries(0, 3));
+    const write: LedgerStore['write'] = (writes) => plain.write(writes).then(() => Promise.reject(new Error('the power failed')));
+    await expect(checkedStore({ ...plain, write }, damaged)).rejects.toThrow('the power failed');
+    const progress: number[] = [];
+    const store = await checkedStore(plain, damaged, (entries) => progress.push(entries));
+    expect(progress).toEqual([3]);
+    expect(await store.check()).toBe(true);
+    await plain.write([{ key: logKey(address, 1), value: null }]);
+    const range = { from: logKey(address, 0), to: logKey(address, 9) };
+    expect(await store.scan({ ...range, limit: 1 })).toHaveLength(1);
+    for (const limit of [2, 9]) await expect(store.scan({ ...range, limit })).rejects.toThrow('damaged');
+    await older.write(logEntries(3, 1));
     await expect(checkedStore(plain, damaged)).rejects.toThrow('damaged');
     await plain.close();
   }));
