@@ -2,6 +2,7 @@
  * The ledger holds the final blocks, the latest state and the pending transactions. It writes every change to disk before acknowledging it.
  * The last final block is called the *head*. The store always holds exactly the state after the head.
  * An acknowledged transaction stays in the store's journal of pending transactions until it is final or dropped.
+ * Several validators may share one ledger (docs/spec/shared-ledger.md), so the head can move between any two calls.
  */
 import { assert } from '../base/assert.ts';
 import { equalBytes, type Hex } from '../base/bytes.ts';
@@ -43,7 +44,7 @@ export class Ledger implements OrderedLedger {
   readonly #evm: Evm;
   readonly #epochs: Epochs;
   readonly #waiting: WaitingTransactions;
-  readonly #leftOutListeners: (() => void)[] = [];
+  readonly #leftOutListeners = new Set<() => void>();
   readonly #blockListeners = new Set<(block: FinalBlock) => void>();
   /** Recent block hashes. They stay in memory because the BLOCKHASH instruction costs only 20 gas, which is too little for a disk read. */
   readonly #blockHashes: Map<number, Hex>;
@@ -94,6 +95,11 @@ export class Ledger implements OrderedLedger {
     return this.blocks.certifiedAt(height);
   }
 
+  isFinal(height: number, hash: Hex): boolean {
+    if (height > this.#head.header.height) return false;
+    return (this.#blockHashes.get(height) ?? this.blocks.at(height)?.hash) === hash;
+  }
+
   recordCall(misbehaviour: Misbehaviour): Uint8Array | null {
     return this.#epochs.recordCall(misbehaviour);
   }
@@ -106,8 +112,8 @@ export class Ledger implements OrderedLedger {
     return this.#waiting.waitingMs();
   }
 
-  onExecutable(listener: () => void): void {
-    this.#waiting.onExecutable(listener);
+  onExecutable(listener: () => void): () => void {
+    return this.#waiting.onExecutable(listener);
   }
 
   /** Calls `listener` after each final block. Returns a function that unsubscribes. */
@@ -116,12 +122,13 @@ export class Ledger implements OrderedLedger {
     return () => this.#blockListeners.delete(listener);
   }
 
-  onLeftOut(listener: () => void): void {
-    this.#leftOutListeners.push(listener);
+  onLeftOut(listener: () => void): () => void {
+    this.#leftOutListeners.add(listener);
+    return () => this.#leftOutListeners.delete(listener);
   }
 
-  onSubmitted(listener: (raw: Uint8Array) => void): void {
-    this.#waiting.onSubmitted(listener);
+  onSubmitted(listener: (raw: Uint8Array) => void): () => void {
+    return this.#waiting.onSubmitted(listener);
   }
 
   /** Submits a signed transaction. An accepted transaction is durable when the promise resolves. Submitting it again is harmless. */
@@ -232,8 +239,9 @@ export class Ledger implements OrderedLedger {
     await this.#waiting.durable();
     const { hash, block, transactions, receipts } = executed;
     const final: FinalBlock = { hash, block, transactions, receipts };
-    const isLeftOut = await this.#work.block(async () => {
+    const outcome = await this.#work.block(async () => {
       const { header } = block;
+      if (this.isFinal(header.height, hash)) return null;
       assert(header.parentHash === this.#head.hash, 'a committed block must follow the head');
       const next = epochAfter(block);
       const head = { genesisHash: this.genesisHash, height: header.height, blockHash: hash };
@@ -248,10 +256,11 @@ export class Ledger implements OrderedLedger {
       this.#blockHashes.set(header.height, hash).delete(header.height - blockHashesMax);
       const isLeftOut = await this.#waiting.settle(transactions);
       this.blocks.remember(final);
-      return isLeftOut;
+      return { isLeftOut };
     });
+    if (outcome === null) return;
     for (const listener of this.#blockListeners) listener(final);
-    if (isLeftOut) for (const listener of this.#leftOutListeners) listener();
+    if (outcome.isLeftOut) for (const listener of this.#leftOutListeners) listener();
   }
 
   /** Returns the pending transaction with this hash. */

@@ -38,7 +38,7 @@ export interface ProposalPlace {
   readonly view: number;
 }
 
-/** The ledger operations that the consensus uses. */
+/** The ledger operations that the consensus uses. Each method that takes a listener returns a function that unsubscribes. */
 export interface OrderedLedger {
   readonly genesisHash: Hex;
   /** The clock that gives blocks their time. */
@@ -53,7 +53,9 @@ export interface OrderedLedger {
   /** Returns how long the oldest executable transaction has waited, or 0. */
   waitingMs(): number;
   /** Calls `listener` whenever the result of {@link hasExecutable} may have changed. */
-  onExecutable(listener: () => void): void;
+  onExecutable(listener: () => void): () => void;
+  /** Calls `listener` once for each final block, whichever validator has committed it. */
+  onBlock(listener: () => void): () => void;
   /** Builds and executes the next block from the mempool. The block may be empty. */
   propose(place: ProposalPlace): Promise<ExecutedBlock>;
   /**
@@ -62,14 +64,16 @@ export interface OrderedLedger {
    * If another ledger in this process has executed the block, pass its result as `known` to skip the execution.
    */
   verify(block: Block, options: { checkClock: boolean; known?: ExecutedBlock | undefined }): Promise<BlockVerdict>;
-  /** Commits an executed block with its certificate. Clients see the block only after it is durable. */
+  /** Commits an executed block with its certificate. Clients see the block only after it is durable. A repeat changes nothing. */
   commit(executed: ExecutedBlock, certificate: BlockCertificate): Promise<void>;
+  /** Returns whether the ledger's block at `height` has this hash. */
+  isFinal(height: number, hash: Hex): boolean;
   /** Returns a final block with its certificate. Returns undefined for the genesis block, which has no certificate. */
   certifiedAt(height: number): { readonly block: Block; readonly certificate: BlockCertificate } | undefined;
   /** Calls `listener` with each transaction that a client submits, once the transaction is durable. */
-  onSubmitted(listener: (raw: Uint8Array) => void): void;
+  onSubmitted(listener: (raw: Uint8Array) => void): () => void;
   /** Calls `listener` when `blocksLeftOutMax` final blocks have all skipped the same executable transaction. */
-  onLeftOut(listener: () => void): void;
+  onLeftOut(listener: () => void): () => void;
   /** Returns the signed bytes of each pending transaction. */
   waitingTransactions(): Iterable<Uint8Array>;
   /** Returns the executable transactions, in the order in which a block should include them. */

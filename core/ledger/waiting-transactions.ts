@@ -28,8 +28,8 @@ export class WaitingTransactions {
   readonly #options: WaitingOptions;
   readonly #system: SystemState;
   readonly #mempool: Mempool;
-  readonly #executableListeners: (() => void)[] = [];
-  readonly #submittedListeners: ((raw: Uint8Array) => void)[] = [];
+  readonly #executableListeners = new Set<() => void>();
+  readonly #submittedListeners = new Set<(raw: Uint8Array) => void>();
   /**
    * The hashes of the pending system transactions (system-transactions.ts).
    * These transactions are checked again after each block, because any block can make them invalid.
@@ -49,12 +49,14 @@ export class WaitingTransactions {
     );
   }
 
-  onExecutable(listener: () => void): void {
-    this.#executableListeners.push(listener);
+  onExecutable(listener: () => void): () => void {
+    this.#executableListeners.add(listener);
+    return () => this.#executableListeners.delete(listener);
   }
 
-  onSubmitted(listener: (raw: Uint8Array) => void): void {
-    this.#submittedListeners.push(listener);
+  onSubmitted(listener: (raw: Uint8Array) => void): () => void {
+    this.#submittedListeners.add(listener);
+    return () => this.#submittedListeners.delete(listener);
   }
 
   hasExecutable(): boolean {
@@ -123,6 +125,7 @@ export class WaitingTransactions {
     for (const evicted of verdict.evicted) this.#options.onDropped(evicted.hash, evicted.reason);
     const writes = verdict.evicted.map((evicted) => removalOf(evicted.hash));
     if (writes.length > 0) this.#write(writes).catch(() => undefined); // a disk failure is reported when the next block is committed
+    for (const listener of this.#executableListeners) listener();
     return true;
   }
 

@@ -1,6 +1,7 @@
 /**
  * Gives the consensus access to the ledger. Ledger operations run one at a time, in the order of the calls.
  * The result of executing a block is cached until the next commit, so the commit does not have to execute the block again.
+ * Another validator that shares the ledger may commit a block first, also during an operation. The stored hash then decides.
  */
 
 import { AppError } from '../../base/app-error.ts';
@@ -50,14 +51,21 @@ export class OrderedConsensusLedger implements ConsensusLedger {
   readonly #executions = new Map<Hex, Execution>();
   #work: Promise<void> = Promise.resolve();
   #isOver = false;
-  /** The build that waits for the clock's confirmation. Answering it with null would make the consensus ask again at once. */
+  #height: number;
+  /** The build that waits for the clock's confirmation or a commit. Answering it with null would make the consensus ask again at once. */
   #heldBuild: (() => void) | undefined;
 
   constructor(options: ConsensusLedgerOptions) {
     this.#options = options;
+    this.#height = this.#storedHeight;
   }
 
+  /** Leaves out the blocks that only other validators have committed. The runtime thus commits them too, which compares their hashes. */
   get height(): number {
+    return this.#height;
+  }
+
+  get #storedHeight(): number {
     return this.#options.ledger.head().header.height;
   }
 
@@ -89,13 +97,14 @@ export class OrderedConsensusLedger implements ConsensusLedger {
   build(place: Parameters<ConsensusLedger['build']>[0], done: (block: ProposedBlock | null) => void): void {
     this.#next(async () => {
       const block = await this.#build(place);
+      const isOvertaken = this.#height < place.height && place.height <= this.#storedHeight;
       // Ask after the block has got its time, because the clock can jump at any moment.
-      if (this.#isHeld) this.#heldBuild = () => this.build(place, done);
+      if (this.#isHeld || isOvertaken) this.#heldBuild = () => this.build(place, done);
       else done(block);
     });
   }
 
-  /** Repeats the build that has waited for the clock. */
+  /** Repeats the build that has waited. */
   resume(): void {
     this.#heldBuild?.();
     this.#heldBuild = undefined;
@@ -103,7 +112,13 @@ export class OrderedConsensusLedger implements ConsensusLedger {
 
   commit(block: ProposedBlock, certificate: Certificate, done: () => void): void {
     this.#next(async () => {
-      if (block.height > this.height) await this.#commit(block, certificate);
+      if (block.height > this.#storedHeight) await this.#store(block, certificate);
+      if (!this.#options.ledger.isFinal(block.height, block.hash)) throw diverged(block, 'the ledger has another block at this height');
+      this.#height = Math.max(this.#height, block.height);
+      this.#executions.clear();
+      this.#options.time?.onCommitted();
+      this.#options.onCommitted();
+      this.resume();
       done();
     });
   }
@@ -151,9 +166,12 @@ export class OrderedConsensusLedger implements ConsensusLedger {
   }
 
   async #isValid(proposed: ProposedBlock, isFresh: boolean): Promise<boolean> {
+    const { ledger } = this.#options;
+    if (proposed.height <= this.#storedHeight) return ledger.isFinal(proposed.height, proposed.hash);
     const known = this.#executions.get(proposed.hash);
     if (known !== undefined && (known.isTimely || !isFresh)) return true;
     const verdict = await this.#verify(proposed, isFresh);
+    if (proposed.height <= this.#storedHeight) return ledger.isFinal(proposed.height, proposed.hash);
     if (verdict.ok) this.#executions.set(proposed.hash, { executed: verdict.executed, isTimely: isFresh });
     else this.#options.onInvalid(proposed, verdict.reason);
     return verdict.ok;
@@ -165,6 +183,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     if (head.hash !== parentHash || head.header.height + 1 !== height) return null;
     if (!mayBeEmpty && !ledger.hasExecutable()) return null;
     const executed = await ledger.propose({ view });
+    if (executed.block.header.parentHash !== parentHash) return null;
     if (!mayBeEmpty && executed.transactions.length === 0) return null;
     this.#executions.set(executed.hash, { executed, isTimely: true });
     const proposed = proposedBlockOf(executed.block, executed.hash);
@@ -179,23 +198,21 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     assert(block !== null, 'a block must be decoded before it is executed or committed');
     const known = blocks.executionOf(proposed, block);
     const verdict = await ledger.verify(block, { checkClock, known });
-    if (!verdict.ok) this.#options.time?.onRefused(block.header);
+    if (!verdict.ok && proposed.height > this.#storedHeight) this.#options.time?.onRefused(block.header);
     if (verdict.ok && known === undefined) blocks.keepExecution(proposed, verdict.executed);
     return verdict;
   }
 
-  async #commit(proposed: ProposedBlock, certificate: Certificate): Promise<void> {
+  async #store(proposed: ProposedBlock, certificate: Certificate): Promise<void> {
     const { ledger } = this.#options;
     let executed = this.#executions.get(proposed.hash)?.executed;
     if (executed === undefined) {
       const verdict = await this.#verify(proposed, false);
+      if (proposed.height <= this.#storedHeight) return;
       if (!verdict.ok) throw diverged(proposed, verdict.reason);
       ({ executed } = verdict);
     }
     await ledger.commit(executed, { kind: rbftCertificate, votes: encodeAs(certificateFormat, certificate) });
-    this.#executions.clear();
-    this.#options.time?.onCommitted();
-    this.#options.onCommitted();
   }
 
   #next(work: () => Promise<void>): void {
@@ -212,7 +229,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
 }
 
 /**
- * After a snapshot is installed, the ledger is ahead of the vote log. This function returns the records that the vote log then lacks.
+ * A copied or shared ledger can be ahead of the vote log. This function returns the records that the vote log then lacks.
  * They describe the current epoch and the last final block. If the ledger is not ahead of the vote log, the list is empty.
  */
 export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableRecord[]): DurableRecord[] {

@@ -4,6 +4,7 @@
  */
 
 import { type KeyObject, randomInt } from 'node:crypto';
+import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import { unsafeGroupsOf } from '../../consensus/committee.ts';
@@ -52,6 +53,8 @@ interface RbftOptions {
   readonly store: LedgerStore;
   /** The place that stores a downloaded snapshot. The validator downloads one when it is far behind its peers. */
   readonly copyPlace: CopyPlace;
+  /** Restarts this validator, which lets it vote again after a refill. */
+  readonly restart: () => void;
   /** For tests: how many blocks this validator must be behind before it downloads a snapshot. */
   readonly farBehindBlocks?: number;
   /** Folder of the vote log. */
@@ -136,11 +139,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     blocks,
     keccak256,
     time,
-    onCommitted: () => {
-      peers.update();
-      reporter.advance();
-      if (port.height === refillTo) options.copyPlace.install();
-    },
+    onCommitted: () => reporter.advance(),
     onInvalid: ({ height, hash }, reason) => onEvent({ kind: 'invalid-block', height, hash, reason }),
     onFailure: fail,
   });
@@ -152,8 +151,13 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   const snapshots = exchangeSnapshots(options, sendSnapshot, onRefused, fail);
   const transport = await startTransport(options, voter.needsRecovery, (from, envelope) => {
     if (isOver) return;
-    snapshots.receive(from, envelope.messages, peers.has(from));
-    peers.deliver(from, envelope, runtime);
+    try {
+      snapshots.receive(from, envelope.messages, peers.has(from));
+      peers.deliver(from, envelope, runtime);
+    } catch (error) {
+      if (!isAppError(error, 'LEDGER_STORE_CORRUPT')) throw error;
+      fail(error);
+    }
   }).catch(async (error: unknown) => {
     await log.close();
     throw error;
@@ -179,9 +183,8 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   });
   // Before serving clients, wait until the ledger has replayed the blocks in the vote log.
   await port.settled();
-  peers.update();
+  const subscriptions = [followHead(options, peers, refillTo), ...spreadTransactions(ledger, runtime)];
   transport.announce();
-  spreadTransactions(ledger, runtime);
   const stopTicking = startTicking(runtime, port, peerRound(runtime, peers, onEvent), () => isOver);
   const stopWatching = watchBlockers(time, runtime, port, onEvent, fail);
   const isBehind = () => refillTo !== null || peers.syncState !== 'caught-up';
@@ -197,6 +200,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     }),
     stop: async () => {
       isOver = true;
+      for (const unsubscribe of subscriptions) unsubscribe();
       reporter.stop();
       voting.stop();
       stopTicking();
@@ -341,14 +345,26 @@ function exchangeSnapshots(
   };
 }
 
-/** Forwards clients' transactions to the other validators. */
-function spreadTransactions(ledger: OrderedLedger, runtime: Runtime): void {
-  ledger.onSubmitted((transaction) => runtime.spread(transaction));
-  ledger.onExecutable(() => runtime.notifyExecutable());
-  ledger.onLeftOut(() => runtime.notifyLeftOut());
+/** Keeps the peers current, and ends a refill. Returns a function that unsubscribes. */
+function followHead({ ledger, restart }: RbftOptions, peers: LedgerPeers, refillTo: number | null): () => void {
+  const update = (): void => {
+    peers.update();
+    if (refillTo !== null && ledger.head().header.height >= refillTo) restart();
+  };
+  update();
+  return ledger.onBlock(update);
+}
+
+/** Forwards clients' transactions to the other validators. Returns the functions that unsubscribe. */
+function spreadTransactions(ledger: OrderedLedger, runtime: Runtime): (() => void)[] {
   // Forward all pending transactions, because the validator may have stopped before it forwarded them.
   for (const transaction of ledger.waitingTransactions()) runtime.spread(transaction);
   runtime.notifyExecutable();
+  return [
+    ledger.onSubmitted((transaction) => runtime.spread(transaction)),
+    ledger.onExecutable(() => runtime.notifyExecutable()),
+    ledger.onLeftOut(() => runtime.notifyLeftOut()),
+  ];
 }
 
 /** Returns the key of the accused validator. The evidence identifies the validator only by its index in the validator list of `epoch`. */

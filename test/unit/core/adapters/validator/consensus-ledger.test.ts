@@ -25,6 +25,7 @@ test.each([
 ])('with blocks of %i bytes, a catch-up sends %i blocks and reads %i', async (bytes, sent, read) => {
   let reads = 0;
   const ledger = {
+    head: () => genesis,
     certifiedAt: (height: number) => {
       reads++;
       const block = { header: { ...genesis.header, height }, transactions: [new Uint8Array(bytes)] };
