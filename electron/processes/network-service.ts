@@ -35,7 +35,11 @@ export async function startNetworkService(kind: ServiceName, config: unknown, su
   const stop = async (): Promise<void> => {
     for (const service of running.reverse()) await service.stop();
   };
+  let hasFailed = false;
   const giveUp = async (error: unknown): Promise<void> => {
+    // Validators that share a ledger all report its failure.
+    if (hasFailed) return;
+    hasFailed = true;
     main.notify('failed', viewOfError(error));
     // The main process already has the original error, so a further error while stopping is only logged.
     await stop().catch((after: unknown) => log(`stopping failed too: ${after instanceof Error ? after.message : String(after)}`));
@@ -56,7 +60,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, su
           consequence: 'Nothing was started and nothing was changed.',
           remedy: "The network's folder is damaged. Restore it from a backup, or create the network again.",
         });
-      running.push(await startService(home, { key }, serviceLog(surroundings, kind === 'pkg'), (error) => void giveUp(error)));
+      running.push(await startService(home, { key }, serviceLog(surroundings, kind === 'pkg'), (error) => void giveUp(error), homes));
     }
   } catch (error) {
     await stop();

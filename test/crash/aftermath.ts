@@ -154,7 +154,9 @@ export async function examineHomes(
   for (const home of participants) await examineLeftovers(home, found);
   const genesis = parseGenesisDocument(JSON.parse(await readFile(homes.genesis, 'utf8')));
   const heads: Awaited<ReturnType<typeof replayLedger>>[] = [];
-  for (const home of validators) heads.push(await replayLedger(join(home, 'ledger'), genesis));
+  const ledgers = validators.map((home) => join(home, 'ledger')).filter((folder) => existsSync(folder));
+  if (ledgers.length < 2) found.violations.push(`the validators keep ${ledgers.length} ledgers, fewer than two`);
+  for (const folder of ledgers) heads.push(await replayLedger(folder, genesis));
   found.blocks = Math.max(...heads.map(({ height }) => height));
 }
 

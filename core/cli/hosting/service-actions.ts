@@ -52,7 +52,7 @@ export async function serveUntilStopped(
   try {
     const start = async (home: string): Promise<void> => {
       if (isStopped) return;
-      const service = await startService(home, lock, logOf(home), (error) => stopped.reject(error));
+      const service = await startService(home, lock, logOf(home), (error) => stopped.reject(error), homes);
       running.push(service);
       if (service.name !== 'validator') backedUp.push(home);
       await metrics?.add(home, service);

@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { providerOf } from '../../adapters/chain/connect.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { EthersTransactionSender } from '../../adapters/chain/ethers-transaction-sender.ts';
@@ -40,6 +40,7 @@ import { verificationOf } from '../network/verification-view.ts';
 import type { ProxyStorage } from '../proxy/proxy.ts';
 import { keepService } from '../scheduler/kept-service.ts';
 import { ServiceScheduler, type ServiceWorld, systemWorld } from '../scheduler/service-scheduler.ts';
+import { sharedLedgerFolders } from '../validator/ledger-sharing.ts';
 import { loadSeeds } from '../validator/seeds.ts';
 import type { ValidatorConfig } from '../validator/validator.ts';
 
@@ -61,15 +62,19 @@ export interface Running {
 }
 type Started = Omit<Running, 'blockedTasks'>;
 
-/** Starts the service in `home`. If an error later ends the running service, `onFailure` is called with that error. */
+/**
+ * Starts the service in `home`. If an error later ends the running service, `onFailure` is called with that error.
+ * `colocated` lists all homes that this process runs. Validators among them may share a ledger.
+ */
 export async function startService(
   home: string,
   lock: DocumentLock,
   log: ServiceLog,
   onFailure: (error: unknown) => void = () => undefined,
+  colocated: readonly string[] = [],
 ): Promise<Running> {
   await readServiceDescription(home); // fail before the passphrase is checked
-  return startOpened(await HomeStore.open(home, lock), log, onFailure);
+  return startOpened(await HomeStore.open(home, lock), log, onFailure, systemWorld, colocated);
 }
 
 /**
@@ -81,6 +86,7 @@ export async function startOpened(
   log: ServiceLog,
   onFailure: (error: unknown) => void = () => undefined,
   parentWorld = systemWorld,
+  colocated: readonly string[] = [],
 ): Promise<Running> {
   const scheduler = new ServiceScheduler(log, parentWorld, basename(store.folder)).start();
   const { world } = scheduler;
@@ -88,7 +94,7 @@ export async function startOpened(
     const description = await readServiceDescription(store.folder);
     const running =
       description.service === 'validator'
-        ? await startOrderingValidator(description, store, log, onFailure, world)
+        ? await startOrderingValidator(description, store, log, onFailure, { world, parentWorld, colocated })
         : await startPkgOrProxy(description, store, log, world);
     // With TLS, the service listens on all interfaces, so report the URL with the host name from its certificate.
     const url = description.listen.tls === undefined ? running.url : addressFor(description.listen);
@@ -110,7 +116,7 @@ async function startOrderingValidator(
   store: HomeStore,
   log: ServiceLog,
   onFailure: (error: unknown) => void,
-  world: ServiceWorld,
+  { world, parentWorld, colocated }: { world: ServiceWorld; parentWorld: ServiceWorld; colocated: readonly string[] },
 ): Promise<Started> {
   const { clock } = world;
   const home = store.folder;
@@ -125,48 +131,41 @@ async function startOrderingValidator(
   const { ProposedBlocks } = await import('../../adapters/validator/proposed-blocks.ts');
   verify ??= rememberingVerifier();
   const shared = verify;
-  const { replacingDamaged } = await import('../../adapters/ledger/ledger-folder.ts');
   const config: ValidatorConfig = {
-    folder: join(home, 'ledger'),
+    folder: resolve(home, 'ledger'),
+    sharedFolders: sharedLedgerFolders(home, colocated),
+    replacesDamaged: true,
+    world: parentWorld, // a shared ledger can outlive this validator
+    onEvent: log,
     genesis: document,
     clock,
     verify: shared,
     ...(await listenAddress(listen, store, log, world)),
     log: (line) => log({ event: 'validator', data: { line } }),
     onFailure,
-    order: (ledger, { keccak256, store: ledgerStore, copyPlace, onFailure: onOrderingFailure }) => {
-      blocks ??= new ProposedBlocks(keccak256);
+    order: (ledger, surroundings) => {
+      blocks ??= new ProposedBlocks(surroundings.keccak256);
       return startRbftOrdering({
+        ...surroundings,
         ledger,
-        store: ledgerStore,
-        copyPlace,
         folder: home,
         keys,
         validators: document.validators,
         seeds,
         listen: listenForPeers,
-        keccak256,
         blocks,
         verify: shared,
         onEvent: (event) => log({ event: event.kind, data: loggedOf(event) }),
-        onFailure: onOrderingFailure,
       });
     },
   };
-  const validator = await replacingDamaged(
-    config.folder,
-    () => start(config),
-    (keptIn) => log({ event: 'ledger-damaged', data: { keptIn } }),
-  );
+  const validator = await start(config);
   return {
     name: 'validator',
     status: () => validator.status() as OrderingStatus,
     url: validator.rpcUrl,
     copyLedger: (folder) => validator.copyLedger(folder),
-    stop: async () => {
-      await validator.stop();
-      await store.close();
-    },
+    stop: () => validator.stop().finally(() => store.close()),
   };
 }
 

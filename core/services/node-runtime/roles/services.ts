@@ -26,8 +26,9 @@ export async function startStorage(context: RoleContext): Promise<Stoppable> {
   return { stop: () => stopAll(kept) };
 }
 
-export function serviceIn({ home, log: roleLog, metrics, services, scheduler, open }: RoleContext, name: string): ServicePlan<Running> {
+export function serviceIn({ home, names, log: roleLog, metrics, services, scheduler, open }: RoleContext, name: string): ServicePlan<Running> {
   const folder = join(home, name);
+  const colocated = names.map((each) => join(home, each));
   const log = metrics?.counting(folder, roleLog) ?? roleLog;
   return {
     name,
@@ -36,7 +37,7 @@ export function serviceIn({ home, log: roleLog, metrics, services, scheduler, op
     // A storage node reads its quotas while it runs.
     settings: async () => JSON.stringify({ ...(await readServiceDescription(folder)), quotas: undefined }),
     async start(onFailure) {
-      const service = await startOpened(await open(name), log, onFailure, scheduler.world);
+      const service = await startOpened(await open(name), log, onFailure, scheduler.world, colocated);
       await metrics?.add(folder, service);
       services.set(name, service);
       log({ event: 'ready', data: { service: service.name, home: name } });

@@ -54,8 +54,8 @@ class Validators {
     for (const name of names) {
       const listed = await jsonIn(join(home, name, 'validator.json'), listedValidatorSchema);
       if (listed !== undefined) this.#keys.set(name, listed.key);
-      if (!validatorHomes.includes(name) || existsSync(join(home, name, 'genesis.json'))) await this.#run(name);
     }
+    await this.#runAll(names.filter((name) => !validatorHomes.includes(name) || existsSync(join(home, name, 'genesis.json'))));
     this.#copies = await serveLedgerCopies(home, () => this.#running(), log);
     scheduler.repeat('clocks-not-compared', COMPARE_MS, () => this.#compareClocks());
     scheduler.repeat('validators-waiting', POLL_MS, () => this.#reconcile());
@@ -74,10 +74,11 @@ class Validators {
     const source = chainSource(duties);
     if (source === undefined) return;
     const wanted = [...source.founders, ...(duties.validators ?? []), ...(listed ?? [])];
+    // All validators leave an abandoned chain before their ledger is deleted.
+    for (const name of validatorHomes) if (this.#chains.get(name) !== source.hash) await this.#end(name);
     for (const [position, name] of validatorHomes.entries()) {
       const isNeeded = position < groupMembersMin || wanted.includes(this.#keys.get(name) as string);
       if (isNeeded || listed === undefined) this.#neededAtMs.set(name, nowMs);
-      if (this.#kept.has(name) && this.#chains.get(name) !== source.hash) await this.#end(name);
       if (isNeeded && !this.#kept.has(name)) {
         const chain = await source.fetch();
         const store = await open(name);
@@ -113,6 +114,13 @@ class Validators {
     return [...this.#kept.values()].flatMap((kept) => kept.current() ?? []);
   }
 
+  /** The endpoint opens the ledger, so a new one lies in its home. The others then start together. */
+  async #runAll(names: readonly string[]): Promise<void> {
+    if (names.includes(endpointHome)) await this.#run(endpointHome);
+    const outcomes = await Promise.allSettled(names.filter((name) => name !== endpointHome).map((name) => this.#run(name)));
+    for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+  }
+
   async #run(name: string): Promise<void> {
     this.#chains.set(name, await chainHashIn(join(this.#context.home, name)));
     this.#neededAtMs.set(name, this.#context.scheduler.world.clock.nowMs());
@@ -124,7 +132,7 @@ class Validators {
     this.#kept.delete(name);
   }
 
-  /** The vote log stays, because a later layout may list the key again. */
+  /** The vote log stays, because a later layout may list the key again. A ledger stays too, because the others may use it. */
   async #retire(name: string): Promise<void> {
     await this.#end(name);
     await rm(join(this.#context.home, name, 'genesis.json'));

@@ -1,0 +1,95 @@
+/**
+ * Chooses one ledger among those of several validators, and removes the others, the *spares*.
+ * The chosen ledger stays where it is, so the choice needs no disk space and is safe to interrupt.
+ */
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { type AppError, isAppError } from '../../base/app-error.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import { decodeHeadRecord } from '../../ledger/head-record.ts';
+import { headKey, type LedgerStore, pendingRange, type StoreWrite, transactionKey } from '../../ledger/ledger-store.ts';
+import { mempoolTransactionsMax } from '../../ledger/limits.ts';
+import { renameDurably, writing } from '../system/atomic-file.ts';
+import { openLedgerFolder } from './ledger-folder.ts';
+
+interface FoundLedger {
+  readonly folder: string;
+  /** -1 if the ledger is empty, and -2 if it is damaged. */
+  readonly height: number;
+  readonly genesisHash?: Hex | undefined;
+  readonly pending: readonly StoreWrite[];
+}
+
+export interface LedgerChoice {
+  readonly folder: string;
+  readonly spares: readonly string[];
+  /** The spares' pending transactions. Their validators have acknowledged them. */
+  readonly pending: readonly StoreWrite[];
+}
+
+const hasLedger = (folder: string): boolean => existsSync(folder) || existsSync(`${folder}-next`);
+const discarded = (folder: string): string => `${folder}-spare`;
+
+/**
+ * Lists the existing ledgers, the longest first. A folder that cannot be opened is left out, unless no other is readable.
+ * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_STORE_VERSION`
+ */
+export async function findLedgers(folders: readonly string[]): Promise<{ found: FoundLedger[]; unusable: AppError[] }> {
+  const found: FoundLedger[] = [];
+  const unusable: AppError[] = [];
+  for (const folder of folders.filter(hasLedger)) {
+    try {
+      found.push(await inspect(folder));
+    } catch (error) {
+      if (isAppError(error, 'LEDGER_STORE_CORRUPT')) found.push({ folder, height: -2, pending: [] });
+      else if (isAppError(error, 'LEDGER_FOLDER_UNUSABLE')) unusable.push(error);
+      else throw error;
+    }
+  }
+  if (unusable.length > 0 && found.every(({ height }) => height < 0)) throw unusable[0];
+  return { found: found.sort((one, other) => other.height - one.height), unusable };
+}
+
+async function inspect(folder: string): Promise<FoundLedger> {
+  const store = await openLedgerFolder(folder);
+  try {
+    const bytes = store.get(headKey);
+    const head = bytes && decodeHeadRecord(bytes);
+    const entries = await store.scan({ ...pendingRange, limit: mempoolTransactionsMax + 1 });
+    return { folder, height: head?.height ?? -1, genesisHash: head?.genesisHash, pending: entries.map(([key, value]) => ({ key, value })) };
+  } finally {
+    await store.close();
+  }
+}
+
+/** Chooses the longest ledger of this chain among `folders`, or `own` if there is none. Ledgers of other chains are left alone. */
+export async function chooseLedger(
+  own: string,
+  folders: readonly string[],
+  genesisHash: Hex,
+  onUnusable: (error: AppError) => void,
+): Promise<LedgerChoice> {
+  for (const folder of folders) await remove(discarded(folder));
+  if (folders.every((folder) => folder === own || !hasLedger(folder))) return { folder: own, spares: [], pending: [] };
+  const { found, unusable } = await findLedgers(folders);
+  for (const error of unusable) onUnusable(error);
+  const [longest, ...spares] = found.filter((ledger) => (ledger.genesisHash ?? genesisHash) === genesisHash);
+  return { folder: longest?.folder ?? own, spares: spares.map(({ folder }) => folder), pending: spares.flatMap(({ pending }) => pending) };
+}
+
+/** Adds the spares' pending transactions to the chosen store, unless they are final there. */
+export async function adoptPending(store: LedgerStore, { pending }: LedgerChoice): Promise<void> {
+  const writes = pending.filter(({ key }) => store.get(transactionKey(toHex(key.subarray(1)))) === undefined);
+  if (writes.length > 0) await store.write(writes);
+}
+
+/** Call it only after the chosen ledger has passed a whole check. The rename keeps a half-deleted ledger from being opened. */
+export async function removeSpare(folder: string): Promise<void> {
+  await remove(`${folder}-copy`);
+  if (existsSync(folder)) await writing(folder, () => renameDurably(folder, discarded(folder)));
+  await remove(discarded(folder));
+}
+
+function remove(folder: string): Promise<void> {
+  return writing(folder, () => rm(folder, { recursive: true, force: true }));
+}

@@ -1,0 +1,130 @@
+/** Opens a ledger with all that exists once for it: the store, the EVM, the pool, the copy from peers and the background check. */
+import { setImmediate as nextEvents } from 'node:timers/promises';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { CopyFolder } from '../../adapters/ledger/copy-folder.ts';
+import { createEthereumjsEvm } from '../../adapters/ledger/ethereumjs-evm.ts';
+import { loadLedgerCrypto } from '../../adapters/ledger/ledger-crypto.ts';
+import { copyLedger, openLedgerFolder } from '../../adapters/ledger/ledger-folder.ts';
+import { loadMclBn254 } from '../../adapters/ledger/mcl-bn254.ts';
+import { adoptPending, type LedgerChoice } from '../../adapters/ledger/spare-ledgers.ts';
+import type { CopyPlace } from '../../adapters/validator/snapshot-client.ts';
+import { toHex } from '../../base/bytes.ts';
+import type { Clock } from '../../base/ports.ts';
+import type { Verify } from '../../consensus/signing.ts';
+import { clockComplaint } from '../../ledger/block-time.ts';
+import type { GenesisDocument } from '../../ledger/genesis.ts';
+import { Ledger } from '../../ledger/ledger.ts';
+import type { LedgerStore } from '../../ledger/ledger-store.ts';
+import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
+import { PaceHistory } from '../../ledger/pace.ts';
+import { ledgerCommon, rememberingDecoder, type TransactionDecoder, transactionDecoder } from '../../ledger/transaction.ts';
+import type { ServiceWorld } from '../scheduler/service-scheduler.ts';
+import { startLedgerCheck } from './ledger-check.ts';
+
+export interface LedgerSettings {
+  /** The validator's own ledger folder. It is created if no ledger exists. */
+  readonly folder: string;
+  /** The ledger folders of all validators that share one ledger, including `folder`. Empty for a single validator. */
+  readonly sharedFolders: readonly string[];
+  /** Whether a damaged ledger is set aside. That is safe only if the consensus refills the new one. */
+  readonly replacesDamaged: boolean;
+  readonly genesis: GenesisDocument;
+  /** Checks validators' signatures. */
+  readonly verify: Verify;
+  /** The clock for block times. */
+  readonly clock: Clock;
+  /** Runs the background check. */
+  readonly world: ServiceWorld;
+  /** Receives log lines for the operator. */
+  readonly log: (line: string) => void;
+  readonly onEvent: ServiceLog;
+}
+
+export interface OpenLedger {
+  readonly folder: string;
+  readonly ledger: Ledger;
+  readonly store: LedgerStore;
+  readonly pace: PaceHistory;
+  readonly keccak256: Keccak256;
+  /** After its `install`, closing makes the copy the ledger. */
+  readonly copyPlace: CopyPlace;
+  /** Writes a snapshot of the ledger to a new folder. */
+  copyTo(folder: string): Promise<void>;
+  close(): Promise<void>;
+}
+
+/**
+ * The transaction decoders, keyed by chain id. All validators of one chain in this process use the same decoder.
+ * So the process recovers the sender of each transaction from its signature only once.
+ */
+const decoders = new Map<number, TransactionDecoder>();
+
+/** `onDamage` receives the damage that the background check finds. */
+export async function openLedger(settings: LedgerSettings, choice: LedgerChoice, onDamage: (error: unknown) => void): Promise<OpenLedger> {
+  const { genesis, verify, clock, log } = settings;
+  const { folder } = choice;
+  const crypto = await loadLedgerCrypto();
+  const { keccak256 } = crypto;
+  const bn254 = await loadMclBn254();
+  const rules = ledgerCommon(genesis.chainId, crypto);
+  const decodeTransaction = decoders.get(genesis.chainId) ?? rememberingDecoder(transactionDecoder(rules), keccak256);
+  decoders.set(genesis.chainId, decodeTransaction);
+  const common = { genesis, keccak256, decodeTransaction, verify };
+  const store = await openLedgerFolder(folder);
+  let ledger: Ledger;
+  try {
+    await adoptPending(store, choice);
+    ledger = await Ledger.open({
+      ...common,
+      store,
+      clock,
+      createEvm: (stateRoot) => createEthereumjsEvm({ common: rules, store, stateRoot, bn254 }),
+      onDropped: (hash, reason) => log(`Transaction ${hash} was dropped: ${reason}`),
+    });
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+  watchClock(ledger, clock, log);
+  const copy = placeForCopy(new CopyFolder(folder, { ...common, pause: nextEvents }), store);
+  const check = startLedgerCheck({ store, choice, world: settings.world, log: settings.onEvent, onDamage });
+  return {
+    folder,
+    ledger,
+    store,
+    keccak256,
+    pace: new PaceHistory(ledger, clock, (raw) => toHex(keccak256(raw))),
+    copyPlace: copy.place,
+    copyTo: (target) => copyLedger(store, target),
+    close: async () => {
+      await check.stop();
+      await copy.close().finally(() => store.close());
+    },
+  };
+}
+
+/** During a copy from peers, the validators keep adding new blocks to their current ledger, `store`. */
+function placeForCopy(copy: CopyFolder, store: LedgerStore) {
+  let isInstalled = false;
+  const place: CopyPlace = {
+    begin: async (isWanted) => (isInstalled ? null : copy.begin(store, isWanted)),
+    discard: async () => (isInstalled ? undefined : copy.discard()),
+    install: () => {
+      isInstalled = true;
+    },
+  };
+  return { place, close: () => (isInstalled ? copy.finish(store) : copy.close()) };
+}
+
+/** Logs a line when the chain's time is ahead of this machine's clock, and another line when the clock has caught up. */
+function watchClock(ledger: Ledger, clock: Clock, log: (line: string) => void): void {
+  let isBehind = false;
+  const poll = (): void => {
+    const complaint = clockComplaint(ledger.head().header, clock);
+    if ((complaint !== null) === isBehind) return;
+    isBehind = !isBehind;
+    log(complaint ?? 'The clock of this machine has caught up with the chain.');
+  };
+  poll();
+  ledger.onBlock(poll);
+}

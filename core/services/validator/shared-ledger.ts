@@ -1,0 +1,195 @@
+/**
+ * Keeps one ledger open for the validators that use it (docs/spec/shared-ledger.md).
+ * Invariants: no validator runs while the ledger is opened, replaced or closed. A finished copy or damage restarts each of them once.
+ */
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { setAsideDamaged } from '../../adapters/ledger/ledger-folder.ts';
+import { chooseLedger } from '../../adapters/ledger/spare-ledgers.ts';
+import type { CopyPlace } from '../../adapters/validator/snapshot-client.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { once } from '../../base/once.ts';
+import { createQueue } from '../../base/task-queue.ts';
+import { genesisHash } from '../../ledger/genesis.ts';
+import { type Stoppable, stopAll } from '../scheduler/kept-service.ts';
+import { failureLog } from '../scheduler/service-scheduler.ts';
+import { type LedgerSettings, type OpenLedger, openLedger } from './open-ledger.ts';
+
+/** What one run of a validator may ask for. */
+export interface LedgerControls {
+  readonly copyPlace: CopyPlace;
+  /** Restarts this validator alone. */
+  readonly restart: () => void;
+  /** Damage is repaired if possible. Any other error ends all validators of the ledger. */
+  readonly onFailure: (error: unknown) => void;
+}
+
+/** A validator, as its ledger sees it. */
+export interface LedgerUser {
+  readonly settings: LedgerSettings;
+  start(opened: OpenLedger, controls: LedgerControls): Promise<Stoppable>;
+  onFailure(error: unknown): void;
+}
+
+const shared = new Map<string, SharedLedger>();
+
+/** Validators of one chain that name the same folders get the same object. */
+export function ledgerFor({ sharedFolders, genesis }: LedgerSettings): SharedLedger {
+  if (sharedFolders.length === 0) return new SharedLedger();
+  const key = JSON.stringify([genesisHash(genesis), sharedFolders.toSorted()]);
+  const ledger = shared.get(key) ?? new SharedLedger();
+  shared.set(key, ledger);
+  return ledger;
+}
+
+class SharedLedger {
+  readonly #mutex = createQueue();
+  /** In the order of their arrival. The first one copies from peers. */
+  readonly #users = new Set<LedgerUser>();
+  readonly #running = new Map<LedgerUser, Stoppable>();
+  #opened: OpenLedger | undefined;
+  #hasFailed = false;
+
+  /** Starts a validator. The first one opens the ledger. */
+  join(user: LedgerUser): Promise<void> {
+    return this.#mutex(async () => {
+      if (this.#hasFailed) {
+        // The earlier users know of the failure, and their owners are about to stop them.
+        this.#users.clear();
+        this.#hasFailed = false;
+        await this.#close();
+      }
+      this.#users.add(user);
+      try {
+        await this.#start(user).catch((error: unknown) => this.#repair(error));
+      } catch (error) {
+        await this.#remove(user);
+        if (this.#running.size < this.#users.size) this.#fail(error);
+        throw error;
+      }
+    });
+  }
+
+  /** Stops a validator. The last one closes the ledger. */
+  leave(user: LedgerUser): Promise<void> {
+    return this.#mutex(() => this.#remove(user));
+  }
+
+  /** Resolves when the restarts that are due have ended. */
+  settled(): Promise<void> {
+    return this.#mutex.idle();
+  }
+
+  async #remove(user: LedgerUser): Promise<void> {
+    try {
+      await this.#stop(user);
+    } finally {
+      this.#users.delete(user);
+      if (this.#users.size === 0) await this.#close();
+    }
+  }
+
+  async #start(user: LedgerUser): Promise<void> {
+    this.#opened ??= await this.#open(user.settings);
+    const opened = this.#opened;
+    const controls: LedgerControls = {
+      copyPlace: this.#copyPlace(user, opened),
+      restart: once(async () => this.#schedule(opened, () => this.#restart(user))),
+      onFailure: (error) => this.#schedule(opened, () => this.#repair(error)),
+    };
+    this.#running.set(user, await user.start(opened, controls));
+  }
+
+  async #stop(user: LedgerUser): Promise<void> {
+    const running = this.#running.get(user);
+    this.#running.delete(user);
+    await running?.stop();
+  }
+
+  async #restart(user: LedgerUser): Promise<void> {
+    if (!this.#users.has(user)) return;
+    user.settings.log('The ledger has its lost blocks again. The validator restarts with it.');
+    await this.#stop(user);
+    await this.#start(user);
+  }
+
+  /** Each damaged folder is set aside at most once, so the recursion ends. */
+  async #open(settings: LedgerSettings): Promise<OpenLedger> {
+    const { folder, sharedFolders, genesis, onEvent } = settings;
+    const choice = await chooseLedger(folder, sharedFolders, genesisHash(genesis), failureLog(onEvent, 'ledger-unusable'));
+    try {
+      const opened: OpenLedger = await openLedger(settings, choice, (error) => this.#schedule(opened, () => this.#repair(error)));
+      return opened;
+    } catch (error) {
+      if (!isRepairable(error, settings)) throw error;
+      await setAside(choice.folder, error, onEvent);
+      return this.#open(settings);
+    }
+  }
+
+  async #close(): Promise<void> {
+    const opened = this.#opened;
+    const running = [...this.#running.values()];
+    this.#opened = undefined;
+    this.#running.clear();
+    await stopAll(running).finally(() => opened?.close());
+  }
+
+  /** Restarts all validators with another ledger if `error` means damage. Throws `error` otherwise. */
+  async #repair(error: unknown): Promise<void> {
+    const opened = this.#opened;
+    const [first] = this.#users;
+    if (opened === undefined || first === undefined || !isRepairable(error, first.settings)) throw error;
+    await this.#close();
+    await setAside(opened.folder, error, first.settings.onEvent);
+    await this.#startAll();
+  }
+
+  async #startAll(): Promise<void> {
+    for (const user of this.#users) await this.#start(user);
+  }
+
+  #copyPlace(user: LedgerUser, opened: OpenLedger): CopyPlace {
+    const { log } = user.settings;
+    const isCopier = () => [...this.#users][0] === user;
+    return {
+      begin: async (isWanted) => {
+        if (!isCopier()) return null;
+        log('The ledger is far behind. The validator copies it from the others and keeps following the chain meanwhile.');
+        return opened.copyPlace.begin(isWanted);
+      },
+      discard: async () => {
+        if (isCopier()) await opened.copyPlace.discard();
+      },
+      install: () => {
+        opened.copyPlace.install();
+        this.#schedule(opened, async () => {
+          log('The copy of the ledger is complete. The validator restarts with it.');
+          await this.#close();
+          await this.#startAll();
+        });
+      },
+    };
+  }
+
+  /** Skips `step` if `opened` has been replaced meanwhile. Several validators may report the same damage. */
+  #schedule(opened: OpenLedger, step: () => Promise<void>): void {
+    void this.#mutex(async () => {
+      if (this.#opened === opened && !this.#hasFailed) await step().catch((error: unknown) => this.#fail(error));
+    });
+  }
+
+  #fail(error: unknown): void {
+    this.#hasFailed = true;
+    for (const user of this.#users) user.onFailure(error);
+  }
+}
+
+function isRepairable(error: unknown, { replacesDamaged }: LedgerSettings): boolean {
+  return replacesDamaged && isAppError(error, 'LEDGER_STORE_CORRUPT');
+}
+
+async function setAside(folder: string, damage: unknown, log: ServiceLog): Promise<void> {
+  const keptIn = await setAsideDamaged(folder);
+  if (keptIn === null) throw damage;
+  log({ event: 'ledger-damaged', data: { keptIn } });
+}
