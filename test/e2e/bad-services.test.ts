@@ -2,7 +2,7 @@
  * Tests services that keep crashing, have damaged files or have a wrong clock. The window must report the problem while the rest of the
  * app keeps working. Once the cause is fixed, the service must recover with all its data.
  */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { start as startValidator, type Validator } from '../../core/services/validator/validator.ts';
@@ -108,19 +108,20 @@ describe('damaged files', () => {
   test('if a ledger is damaged a second time, only its validator group stops, and restoring the files repairs that group', async () => {
     const { window, app } = running;
     const group = `validator-${network}-1`;
-    const damaged = 'validator-1-1';
     // At a restart, LevelDB turns its log into a table.
     await ask(window, 'ownNetwork.stopGroup', { networkId: network, group: 0 });
     await ask(window, 'ownNetwork.startGroup', { networkId: network, group: 0 });
     await ask(window, 'ownNetwork.stop', { networkId: network });
-    const ledger = join(running.userData, 'networks', network, damaged, 'ledger');
+    // The group shares one ledger, and would fall back to a spare that is not yet deleted.
+    const home = join(running.userData, 'networks', network);
+    const ledgers = globSync('validator-1-*/ledger', { cwd: home }).map((path) => join(home, path));
     // A validator replaces a damaged ledger automatically, but only once. It keeps the old ledger in the folder `ledger-damaged`. Create
     // that folder, so the validator treats the following damage as the second one.
-    mkdirSync(`${ledger}-damaged`);
+    for (const ledger of ledgers) mkdirSync(`${ledger}-damaged`);
     // Damage every table, because the folder may hold tables that LevelDB no longer reads.
-    const tables = readdirSync(ledger).filter((name) => name.endsWith('.ldb'));
+    const tables = ledgers.flatMap((ledger) => readdirSync(ledger).map((name) => join(ledger, name))).filter((name) => name.endsWith('.ldb'));
     expect(tables).not.toEqual([]);
-    const repairs = tables.map((name) => damage(join(ledger, name)));
+    const repairs = tables.map((path) => damage(path));
     await handsAt(window).become('Operator');
     await window.getByRole('button', { name: 'Start', exact: true }).click();
     // A group's process starts slowly on a busy machine.

@@ -1,6 +1,6 @@
 /** Tests finality, restarts and certificates with twelve validators in one process. Each validator has its own sockets and files. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
@@ -29,7 +29,7 @@ const transitions: unknown[] = [];
 let network: ValidatorNetwork;
 const running = new Map<string, Running>();
 
-const start = async (home: string) =>
+const start = async (home: string, colocated: readonly string[] = []) =>
   void running.set(
     home,
     await startService(
@@ -37,6 +37,7 @@ const start = async (home: string) =>
       lock,
       ({ event, data }) => void (event === 'consensus' && transitions.push(data?.line)),
       (error) => failures.push(error),
+      colocated,
     ),
   );
 const stop = async (home: string) => {
@@ -210,6 +211,28 @@ describe('a validator with a damaged ledger', () => {
     const blocks = await blocksAt(await transfer(1));
     expect(new Set(blocks.map(({ stateRoot }) => stateRoot)).size).toBe(1);
     for (const other of [third, ...network.homes.slice(3).flat()]) await start(other);
+  });
+
+  test('twelve ledgers become two shared ones, and one refills the other', async () => {
+    const homes = network.homes.flat();
+    const keepers = () => homes.filter((home) => existsSync(join(home, 'ledger')));
+    for (const home of homes) await stop(home);
+    for (const home of homes) rmSync(join(home, 'ledger-damaged'), { recursive: true, force: true });
+    await Promise.all(homes.map((home) => start(home, homes)));
+    const height = await transfer(4);
+    await expect.poll(keepers, { timeout: 120_000 }).toHaveLength(2);
+
+    for (const home of homes) await stop(home);
+    for (const home of homes) await compactLog(home, height);
+    const [damaged] = keepers() as [string];
+    await damage(damaged);
+    for (const home of homes) await start(home, homes);
+    await expect.poll(() => existsSync(join(damaged, 'ledger-damaged')), { timeout: 120_000 }).toBe(true);
+    await blocksAt(height);
+    // A quorum needs groups of both ledgers.
+    const blocks = await blocksAt(await transfer(0, 4));
+    expect(new Set(blocks.map(({ hash }) => hash)).size).toBe(1);
+    expect(keepers()).toHaveLength(2);
   });
 });
 
