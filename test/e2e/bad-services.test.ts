@@ -146,7 +146,7 @@ describe('damaged files', () => {
     );
     await until(
       'the blocks that it missed',
-      () => heightOf(running, network, damaged),
+      () => heightOf(running, network, 'validator-1-1'),
       (height) => height >= (blockNumber ?? Number.POSITIVE_INFINITY),
     );
   });

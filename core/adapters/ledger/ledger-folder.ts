@@ -1,8 +1,9 @@
 /** Opens, replaces and copies the ledger's folder. */
 
 import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { isAppError } from '../../base/app-error.ts';
-import type { LedgerStore, StoreView } from '../../ledger/ledger-store.ts';
+import type { CheckedStore, LedgerStore } from '../../ledger/ledger-store.ts';
 import { renameDurably, writing } from '../system/atomic-file.ts';
 import { inBatches } from './checked-store.ts';
 import { adoptCopy } from './copy-folder.ts';
@@ -12,38 +13,46 @@ import { openLevelLedgerStore } from './level-ledger-store.ts';
  * Opens the store in a folder, and creates the folder if needed.
  * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_STORE_CORRUPT`
  */
-export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
+export async function openLedgerFolder(folder: string, onUpgrade?: (entries: number) => void): Promise<CheckedStore> {
   await adoptCopy(folder);
-  return openLevelLedgerStore(folder);
+  return openLevelLedgerStore(folder, onUpgrade);
 }
 
 /**
- * Runs `start`. If the ledger is damaged, this function renames its folder to `<folder>-damaged` and retries with an empty ledger.
- * If `<folder>-damaged` already exists, the function throws instead.
+ * Renames a damaged ledger to `<folder>-damaged`, and returns that path. Returns null and changes nothing if the path exists.
  * Repeated damage suggests a failing disk, which the operator must check.
  */
-export async function replacingDamaged<Started>(
-  folder: string,
-  start: () => Promise<Started>,
-  onKept: (folder: string) => void,
-): Promise<Started> {
+export async function setAsideDamaged(folder: string): Promise<string | null> {
+  const kept = `${folder}-damaged`;
+  if (existsSync(kept)) return null;
+  await writing(kept, () => renameDurably(folder, kept));
+  return kept;
+}
+
+/** Writes a snapshot of a ledger to a new folder. A failed copy is deleted. @throws AppError `LEDGER_STORE_CORRUPT` */
+export async function copyLedger(ledger: LedgerStore, folder: string): Promise<void> {
+  const frozen = ledger.freeze();
   try {
-    return await start();
-  } catch (error) {
-    const kept = `${folder}-damaged`;
-    if (!isAppError(error, 'LEDGER_STORE_CORRUPT') || existsSync(kept)) throw error;
-    await writing(kept, () => renameDurably(folder, kept));
-    onKept(kept);
-    return start();
+    const copy = await openLevelLedgerStore(folder);
+    try {
+      await inBatches(frozen, (entries) => copy.write(entries)).finally(() => copy.close());
+    } catch (error) {
+      await rm(folder, { recursive: true, force: true });
+      throw error;
+    }
+  } finally {
+    await frozen.close();
   }
 }
 
-/** Copies a ledger to a new folder. Errors from the source or the target store are passed on to the caller. */
-export async function copyLedger(ledger: StoreView, folder: string): Promise<void> {
-  const copy = await openLevelLedgerStore(folder);
-  try {
-    await inBatches(ledger, (entries) => copy.write(entries));
-  } finally {
-    await copy.close();
+/** Copies the first of these closed ledgers that is not damaged. */
+export async function copyFirstIntact(folders: readonly string[], target: string): Promise<void> {
+  for (const folder of folders) {
+    try {
+      const ledger = await openLedgerFolder(folder);
+      return await copyLedger(ledger, target).finally(() => ledger.close());
+    } catch (error) {
+      if (!isAppError(error, 'LEDGER_STORE_CORRUPT') || folder === folders.at(-1)) throw error;
+    }
   }
 }

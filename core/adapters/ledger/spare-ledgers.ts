@@ -7,10 +7,12 @@ import { rm } from 'node:fs/promises';
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { decodeHeadRecord } from '../../ledger/head-record.ts';
-import { headKey, type LedgerStore, pendingRange, type StoreWrite, transactionKey } from '../../ledger/ledger-store.ts';
+import { headKey, type LedgerStore, pendingRange, type StoreView, type StoreWrite, transactionKey } from '../../ledger/ledger-store.ts';
 import { mempoolTransactionsMax } from '../../ledger/limits.ts';
 import { renameDurably, writing } from '../system/atomic-file.ts';
-import { openLedgerFolder } from './ledger-folder.ts';
+import { checksumView } from './checked-store.ts';
+import { adoptCopy } from './copy-folder.ts';
+import { openLevel, openLevelLedgerStore } from './level-ledger-store.ts';
 
 interface FoundLedger {
   readonly folder: string;
@@ -31,15 +33,16 @@ const hasLedger = (folder: string): boolean => existsSync(folder) || existsSync(
 const discarded = (folder: string): string => `${folder}-spare`;
 
 /**
- * Lists the existing ledgers, the longest first. A folder that cannot be opened is left out, unless no other is readable.
+ * Lists the ledgers of one chain, the longest first. A folder that cannot be opened is left out, unless no other is readable.
  * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_STORE_VERSION`
  */
-export async function findLedgers(folders: readonly string[]): Promise<{ found: FoundLedger[]; unusable: AppError[] }> {
+export async function findLedgers(folders: readonly string[], genesisHash: Hex): Promise<{ found: FoundLedger[]; unusable: AppError[] }> {
   const found: FoundLedger[] = [];
   const unusable: AppError[] = [];
   for (const folder of folders.filter(hasLedger)) {
     try {
-      found.push(await inspect(folder));
+      const ledger = await inspect(folder);
+if ((ledger.genesisHash ?? genesisHash) === genesisHash) found.push(ledger);
     } catch (error) {
       if (isAppError(error, 'LEDGER_STORE_CORRUPT')) found.push({ folder, height: -2, pending: [] });
       else if (isAppError(error, 'LEDGER_FOLDER_UNUSABLE')) unusable.push(error);
@@ -50,8 +53,20 @@ export async function findLedgers(folders: readonly string[]): Promise<{ found: 
   return { found: found.sort((one, other) => other.height - one.height), unusable };
 }
 
+/** Avoids the upgrade of a ledger, which takes time and disk space. */
 async function inspect(folder: string): Promise<FoundLedger> {
-  const store = await openLedgerFolder(folder);
+  await adoptCopy(folder);
+  const mismatch = new Error('an entry has no valid checksum');
+  try {
+    return await readAndClose(folder, checksumView(await openLevel(folder), () => mismatch));
+  } catch (error) {
+    if (error !== mismatch) throw error;
+    // The ledger is damaged, or has format 1. Only a full opening can tell.
+    return readAndClose(folder, await openLevelLedgerStore(folder));
+  }
+}
+
+async function readAndClose(folder: string, store: StoreView): Promise<FoundLedger> {
   try {
     const bytes = store.get(headKey);
     const head = bytes && decodeHeadRecord(bytes);
@@ -71,9 +86,9 @@ export async function chooseLedger(
 ): Promise<LedgerChoice> {
   for (const folder of folders) await remove(discarded(folder));
   if (folders.every((folder) => folder === own || !hasLedger(folder))) return { folder: own, spares: [], pending: [] };
-  const { found, unusable } = await findLedgers(folders);
+  const { found, unusable } = await findLedgers(folders, genesisHash);
   for (const error of unusable) onUnusable(error);
-  const [longest, ...spares] = found.filter((ledger) => (ledger.genesisHash ?? genesisHash) === genesisHash);
+  const [longest, ...spares] = found;
   return { folder: longest?.folder ?? own, spares: spares.map(({ folder }) => folder), pending: spares.flatMap(({ pending }) => pending) };
 }
 

@@ -25,8 +25,8 @@ const partialName = voteLogName + partialSuffix;
 const cutName = `${voteLogName}-cut`;
 /** The maximum number of bytes of records per fsync. A larger append is split. */
 const batchBytesMax = 33_554_432;
-/** The file size that triggers compaction. */
-const compactionBytes = 67_108_864;
+/** The file size that triggers compaction. It is small because each start reads the whole file. */
+const compactionBytes = 8_388_608;
 
 interface VoteLogOptions {
   readonly files: LogFiles;

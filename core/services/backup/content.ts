@@ -14,15 +14,16 @@ import { delegateBackup, type HomeKind, isNetworkHome, isValidatorHome } from '.
 import type { Staging } from '../../adapters/home/backup-staging.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
 import { copyServiceDatabase } from '../../adapters/home/service-database.ts';
-import { copyLedger, openLedgerFolder } from '../../adapters/ledger/ledger-folder.ts';
+import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
+import { copyFirstIntact, openLedgerFolder } from '../../adapters/ledger/ledger-folder.ts';
+import { findLedgers } from '../../adapters/ledger/spare-ledgers.ts';
 import { writing } from '../../adapters/system/atomic-file.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { openDocument } from '../../crypto/sealed-document.ts';
-import { decodeHeadRecord } from '../../ledger/head-record.ts';
-import { headKey, type LedgerStore } from '../../ledger/ledger-store.ts';
+import { genesisHash } from '../../ledger/genesis.ts';
 import { chainStateFile } from '../company/duties.ts';
 import { artifactsOf, networkFolders } from '../network/folders.ts';
 import { copyNodeLedger } from '../node/ledger-copies.ts';
@@ -138,42 +139,30 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
     }
   }
   for (const source of await pinned(existing(folder, ['node.json', chainStateFile]), staging)) sources.set(source.path, source);
-  const validators = [...homes.keys()].filter((name) => isValidatorHome(name) && sources.has(`${name}/genesis.json`));
-  if (validators.length > 0) {
+  // The shared ledger may lie in the home of a retired validator, which has no genesis document.
+  const validators = [...homes.keys()].filter(isValidatorHome);
+  const [genesis] = validators.flatMap((name) => sources.get(`${name}/genesis.json`) ?? []);
+  if (genesis !== undefined) {
     // Copy the ledger last, so that it contains every block that the saved services have seen.
     const ledgers = await Promise.all(validators.map((name) => filesIn(join(folder, name), 'ledger')));
     const ledger = await staging.placeFor(Math.max(...ledgers.map(bytesOf)));
     const isCopied = (await copyNodeLedger(folder, ledger)) || (await copyRunning(ledger));
-    if (!isCopied) await copyStopped(folder, validators, ledger);
+    if (!isCopied) await copyStopped(folder, validators, genesis.place, ledger);
     for (const name of await namesIn(ledger)) sources.set(`ledger/${name}`, { path: `ledger/${name}`, place: join(ledger, name) });
   }
   return { owner: { kind: 'network', homeKey: keys.operator as Hex, homes: keys }, documents, sources: [...sources.values()] };
 }
 
-/** Copies the ledger of the validator with the longest chain. @throws AppError `BACKUP_OF_RUNNING_NETWORK` */
-async function copyStopped(network: string, validators: readonly string[], target: string): Promise<void> {
-  const using = async <Result>(validator: string, work: (ledger: LedgerStore) => Result | Promise<Result>): Promise<Result> => {
-    const ledger = await openLedgerFolder(join(network, validator, 'ledger')).catch((error: unknown) => {
-      throw isAppError(error, 'LEDGER_FOLDER_LOCKED') ? networkRuns(network) : error;
-    });
-    try {
-      return await work(ledger);
-    } finally {
-      await ledger.close();
-    }
-  };
-  let highest = { validator: validators[0] as string, height: -1 };
-  for (const validator of validators) {
-    const head = await using(validator, (ledger) => ledger.get(headKey)).catch((error: unknown) => {
-      if (isAppError(error, 'LEDGER_STORE_CORRUPT')) return null;
-      throw error;
-    });
-    // Skip a damaged ledger, because one intact ledger is enough. If all ledgers are damaged, the copying below fails.
-    if (head === null) continue;
-    const height = head === undefined ? 0 : decodeHeadRecord(head).height;
-    if (height > highest.height) highest = { validator, height };
-  }
-  await using(highest.validator, (ledger) => copyLedger(ledger, target));
+/** Copies the longest intact ledger of the chain in `genesisFile`. @throws AppError `BACKUP_OF_RUNNING_NETWORK` */
+async function copyStopped(network: string, validators: readonly string[], genesisFile: string, target: string): Promise<void> {
+  const chain = genesisHash(await readGenesisFile(genesisFile));
+  const { found } = await findLedgers(validators.map((name) => join(network, name, 'ledger')), chain).catch((error: unknown) => {
+    throw isAppError(error, 'LEDGER_FOLDER_LOCKED') ? networkRuns(network) : error;
+  });
+  // Validators that have never run have an empty ledger.
+  if (found.length === 0) return (await openLedgerFolder(target)).close();
+  const folders = found.map(({ folder }) => folder);
+  await copyFirstIntact(folders, target);
 }
 
 /** @throws AppError `BACKUP_NOT_A_PERSONS_HOME` */

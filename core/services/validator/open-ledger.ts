@@ -8,6 +8,7 @@ import { copyLedger, openLedgerFolder } from '../../adapters/ledger/ledger-folde
 import { loadMclBn254 } from '../../adapters/ledger/mcl-bn254.ts';
 import { adoptPending, type LedgerChoice } from '../../adapters/ledger/spare-ledgers.ts';
 import type { CopyPlace } from '../../adapters/validator/snapshot-client.ts';
+import { isAppError } from '../../base/app-error.ts';
 import { toHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
 import type { Verify } from '../../consensus/signing.ts';
@@ -19,7 +20,7 @@ import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
 import { PaceHistory } from '../../ledger/pace.ts';
 import { ledgerCommon, rememberingDecoder, type TransactionDecoder, transactionDecoder } from '../../ledger/transaction.ts';
 import type { ServiceWorld } from '../scheduler/service-scheduler.ts';
-import { startLedgerCheck } from './ledger-check.ts';
+import { progressLog, startLedgerCheck } from './ledger-check.ts';
 
 export interface LedgerSettings {
   /** The validator's own ledger folder. It is created if no ledger exists. */
@@ -59,7 +60,7 @@ export interface OpenLedger {
  */
 const decoders = new Map<number, TransactionDecoder>();
 
-/** `onDamage` receives the damage that the background check finds. */
+/** `onDamage` receives the damage that the background check or a backup finds. */
 export async function openLedger(settings: LedgerSettings, choice: LedgerChoice, onDamage: (error: unknown) => void): Promise<OpenLedger> {
   const { genesis, verify, clock, log } = settings;
   const { folder } = choice;
@@ -70,7 +71,7 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
   const decodeTransaction = decoders.get(genesis.chainId) ?? rememberingDecoder(transactionDecoder(rules), keccak256);
   decoders.set(genesis.chainId, decodeTransaction);
   const common = { genesis, keccak256, decodeTransaction, verify };
-  const store = await openLedgerFolder(folder);
+  const store = await openLedgerFolder(folder, progressLog(settings.onEvent, 'ledger-upgrading', folder));
   let ledger: Ledger;
   try {
     await adoptPending(store, choice);
@@ -95,7 +96,10 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
     keccak256,
     pace: new PaceHistory(ledger, clock, (raw) => toHex(keccak256(raw))),
     copyPlace: copy.place,
-    copyTo: (target) => copyLedger(store, target),
+    copyTo: (target) => copyLedger(store, target).catch((error: unknown) => {
+if (isAppError(error, 'LEDGER_STORE_CORRUPT')) onDamage(error);
+throw error;
+}),
     close: async () => {
       await check.stop();
       await copy.close().finally(() => store.close());

@@ -6,7 +6,7 @@ import { type JsonRpcServer, startJsonRpcServer } from '../../adapters/ledger/js
 import { rememberingVerifier } from '../../adapters/system/node-ed25519.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
-import { isAppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { release } from '../../base/release.ts';
@@ -90,10 +90,19 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
     status: () => current().ordering.status(),
     copyLedger: async (folder) => {
       await shared.settled();
+      if (current().ordering.isRefilling) throw refilling();
       await current().opened.copyTo(folder);
     },
     stop: () => shared.leave(user),
   };
+}
+
+function refilling(): AppError {
+  return new AppError('BACKUP_CHAIN_NOT_COPIED', {
+    what: 'The validators are fetching lost blocks, so their ledger is incomplete.',
+    consequence: 'No backup was made.',
+    remedy: 'Repeat the backup when the validators have caught up.',
+  });
 }
 
 function ledgerSettings(config: ValidatorConfig): LedgerSettings {

@@ -1,0 +1,52 @@
+/** Checks a whole ledger in the background, and then deletes its spares. */
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { type LedgerChoice, removeSpare } from '../../adapters/ledger/spare-ledgers.ts';
+import { isAppError } from '../../base/app-error.ts';
+import type { CheckedStore } from '../../ledger/ledger-store.ts';
+import type { Stoppable } from '../scheduler/kept-service.ts';
+import { ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
+
+/** Lets the validators start first. */
+export const CHECK_AFTER_MS = 10_000;
+const CHECK_EVERY_MS = 14 * 86_400_000;
+const ENTRIES_PER_REPORT = 250_000;
+
+interface LedgerCheck {
+  readonly store: CheckedStore;
+  readonly choice: LedgerChoice;
+  readonly world: ServiceWorld;
+  readonly log: ServiceLog;
+  readonly onDamage: (error: unknown) => void;
+}
+
+export function startLedgerCheck({ store, choice, world, log, onDamage }: LedgerCheck): Stoppable {
+  const { folder } = choice;
+  const spares = new Set(choice.spares);
+  const check = async (signal: AbortSignal): Promise<void> => {
+    try {
+      if (!(await store.check({ signal, isPaced: true, onProgress: progressLog(log, 'ledger-checking', folder) }))) return;
+    } catch (error) {
+      if (!isAppError(error, 'LEDGER_STORE_CORRUPT')) throw error;
+      return onDamage(error);
+    }
+    log({ event: 'ledger-checked', data: { folder } });
+    for (const spare of spares) {
+      await removeSpare(spare);
+      spares.delete(spare);
+      log({ event: 'ledger-spare-removed', data: { folder: spare } });
+    }
+  };
+  const scheduler = new ServiceScheduler(log, world);
+  scheduler.repeat('ledger-not-checked', CHECK_EVERY_MS, check).start(CHECK_AFTER_MS);
+  return { stop: () => scheduler.close() };
+}
+
+/** Logs the progress of a pass over a large ledger. */
+export function progressLog(log: ServiceLog, event: string, folder: string): (entries: number, total?: number) => void {
+  let reported = 0;
+  return (entries, total) => {
+    if (entries - reported < ENTRIES_PER_REPORT) return;
+    reported = entries;
+    log({ event, data: { folder, entries, ...(total !== undefined && { total }) } });
+  };
+}
