@@ -119,7 +119,9 @@ describe('damaged files', () => {
     // that folder, so the validator treats the following damage as the second one.
     for (const ledger of ledgers) mkdirSync(`${ledger}-damaged`);
     // Damage every table, because the folder may hold tables that LevelDB no longer reads.
-    const tables = ledgers.flatMap((ledger) => readdirSync(ledger).map((name) => join(ledger, name))).filter((name) => name.endsWith('.ldb'));
+    const tables = ledgers
+      .flatMap((ledger) => readdirSync(ledger).map((name) => join(ledger, name)))
+      .filter((name) => name.endsWith('.ldb'));
     expect(tables).not.toEqual([]);
     const repairs = tables.map((path) => damage(path));
     await handsAt(window).become('Operator');

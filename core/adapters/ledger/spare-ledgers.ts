@@ -42,7 +42,7 @@ export async function findLedgers(folders: readonly string[], genesisHash: Hex):
   for (const folder of folders.filter(hasLedger)) {
     try {
       const ledger = await inspect(folder);
-if ((ledger.genesisHash ?? genesisHash) === genesisHash) found.push(ledger);
+      if ((ledger.genesisHash ?? genesisHash) === genesisHash) found.push(ledger);
     } catch (error) {
       if (isAppError(error, 'LEDGER_STORE_CORRUPT')) found.push({ folder, height: -2, pending: [] });
       else if (isAppError(error, 'LEDGER_FOLDER_UNUSABLE')) unusable.push(error);
@@ -58,7 +58,10 @@ async function inspect(folder: string): Promise<FoundLedger> {
   await adoptCopy(folder);
   const mismatch = new Error('an entry has no valid checksum');
   try {
-    return await readAndClose(folder, checksumView(await openLevel(folder), () => mismatch));
+    return await readAndClose(
+      folder,
+      checksumView(await openLevel(folder), () => mismatch),
+    );
   } catch (error) {
     if (error !== mismatch) throw error;
     // The ledger is damaged, or has format 1. Only a full opening can tell.

@@ -156,7 +156,10 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
 /** Copies the longest intact ledger of the chain in `genesisFile`. @throws AppError `BACKUP_OF_RUNNING_NETWORK` */
 async function copyStopped(network: string, validators: readonly string[], genesisFile: string, target: string): Promise<void> {
   const chain = genesisHash(await readGenesisFile(genesisFile));
-  const { found } = await findLedgers(validators.map((name) => join(network, name, 'ledger')), chain).catch((error: unknown) => {
+  const { found } = await findLedgers(
+    validators.map((name) => join(network, name, 'ledger')),
+    chain,
+  ).catch((error: unknown) => {
     throw isAppError(error, 'LEDGER_FOLDER_LOCKED') ? networkRuns(network) : error;
   });
   // Validators that have never run have an empty ledger.

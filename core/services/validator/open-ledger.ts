@@ -96,10 +96,11 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
     keccak256,
     pace: new PaceHistory(ledger, clock, (raw) => toHex(keccak256(raw))),
     copyPlace: copy.place,
-    copyTo: (target) => copyLedger(store, target).catch((error: unknown) => {
-if (isAppError(error, 'LEDGER_STORE_CORRUPT')) onDamage(error);
-throw error;
-}),
+    copyTo: (target) =>
+      copyLedger(store, target).catch((error: unknown) => {
+        if (isAppError(error, 'LEDGER_STORE_CORRUPT')) onDamage(error);
+        throw error;
+      }),
     close: async () => {
       await check.stop();
       await copy.close().finally(() => store.close());

@@ -20,7 +20,10 @@ import { type OrderedChain, orderingMethods } from './ordering-methods.ts';
 import { type LedgerControls, type LedgerUser, ledgerFor } from './shared-ledger.ts';
 
 /** Starts consensus on an open ledger. */
-export type StartOrdering = (ledger: OrderedLedger, surroundings: LedgerControls & Pick<OpenLedger, 'keccak256' | 'store'>) => Promise<Ordering>;
+export type StartOrdering = (
+  ledger: OrderedLedger,
+  surroundings: LedgerControls & Pick<OpenLedger, 'keccak256' | 'store'>,
+) => Promise<Ordering>;
 
 /** The settings of a validator. Without a TLS certificate, the validator serves only local clients. */
 export interface ValidatorConfig extends Omit<ListenAddress, 'host'>, Partial<Omit<LedgerSettings, 'genesis'>> {
@@ -69,7 +72,12 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
       const port = config.port === 0 && latest !== undefined ? Number(new URL(latest.url).port) : config.port;
       const ordering = await config.order(ledger, { ...controls, keccak256, store });
       try {
-        const server = await serve({ ...config, port }, { genesis: settings.genesis, ledger, ordering, pace }, keccak256, controls.onFailure);
+        const server = await serve(
+          { ...config, port },
+          { genesis: settings.genesis, ledger, ordering, pace },
+          keccak256,
+          controls.onFailure,
+        );
         latest = { opened, ordering, url: server.url };
         return { stop: () => server.close().finally(() => ordering.stop()) };
       } catch (error) {
@@ -120,12 +128,7 @@ function ledgerSettings(config: ValidatorConfig): LedgerSettings {
 }
 
 /** Answers clients over JSON-RPC. */
-function serve(
-  config: ValidatorConfig,
-  chain: OrderedChain,
-  keccak256: Keccak256,
-  fail: (error: unknown) => void,
-): Promise<JsonRpcServer> {
+function serve(config: ValidatorConfig, chain: OrderedChain, keccak256: Keccak256, fail: (error: unknown) => void): Promise<JsonRpcServer> {
   const { host = '127.0.0.1', port, tls, publicHosts, front, clock = systemClock } = config;
   const ofEthereum = ethereumMethods({
     ledger: chain.ledger,
@@ -144,4 +147,3 @@ function serve(
     refusal: chain.ordering.isRefilling ? 'this validator is copying the ledger: ask another one' : undefined,
   });
 }
-

@@ -26,7 +26,10 @@ export async function startStorage(context: RoleContext): Promise<Stoppable> {
   return { stop: () => stopAll(kept) };
 }
 
-export function serviceIn({ home, names, log: roleLog, metrics, services, scheduler, open }: RoleContext, name: string): ServicePlan<Running> {
+export function serviceIn(
+  { home, names, log: roleLog, metrics, services, scheduler, open }: RoleContext,
+  name: string,
+): ServicePlan<Running> {
   const folder = join(home, name);
   const colocated = names.map((each) => join(home, each));
   const log = metrics?.counting(folder, roleLog) ?? roleLog;

@@ -48,7 +48,8 @@ export async function prepareValidator(store: HomeStore, { genesis, seeds }: Cha
   const earlier = await chainHashIn(folder);
   if (earlier !== undefined && earlier !== genesisHash(genesis)) {
     // The earlier founding or invitation was abandoned. It may be approved again, so the new vote log counts as incomplete.
-    for (const name of ['ledger', 'ledger-next', 'ledger-copy', voteLogName]) await rm(join(folder, name), { recursive: true, force: true });
+    for (const name of ['ledger', 'ledger-next', 'ledger-copy', voteLogName])
+      await rm(join(folder, name), { recursive: true, force: true });
     await beginVotesAnew(documents, folder, systemRandom);
   }
   await (seeds === undefined ? documents.remove(seedsDocument) : saveSeeds(documents, seeds));

@@ -35,7 +35,8 @@ async function overtaken() {
 beforeAll(async () => {
   source = (await makeChain()).ledger;
   const { port } = validatorOn(source);
-  while (chain.length < port.height) chain.push(...(await new Promise<readonly CertifiedBlock[]>((done) => port.read(chain.length + 1, done))));
+  while (chain.length < port.height)
+    chain.push(...(await new Promise<readonly CertifiedBlock[]>((done) => port.read(chain.length + 1, done))));
 });
 
 test('concurrent commits store each block once, across an epoch change', async () => {

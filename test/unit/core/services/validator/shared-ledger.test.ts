@@ -32,7 +32,10 @@ let root: string;
 let events: string[];
 
 const folderOf = (home: string) => join(root, home, 'ledger');
-const onDisk = () => globSync('*/ledger*', { cwd: root }).map((path) => path.replace(sep, '/')).sort();
+const onDisk = () =>
+  globSync('*/ledger*', { cwd: root })
+    .map((path) => path.replace(sep, '/'))
+    .sort();
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'shared-ledger-'));
