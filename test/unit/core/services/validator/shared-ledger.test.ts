@@ -8,8 +8,8 @@ import { openLevel } from '../../../../../core/adapters/ledger/level-ledger-stor
 import { chooseLedger } from '../../../../../core/adapters/ledger/spare-ledgers.ts';
 import { fromHex, type Hex } from '../../../../../core/base/bytes.ts';
 import type { Timers } from '../../../../../core/base/ports.ts';
-import { corruptStore } from '../../../../../core/ledger/head-record.ts';
-import { certificateKey } from '../../../../../core/ledger/ledger-store.ts';
+import { corruptStore, encodeHeadRecord } from '../../../../../core/ledger/head-record.ts';
+import { certificateKey, headKey } from '../../../../../core/ledger/ledger-store.ts';
 import { CHECK_AFTER_MS } from '../../../../../core/services/validator/ledger-check.ts';
 import { sharedLedgerFolders } from '../../../../../core/services/validator/ledger-sharing.ts';
 import type { OpenLedger } from '../../../../../core/services/validator/open-ledger.ts';
@@ -154,8 +154,12 @@ test('neither uses nor deletes the ledger of another chain, or a folder that can
   await writeLedger('b', 1);
   mkdirSync(join(root, 'c'));
   writeFileSync(folderOf('c'), '');
-  const choice = await chooseLedger(folderOf('a'), ['a', 'b', 'c'].map(folderOf), hashOf(1), ({ code }) => events.push(code));
-  expect(choice).toEqual({ folder: folderOf('a'), spares: [], pending: [] });
+  const choose = () => chooseLedger(folderOf('a'), ['a', 'b', 'c'].map(folderOf), hashOf(1), ({ code }) => events.push(code));
+  await expect(choose()).rejects.toMatchObject({ code: 'LEDGER_FOLDER_UNUSABLE' });
+  const own = await openLedgerFolder(folderOf('a'));
+  await own.write([{ key: headKey, value: encodeHeadRecord({ genesisHash: hashOf(1), height: 0, blockHash: hashOf(1) }) }]);
+  await own.close();
+  expect(await choose()).toEqual({ folder: folderOf('a'), spares: [], pending: [] });
   expect(events).toEqual(['LEDGER_FOLDER_UNUSABLE']);
 });
 
