@@ -12,6 +12,7 @@ import type { OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
 import type { ScheduleView } from '../../operations/unattended.ts';
 import { scheduleView } from '../company/backup-schedule.ts';
+import { diskForecastIn } from '../health/disk-forecast.ts';
 import { viewOfError } from '../hosting/link.ts';
 import { MetricsPage } from '../hosting/metrics-page.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
@@ -67,7 +68,7 @@ const gauges: readonly ServiceGauge[] = [
   ],
   ['missing_copies', 'Number of items that a storage node has yet to copy.', async ({ copies }) => (await copies?.())?.missing],
   ['damaged_files', 'Number of files on a storage node that wait for repair.', async ({ copies }) => (await copies?.())?.damaged],
-  ['home_bytes', 'Size of the home folder.', (_, home) => realpath(home).then(bytesIn)],
+  ['home_bytes', 'Size of the home folder.', homeBytes],
   [
     'disk_free_bytes',
     'Free space on the disk that holds the home folder.',
@@ -96,6 +97,7 @@ export class Metrics {
     const services = this.#services;
     const surveys = this.#surveys;
     addFindingGauge(this.#registry, services, surveys);
+    if (folder !== undefined) addDiskForecast(this.#registry, folder);
     const damaged = (error: unknown) => ({ lastAtMs: null, isOverdue: true, failure: viewOfError(error) });
     for (const [name, help, read] of backupGauges)
       new Gauge({
@@ -188,12 +190,31 @@ function spareIn(status: OrderingStatus, surveyed: ValidatorAbilities): number {
   return resilienceWith(possible).makesBlocks ? resilienceWith(certain).membersToSpare : -1;
 }
 
-async function bytesIn(path: string): Promise<number> {
+function addDiskForecast(registry: Registry, folder: string): void {
+  new Gauge({
+    name: 'vouchsafe_disk_full_in_seconds',
+    help: "Estimated time until a node's disk is full. It is absent while that is unknown.",
+    labelNames: ['home'],
+    registers: [registry],
+    async collect() {
+      const { growthBytesPerDay, daysUntilFull } = await diskForecastIn(folder, systemClock.nowMs());
+      this.reset();
+      if (growthBytesPerDay !== null) this.set(labelOf(folder), (daysUntilFull ?? Number.POSITIVE_INFINITY) * 86_400);
+    },
+  });
+}
+
+/** A storage node's encrypted files are too many to visit for each page, so their size comes from its database. */
+async function homeBytes({ localFileBytes }: Running, home: string): Promise<number> {
+  return (await bytesIn(await realpath(home), 'ciphertexts')) + ((await localFileBytes?.()) ?? 0);
+}
+
+async function bytesIn(path: string, except?: string): Promise<number> {
   try {
     const found = await lstat(path);
     if (!found.isDirectory()) return found.size;
     let bytes = 0;
-    for (const name of await readdir(path)) bytes += await bytesIn(join(path, name));
+    for (const name of await readdir(path)) if (name !== except) bytes += await bytesIn(join(path, name));
     return bytes;
   } catch (error) {
     // `ENOENT` and `EACCES` are normal. A service may delete a file during the scan, and the folder `lost+found` is not readable.

@@ -50,6 +50,7 @@ export interface Running {
   readonly url: string;
   /** Proxies only. */
   readonly storage?: () => Promise<ProxyStorage>;
+  readonly localFileBytes?: () => Promise<number | undefined>;
   readonly copies?: () => Promise<CopyStatus | undefined>;
   /** Proxies, and authorities that have joined a network. */
   readonly verification?: () => Promise<VerificationView | undefined>;
@@ -212,6 +213,7 @@ async function startPkgOrProxy(
     name,
     url,
     verification: async () => (await service.afterRestart())?.verification?.(),
+    localFileBytes: async () => (await service.afterRestart())?.localFileBytes?.(),
     copies: async () => (await service.afterRestart())?.copies?.(),
     ...(storage && { storage: async () => ((await service.afterRestart())?.storage ?? storage)() }),
     stop: () =>
@@ -336,6 +338,7 @@ async function startInNetwork(
     url: proxy.url,
     verification,
     storage: () => proxy.storage(),
+    localFileBytes: async () => proxy.localFileBytes(),
     copies: () => proxy.copies(),
     stop: () => shutDown(proxy),
   };

@@ -14,6 +14,7 @@ import { nodeAddress } from '../../sharing/nodes/card.ts';
 import { hasSchedule } from '../company/backup-schedule.ts';
 import { serveBlockedTasks } from '../company/blocked-tasks.ts';
 import { homesOf, type NodeSettings, readNode, roleNames } from '../company/node-folder.ts';
+import { recordDiskUse } from '../health/disk-forecast.ts';
 import { relayLocalFindings } from '../health/local-findings.ts';
 import { homeKeys } from '../node/home-keys.ts';
 import { POLL_MS, type Stoppable } from '../scheduler/kept-service.ts';
@@ -24,6 +25,7 @@ import type { RoleLaunch } from './roles/context.ts';
 import { serveMetrics, startRole } from './roles/role.ts';
 
 const FINDINGS_MS = 15_000;
+const DISK_MS = 3600_000;
 
 interface NodeStart {
   readonly home: string;
@@ -67,6 +69,7 @@ export async function startNode(options: NodeStart): Promise<RunningNode> {
     started.push(await serveBlockedTasks(home, scheduler, log));
     scheduler.repeat('relay-failed', POLL_MS, relay);
     for (const launch of launches) started.push(await launchRole(launch, options, scheduler));
+    scheduler.repeat('disk-use-not-recorded', DISK_MS, () => recordDiskUse(home, scheduler.world.clock.nowMs()));
     scheduler.repeat('findings-not-relayed', FINDINGS_MS, () => relayLocalFindings(home, scheduler.world.clock.nowMs()));
     for (const name of makesBackups ? ['', 'pkg', ...settings.storage] : []) followSchedule(join(home, name), options, scheduler);
   } catch (error) {
