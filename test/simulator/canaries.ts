@@ -1,7 +1,7 @@
 /**
  * Canaries are variants of the consensus that each break one rule. The simulator must catch each canary within a set number of seeds.
  * Each canary patches a copy of the sources, so the product needs no test hooks. If a patch does not apply, canaries.test.ts fails.
- * docs/spec/consensus.md explains the rules V1 and V2, and the invariants S1 to S11.
+ * docs/spec/consensus.md explains the rules V1 and V2, and the invariants S1 to S12.
  */
 
 /** A text replacement. `find` must occur exactly once in the file. */
@@ -37,6 +37,12 @@ const lostVotes = 'core/consensus/rbft/lost-votes.ts';
 const runtime = 'core/consensus/runtime.ts';
 
 export const canaries: readonly Canary[] = [
+  {
+    name: 'the primary builds empty blocks throughout a view',
+    edits: [{ file: 'core/consensus/rbft/proposer.ts', find: ' && final.certificate?.view !== slot.view', replace: '' }],
+    caughtAs: /^S12/,
+    seedsMax: 10,
+  },
   {
     name: 'rule V1 is missing: the locks and heights in a NEW-VIEW are not checked',
     edits: [

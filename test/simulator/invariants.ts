@@ -1,5 +1,5 @@
 /**
- * Checks the safety invariants S1 to S11 at every step. They are listed in docs/spec/consensus.md, "Testing".
+ * Checks the safety invariants S1 to S12 at every step. They are listed in docs/spec/consensus.md, "Testing".
  * This file computes quorums with
  * its own formulas, and does not call the product's code for that. An error in the product's formulas therefore shows up as a violation.
  */
@@ -139,6 +139,11 @@ export class Invariants {
   /** Checks that an honest node saved a signature durably before sending it. */
   onLeaves(node: number, isDurable: boolean, what: string): void {
     if (!isDurable) throw new Violation(`S6: node ${node} sent a ${what} that was not durable`);
+  }
+
+  /** Checks an empty block that an honest node built. `finalView` is the view in which its parent became final, or 0 in a new epoch. */
+  onEmptyBlock(node: number, view: number, finalView: number): void {
+    if (view <= finalView) throw new Violation(`S12: node ${node} built a needless empty block in view ${view}`);
   }
 
   /** Records a block that an honest node committed and reported to clients. */

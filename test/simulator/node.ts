@@ -231,7 +231,15 @@ export class SimulatedNode {
       isPending: (transaction) => ledger.isPending(transaction),
       executable: () => ledger.executable(),
       execute: (block, isFresh, done) => this.#work(() => done(ledger.isValid(block, isFresh ? clock() : null))),
-      build: (place, done) => this.#work(() => done(ledger.build(place, clock(), this.censors))),
+      build: (place, done) =>
+        this.#work(() => {
+          const block = ledger.build(place, clock(), this.censors);
+          if (this.isHonest && block !== null && transactionsOf(block).length === 0) {
+            const parent = ledger.chain.at(-1);
+            this.#around.invariants.onEmptyBlock(this.id, block.view, parent?.epoch === ledger.nextEpoch ? parent.certificate.view : 0);
+          }
+          done(block);
+        }),
       commit: (block, certificate, done) =>
         this.#work(() => {
           const { nextEpoch: epoch } = ledger;

@@ -106,7 +106,8 @@ export class Replica {
         this.#book.enter(record.view);
         this.#isEntered = true;
         this.#newView = record.newView;
-        this.#awaitsFirstBlock = record.newView !== null;
+        // A NEW-VIEW can arrive after the first final block of its view. No empty block follows then.
+        this.#awaitsFirstBlock = record.newView !== null && this.#finalView !== record.view;
         break;
       case 'view-change':
         this.#viewChanges.add(record.proven);

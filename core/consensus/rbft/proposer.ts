@@ -75,8 +75,11 @@ export class Proposer {
     if (this.#building !== null) return;
     // After a NEW-VIEW, the view timer runs until a block is final (rule V4 in docs/spec/consensus.md).
     // So the primary proposes at once, even if the block is empty.
-    const mayBeEmpty = this.#parts.replica.newView !== null && this.#parts.replica.hasPendingWork;
-    if (!this.#parts.replica.hasExecutable && !mayBeEmpty) return;
+    // Later blocks must not be empty: `hasExecutable` stays true until the ledger has stored the last final block.
+    const { final, hasPendingWork, hasExecutable } = this.#parts.replica;
+    const isFirstOfView = this.#parts.replica.newView !== null && final.certificate?.view !== slot.view;
+    const mayBeEmpty = isFirstOfView && hasPendingWork;
+    if (!hasExecutable && !mayBeEmpty) return;
     this.#building = slot;
     this.#parts.out.apply({ kind: 'build', ...slot, parentHash: this.#parts.replica.final.blockHash, mayBeEmpty });
   }
