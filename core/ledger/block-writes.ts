@@ -1,6 +1,6 @@
 /** Builds the store entries for a final block: the block, its certificate, its receipts, and the index entries for looking them up. */
 import { encodeAs } from '../base/binary-format.ts';
-import { concatBytes, toBigEndian } from '../base/bytes.ts';
+import { concatBytes, type Hex, toBigEndian } from '../base/bytes.ts';
 import { type BlockCertificate, encodeBlock, encodeCertificate } from './block.ts';
 import {
   blockKey,
@@ -18,14 +18,15 @@ import type { ExecutedBlock } from './ordering.ts';
 import { encodeReceipts } from './receipt.ts';
 import { epochAfter, ledgerEpochFormat } from './system-transactions.ts';
 
+export interface StorableBlock extends Pick<ExecutedBlock, 'hash' | 'block' | 'receipts'> {
+  readonly transactions: readonly { readonly hash: Hex }[];
+}
+
 /**
  * Returns the writes that save a final block in the store. Do not use this function for the genesis block.
  * The writes also remove the block's transactions from the journal of pending transactions.
  */
-export function blockWrites(
-  { hash, block, transactions, receipts }: Omit<ExecutedBlock, 'change'>,
-  certificate: BlockCertificate,
-): StoreWrite[] {
+export function blockWrites({ hash, block, transactions, receipts }: StorableBlock, certificate: BlockCertificate): StoreWrite[] {
   const { height } = block.header;
   const heightBytes = toBigEndian(BigInt(height), 8);
   const writes: StoreWrite[] = [

@@ -2,49 +2,49 @@
  * Builds a ledger from an untrusted snapshot without executing the snapshot's blocks.
  * Each block's certificate is verified against the validators that earlier blocks have established.
  * Receipts and state are verified against the roots in the headers. The copy cannot be opened as a ledger until `finish` has run.
+ * Every write leaves a copy that can be resumed.
  */
-import { RLP } from '@ethereumjs/rlp';
-import { decodeAs } from '../base/binary-format.ts';
-import { concatBytes, equalBytes, type Hex, toHex } from '../base/bytes.ts';
+import { decodeAs, encodeAs, fields, uint } from '../base/binary-format.ts';
+import { equalBytes, type Hex, utf8 } from '../base/bytes.ts';
 import { pastBlocksMax, snapshotBytesMax, stateEntriesMax } from '../consensus/limits.ts';
 import type { PastBlock, StateEntry } from '../consensus/rbft/message.ts';
 import type { Verify } from '../consensus/signing.ts';
-import { decodeBlockHeader, decodeCertificate } from './block.ts';
+import { blockHash, decodeBlockHeader, decodeCertificate } from './block.ts';
 import { blockWrites } from './block-writes.ts';
 import { anchorAfter, ChainVerifier, decoded, type HashedHeader, type LinkedBlock, VerificationError } from './chain-verifier.ts';
+import { finalEntry } from './final-blocks.ts';
 import { type GenesisDocument, genesisAccounts } from './genesis.ts';
 import { decodeHeadRecord, encodeHeadRecord } from './head-record.ts';
 import {
-  accountKey,
-  accountRange,
   blockKey,
   certificateKey,
-  codeKey,
   epochKey,
   headKey,
-  historyRanges,
-  type KeyRange,
+  heightKey,
   type LedgerStore,
-  nodeKey,
   receiptsKey,
   type StoreView,
   type StoreWrite,
-  stateRanges,
-  storageNodeKey,
-  trieRanges,
 } from './ledger-store.ts';
-import { accountBytesMax, cachedEntriesMax, stateByteGasMin } from './limits.ts';
-import { finalBlockOf } from './linked-block.ts';
-import { emptyTrieRoot, type Keccak256, MerklePatriciaTrie, type NodeReader } from './merkle-patricia-trie.ts';
+import { accountBytesMax, stateByteGasMin } from './limits.ts';
+import { storableBlockOf } from './linked-block.ts';
+import type { Keccak256 } from './merkle-patricia-trie.ts';
+import { keyAfter, StateCopy, stateRangesIn } from './state-copy.ts';
 import { type LedgerEpoch, ledgerEpochFormat } from './system-transactions.ts';
 import type { TransactionDecoder } from './transaction.ts';
+
+/** Only an unfinished copy has this entry. */
+const progressKey = utf8('X');
+const progressFormat = fields<{ height: number; stateBytesMax: number }>({ height: uint(8), stateBytesMax: uint(8) });
+/** The certificates of this many blocks are verified at the same time. */
+const certificatesAhead = 32;
 
 /** Reads consecutive final blocks, starting at `fromHeight`. Returns only as many as fit into one reply to another validator. */
 export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
   const blocks: PastBlock[] = [];
   let bytes = 0;
   for (let height = fromHeight; blocks.length < pastBlocksMax; height++) {
-    const [block, certificate, receipts] = [blockKey, certificateKey, receiptsKey].map((keyOf) => store.get(keyOf(height)));
+    const [block, certificate, receipts] = [blockKey, certificateKey, receiptsKey].map((keyOf) => finalEntry(store, keyOf, height));
     if (block === undefined || certificate === undefined || receipts === undefined) break;
     bytes += block.length + certificate.length + receipts.length;
     if (blocks.length > 0 && bytes > snapshotBytesMax) break;
@@ -58,28 +58,29 @@ export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
  * The entries are all of one kind: accounts, contract code or storage slots. Returns an empty list if no entries are left.
  */
 export async function statePart(store: StoreView, after: Uint8Array): Promise<StateEntry[]> {
-  return entriesAfter(store, stateRanges, after);
-}
-
-/** Reads the entries that follow the key `after`. All returned entries come from just one of the `ranges`. */
-async function entriesAfter(store: StoreView, ranges: readonly KeyRange[], after: Uint8Array): Promise<StateEntry[]> {
-  const next = concatBytes(after, Uint8Array.of(0));
-  for (const { from, to } of ranges) {
-    if (toHex(next) >= toHex(to)) continue;
-    const rest = { from: toHex(next) > toHex(from) ? next : from, to };
-    const entries = await store.scan({ ...rest, limit: stateEntriesMax, bytesMax: snapshotBytesMax });
+  for (const range of stateRangesIn(keyAfter(after))) {
+    const entries = await store.scan({ ...range, limit: stateEntriesMax, bytesMax: snapshotBytesMax });
     if (entries.length > 0) return entries.map(([key, value]) => ({ key, value }));
   }
   return [];
 }
 
+/** Whether `store` holds an unfinished copy of the chain that the ledger `own` is on. */
+export function isResumable(store: StoreView, own: StoreView): boolean {
+  const progress = store.get(progressKey);
+  if (progress === undefined) return false;
+  const key = blockKey(Math.min(decodeAs(progressFormat, progress).height, decodeHeadRecord(own.get(headKey) as Uint8Array).height));
+  const [copied, owned] = [store.get(key), own.get(key)];
+  return copied !== undefined && owned !== undefined && equalBytes(copied, owned);
+}
+
 export interface LedgerCopyOptions {
-  /** The store to copy into. It must be empty. */
+  /** The store to copy into. It must be empty, or pass {@link isResumable}. */
   readonly store: LedgerStore;
   readonly genesis: GenesisDocument;
   readonly keccak256: Keccak256;
   readonly decodeTransaction: TransactionDecoder;
-  readonly verify: Verify;
+  readonly verify: (...signed: Parameters<Verify>) => boolean | Promise<boolean>;
   /** Yields to the event loop between blocks. */
   pause(): Promise<void>;
 }
@@ -87,7 +88,9 @@ export interface LedgerCopyOptions {
 export class LedgerCopy {
   readonly #options: LedgerCopyOptions;
   readonly #genesisHash: Hex;
+  /** It only collects signatures in `#signatures`. Certificates must therefore go through `#isCertified`. */
   readonly #verifier: ChainVerifier;
+  #signatures: Parameters<Verify>[] = [];
   #head: HashedHeader;
   /** The epoch of the next block. */
   #epoch: LedgerEpoch;
@@ -97,39 +100,45 @@ export class LedgerCopy {
    * Each block raises the bound in proportion to the gas that the block used, because every new byte of state costs gas.
    */
   #stateBytesMax: number;
-  #accounts: GrowingTrie;
-  /** The storage trie of the account whose storage slots are currently being copied. */
-  #slots: { readonly address: Uint8Array; readonly trie: GrowingTrie } | null = null;
-  #lastKey: Hex = '0x';
-  #stateBytes = 0;
+  #state: StateCopy;
+  /** The write of the last blocks. The next blocks and `flush` wait for it, and throw its error. */
+  #writing = Promise.resolve();
 
-  private constructor(options: LedgerCopyOptions, genesisHash: Hex, head: HashedHeader, epoch: LedgerEpoch, gasUsed: bigint) {
+  private constructor(options: LedgerCopyOptions, genesisHash: Hex) {
+    const { store, genesis, keccak256 } = options;
+    const { height, stateBytesMax } = decodeAs(progressFormat, store.get(progressKey) as Uint8Array);
+    const header = decodeBlockHeader(store.get(blockKey(height)) as Uint8Array);
+    // If the last block changed the validators, the store already has the epoch after that block. That epoch is then the current one.
+    const epoch = store.get(epochKey(header.epoch + 1)) ?? (store.get(epochKey(header.epoch)) as Uint8Array);
+    const collect: Verify = (...signed) => {
+      this.#signatures.push(signed);
+      return true;
+    };
     this.#options = options;
     this.#genesisHash = genesisHash;
-    this.#head = head;
-    this.#epoch = epoch;
-    const { genesis, verify, keccak256 } = options;
-    this.#verifier = new ChainVerifier({ chainId: genesis.chainId, genesisHash, verify, keccak256 });
-    const genesisBytes = genesisAccounts(genesis).reduce((bytes, { code }) => bytes + accountBytesMax + 2 * code.length, 0);
-    this.#stateBytesMax = genesisBytes + Number(gasUsed / stateByteGasMin);
-    this.#accounts = this.#accountTrie();
+    this.#head = { header, hash: blockHash(header, keccak256) };
+    this.#epoch = decodeAs(ledgerEpochFormat, epoch);
+    this.#verifier = new ChainVerifier({ chainId: genesis.chainId, genesisHash, verify: collect, keccak256 });
+    this.#stateBytesMax = stateBytesMax;
+    this.#state = this.#stateAtHead();
   }
 
-  /** Starts a copy, and fills it with the blocks that the local ledger already has. Returns null if cancelled. */
+  /** Starts or resumes a copy, and adds the blocks that the local ledger already has. Returns null if cancelled. */
   static async begin(options: LedgerCopyOptions, own: StoreView, isWanted: () => boolean): Promise<LedgerCopy | null> {
-    let gasUsed = 0n;
-    for (let last: Uint8Array | undefined = noBytes; last !== undefined; ) {
-      if (!isWanted()) return null;
-      const entries: readonly StateEntry[] = await entriesAfter(own, historyRanges, last);
-      for (const { key, value } of entries) if (key[0] === blockKey(0)[0]) gasUsed += decodeBlockHeader(value).gasUsed;
-      await options.store.write(entries);
-      last = entries.at(-1)?.key;
+    const { store, genesis } = options;
+    const { genesisHash } = decodeHeadRecord(own.get(headKey) as Uint8Array);
+    if (store.get(progressKey) === undefined) {
+      const stateBytesMax = genesisAccounts(genesis).reduce((bytes, { code }) => bytes + accountBytesMax + 2 * code.length, 0);
+      const keys = [blockKey(0), receiptsKey(0), heightKey(genesisHash), epochKey(0)];
+      await store.write([...keys.map((key) => ({ key, value: own.get(key) as Uint8Array })), progressWrite(0, stateBytesMax)]);
     }
-    const { genesisHash, height, blockHash: hash } = decodeHeadRecord(own.get(headKey) as Uint8Array);
-    const header = decodeBlockHeader(own.get(blockKey(height)) as Uint8Array);
-    // If the last block changed the validators, the store already has the epoch after that block. That epoch is then the current one.
-    const epoch = own.get(epochKey(header.epoch + 1)) ?? (own.get(epochKey(header.epoch)) as Uint8Array);
-    return new LedgerCopy(options, genesisHash, { header, hash }, decodeAs(ledgerEpochFormat, epoch), gasUsed);
+    const copy = new LedgerCopy(options, genesisHash);
+    while (isWanted()) {
+      const blocks = pastBlocks(own, copy.height + 1);
+      // The ledger has verified these certificates. If one of its blocks is damaged, the peers supply the rest.
+      if (blocks.length === 0 || !(await copy.#add(blocks, async () => true, false))) return copy;
+    }
+    return null;
   }
 
   /** The height of the last copied block. */
@@ -137,168 +146,99 @@ export class LedgerCopy {
     return this.#head.header.height;
   }
 
-  /** Verifies and adds blocks. Returns false at the first invalid block, but keeps the blocks before it. */
-  async addBlocks(blocks: readonly PastBlock[]): Promise<boolean> {
-    const writes: StoreWrite[] = [];
-    let holds = true;
-    for (const block of blocks) {
-      const written = this.#writesOf(block);
-      holds = written !== null;
-      if (written === null) break;
-      writes.push(...written);
+  /**
+   * Verifies and adds blocks. Returns false at the first invalid block, but keeps the blocks before it.
+   * With `hasMore`, the blocks are written while the caller adds the next ones. The caller must end with `flush`.
+   */
+  addBlocks(blocks: readonly PastBlock[], hasMore = false): Promise<boolean> {
+    return this.#add(blocks, (block) => this.#isCertified(block), hasMore);
+  }
+
+  /** Waits until all added blocks are stored. */
+  flush(): Promise<void> {
+    return this.#writing;
+  }
+
+  async #add(blocks: readonly PastBlock[], isCertified: (block: PastBlock) => Promise<boolean>, hasMore: boolean): Promise<boolean> {
+    const added: StoreWrite[][] = [];
+    let verdicts: Promise<boolean>[] = [];
+    for (const [index, block] of blocks.entries()) {
+      verdicts.push(...blocks.slice(index + verdicts.length, index + certificatesAhead).map(isCertified));
+      const epoch = this.#epoch;
+      const writes = (await verdicts.shift()) ? unlessInvalid(() => this.#append(block)) : null;
+      if (writes === null) break;
+      added.push(writes);
+      // The next blocks need the signatures of the new validators.
+      if (this.#epoch !== epoch) verdicts = [];
       await this.#options.pause();
     }
-    await this.#options.store.write(writes);
-    return holds;
+    await this.flush();
+    this.#writing = this.#options.store.write([...added.flat(), progressWrite(this.height, this.#stateBytesMax)]);
+    // Until `flush` throws the error, it must not count as unhandled.
+    this.#writing.catch(() => undefined);
+    if (!hasMore) await this.flush();
+    this.beginState();
+    return added.length === blocks.length;
   }
 
-  #writesOf(past: PastBlock): StoreWrite[] | null {
+  async #isCertified(past: PastBlock): Promise<boolean> {
+    this.#signatures = [];
+    const certify = () => this.#verifier.certify(this.#epoch, decodeBlockHeader(past.block), decodeCertificate(past.certificate));
+    if (unlessInvalid(certify) === null) return false;
+    const verdicts = await Promise.all(this.#signatures.map((signed) => this.#options.verify(...signed)));
+    return verdicts.every(Boolean);
+  }
+
+  /** Makes a certified block the head, and returns its writes. Returns null if it has another parent. @throws VerificationError */
+  #append(past: PastBlock): StoreWrite[] | null {
     const { keccak256, decodeTransaction } = this.#options;
-    try {
-      const certificate = decoded(() => decodeCertificate(past.certificate));
-      const [linked] = this.#verifier.linked(this.height + 1, [past]) as [LinkedBlock];
-      const { header } = linked.block;
-      if (header.parentHash !== this.#head.hash) return null;
-      this.#verifier.certify(this.#epoch, header, certificate);
-      const final = finalBlockOf(linked, decodeTransaction, keccak256);
-      this.#epoch = anchorAfter(this.#epoch, linked).epoch;
-      this.#head = { header, hash: linked.hash };
-      this.#stateBytesMax += Number(header.gasUsed / stateByteGasMin);
-      return blockWrites(final, certificate);
-    } catch (error) {
-      if (error instanceof VerificationError) return null;
-      throw error;
-    }
+    const [linked] = this.#verifier.linked(this.height + 1, [past]) as [LinkedBlock];
+    const { header } = linked.block;
+    if (header.parentHash !== this.#head.hash) return null;
+    const writes = blockWrites(storableBlockOf(linked, decodeTransaction, keccak256), decodeCertificate(past.certificate));
+    this.#epoch = anchorAfter(this.#epoch, linked).epoch;
+    this.#head = { header, hash: linked.hash };
+    this.#stateBytesMax += Number(header.gasUsed / stateByteGasMin);
+    // A copy has no pending transactions to remove.
+    return writes.filter(({ value }) => value !== null);
   }
 
-  /** Discards any partly copied state. */
-  async beginState(): Promise<void> {
-    const { store } = this.#options;
-    for (const range of [...stateRanges, ...trieRanges])
-      for (;;) {
-        const entries = await store.scan({ ...range, limit: stateEntriesMax });
-        if (entries.length === 0) break;
-        await store.write(entries.map(([key]) => ({ key, value: null })));
-      }
-    this.#accounts = this.#accountTrie();
-    this.#slots = null;
-    this.#lastKey = '0x';
-    this.#stateBytes = 0;
+  /** Expects the state of the last block from its first key on. Stored entries that are still right are not written again. */
+  beginState(): void {
+    this.#state = this.#stateAtHead();
   }
 
-  /**
-   * Adds state entries in key order. All entries of one call must be of the same kind: accounts, code or slots.
-   * Returns false if an entry is invalid.
-   */
-  async addState(entries: readonly StateEntry[]): Promise<boolean> {
-    const writes: StoreWrite[] = [];
-    for (const { key, value } of entries) {
-      const spelled = toHex(key);
-      this.#stateBytes += key.length + value.length;
-      if (spelled <= this.#lastKey || value.length === 0) return false;
-      if (this.#stateBytes > this.#stateBytesMax) return false;
-      this.#lastKey = spelled;
-      if (!this.#takeEntry(key, value, writes)) return false;
-      writes.push({ key, value });
-    }
-    writes.push(...this.#accounts.commit(), ...(this.#slots?.trie.commit() ?? []));
-    await this.#options.store.write(writes);
-    return true;
+  #stateAtHead(): StateCopy {
+    return new StateCopy({ ...this.#options, stateRoot: this.#head.header.stateRoot, bytesMax: this.#stateBytesMax });
   }
 
-  #takeEntry(key: Uint8Array, value: Uint8Array, writes: StoreWrite[]): boolean {
-    const { store, keccak256 } = this.#options;
-    const kind = String.fromCharCode(key[0] ?? 0);
-    const name = key.subarray(1);
-    if (kind === 'a' && name.length === 20) {
-      this.#accounts.set(name, value);
-      return true;
-    }
-    // Contract code and storage slots are checked against the accounts, so the accounts must be verified first.
-    if (!this.#hasAccounts) return false;
-    if (kind === 'c') return equalBytes(keccak256(value), name);
-    if (kind !== 's' || name.length !== 52 || value.length > 32 || value[0] === 0) return false;
-    const address = name.subarray(0, 20);
-    if (this.#slots === null || !equalBytes(this.#slots.address, address)) {
-      if (store.get(accountKey(address)) === undefined) return false;
-      writes.push(...(this.#slots?.trie.commit() ?? []));
-      this.#slots = { address, trie: new GrowingTrie(store, keccak256, (path) => storageNodeKey(address, path)) };
-    }
-    this.#slots.trie.set(name.subarray(20), RLP.encode(value));
-    return true;
+  /** See {@link StateCopy.add}. */
+  addState(entries: readonly StateEntry[]): Promise<boolean> {
+    return this.#state.add(entries);
   }
 
-  /** Whether the root of the copied accounts equals the state root in the last block's header. */
-  get #hasAccounts(): boolean {
-    return toHex(this.#accounts.root) === this.#head.header.stateRoot;
-  }
-
-  #accountTrie(): GrowingTrie {
-    return new GrowingTrie(this.#options.store, this.#options.keccak256, nodeKey);
-  }
-
-  /** Returns whether all of the state has been copied, and matches the state root in the last block's header. */
-  async isWhole(): Promise<boolean> {
-    const { store, keccak256 } = this.#options;
-    if (!this.#hasAccounts) return false;
-    for (let { from } = accountRange; ; ) {
-      const entries = await store.scan({ from, to: accountRange.to, limit: stateEntriesMax });
-      for (const [key, value] of entries) {
-        // The accounts match the state root, so `value` is a valid account encoding.
-        const [, , storageRoot, codeHash] = RLP.decode(value) as [Uint8Array, Uint8Array, Uint8Array, Uint8Array];
-        const root = store.get(storageNodeKey(key.subarray(1), noBytes));
-        if (!equalBytes(root === undefined ? emptyTrieRoot : keccak256(root), storageRoot)) return false;
-        if (!equalBytes(codeHash, keccak256(noBytes)) && store.get(codeKey(codeHash)) === undefined) return false;
-      }
-      const last = entries.at(-1);
-      if (last === undefined) return true;
-      from = concatBytes(last[0], Uint8Array.of(0));
-    }
+  /** Call this after the last entry. Returns whether the state matches the last block's header, or false if cancelled. */
+  isWhole(isWanted = () => true): Promise<boolean> {
+    return this.#state.end(isWanted);
   }
 
   /** Completes the ledger by writing the pending transactions and the head record, which points to the last final block. */
   async finish(waiting: readonly StoreWrite[]): Promise<void> {
     const record = { genesisHash: this.#genesisHash, height: this.height, blockHash: this.#head.hash };
-    await this.#options.store.write([...waiting, { key: headKey, value: encodeHeadRecord(record) }]);
+    await this.#options.store.write([...waiting, { key: progressKey, value: null }, { key: headKey, value: encodeHeadRecord(record) }]);
   }
 }
 
-const noBytes = new Uint8Array(0);
+function progressWrite(height: number, stateBytesMax: number): StoreWrite {
+  return { key: progressKey, value: encodeAs(progressFormat, { height, stateBytesMax }) };
+}
 
-/** A trie that may be too large for memory. Its nodes are in the store, and only some of them are cached. */
-class GrowingTrie {
-  readonly #store: LedgerStore;
-  readonly #keccak256: Keccak256;
-  readonly #keyOf: (path: Uint8Array) => Uint8Array;
-  #trie: MerklePatriciaTrie;
-  #root = emptyTrieRoot;
-
-  constructor(store: LedgerStore, keccak256: Keccak256, keyOf: (path: Uint8Array) => Uint8Array) {
-    this.#store = store;
-    this.#keccak256 = keccak256;
-    this.#keyOf = keyOf;
-    this.#trie = this.#open();
-  }
-
-  /** The trie's root hash as of the last call to `commit`. */
-  get root(): Uint8Array {
-    return this.#root;
-  }
-
-  set(name: Uint8Array, value: Uint8Array): void {
-    this.#trie.set(this.#keccak256(name), value);
-  }
-
-  /** Returns the changes that must be written to the store. The caller must write them before the next `set`. */
-  commit(): StoreWrite[] {
-    const { root, writes } = this.#trie.commit();
-    this.#root = root;
-    if (this.#trie.loadedCount > cachedEntriesMax) this.#trie = this.#open();
-    return writes.map(({ path, node }) => ({ key: this.#keyOf(path), value: node }));
-  }
-
-  #open(): MerklePatriciaTrie {
-    const read: NodeReader = (path) => this.#store.get(this.#keyOf(path));
-    return new MerklePatriciaTrie({ keccak256: this.#keccak256, read, root: this.#root });
+/** Returns null if the check meets false or malformed data. */
+function unlessInvalid<Value>(check: () => Value): Value | null {
+  try {
+    return decoded(check);
+  } catch (error) {
+    if (error instanceof VerificationError) return null;
+    throw error;
   }
 }

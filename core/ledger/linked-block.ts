@@ -2,6 +2,7 @@
 import { RLP } from '@ethereumjs/rlp';
 import { concatBytes, fromBigEndian, fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
+import type { StorableBlock } from './block-writes.ts';
 import { type LinkedBlock, transactionTypeOf, VerificationError } from './chain-verifier.ts';
 import { type FinalBlock, numberedLogs, type PlacedLog } from './final-blocks.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
@@ -45,4 +46,18 @@ export function finalBlockOf(linked: LinkedBlock, decodeTransaction: Transaction
     return { ...receipt, contractAddress };
   });
   return { hash, block, transactions, receipts };
+}
+
+/** Adds what the store needs. Senders are recovered only in a block that creates a contract. @throws VerificationError */
+export function storableBlockOf(linked: LinkedBlock, decodeTransaction: TransactionDecoder, keccak256: Keccak256): StorableBlock {
+  const { transactions } = linked.block;
+  if (transactions.some(createsContract)) return finalBlockOf(linked, decodeTransaction, keccak256);
+  return { ...linked, transactions: transactions.map((raw) => ({ hash: transactionHashOf(raw, keccak256) })) };
+}
+
+function createsContract(raw: Uint8Array): boolean {
+  const type = transactionTypeOf(raw);
+  const fields = RLP.decode(type === 0 ? raw : raw.subarray(1)) as Uint8Array[];
+  // Each type has one more field before the recipient.
+  return fields[3 + type]?.length !== 20;
 }

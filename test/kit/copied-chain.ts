@@ -45,6 +45,7 @@ export async function openLedger(store: LedgerStore): Promise<Ledger> {
   const common = ledgerCommon(chainId, crypto);
   return Ledger.open({
     ...(await copyOptions(store)),
+    verify,
     clock: { nowMs: () => 1_800_000_000_000 },
     createEvm: (stateRoot) => createEthereumjsEvm({ common, store, stateRoot, bn254 }),
     onDropped: (hash, reason) => {

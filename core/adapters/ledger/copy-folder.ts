@@ -1,17 +1,18 @@
 /**
- * Manages the ledger's folder, and a second folder next to it for a copy (snapshot) of another validator's ledger.
- * One atomic rename marks a copy as complete. At the next start, a complete copy replaces the ledger, and an incomplete copy is deleted.
+ * Manages a folder next to the ledger's for a copy (snapshot) of another validator's ledger.
+ * One atomic rename marks a copy as complete. At the next start, a complete copy replaces the ledger, and an incomplete copy can be resumed.
  * A crash at any point is therefore safe.
  */
 
 import { existsSync } from 'node:fs';
 import { rm, statfs } from 'node:fs/promises';
-import { AppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { LedgerCopy, type LedgerCopyOptions } from '../../ledger/ledger-copy.ts';
+import { isResumable, LedgerCopy, type LedgerCopyOptions } from '../../ledger/ledger-copy.ts';
 import { type LedgerStore, pendingRange } from '../../ledger/ledger-store.ts';
 import { mempoolTransactionsMax } from '../../ledger/limits.ts';
 import { flushFolder, renameDurably } from '../system/atomic-file.ts';
+import { verifyInBackground } from '../system/node-ed25519.ts';
 import { openLevelLedgerStore } from './level-ledger-store.ts';
 
 /**
@@ -28,10 +29,9 @@ export async function adoptCopy(folder: string): Promise<void> {
     await rm(folder, { recursive: true, force: true });
     await renameDurably(whole(folder), folder);
   }
-  await rm(unfinished(folder), { recursive: true, force: true });
 }
 
-interface CopyFolderOptions extends Omit<LedgerCopyOptions, 'store'> {
+interface CopyFolderOptions extends Omit<LedgerCopyOptions, 'store' | 'verify'> {
   /** Overrides {@link freeBytesMin} in tests. */
   readonly freeBytesMin?: number;
 }
@@ -50,12 +50,12 @@ export class CopyFolder {
   }
 
   /**
-   * Starts a copy, and reuses the blocks that our current ledger already has. Returns null if the caller cancels through `isWanted`.
+   * Starts or resumes a copy, and reuses the blocks that our ledger has. Returns null if the caller cancels through `isWanted`.
    * This method can throw `DISK_FULL`, and so can later writes to the copy.
    */
   async begin(present: LedgerStore, isWanted: () => boolean): Promise<LedgerCopy | null> {
-    await this.discard();
-    const opened = await openLevelLedgerStore(unfinished(this.#folder));
+    await this.close();
+    const opened = await this.#open(present);
     const write: LedgerStore['write'] = async (writes) => {
       await requireRoom(this.#folder, this.#freeBytesMin);
       await opened.write(writes);
@@ -64,12 +64,26 @@ export class CopyFolder {
     this.#begun = { store, copy: null };
     const own = present.freeze();
     try {
-      const copy = await LedgerCopy.begin({ ...this.#options, store }, own, isWanted);
+      const copy = await LedgerCopy.begin({ ...this.#options, store, verify: verifyInBackground }, own, isWanted);
       this.#begun = { store, copy };
       return copy;
     } finally {
       await own.close();
     }
+  }
+
+  /** Opens the earlier copy. If that is damaged or belongs to another chain, an empty store replaces it. */
+  async #open(present: LedgerStore): Promise<LedgerStore> {
+    const folder = unfinished(this.#folder);
+    try {
+      const store = await openLevelLedgerStore(folder);
+      this.#begun = { store, copy: null };
+      if (isResumable(store, present)) return store;
+    } catch (error) {
+      if (!isAppError(error, 'LEDGER_STORE_CORRUPT')) throw error;
+    }
+    await this.discard();
+    return openLevelLedgerStore(folder);
   }
 
   /** Closes an unfinished copy, and leaves it on the disk. */

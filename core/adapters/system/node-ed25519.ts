@@ -10,6 +10,8 @@ const keysMax = 8_192;
 /** The number of valid signatures to cache, enough for a few hundred blocks. */
 const signaturesMax = 16_384;
 
+const parsedKeys = new Map<string, KeyObject>();
+
 /** Signs with a private Ed25519 key. */
 export function signerOf(privateKey: KeyObject): Sign {
   return (message) => new Uint8Array(sign(null, message, privateKey));
@@ -20,22 +22,34 @@ export function signerOf(privateKey: KeyObject): Sign {
  * retransmissions. All validators in one process use the same verifier.
  */
 export function rememberingVerifier(): Verify {
-  const keys = new Map<string, KeyObject>();
   const held = new Map<string, Uint8Array>();
   return (publicKey, message, signature) => {
     const name = toHex(publicKey);
     const cacheKey = `${name}${toHex(signature)}`;
     const known = held.get(cacheKey);
     if (known !== undefined && equalBytes(known, message)) return true;
-    let key = keys.get(name);
-    if (key === undefined) {
-      key = createPublicKey({ key: Buffer.from(concatBytes(keyInfoPrefix, publicKey)), format: 'der', type: 'spki' });
-      keep(keys, keysMax, name, key);
-    }
-    if (!verify(null, message, key, signature)) return false;
+    if (!verify(null, message, parsedKey(publicKey), signature)) return false;
     keep(held, signaturesMax, cacheKey, message);
     return true;
   };
+}
+
+/** Verifies a signature on Node's thread pool, and does not cache the result. */
+export function verifyInBackground(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): Promise<boolean> {
+  return new Promise((resolve) => {
+    // A signature that cannot be checked is invalid.
+    verify(null, message, parsedKey(publicKey), signature, (error, isValid) => resolve(!error && isValid));
+  });
+}
+
+function parsedKey(publicKey: Uint8Array): KeyObject {
+  const name = toHex(publicKey);
+  let key = parsedKeys.get(name);
+  if (key === undefined) {
+    key = createPublicKey({ key: Buffer.from(concatBytes(keyInfoPrefix, publicKey)), format: 'der', type: 'spki' });
+    keep(parsedKeys, keysMax, name, key);
+  }
+  return key;
 }
 
 /** Adds an entry to a cache, and evicts the oldest if the cache is full. */

@@ -12,8 +12,10 @@ import { pastBlocks, statePart } from '../../ledger/ledger-copy.ts';
 import { headKey, type LedgerStore, type StoreView } from '../../ledger/ledger-store.ts';
 import { RateLimiter } from '../http/server/rate-limiter.ts';
 
-/** The pause after a reply is nine times as long as the work on that reply, so snapshots use a tenth of the validator's time. */
-const restShare = 9;
+/** The pause after a reply is three times as long as the work on that reply, so snapshots use a quarter of the validator's time. */
+const restShare = 3;
+/** The minimum pause. It keeps large replies, and an observer's requests, below the transport's rate limits. */
+const restMsMin = { 'past-wanted': 40, 'state-wanted': 5 };
 /**
  * The maximum pause after a reply. If the machine stalls during a reply, the server measures the stall as working time.
  * Without this maximum, a very long pause would follow.
@@ -25,11 +27,13 @@ const restMsMax = 1_000;
  */
 const nodesMax = 64;
 /**
- * A frozen state expires if its client sends no request for `idleMs`. After `keptMsMax`, requests stop extending the state's life.
+ * A frozen state expires if its client sends no request for `idleMs`. Requests extend its life up to `keptMs`.
+ * Each part that the client has not read before adds `partMs`, so a state of any size lasts for one download.
  * A frozen state must expire, because the store cannot delete overwritten values from the disk while that state exists.
  */
 const idleMs = 60_000;
-const keptMsMax = 3_600_000;
+const keptMs = 3_600_000;
+const partMs = 2_000;
 /** Limits how often a node is offered a snapshot. */
 const offerLimit = { burst: 1, perSecond: 0.5 };
 
@@ -47,7 +51,9 @@ interface SnapshotServerOptions {
 interface FrozenState {
   readonly view: StoreView;
   readonly height: number;
-  readonly frozenAtMs: number;
+  keptUntilMs: number;
+  /** The highest key that was sent. */
+  sentKey: Uint8Array;
   readonly expiry: NodeJS.Timeout;
 }
 
@@ -90,9 +96,13 @@ export class SnapshotServer {
         const [from, question] = next;
         const beganMs = performance.now();
         this.#questions.delete(from);
+        // A request for blocks counts too, because a client fetches the blocks up to its frozen state before it reads on.
+        const frozen = this.#states.get(from);
+        if (frozen !== undefined && beganMs < frozen.keptUntilMs) frozen.expiry.refresh();
         const response = question.kind === 'past-wanted' ? this.#past(question.fromHeight) : await this.#state(from, question.after);
         if (response !== null) this.#options.send(from, response);
-        await delay(Math.min(restShare * (performance.now() - beganMs), restMsMax));
+        const restMs = Math.max(restShare * (performance.now() - beganMs), restMsMin[question.kind]);
+        await delay(Math.min(restMs, restMsMax));
       }
     } catch (error) {
       this.#options.onFailure(error);
@@ -109,8 +119,13 @@ export class SnapshotServer {
     if (after.length === 0) await this.#freeze(node);
     const state = this.#states.get(node);
     if (state === undefined) return null;
-    if (performance.now() - state.frozenAtMs < keptMsMax) state.expiry.refresh();
-    return { kind: 'state', after, height: state.height, entries: await statePart(state.view, after) };
+    const entries = await statePart(state.view, after);
+    const last = entries.at(-1);
+    if (last !== undefined && Buffer.compare(after, state.sentKey) >= 0) {
+      state.sentKey = last.key;
+      state.keptUntilMs += partMs;
+    }
+    return { kind: 'state', after, height: state.height, entries };
   }
 
   async #freeze(node: Hex): Promise<void> {
@@ -118,7 +133,7 @@ export class SnapshotServer {
     const view = this.#options.store.freeze();
     const { height } = decodeHeadRecord(view.get(headKey) as Uint8Array);
     const expiry = setTimeout(() => void this.#forget(node), idleMs);
-    this.#states.set(node, { view, height, frozenAtMs: performance.now(), expiry });
+    this.#states.set(node, { view, height, keptUntilMs: performance.now() + keptMs, sentKey: new Uint8Array(0), expiry });
     for (const oldest of beyond(this.#states)) await this.#forget(oldest);
   }
 

@@ -3,14 +3,15 @@
  * The validator must refuse the copy unless every stored entry equals the entry in the original.
  */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { toHex } from '../../../../core/base/bytes.ts';
+import { fromHex, toHex } from '../../../../core/base/bytes.ts';
 import type { PastBlock, StateEntry } from '../../../../core/consensus/rbft/message.ts';
 import { decodeBlockHeader } from '../../../../core/ledger/block.ts';
-import { pastBlocks, statePart } from '../../../../core/ledger/ledger-copy.ts';
-import type { LedgerStore } from '../../../../core/ledger/ledger-store.ts';
+import { isResumable, LedgerCopy, pastBlocks, statePart } from '../../../../core/ledger/ledger-copy.ts';
+import { blockKey, type LedgerStore } from '../../../../core/ledger/ledger-store.ts';
 import { stateByteGasMin } from '../../../../core/ledger/limits.ts';
-import { begunIn, makeChain, openLedger } from '../../../kit/copied-chain.ts';
-import { memoryStore } from '../../../kit/ledger-network.ts';
+import { certificateFor } from '../../../kit/certified-proposer.ts';
+import { append, begunIn, copyOptions, makeChain, openLedger } from '../../../kit/copied-chain.ts';
+import { memoryStore, testWallet } from '../../../kit/ledger-network.ts';
 import { Seeded } from '../../../simulator/seeded.ts';
 
 let original: LedgerStore;
@@ -69,7 +70,7 @@ describe('a copy', () => {
     const [accounts, ...rest] = parts as [StateEntry[], ...StateEntry[][]];
     await copy.addState(accounts.slice(1));
     expect(await copy.addState(rest[0] as StateEntry[])).toBe(false);
-    await copy.beginState();
+    copy.beginState();
     for (const part of parts) expect(await copy.addState(part)).toBe(true);
     expect(await copy.isWhole()).toBe(true);
     await copy.finish([]);
@@ -112,6 +113,110 @@ describe('a copy', () => {
     expect(bytes).toBeGreaterThan(paidFor - 2_000);
     expect(bytes).toBeLessThan(paidFor + 10_000);
     expect(parts.flat().reduce((total, { key, value }) => total + key.length + value.length, 0)).toBeLessThan(paidFor);
+  });
+});
+
+describe('an unfinished copy', () => {
+  const atGenesis = memoryStore();
+  beforeAll(async () => void (await openLedger(atGenesis)));
+
+  const resume = async (store: LedgerStore, own = atGenesis) =>
+    (await LedgerCopy.begin(await copyOptions(store), own, () => true)) as LedgerCopy;
+
+  /** Downloads what the copy lacks in small parts. */
+  async function download(copy: LedgerCopy, source = original): Promise<LedgerCopy> {
+    for (const block of pastBlocks(source, copy.height + 1)) expect(await copy.addBlocks([block])).toBe(true);
+    for (let after: Uint8Array | undefined = new Uint8Array(0); after !== undefined; ) {
+      const part: StateEntry[] = (await statePart(source, after)).slice(0, 7);
+      expect(await copy.addState(part)).toBe(true);
+      after = part.at(-1)?.key;
+    }
+    expect(await copy.isWhole()).toBe(true);
+    return copy;
+  }
+
+  async function expectCompletes(store: LedgerStore, source = original): Promise<void> {
+    await (await download(await resume(store), source)).finish([]);
+    expect(await contentOf(store)).toEqual(await contentOf(source));
+  }
+
+  /** Returns a store, and its content after each write. */
+  function recording() {
+    const entries = new Map<string, Uint8Array>();
+    const plain = memoryStore(entries);
+    const moments: LedgerStore[] = [];
+    const write: LedgerStore['write'] = async (writes) => {
+      await plain.write(writes);
+      moments.push(memoryStore(new Map(entries)));
+    };
+    return { store: { ...plain, write }, moments };
+  }
+
+  test('resumes after every write, from a peer whose state has changed meanwhile', async () => {
+    const newer = memoryStore();
+    await expectCompletes(newer);
+    const ledger = await openLedger(newer);
+    const setWords = (height: number, ...words: number[]) =>
+      append(ledger, {
+        to: ledger.blocks.at(height)?.receipts[0]?.contractAddress ?? null,
+        data: `0x${words.map((word) => word.toString(16).padStart(64, '0')).join('')}`,
+      });
+    await setWords(1, 0, 5, 0);
+    await setWords(1, 30, 50, 9);
+    await setWords(2, 0, 9, 0);
+    const { store, moments } = recording();
+    await download(await resume(store));
+    expect(moments.length).toBeGreaterThan(15);
+    for (const moment of moments) await expectCompletes(moment, newer);
+  });
+
+  test('writes nothing that it already has', async () => {
+    const { store, moments } = recording();
+    await download(await resume(store));
+    moments.length = 0;
+    await download(await resume(store));
+    expect(moments).toHaveLength(0);
+  });
+
+  test('keeps nothing of a false state', async () => {
+    const random = new Seeded(67);
+    for (let run = 0; run < 30; run++) {
+      const store = memoryStore();
+      const copy = await resume(store, original);
+      for (const [index, part] of parts.entries()) if (!(await copy.addState(index === run % 3 ? changed(random, part) : part))) break;
+      if (random.chance(0.5)) await copy.isWhole();
+      await expectCompletes(store);
+    }
+  });
+
+  test('stores no block whose certificate has a false signature', async () => {
+    const store = memoryStore();
+    const copy = await resume(store);
+    const forged = blocks.map((past, index) => (index === 6 ? { ...past, certificate: past.certificate.slice().fill(1, -20, -10) } : past));
+    expect(await copy.addBlocks(forged)).toBe(false);
+    expect([6, 7].map((height) => store.get(blockKey(height)))).toEqual([blocks[5]?.block, undefined]);
+  });
+
+  test('finds the new contracts in every type of transaction', async () => {
+    const source = memoryStore();
+    const ledger = await openLedger(source);
+    for (let nonce = 0; nonce < 6; nonce++) {
+      const to = nonce < 3 ? null : testWallet(1).address;
+      await ledger.submit(fromHex(await testWallet(0).signTransaction({ type: nonce % 3, chainId: 7331, gasLimit: 100_000n, nonce, to })));
+      const executed = await ledger.propose({ view: 0 });
+      expect(executed.transactions).toHaveLength(1);
+      await ledger.commit(executed, certificateFor(ledger.genesisHash, ledger.epoch, executed.block.header));
+    }
+    await expectCompletes(memoryStore(), source);
+  });
+
+  test('is not resumed beside a ledger with other blocks, or without its record of progress', async () => {
+    const store = memoryStore();
+    await resume(store, original);
+    const other = memoryStore();
+    await append(await openLedger(other), { to: null });
+    expect([atGenesis, original, other].map((own) => isResumable(store, own))).toEqual([true, true, false]);
+    expect(isResumable(original, atGenesis)).toBe(false);
   });
 });
 

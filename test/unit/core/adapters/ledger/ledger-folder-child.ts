@@ -20,13 +20,14 @@ const present = await openLedgerFolder(folder);
 const place = new CopyFolder(folder, await copyOptions(present));
 const copy = (await place.begin(present, () => true)) as LedgerCopy;
 say('begun');
-await copy.addBlocks(pastBlocks(others, 1));
+await copy.addBlocks(pastBlocks(others, copy.height + 1));
 say('blocks');
 for (let part = await statePart(others, new Uint8Array(0)); part.length > 0; ) {
   await copy.addState(part);
   say('state');
   part = await statePart(others, part.at(-1)?.key as Uint8Array);
 }
+await copy.isWhole();
 await place.finish(present);
 say('finished');
 await present.close();

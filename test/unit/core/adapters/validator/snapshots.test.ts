@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { cp, rm } from 'node:fs/promises';
+import { cp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -150,6 +150,46 @@ describe('a node that is far behind', () => {
     await client.close();
   });
 
+  test('asks again for a part of the state that was lost', async () => {
+    let parts = 0;
+    expect((await copyFrom([(message) => (isSlots(message) && parts++ === 0 ? null : message)])).outcome).toBe('installed');
+  });
+
+  test('discards the copy if more peers contradict it than can lie', async () => {
+    expect((await copyFrom([(message) => changed(message, 'past', (bytes) => bytes.fill(1, 60, 61))])).outcome).toBe('discarded');
+  });
+
+  test('keeps the copy when it stops, asks only for the rest, and deletes a copy that no peer offers to complete', async () => {
+    const kept = memoryStore();
+    const asked: SnapshotMessage[] = [];
+    const discard = vi.fn(async () => undefined);
+    let height = 0;
+    const start = () =>
+      new SnapshotClient({
+        height: () => height,
+        liarsMax: () => 0,
+        place: { begin: () => begunIn(kept), discard, install: () => expect.unreachable('no copy may be installed') },
+        send: (_to, message) => asked.push(message),
+        onRefused: (from) => expect.unreachable(from),
+        onGivenUp: (error) => expect.unreachable(String(error)),
+        onFailure: (error) => expect.unreachable(String(error)),
+      });
+    for (const fromHeight of [1, 4]) {
+      asked.length = 0;
+      const client = start();
+      client.receive('0x00', { kind: 'snapshot-offer', height: 5_000 });
+      await expect.poll(() => asked, patience).toEqual([{ kind: 'past-wanted', fromHeight }]);
+      client.receive('0x00', { kind: 'past', fromHeight, blocks: pastBlocks(store, fromHeight).slice(0, 3) });
+      await client.close();
+    }
+    expect(discard).not.toHaveBeenCalled();
+    const client = start();
+    height = 2_000;
+    client.receive('0x00', { kind: 'blocks', blocks: [] });
+    await client.close();
+    expect(discard).toHaveBeenCalledOnce();
+  });
+
   test('discards the copy if its own ledger catches up first', async () => {
     let height = 0;
     const onState = async () => {
@@ -264,6 +304,33 @@ describe('a node that serves a copy', () => {
 describe('a snapshot', () => {
   afterEach(() => vi.useRealTimers());
 
+  test('outlasts an hour while its client fetches blocks and reads new parts', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+    const scan: LedgerStore['scan'] = async ({ from }) => [[from, Uint8Array.of(1)]];
+    let reply = Promise.withResolvers<SnapshotMessage>();
+    const server = new SnapshotServer({
+      store: { ...store, freeze: () => ({ ...store.freeze(), scan }) },
+      height: () => ledger.head().header.height,
+      send: (_to, message) => reply.resolve(message),
+      onFailure: (error) => expect.unreachable(String(error)),
+    });
+    const ask = (question: SnapshotMessage): Promise<SnapshotMessage> => {
+      reply = Promise.withResolvers();
+      server.receive('0xff', question);
+      return reply.promise;
+    };
+    await ask({ kind: 'state-wanted', after: new Uint8Array(0) });
+    for (let turn = 0; turn < 60; turn++) {
+      vi.advanceTimersByTime(59_000);
+      await ask({ kind: 'past-wanted', fromHeight: 9 });
+    }
+    for (let part = 0; part < 200; part++) {
+      vi.advanceTimersByTime(2_000);
+      expect((await ask({ kind: 'state-wanted', after: Uint8Array.of(0x61, part) })).kind).toBe('state');
+    }
+    await server.close();
+  });
+
   test('expires after an hour, even if its client keeps asking', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     let responses = 0;
@@ -330,8 +397,12 @@ describe('the folder of a ledger', () => {
     await once(child, 'close');
     const found = await openLedgerFolder(folder);
     const content = await contentOf(found);
+    const isReplaced = content.length === whole.length;
+    expect([existsSync(`${folder}-copy`), existsSync(`${folder}-next`)]).toEqual([!isReplaced, false]);
+    const place = new CopyFolder(folder, await copyOptions(found));
+    expect((await place.begin(found, () => true))?.height).toBe(steps === 1 ? 0 : ledger.head().header.height);
+    await place.close();
     await found.close();
-    expect([existsSync(`${folder}-copy`), existsSync(`${folder}-next`)]).toEqual([false, false]);
     return { step: output.trimEnd().split('\n').at(-1), content };
   }
 
@@ -347,6 +418,16 @@ describe('the folder of a ledger', () => {
       if (step === 'finished' || step === 'opened') expect(isWhole).toBe(true);
     }
     expect(steps.slice(0, 2)).toEqual(['begun', 'blocks']);
+  });
+
+  test.each(['damaged', 'without progress'])('replaces an unfinished copy that is %s', async (fault) => {
+    const folder = join(home, fault);
+    await cp(join(home, 'old'), folder, { recursive: true });
+    await cp(join(home, 'others'), `${folder}-copy`, { recursive: true });
+    if (fault === 'damaged') await writeFile(join(`${folder}-copy`, 'CURRENT'), 'nonsense');
+    const place = new CopyFolder(folder, await copyOptions(old));
+    expect((await place.begin(old, () => true))?.height).toBe(0);
+    await place.close();
   });
 
   test('refuses a copy if too little disk space would remain for the ledger', async () => {
