@@ -3,6 +3,7 @@
  * Another test restores a home from a backup file on the command line.
  */
 
+import { openProgram } from '../../core/services/member/program.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -19,7 +20,7 @@ import { advanceTable, importTable } from '../../core/services/member/datasets/t
 import { previewHandlers } from '../../core/services/member/handlers/previews.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
-import type { Member } from '../../core/services/member/member.ts';
+import type { Member, MemberEvents, MemberHost } from '../../core/services/member/member.ts';
 import { type RestoreReport, restoreHome } from '../../core/services/member/restore/restore.ts';
 import { advanceBuying, askFor, boughtOffers, publishRequest, requests, saveBought } from '../../core/services/member/trade/buying.ts';
 import { writeOriginNote } from '../../core/services/member/trade/origin.ts';
@@ -204,6 +205,52 @@ describe('restoring a lost home', () => {
     expect((await (await participant.tables).document(datasetId)).rows).toBe(60);
     expect(await sales(participant)).toHaveLength(4);
     await participant.close();
+  });
+
+  test('fetches the data of running offers at once, a named dataset on demand, and the rest after a restart', async () => {
+    const owner = await openParticipant({ home: at('ada-again'), lock });
+    const older: Hex[] = [];
+    for (const rows of [10, 11]) {
+      const work = await importTable(owner, writeReadings(at(`${rows}.csv`), rows), { pseudonymIndex: 0, units: new Map() });
+      await advanceTable(owner, work.datasetId);
+      older.push(work.datasetId);
+    }
+    const [named, last] = older as [Hex, Hex];
+    await attachTerms(owner, last, TERMS);
+    await listDataset(owner, last, { title: 'Kiln' });
+    await owner.close();
+
+    await createFromPhrase('ada-quickly', adasPhrase);
+    const config = { home: at('ada-quickly'), lock };
+    const { participant, report } = await restoreHome(config, { newest: 0 });
+    const works: MemberEvents['work'][] = [];
+    const host: MemberHost = {
+      notify: (event, value) => void (event === 'work' && works.push(value as MemberEvents['work'])),
+      log: () => undefined,
+      translate: english,
+    };
+    let program = await openProgram(participant, host);
+    try {
+      expect(report).toMatchObject({ pending: 2, missing: [] });
+      expect(await datasets(participant)).toMatchObject([{ datasetId }]);
+      expect(await sales(participant)).toMatchObject([{ offerId: left }]);
+      expect((await program.call('offer.list', { side: 'owner' })).total).toBe(4);
+      const twice = await Promise.all([named, named].map((id) => program.call('dataset.get', { datasetId: id })));
+      expect(twice).toMatchObject([{ name: '10.csv' }, { name: '10.csv' }]);
+      expect(await datasets(participant)).toHaveLength(2);
+
+      await program.close();
+      const reopened = await openParticipant(config);
+      program = await openProgram(reopened, host);
+      await reopened.index.catchUp();
+      await program.begin();
+      await expect.poll(() => works.filter(({ kind }) => kind === 'home.restore').map(({ state }) => state)).toEqual(['running', 'done']);
+      expect(await datasets(reopened)).toHaveLength(3);
+      expect(await termsOfDataset(reopened, last)).toBe(termsHash(TERMS));
+      expect(await reopened.documents.list('restore-backlog')).toEqual([]);
+    } finally {
+      await program.close();
+    }
   });
 
   test('finds nothing for an unused recovery phrase, and reports a dataset that no proxy can supply', async () => {

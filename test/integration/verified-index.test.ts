@@ -1,17 +1,20 @@
 /** The index on a network's own chain, behind one node that may lie. Each opening lacks a sealed anchor, so the index is ahead of it. */
 
+import { BuildProgress } from '../../core/adapters/chain/index/build-progress.ts';
+import { packReceipts } from '../../core/adapters/chain/packed-receipts.ts';
+import { type Batch, changingBlocks, changingReceipts, skippingBlock } from '../kit/lies.ts';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { id, toBeHex, Wallet } from 'ethers';
-import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { ChainIndex, indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
-import type { Hex } from '../../core/base/bytes.ts';
+import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { ChainMemory } from '../../core/services/member/home/chain-memory.ts';
 import { start } from '../../core/services/validator/validator.ts';
 import type { TradeMarket } from '../../core/sharing/network-file.ts';
@@ -43,7 +46,7 @@ async function addMarket(): Promise<void> {
 
 const placesOf = (count: number) => markets.slice(0, count).map(({ address: _, ...place }) => place);
 
-async function indexedEvents(count = markets.length, memory?: ChainMemory) {
+function openIndex(count = markets.length, memory?: ChainMemory, hasHistory = false) {
   const chain = { ...feedNetwork.chain, genesisHash: ledger.genesisHash, rpcUrls: [node.url] };
   const network = {
     ...feedNetwork,
@@ -51,7 +54,11 @@ async function indexedEvents(count = markets.length, memory?: ChainMemory) {
     firstBlock: 0,
     markets: markets.slice(0, count).map(({ address }) => ({ address }) as TradeMarket),
   };
-  const index = new ChainIndex(providerOf(network), { network }, home, systemClock, memory);
+  return new ChainIndex(providerOf(network), { network, hasHistory: async () => hasHistory }, home, systemClock, memory);
+}
+
+async function indexedEvents(count = markets.length, memory?: ChainMemory) {
+  const index = openIndex(count, memory);
   try {
     return (await index.events({ about: [feedOwner] })).items.reverse();
   } finally {
@@ -95,6 +102,71 @@ test.each([
   node.lie = lie;
   expect(await indexedEvents(1)).toMatchObject(placesOf(1));
   expect(await indexedEvents()).toMatchObject(placesOf(3));
+});
+
+describe('a long first build', () => {
+  beforeEach(() => {
+    const isLong = vi.spyOn(BuildProgress.prototype, 'isLong', 'get').mockReturnValue(true);
+    return () => isLong.mockRestore();
+  });
+
+  function opened(hasHistory = false) {
+    const index = openIndex(markets.length, undefined, hasHistory);
+    onTestFinished(() => {
+      index.close();
+      index.provider.destroy();
+    });
+    const events = async () => (await index.events({ about: [feedOwner] })).items.reverse();
+    return { index, events };
+  }
+
+  /** Applies a lie about whole blocks to the blocks that come without transactions. */
+  function inReceipts(lie: Lie): Lie {
+    return async (call, ask) => {
+      if (call.method !== 'vouchsafe_receipts') return ask(call);
+      const { blocks } = (await lie({ ...call, method: 'vouchsafe_blocks' }, ask)) as Batch;
+      const stored = blocks.slice(0, -1).map(({ block, receipts }) => ({ block: fromHex(block), receipts: fromHex(receipts) }));
+      return { ...((await ask(call)) as object), earlier: await packReceipts(stored) };
+    };
+  }
+
+  test.each([
+    ['sends receipts', inReceipts(honest)],
+    ['sends only whole blocks', without('vouchsafe_receipts')],
+  ])('finds all events with their transactions at a node that %s', async (_, lie) => {
+    node.lie = lie;
+    expect(await indexedEvents()).toMatchObject(placesOf(3));
+  });
+
+  test.each([false, true])('stores every transaction only if the home has a history: %s', async (hasHistory) => {
+    const { index, events } = opened(hasHistory);
+    await index.catchUp();
+    node.lie = () => down;
+    const [first] = await index.reading(events, { orOld: true });
+    expect(first?.transactionHash).toBe(hasHistory ? markets[0]?.transactionHash : '0x');
+  });
+
+  test.each([
+    ['omits an event', inReceipts(changingReceipts((receipt) => ({ ...receipt, logs: [] })))],
+    ['changes a time', inReceipts(changingBlocks((block) => ({ ...block, header: { ...block.header, timestampSeconds: 1 } })))],
+    ['omits a block', inReceipts(skippingBlock(3))],
+    ['sends damaged bytes', changing('vouchsafe_receipts', (batch: object) => ({ ...batch, earlier: 'AAAA' }))],
+  ])('refuses a node that %s', async (_, lie) => {
+    node.lie = lie;
+    const { index } = opened();
+    await expect(index.catchUp()).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+    expect(index.provider.follower?.avoids(node.url)).toBe(true);
+  });
+
+  test('holds up a command, but no window', async () => {
+    const gate = Promise.withResolvers<void>();
+    node.lie = (call, ask) => (call.method === 'vouchsafe_receipts' ? gate.promise.then(() => ask(call)) : ask(call));
+    const { index, events } = opened();
+    const command = index.reading(events, { orOld: true });
+    await expect(index.reading(events, { orOld: true, skipsBuild: true })).rejects.toThrow('still reading');
+    gate.resolve();
+    expect(await command).toMatchObject(placesOf(3));
+  });
 });
 
 test('continues after the last stored batch', async () => {

@@ -35,13 +35,12 @@ export interface PublishedRequest {
 export interface ChainHistory {
   publications(publisher: Hex): Promise<Publication[]>;
   records(owner: Hex, afterBlock?: number): Promise<RecordedDataset[]>;
+  record(datasetId: Hex): Promise<RecordedDataset | undefined>;
   offersMade(owner: Hex): Promise<bigint[]>;
   /** Returns the ids of the version 1 offers that the consumer has accepted. Accepting an offer locks its price. */
   acceptances(consumer: Hex): Promise<bigint[]>;
-  /** The next three methods read the markets of version 2. If the network has no such market, these methods return empty lists. */
+  /** Reads the markets of version 2. */
   requests(buyer: Hex): Promise<PublishedRequest[]>;
-  sales(owner: Hex): Promise<bigint[]>;
-  bought(buyer: Hex): Promise<bigint[]>;
   /**
    * Searches a transaction's calldata for 32 consecutive bytes for which `fits` returns true. Returns null if there are no such bytes.
    * Callers use this to recover the salt from which a dataset id or request id was derived. The chain has that salt only in the calldata.
@@ -55,6 +54,13 @@ export function createChainHistory(index: ChainIndex): ChainHistory {
     (await index.read((tables) => tables.named(name, account, afterBlock))).filter(({ args }) => Reflect.get(args, field) === account);
   // An id can occur in several events, because an unsold offer can be made again.
   const offerIds = (events: readonly { args: { offerId: bigint } }[]) => [...new Set(events.map(({ args }) => args.offerId))];
+  const recorded = async (events: readonly Extract<StoredEvent, { event: 'DataRecorded' }>[]) =>
+    (await index.withTransactions(events)).map(({ args, block, transactionHash }) => ({
+      datasetId: args.datasetId,
+      recordedAt: Number(args.recordedAt),
+      blockNumber: block.number,
+      transactionHash,
+    }));
 
   return {
     publications: async (publisher) =>
@@ -63,13 +69,8 @@ export function createChainHistory(index: ChainIndex): ChainHistory {
         escrow,
         blockNumber: block.number,
       })),
-    records: async (owner, afterBlock) =>
-      (await index.withTransactions(await own('DataRecorded', 'owner', owner, afterBlock))).map(({ args, block, transactionHash }) => ({
-        datasetId: args.datasetId,
-        recordedAt: Number(args.recordedAt),
-        blockNumber: block.number,
-        transactionHash,
-      })),
+    records: async (owner, afterBlock) => recorded(await own('DataRecorded', 'owner', owner, afterBlock)),
+    record: async (datasetId) => (await recorded(await own('DataRecorded', 'datasetId', datasetId)))[0],
     offersMade: async (owner) => offerIds(await own('OfferMade', 'owner', owner)),
     acceptances: async (consumer) => offerIds(await own('OfferAccepted', 'consumer', consumer)),
     requests: async (buyer) =>
@@ -78,8 +79,6 @@ export function createChainHistory(index: ChainIndex): ChainHistory {
         blockNumber: block.number,
         transactionHash,
       })),
-    sales: async (owner) => offerIds(await own('Offered', 'owner', owner)),
-    bought: async (buyer) => offerIds(await own('Bought', 'buyer', buyer)),
     saltIn: asking(async (transactionHash, fits) => {
       const transaction = await index.provider.getTransaction(transactionHash);
       const calldata = fromHex(transaction?.data.toLowerCase() ?? '0x').subarray(0, CALLDATA_BYTES_MAX);

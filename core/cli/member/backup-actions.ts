@@ -83,15 +83,24 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
 }
 
 /** Restores a home's pseudonyms, datasets and trades from the network, using the recovery phrase. */
-export async function restoreIdentity(options: HomeOptions): Promise<void> {
+export async function restoreIdentity(options: HomeOptions & { readonly all?: boolean }): Promise<void> {
+  const { all = false } = options;
   const { report, hasPseudonyms } = await servedOrAlone(
     options,
-    (running) => running.restore(),
-    async (lock) => (await import('../../services/member/running/kept-program.ts')).restored({ home: options.home, lock }),
+    (running) => running.restore(all),
+    async (lock) => (await import('../../services/member/running/kept-program.ts')).restored({ home: options.home, lock }, all),
   );
-  addResult<'identity restore'>({ restored: report.restored, missing: report.missing });
+  addResult<'identity restore'>({ restored: report.restored, missing: report.missing, pending: report.pending ?? 0 });
   for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);
   for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
+  const { shortHistory } = await import('../../services/member/restore/selection.ts');
+  if (!all && report.restored.filter(({ state }) => state === 'ended').length >= shortHistory)
+    print('Older ended trades are in your statements. To see them in `offer list` and `purchase list` too, repeat with --all.');
+  if (report.pending !== undefined)
+    print(
+      `You can trade now. Older datasets left to fetch: ${report.pending}. They follow during: ${commandLine('run', options.home)}`,
+      `To wait for them instead, run: ${commandLine('identity restore --all', options.home)}`,
+    );
   if (report.restored.some(({ kind }) => kind === 'subscription'))
     print(`To continue your subscriptions, see: ${commandLine('subscription found', options.home)}`);
   if (!hasPseudonyms) print(`This recovery phrase has no pseudonyms. Enrol some with: ${commandLine('identity enrol', options.home)}`);

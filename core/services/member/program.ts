@@ -3,8 +3,9 @@
  * The app, the command line and the tests all use this program.
  */
 
+import { backlogEnd } from './restore/backlog.ts';
 import { isAppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
+import { type Hex, isHex } from '../../base/bytes.ts';
 import { once } from '../../base/once.ts';
 import type { JournalReader } from '../../dataset/readings/readings.ts';
 import type { Topic } from '../../operations/shapes.ts';
@@ -135,14 +136,25 @@ async function ofAllVersions(member: Member, newer: Newer): Promise<Handlers> {
   return first === undefined ? handlers : (await import('./handlers/version-1-overlay.ts')).withVersion1(member, first, handlers);
 }
 
+/** These operations take a dataset's id only as a filter. */
+const filtering: readonly OperationName[] = ['offer.list', 'activity.list'];
+
+/** A call for a dataset that a restore has left for later fetches it first. */
+async function fetchIfPostponed(member: Member, name: OperationName, request: unknown, signal: AbortSignal): Promise<void> {
+  const { datasetId } = request as { readonly datasetId?: unknown };
+  if (!isHex(datasetId) || filtering.includes(name) || (await backlogEnd(member.participant)) === undefined) return;
+  await (await import('./restore/remaining.ts')).fetchNeeded(member, datasetId, signal);
+}
+
 function callOf(member: Member, handlers: Handlers, onSent: () => void): Call {
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
     if (needsLivePseudonym(name)) await renewFirst(member, signal);
+    await fetchIfPostponed(member, name, request, signal);
     const handle = () => (handlers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
     // A window shows old data if the chain is away, and a command fails.
     if (operations[name].kind === 'query')
-      return member.participant.index.reading(handle, isCommand ? {} : { orOld: true, freshMs: FRESH_MS });
+      return member.participant.index.reading(handle, isCommand ? {} : { orOld: true, freshMs: FRESH_MS, skipsBuild: true });
     try {
       return await handle();
     } finally {

@@ -1,4 +1,5 @@
 /** The JSON-RPC methods that serve final blocks to clients that verify them (docs/spec/formats-ledger.md, "JSON-RPC"). */
+import { packReceipts } from '../../adapters/chain/packed-receipts.ts';
 import { z } from 'zod';
 import { blockHeaderBytes, decodeBlockHeader, encodeBlock } from '../../ledger/block.ts';
 import type { StoredBlock } from '../../ledger/chain-verifier.ts';
@@ -22,6 +23,13 @@ export function blockMethods(ledger: Ledger): Record<string, RpcMethod> {
     vouchsafe_blocks: method([height, height.optional()], (from, to) => {
       const blocks = batchOf(ledger, from, to).map(({ block, receipts }) => ({ block: hexOf(block), receipts: hexOf(receipts) }));
       return blocks.length === 0 ? null : { blocks, certificate: certifiedJson(ledger, from + blocks.length - 1)?.certificate };
+    }),
+    vouchsafe_receipts: method([height, height.optional()], async (from, to) => {
+      const earlier = batchOf(ledger, from, to);
+      const last = earlier.pop();
+      if (last === undefined) return null;
+      const certificate = certifiedJson(ledger, from + earlier.length)?.certificate;
+      return { earlier: await packReceipts(earlier), last: { block: hexOf(last.block), receipts: hexOf(last.receipts) }, certificate };
     }),
   };
 }

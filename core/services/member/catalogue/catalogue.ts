@@ -49,7 +49,12 @@ export async function ofLiveOwners<Item extends { readonly owner: Hex }>(
 
 /** Returns the catalogue entry of one of the user's datasets, or null if the dataset is not listed. */
 export async function ownListing(participant: TradingHome, datasetId: Hex): Promise<Listing | null> {
-  return listingIn((await ownEntry(participant, await datasetNamed(participant, datasetId)))?.words ?? '');
+  return entryOf(participant, await datasetNamed(participant, datasetId));
+}
+
+/** Like {@link ownListing}, for a dataset that need not be in the home. */
+export async function entryOf(participant: TradingHome, dataset: Owned): Promise<Listing | null> {
+  return listingIn((await ownEntry(participant, dataset))?.words ?? '');
 }
 
 /** Previews the catalogue entry of one of the user's datasets. Nothing is sent. @throws AppError `DATASET_NOT_READY` */

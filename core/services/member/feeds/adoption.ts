@@ -73,9 +73,10 @@ async function fetchRecorded(adopting: Adopting, period: number, record: Recorde
   await agenda.remove({ kind: 'dataset', id: datasetId });
   await (await participant.tables).remove(datasetId);
   await participant.documents.remove(datasetDocument(datasetId));
-  const { restoreDataset } = await import('../restore/restore.ts');
+  const { DatasetFetcher } = await import('../restore/datasets.ts');
+  const fetcher = new DatasetFetcher(participant, { signal: closing });
   try {
-    const { state } = await restoreDataset(participant, participant.keysOf(feed.pseudonymIndex), record, closing);
+    const { state } = await fetcher.fetch({ keys: participant.keysOf(feed.pseudonymIndex), item: record });
     if (state !== 'deleted') await adopt(adopting, period, datasetId);
     return true;
   } catch (error) {

@@ -24,7 +24,7 @@ type Status = z.infer<typeof statusSchema>;
 /** A window gets what is known while the network is down. A command gets the chain's error, and asks the authorities by itself. */
 async function identityGet(member: Member, { isCommand }: Caller): Promise<IdentityView> {
   const { participant } = member;
-  const { applied, chain, membership } = participant;
+  const { applied, membership } = participant;
   const ask = <Result, Other>(question: () => Promise<Result>, otherwise: Other) =>
     isCommand ? question() : whileOnline(question, otherwise);
   const terms = await ask(() => membership.terms(), []);
@@ -49,10 +49,16 @@ async function identityGet(member: Member, { isCommand }: Caller): Promise<Ident
       const [balance, credit] = held === undefined ? [null, null] : [String(held.coins), String(held.credit)];
       return { index, address, balance, credit, expires: term?.expires ?? null, isRevoked: term?.isRevoked ?? false };
     }),
-    isRestorable: !isEnrolled && (await ask(() => chain.entity(participant.keysOf(0).account.address), null)) !== null,
+    isRestorable: !isEnrolled && (await ask(() => wasEnrolled(member), false)),
     isRenewalDue: (await ask(() => membership.due(), [])).length > 0,
     problem: problem === undefined ? null : viewOfError(problem),
   };
+}
+
+/** An applicant does not wait for the first build of the index. */
+async function wasEnrolled({ participant: { index, chain, keysOf } }: Member): Promise<boolean> {
+  const { address } = keysOf(0).account;
+  return index.status().checkedAtMs === null ? index.isEnrolled(address) : (await chain.entity(address)) !== null;
 }
 
 /** Returns the status of the membership application. If the PKG is unreachable, returns the last known status. */

@@ -55,28 +55,10 @@ async function meetingsOnChain(member: Member): Promise<Meeting[]> {
   const { index, pseudonyms, trade } = member.participant;
   const own = pseudonyms.map(({ address }) => address);
   const older = (await (await member.participant.version1)?.views.trades()) ?? [];
-  const count = (role: RoleName, addresses: readonly string[]) =>
-    [...Map.groupBy(addresses, String)].map(([address, all]): Meeting => [address, role, all.length]);
-  const partiesOf = (trades: readonly { owner: string; buyer: string }[]) => [
-    ...count(
-      'owner',
-      trades.map(({ owner }) => owner),
-    ),
-    ...count(
-      'consumer',
-      trades.map(({ buyer }) => buyer),
-    ),
-  ];
-  // The counts of a pseudonym stay in memory until an event concerns it. A trade between two own pseudonyms counts for its owner.
-  const counted = own.map((address) =>
-    index.remembered(address, 'partners', async () => {
-      const { items } = await index.offers({ parties: [address] });
-      return partiesOf(items.filter(({ owner }) => owner === address || !own.includes(owner as Hex)));
-    }),
-  );
+  const pairs = await index.read((tables) => tables.tradingPairs(own));
+  const olderPairs = older.map(({ owner, consumer }) => ({ owner, buyer: consumer, offers: 1 }));
   return [
-    ...(await Promise.all(counted)).flat(),
-    ...partiesOf(older.map(({ owner, consumer }) => ({ owner, buyer: consumer }))),
+    ...[...pairs, ...olderPairs].flatMap(({ owner, buyer, offers }): Meeting[] => [[owner, 'owner', offers], [buyer, 'consumer', offers]]),
     ...(await index.requests({ openAt: await trade.timeSeconds() })).items.map(({ buyer }): Meeting => [buyer, 'consumer', 0]),
   ];
 }

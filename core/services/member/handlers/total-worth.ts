@@ -29,14 +29,14 @@ export async function totalWorth(
 /** Groups the prices that an account has received by listing, or those that it has paid by subscription. */
 function orderedPrices(index: ChainIndex, direction: 'to' | 'from', address: Hex): Promise<Map<string, PaidPrices[]>> {
   return index.read((tables) => {
-    const payments = tables.payments({ [direction]: [address], kind: 'price' }).items;
+    const payments = tables.pricesByRequest(direction, address);
     const grouped = new Map<string, PaidPrices[]>();
     for (const [requestId, paid] of Map.groupBy(payments, (payment) => payment.requestId)) {
       const order = orderIn(tables.request(requestId)?.words ?? '');
       const id = direction === 'to' ? order?.listing : order?.subscription?.id;
       if (id === undefined) continue;
       const prices = grouped.get(id) ?? [];
-      for (const { wei, atSeconds } of paid) prices.push({ wei, atSeconds, count: 1 });
+      prices.push(...paid);
       grouped.set(id, prices);
     }
     return grouped;

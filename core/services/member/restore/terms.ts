@@ -5,7 +5,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
 import type { Miss } from '../../../sharing/restored.ts';
 import { statedIn } from '../../../sharing/trade/terms-of-use.ts';
-import { ownListing } from '../catalogue/catalogue.ts';
+import { entryOf } from '../catalogue/catalogue.ts';
 import { attachedDocument, termsChoiceSchema } from '../catalogue/terms-of-use.ts';
 import { datasets } from '../datasets/datasets.ts';
 import type { ReadingHome, TradingHome } from '../home/ports.ts';
@@ -16,21 +16,26 @@ import { keptListings, newestOf } from '../listings/own.ts';
  * If the dataset has no offer, or the newest offer has no terms, they come from the dataset's catalogue entry.
  */
 export async function restoreTerms(participant: TradingHome, miss: Miss): Promise<void> {
-  const { documents } = participant;
-  const attached = new Set(await documents.list(attachedDocument('0x')));
-  const listings = (await keptListings(participant)).map(newestOf);
+  const attached = new Set(await participant.documents.list(attachedDocument('0x')));
   for (const dataset of await datasets(participant)) {
-    const { datasetId, version, state } = dataset;
-    if (version !== 2 || state !== 'ready' || attached.has(attachedDocument(datasetId))) continue;
+    const { datasetId, state } = dataset;
+    if (state !== 'ready' || attached.has(attachedDocument(datasetId))) continue;
     try {
-      const priced = listings.find((listing) => listing.datasetId === datasetId && !listing.ended)?.terms;
-      const terms = priced ?? (await termsOfNewestOffer(participant, dataset)) ?? (await ownListing(participant, datasetId))?.terms ?? null;
-      await documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
+      await restoreTermsOf(participant, dataset);
     } catch (error) {
       if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
       miss('dataset', datasetId, `The terms of use of dataset ${datasetId}`, error.text.what);
     }
   }
+}
+
+/** @throws AppError `CATALOGUE_UNREACHABLE` */
+export async function restoreTermsOf(participant: TradingHome, dataset: DatasetWork): Promise<void> {
+  const { datasetId, version } = dataset;
+  if (version !== 2) return;
+  const priced = (await keptListings(participant)).map(newestOf).find((listing) => listing.datasetId === datasetId && !listing.ended)?.terms;
+  const terms = priced ?? (await termsOfNewestOffer(participant, dataset)) ?? (await entryOf(participant, dataset))?.terms ?? null;
+  await participant.documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
 }
 
 async function termsOfNewestOffer({ index }: ReadingHome, { datasetId }: DatasetWork): Promise<Hex | null> {

@@ -18,7 +18,7 @@ export interface RunningHome {
   readonly call: Call;
   readonly documents: Documents;
   readonly folderKey: HomeStore['folderKey'];
-  restore(): Promise<Restored>;
+  restore(all: boolean): Promise<Restored>;
   close(): Promise<void>;
 }
 
@@ -56,7 +56,7 @@ export async function reachRunning(home: string, lock: DocumentLock, onWarning: 
       remove: (name) => ask('remove', name),
     }),
     folderKey: store.folderKey,
-    restore: () => ask('restore'),
+    restore: (all) => ask('restore', all),
     async close() {
       channel.close();
       await store.close();

@@ -18,9 +18,9 @@ export interface Restored {
   readonly hasPseudonyms: boolean;
 }
 
-/** Fetches a home's pseudonyms, datasets and trades from the network. */
-export async function restored(config: ParticipantConfig, signal?: AbortSignal): Promise<Restored> {
-  const { participant, report } = await restoreHome(config, signal ? { signal } : {});
+/** Fetches a home's pseudonyms, datasets and trades from the network. With `all`, it leaves nothing for later. */
+export async function restored(config: ParticipantConfig, all = false, signal?: AbortSignal): Promise<Restored> {
+  const { participant, report } = await restoreHome(config, { newest: all ? Infinity : undefined, ...(signal && { signal }) });
   await participant.close();
   return { report, hasPseudonyms: participant.pseudonyms.length > 0 };
 }
@@ -65,8 +65,8 @@ export class KeptProgram {
     if (old !== undefined) await this.open(old);
   }
 
-  restore(signal: AbortSignal): Promise<Restored> {
-    return this.#gate(() => this.#reopenAfter(() => restored(this.#config, signal)));
+  restore(all: boolean, signal: AbortSignal): Promise<Restored> {
+    return this.#gate(() => this.#reopenAfter(() => restored(this.#config, all, signal)));
   }
 
   /** Stops the jobs first, so that they stay on the agenda. `cancelCalls` must then cancel all calls. */
