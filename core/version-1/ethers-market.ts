@@ -73,6 +73,7 @@ export function createEthersMarket(index: ChainIndex): MarketReader {
     postedDeliveries: (offerId) => index.read((tables) => tables.named('DeliveryPosted', offerId).map(({ args }) => args.delivery)),
     credit: (account) => index.remembered(account, 'credit', () => creditOf(account)),
     timeSeconds: () => index.timeSeconds(),
-    timeline: async (offer) => (await index.withTransactions(await index.read((tables) => tables.timeline('sharingMarket', offer)))).map(timelineEntry),
+    timeline: async (offer) =>
+      (await index.withTransactions(await index.read((tables) => tables.timeline('sharingMarket', offer)))).map(timelineEntry),
   };
 }

@@ -3,7 +3,6 @@
  * Another test restores a home from a backup file on the command line.
  */
 
-import { openProgram } from '../../core/services/member/program.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -21,6 +20,7 @@ import { previewHandlers } from '../../core/services/member/handlers/previews.ts
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
 import type { Member, MemberEvents, MemberHost } from '../../core/services/member/member.ts';
+import { openProgram } from '../../core/services/member/program.ts';
 import { type RestoreReport, restoreHome } from '../../core/services/member/restore/restore.ts';
 import { advanceBuying, askFor, boughtOffers, publishRequest, requests, saveBought } from '../../core/services/member/trade/buying.ts';
 import { writeOriginNote } from '../../core/services/member/trade/origin.ts';

@@ -1,8 +1,5 @@
 /** The index on a network's own chain, behind one node that may lie. Each opening lacks a sealed anchor, so the index is ahead of it. */
 
-import { BuildProgress } from '../../core/adapters/chain/index/build-progress.ts';
-import { packReceipts } from '../../core/adapters/chain/packed-receipts.ts';
-import { type Batch, changingBlocks, changingReceipts, skippingBlock } from '../kit/lies.ts';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +9,9 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { providerOf } from '../../core/adapters/chain/connect.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { BuildProgress } from '../../core/adapters/chain/index/build-progress.ts';
 import { ChainIndex, indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
+import { packReceipts } from '../../core/adapters/chain/packed-receipts.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { ChainMemory } from '../../core/services/member/home/chain-memory.ts';
@@ -21,6 +20,7 @@ import type { TradeMarket } from '../../core/sharing/network-file.ts';
 import { certified, certifiedGenesis, replaceValidator } from '../kit/certified-proposer.ts';
 import { feedNetwork, feedOwner } from '../kit/feed-events.ts';
 import { testWallet } from '../kit/ledger-network.ts';
+import { type Batch, changingBlocks, changingReceipts, skippingBlock } from '../kit/lies.ts';
 import { askerOf, changing, down, honest, type Lie, type LyingNode, startLyingNode, without } from '../kit/lying-node.ts';
 import { MemoryDocuments } from '../kit/services-scene.ts';
 

@@ -1,7 +1,5 @@
 /** The jobs and the background work of a member's program. A command that only reads never loads this module. */
 
-import { backlogEnd } from './restore/backlog.ts';
-import { fetchRemaining } from './restore/remaining.ts';
 import { ClockWatch } from '../../adapters/system/clock-watch.ts';
 import { say } from '../../base/sentence.ts';
 import { checkClock } from '../hosting/clock-jumps.ts';
@@ -11,6 +9,8 @@ import { watchChain } from './chain-watch.ts';
 import { unfinishedDeletions } from './datasets/deletion-records.ts';
 import type { Member } from './member.ts';
 import { keepMembership } from './membership-upkeep.ts';
+import { backlogEnd } from './restore/backlog.ts';
+import { fetchRemaining } from './restore/remaining.ts';
 import { keepRoles } from './roles/adding.ts';
 
 export { resume } from './jobs/steps.ts';
@@ -28,7 +28,8 @@ export async function beginWork(member: Member): Promise<Task> {
     return null;
   };
   scheduler.add({ name: 'proving keys', run: fetchNewKeys }).start();
-  if ((await backlogEnd(participant)) !== undefined) scheduler.add({ name: 'restore', run: (signal) => fetchRemaining(member, signal) }).start();
+  if ((await backlogEnd(participant)) !== undefined)
+    scheduler.add({ name: 'restore', run: (signal) => fetchRemaining(member, signal) }).start();
   watchClock(member);
   keepMembership(member);
   keepRoles(member);

@@ -3,7 +3,6 @@
  * The app, the command line and the tests all use this program.
  */
 
-import { backlogEnd } from './restore/backlog.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { type Hex, isHex } from '../../base/bytes.ts';
 import { once } from '../../base/once.ts';
@@ -23,6 +22,7 @@ import { lazyHandlers } from './lazy-handlers.ts';
 import { type Call, type Handlers, type Member, type MemberHost, ownTopics } from './member.ts';
 import { needsLivePseudonym, renewFirst } from './membership-upkeep.ts';
 import type { Caller } from './progress.ts';
+import { backlogEnd } from './restore/backlog.ts';
 import { openStanding } from './standing.ts';
 
 /** A window's query does not ask the chain if the index is at most this old. */

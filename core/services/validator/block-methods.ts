@@ -1,6 +1,7 @@
 /** The JSON-RPC methods that serve final blocks to clients that verify them (docs/spec/formats-ledger.md, "JSON-RPC"). */
-import { packReceipts } from '../../adapters/chain/packed-receipts.ts';
+
 import { z } from 'zod';
+import { packReceipts } from '../../adapters/chain/packed-receipts.ts';
 import { blockHeaderBytes, decodeBlockHeader, encodeBlock } from '../../ledger/block.ts';
 import type { StoredBlock } from '../../ledger/chain-verifier.ts';
 import { hash, method } from '../../ledger/ethereum-params.ts';

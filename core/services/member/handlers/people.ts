@@ -58,7 +58,10 @@ async function meetingsOnChain(member: Member): Promise<Meeting[]> {
   const pairs = await index.read((tables) => tables.tradingPairs(own));
   const olderPairs = older.map(({ owner, consumer }) => ({ owner, buyer: consumer, offers: 1 }));
   return [
-    ...[...pairs, ...olderPairs].flatMap(({ owner, buyer, offers }): Meeting[] => [[owner, 'owner', offers], [buyer, 'consumer', offers]]),
+    ...[...pairs, ...olderPairs].flatMap(({ owner, buyer, offers }): Meeting[] => [
+      [owner, 'owner', offers],
+      [buyer, 'consumer', offers],
+    ]),
     ...(await index.requests({ openAt: await trade.timeSeconds() })).items.map(({ buyer }): Meeting => [buyer, 'consumer', 0]),
   ];
 }

@@ -1,12 +1,8 @@
 /** Fetches the member's own datasets back from the storage nodes. A document is saved only after its data is checked against the chain. */
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../adapters/chain/chain-history.ts';
+import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
-import { type Keyed, notRestorable, type Restored } from '../../../sharing/restored.ts';
-import { isTransient } from '../../scheduler/retry-policy.ts';
-import type { Participant } from '../home/participant.ts';
-import { notePreviewSent } from '../trade/previews.ts';
-import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
 import { DecodeError } from '../../../base/codec.ts';
 import { listed, type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { decodeSourceContext } from '../../../crypto/context.ts';
@@ -20,8 +16,12 @@ import type { ChainDataRecord } from '../../../sharing/chain-reader.ts';
 import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../sharing/dataset-record.ts';
 import { datasetIdentity } from '../../../sharing/dataset-workflow.ts';
 import { everyProxy } from '../../../sharing/network-proxies.ts';
+import { type Keyed, notRestorable, type Restored } from '../../../sharing/restored.ts';
+import { isTransient } from '../../scheduler/retry-policy.ts';
 import { deletionOf, newDeletion, saveDeletion } from '../datasets/deletion-records.ts';
 import { deletionFinder } from '../deletion/nodes.ts';
+import type { Participant } from '../home/participant.ts';
+import { notePreviewSent } from '../trade/previews.ts';
 
 interface OwnFolder {
   readonly version: 1 | 2;
@@ -115,7 +115,8 @@ export class DatasetFetcher {
       recordedInBlock: blockNumber,
       identityKey: toHex(encodeIdentityKey(engine, identityKey)),
     };
-    for (const { words } of (await this.#participant.index.offers({ datasetId })).items) await notePreviewSent(this.#participant, datasetId, words);
+    for (const { words } of (await this.#participant.index.offers({ datasetId })).items)
+      await notePreviewSent(this.#participant, datasetId, words);
     await this.#options.prepare?.(work);
     await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
     return { state: work.state, known: false };

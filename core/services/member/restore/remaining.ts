@@ -45,10 +45,13 @@ export async function fetchRemaining(member: Member, signal: AbortSignal): Promi
     changed('datasets');
   };
   try {
-    const lost = await fetchAll(member, signal, (fraction) => report({ state: 'running', progress: { step: 'rebuild-datasets', fraction } }));
+    const lost = await fetchAll(member, signal, (fraction) =>
+      report({ state: 'running', progress: { step: 'rebuild-datasets', fraction } }),
+    );
     await participant.documents.remove(backlogDocument);
     if (lost === 0) report({ state: 'done' });
-    else report({ state: 'failed', error: viewOfError(notRestorable(say`Datasets that could not be fetched: ${lost}. The log names them.`)) });
+    else
+      report({ state: 'failed', error: viewOfError(notRestorable(say`Datasets that could not be fetched: ${lost}. The log names them.`)) });
     return null;
   } catch (error) {
     report({ state: isAppError(error) && isOutage(error) ? 'waiting-for-network' : 'failed', error: viewOfError(error) });

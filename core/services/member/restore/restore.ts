@@ -5,19 +5,19 @@
  * So an interrupted restore is safe to repeat.
  */
 
-import { DatasetFetcher } from './datasets.ts';
-import { postponeDatasets } from './backlog.ts';
-import { firstDatasets, firstPurchases, firstSales, shortHistory } from './selection.ts';
 import { type ChainHistory, createChainHistory } from '../../../adapters/chain/chain-history.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
-import { type Hex } from '../../../base/bytes.ts';
-import { type Keyed } from '../../../sharing/restored.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { Keyed } from '../../../sharing/restored.ts';
 import { findDelegates } from '../delegates/records.ts';
 import type { Participant, ParticipantConfig } from '../home/participant.ts';
 import { openParticipant } from '../home/participant-home.ts';
 import { restoreListings } from '../listings/own.ts';
 import { restoreNames } from '../naming/records.ts';
 import { foundViews } from '../subscriptions/found.ts';
+import { postponeDatasets } from './backlog.ts';
+import { DatasetFetcher } from './datasets.ts';
+import { firstDatasets, firstPurchases, firstSales, shortHistory } from './selection.ts';
 import { restoreTerms } from './terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
 
@@ -242,5 +242,4 @@ class Restoration {
   #miss(kind: RestoredKind, id: string, what: string, why: string): void {
     this.#report.missing.push({ kind, id, what, why });
   }
-
 }

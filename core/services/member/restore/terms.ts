@@ -33,7 +33,9 @@ export async function restoreTerms(participant: TradingHome, miss: Miss): Promis
 export async function restoreTermsOf(participant: TradingHome, dataset: DatasetWork): Promise<void> {
   const { datasetId, version } = dataset;
   if (version !== 2) return;
-  const priced = (await keptListings(participant)).map(newestOf).find((listing) => listing.datasetId === datasetId && !listing.ended)?.terms;
+  const priced = (await keptListings(participant))
+    .map(newestOf)
+    .find((listing) => listing.datasetId === datasetId && !listing.ended)?.terms;
   const terms = priced ?? (await termsOfNewestOffer(participant, dataset)) ?? (await entryOf(participant, dataset))?.terms ?? null;
   await participant.documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
 }
