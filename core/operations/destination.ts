@@ -17,16 +17,22 @@ export type BucketAccess = z.infer<typeof bucketAccess>;
 /** A window never sees the secret key, and never names a local path. */
 export const windowBucket = bucketAccess.omit({ secretAccessKey: true }).extend({ address: line(1100).regex(/^s3:\/\//) });
 
+export const KEEP_DAYS_MAX = 36_500;
+const keepDays = z.int().min(1).max(KEEP_DAYS_MAX);
+
 export const destinationFields = {
   /** Without it, a table keeps its setting, and a new one does not compact. `if-new` turns it on only for a new Delta table. */
   compact: z.union([z.boolean(), z.literal('if-new')]).optional(),
   bucket: bucketAccess.optional(),
+  /** The home drops its copy of a period in the table this many days after the period's end. Null keeps all copies. */
+  keepDays: keepDays.nullish(),
 };
 
-export const storedDestination = { compact: z.boolean().optional(), bucket: bucketAccess.nullish() };
+export const storedDestination = { compact: z.boolean().optional(), bucket: bucketAccess.nullish(), keepDays: keepDays.optional() };
 
 export const destinationView = {
   compact: z.boolean(),
+  keepDays: keepDays.nullable(),
   bucket: z.strictObject({ endpoint: line(300), region: line(300) }).nullable(),
 };
 

@@ -335,6 +335,12 @@ describe('a feed that promises completeness', () => {
     expect(await subscription()).toMatchObject({ compact: true });
     await window.getByText('Compact the table').click();
     await expect.poll(subscription, patient).toMatchObject({ compact: false });
+    await hands.press('Set days to keep');
+    await window.getByRole('textbox', { name: 'Days to keep' }).fill('30');
+    await expectOfPage(window.getByText('Older periods stay only in the table.')).toBeVisible(patient);
+    await snap('keep-days');
+    await confirm('Save');
+    await see('Kept for 30 days');
     await snap('table');
     await willSaveTo(app, join(folder, 'kiln.csv'));
     await hands.pick('More for this subscription', 'Export once');

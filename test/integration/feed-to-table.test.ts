@@ -1,5 +1,5 @@
 /** An owner and a buyer leave `vouchsafe run` going. A machine's readings reach the buyer's Delta table, and an order buys a dataset. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -10,6 +10,14 @@ import { freePortsInARow } from '../kit/story-network.ts';
 import { startTradeNetwork, type TradeNetwork } from '../kit/trade-network.ts';
 import { draft, type Member, memberAt } from '../kit/typing-member.ts';
 import { startWebhookServer } from '../kit/webhook-server.ts';
+import { english } from '../../core/base/sentence.ts';
+import { openForBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
+import { openParticipant } from '../../core/services/member/home/participant-home.ts';
+import { type MemberProgram, openProgram } from '../../core/services/member/program.ts';
+import { archiveFinished } from '../../core/services/member/subscriptions/archiving.ts';
+import { dropExpired } from '../../core/services/member/subscriptions/retention.ts';
+import { type OpenSubscriptions, openSubscriptions } from '../../core/services/member/subscriptions/subscriptions.ts';
+import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
 
 const HOUR_MS = 3_600_000;
 const firstHour = Math.floor(Date.now() / HOUR_MS) - 10;
@@ -207,4 +215,75 @@ test('days off reach a subscriber without acceptance, and excuse no past period'
   const { hours } = await owner.types('feed', 'change', 'Mill', '--hours', 'Mon-Fri', '22:00-06:00');
   expect(hours).toMatchObject({ zone: 'Europe/Berlin', shifts: [{ to: '06:00' }], daysOff: [{ from, to }] });
   expect(await owner.types('feed', 'change', 'Mill', '--no-hours')).toMatchObject({ version: 4, hours: null });
+});
+
+/** Opens the stopped buyer's home. Its housekeeping would otherwise wait for hundreds of deliveries, and for days. */
+async function inHome<Result>(work: (program: MemberProgram, all: OpenSubscriptions) => Promise<Result>): Promise<Result> {
+  const participant = await openParticipant({ home: buyer.home, lock: net.lock });
+  const program = await openProgram(participant, { notify: () => undefined, log: () => undefined, translate: english });
+  return work(program, await openSubscriptions(program.member)).finally(() => program.close());
+}
+
+test('archived deliveries show, export, repair and restore as before', async () => {
+  await Promise.all(running.splice(0).map((service) => service.stop()));
+  expect(readdirSync(join(buyer.home, 'ciphertexts')).filter((name) => name !== 'download.lock')).toEqual([]);
+  const shown = async ({ call }: MemberProgram) => {
+    const offers = await call('offer.list', {});
+    const payments = await call('offer.payments', {});
+    expect(await call('offer.list', { offset: 1, limit: 2 })).toEqual({ ...offers, items: offers.items.slice(1, 3) });
+    expect(await call('offer.payments', { limit: 0 })).toEqual({ ...payments, items: [] });
+    return [
+      new Set(offers.items),
+      new Set(payments.items),
+      new Set((await call('received.list', {})).items),
+      (await call('received.list', { limit: 1 })).total,
+      await call('offer.earnings', { side: 'consumer' }),
+      await call('subscription.periods', { subscriptionId, atMs: startOf(1).getTime() }),
+      (await call('subscription.list', {})).map(({ paid, spent, months, state }) => ({ paid, spent, months, state })),
+    ];
+  };
+  const before = await inHome(async (program, { all }) => {
+    const lists = await shown(program);
+    await archiveFinished(program.member, all, program.member.closing, 1);
+    expect(await shown(program)).toEqual(lists);
+    expect(program.member.participant.membership.identity.hasArchive).toBe(true);
+    return lists;
+  });
+  // The ordered dataset keeps its files.
+  expect(readdirSync(join(buyer.home, 'received'))).toHaveLength(1);
+  expect(readdirSync(buyer.home).filter((name) => name.startsWith('bought-'))).toHaveLength(1);
+
+  const file = join(net.folder, 'buyer.backup');
+  const { summary } = await saveBackup(await openForBackup(buyer.home, net.lock), file, net.lock.passphrase);
+  buyer = memberAt(join(net.folder, 'restored'), net.lock);
+  expect(await restoreBackup(file, net.lock.passphrase, buyer.home, net.lock)).toEqual({ ...summary, received: 6 });
+  await makeOpeningCheap(buyer.home, net.lock.passphrase);
+  expect(await inHome(shown)).toEqual(before);
+  expect(await buyer.types('subscription', 'export', subscriptionId, join(net.folder, 'mill.csv'))).toMatchObject({ rows: 180 });
+  const table = join(net.folder, 'mill');
+  rmSync(table, { recursive: true });
+  expect(await buyer.types('subscription', 'change', subscriptionId, '--into', table)).toMatchObject({ notInTable: 0 });
+  expect(readdirSync(table).filter((name) => name.endsWith('.parquet'))).toHaveLength(3);
+});
+
+test('--keep-days drops only old periods that are in the table, and never fetches them again', async () => {
+  const table = join(net.folder, 'mill');
+  const change = (...options: string[]) => buyer.types('subscription', 'change', subscriptionId, ...options);
+  const rowsInHome = async () => (await buyer.types('view', 'subscription', subscriptionId, '--series', 'kw')).series[0].count;
+  const drop = () => inHome(({ member }, { all, find }) => dropExpired(member, find(subscriptionId), all, startOf(26).getTime(), member.closing));
+  expect(await change('--keep-days', '1')).toMatchObject({ keepDays: 1 });
+  rmSync(table, { recursive: true });
+  await drop();
+  expect(await rowsInHome()).toBe(180);
+
+  expect(await change('--into', table)).toMatchObject({ keepDays: 1, notInTable: 0 });
+  await drop();
+  expect(await rowsInHome()).toBe(60);
+  rmSync(table, { recursive: true });
+  expect(await change('--no-keep-days')).toMatchObject({ keepDays: null, paid: 3, notInTable: 2 });
+
+  const { periods } = await buyer.types('subscription', 'show', subscriptionId, '--period', startOf(2).toISOString());
+  expect(await buyer.types('view', 'purchase', periods[0].offerId, '--rows', '1')).toMatchObject({ totalRows: 60 });
+  await buyer.types('purchase', 'delete', periods[0].offerId);
+  expect(await buyer.types('purchase', 'received')).toHaveLength(3);
 });

@@ -33,6 +33,7 @@ function memberAt(place: number): Member {
     pseudonyms: [{ index: 0, address: chain.members[place] }],
     documents: new MemoryDocuments(),
     records: async () => noRecords,
+    home: folder,
     receivedFolder: (offerId: string) => join(folder, offerId),
   };
   return { participant, agenda: { view: () => undefined } } as unknown as Member;

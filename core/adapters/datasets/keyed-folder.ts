@@ -10,7 +10,7 @@ import { z } from 'zod';
 import { isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
-import { writeFileAtomically } from '../system/atomic-file.ts';
+import { unlessMissing, writeFileAtomically } from '../system/atomic-file.ts';
 import { damaged, KeyedFile, type KeyedPath, openBytes, randomKey, sealBytes, subkey } from '../system/keyed-file.ts';
 
 export interface KeyedFolder {
@@ -62,7 +62,13 @@ async function opens(file: KeyedPath): Promise<boolean> {
 export function plainDescription(path: string) {
   const name = descriptionNames.find((each) => existsSync(join(path, each)));
   if (name === undefined) return undefined;
-  const text = readFileSync(join(path, name), 'utf8');
+  let text: string;
+  try {
+    text = readFileSync(join(path, name), 'utf8');
+  } catch (error) {
+    // Another process may just have archived the folder.
+    return unlessMissing(error as NodeJS.ErrnoException);
+  }
   const plain = text.includes(`\n  "${SEALED}"`) ? undefined : plainShape.safeParse(tryParseJson(text)).data;
   return plain && { ...plain, name, text };
 }

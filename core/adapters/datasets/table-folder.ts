@@ -18,6 +18,7 @@ import { damaged, KeyedFile, randomKey } from '../system/keyed-file.ts';
 import { textFile } from '../system/text-file.ts';
 import { writeFrames } from './frame-writer.ts';
 import { fileIn, type KeyedFolder, openDescription, storedFile, writeDescription } from './keyed-folder.ts';
+import { archivedFile, isArchived } from './received-files.ts';
 import { TableFile, type TableShape } from './table-file.ts';
 
 const documentName = 'table.json';
@@ -41,7 +42,7 @@ export type TableDocument = Omit<z.infer<typeof documentShape>, 'version'>;
 
 /** Whether a folder contains a table of format version 2. */
 export function holdsTable(folder: string): boolean {
-  return existsSync(join(folder, documentName));
+  return existsSync(join(folder, documentName)) || isArchived(folder);
 }
 
 /** The file from which a table was imported. */
@@ -118,7 +119,12 @@ function cutName(given: string): string {
 /** @throws AppError `FILE_NOT_READABLE`, `STORED_DATA_DAMAGED` */
 export async function readTableDocument(folder: KeyedFolder): Promise<TableDocument> {
   const path = join(folder.path, documentName);
-  const read = documentShape.safeParse(openDescription(folder, documentName, await textFile(path, say`the description of a dataset`)));
+  const text = await textFile(path, say`the description of a dataset`).catch((error: unknown) => {
+    const archived = archivedFile(folder.path, documentName);
+    if (archived === undefined) throw error;
+    return Buffer.from(archived).toString();
+  });
+  const read = documentShape.safeParse(openDescription(folder, documentName, text));
   if (!read.success) throw damaged(path);
   const { version: _, ...document } = read.data;
   return document;
@@ -126,7 +132,7 @@ export async function readTableDocument(folder: KeyedFolder): Promise<TableDocum
 
 /** Opens the cells of a folder. Close the table when done. */
 export async function openCells(folder: KeyedFolder, shape: TableShape): Promise<TableFile> {
-  return TableFile.open(await storedFile(folder, tableName), shape);
+  return TableFile.open({ ...(await storedFile(folder, tableName)), fallback: () => archivedFile(folder.path, tableName) }, shape);
 }
 
 /** Opens a folder's table, calls `work`, and then closes the table. */

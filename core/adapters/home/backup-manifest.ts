@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { type Hex, isHex } from '../../base/bytes.ts';
 import { plaintextBytesMax } from '../../crypto/file-stream.ts';
 import { documentBytesMax } from '../../crypto/sealed-document.ts';
+import { archiveFile } from './archive.ts';
 
 /**
  * The newest manifest version. Version 1 is for a person's home without tables. Version 2 is for any other single home.
@@ -43,6 +44,7 @@ const homeKinds = {
       `datasets/[0-9a-f]{64}/${folderFile}`,
       `received/(?:0|[1-9][0-9]{0,77})/${folderFile}`,
       ciphertextPath,
+      archiveFile.replace('.', '\\.'),
       delegateBackup.replace('.', '\\.'),
     ),
     needed: ['documents/identity', 'network.json'],
@@ -84,10 +86,18 @@ const facts = {
   homeKey: hash32,
   files: z.array(fileShape),
 };
+/** Counts what a person's archive holds. */
+const archivedShape = z.strictObject({ documents: z.int().min(0), received: z.int().min(0) });
+export type ArchivedCounts = z.infer<typeof archivedShape>;
 export const manifestShape = z
   .discriminatedUnion('version', [
     z.strictObject({ version: z.literal(1), ...facts }),
-    z.strictObject({ version: z.literal(2), kind: z.enum(['person', 'operator', 'pkg', 'proxy']), ...facts }),
+    z.strictObject({
+      version: z.literal(2),
+      kind: z.enum(['person', 'operator', 'pkg', 'proxy']),
+      ...facts,
+      archived: archivedShape.optional(),
+    }),
     /** `homeKey` is the key of the operator's home. `homes` maps the folder of each home to that home's key. */
     z.strictObject({
       version: z.literal(3),
@@ -142,10 +152,10 @@ export function isValidatorHome(folder: string): boolean {
 }
 
 /**
- * Whether the file is a table's description. A backup with a table cannot use manifest version 1, because old programs cannot read tables.
+ * Whether the file describes or holds tables. A backup with one cannot use manifest version 1, because old programs cannot read tables.
  */
 export function isTable(path: string): boolean {
-  return path.endsWith('/table.json');
+  return path.endsWith('/table.json') || path === archiveFile;
 }
 
 /** Whether `path` is allowed in a backup of this kind of home. */

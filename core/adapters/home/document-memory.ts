@@ -53,12 +53,25 @@ export class DocumentMemory {
 
   /** Call it after each write or removal. */
   changed(name: string, exists: boolean): void {
-    this.#known.delete(name);
-    this.#numerous.delete(name);
-    for (let length = 0; length <= name.length; length++) this.#lists.delete(name.slice(0, length));
+    this.#forget(name);
     if (this.#names === undefined) return;
     const place = placeOf(this.#names, name);
     this.#names.splice(place, this.#names[place] === name ? 1 : 0, ...(exists ? [name] : []));
+  }
+
+  /** Like {@link changed} for many removals, but passes over the list of names only once. */
+  removed(gone: readonly string[]): void {
+    for (const name of gone) this.#forget(name);
+    const names = this.#names;
+    if (names === undefined) return;
+    const places = new Set(gone.map((name) => placeOf(names, name)).filter((place, index) => names[place] === gone[index]));
+    this.#names = names.filter((_, place) => !places.has(place));
+  }
+
+  #forget(name: string): void {
+    this.#known.delete(name);
+    this.#numerous.delete(name);
+    for (let length = 0; length <= name.length; length++) this.#lists.delete(name.slice(0, length));
   }
 
   #noteUse(name: string): void {

@@ -32,6 +32,7 @@ import {
   writing,
 } from '../system/atomic-file.ts';
 import { subkey } from '../system/keyed-file.ts';
+import { archiveOf } from './archive.ts';
 import { systemSealing } from './argon2id.ts';
 import { clearStaging } from './backup-staging.ts';
 import { DocumentMemory } from './document-memory.ts';
@@ -44,6 +45,11 @@ const suffix = '.sealed';
 /** The maximum number of attempts to read a consistent snapshot while another process writes to the home. */
 const readingsMax = 1000;
 const documentNamePattern = /^[a-z0-9][a-z0-9-]{0,99}$/;
+/** The documents of a purchase, which can be in the archive. The record itself moves last, so it marks an unfinished move. */
+const purchaseKinds = ['answer', 'origin', 'owner-name', 'bought'];
+const purchasePattern = new RegExp(`^(?:${purchaseKinds.join('|')})-(\\d+)$`);
+
+export const purchaseDocuments = (offerId: string): string[] => purchaseKinds.map((kind) => `${kind}-${offerId}`);
 
 const homeKeyDocument = z.object({ version: z.literal(1), key: z.string().refine((text) => isHex(text) && text.length === 66) });
 
@@ -204,12 +210,12 @@ export class HomeStore {
   async read<T>(name: string, schema: z.ZodType<T>): Promise<T | null> {
     this.#requireOpen(name);
     await this.#mutex.idle();
-    const open = async () => {
-      const sealed = readOrNull(this.folder, name);
-      return sealed === null ? undefined : openDocument(this.#ports, name, { key: this.#key }, sealed);
-    };
+    const unseal = async (sealed?: Uint8Array | null) => (sealed ? openDocument(this.#ports, name, { key: this.#key }, sealed) : undefined);
+    const open = async () => unseal(readOrNull(this.folder, name));
     const parse = (value: unknown) => (value === undefined ? null : parseDocument(name, schema, value));
-    return this.#memory?.read(name, schema, open, parse) ?? parse(await open());
+    const found = await (this.#memory?.read(name, schema, open, parse) ?? open().then(parse));
+    if (found !== null || !purchasePattern.test(name)) return found;
+    return parse(await unseal(archiveOf(this.folder).read(documentFile(name))));
   }
 
   /** From now on, reads each document and the list of names only once. No other process may write to the home afterwards. */
@@ -239,12 +245,25 @@ export class HomeStore {
   async remove(name: string): Promise<void> {
     this.#requireOpen(name);
     await this.#change(name, async () => {
+      if (purchasePattern.test(name)) archiveOf(this.folder).remove(documentFile(name));
       await rm(pathOf(this.folder, name), { force: true });
       await flushFolder(this.folder);
     });
   }
 
-  /** Returns the names that begin with `prefix`, in alphabetical order. */
+  /** Lets `move` take the files of these documents into the archive, between two writes. */
+  moveOut(names: readonly string[], move: () => void): Promise<void> {
+    return this.#mutex(async () => {
+      assert(!this.#closed, 'the home must be open');
+      try {
+        move();
+      } finally {
+        this.#memory?.removed(names.filter((name) => !existsSync(pathOf(this.folder, name))));
+      }
+    });
+  }
+
+  /** Returns the names that begin with `prefix`, in alphabetical order. It leaves out {@link archivedDocuments}. */
   async list(prefix = ''): Promise<string[]> {
     await this.#mutex.idle();
     return this.#memory?.list(prefix) ?? documentNames(this.folder).filter((name) => name.startsWith(prefix));
@@ -286,6 +305,7 @@ export class HomeStore {
     this.#closed = true;
     this.#memory = undefined;
     this.#key.fill(0);
+    archiveOf(this.folder).close();
     this.#lock.release();
   }
 
@@ -298,8 +318,12 @@ export class HomeStore {
   }
 
   #change(name: string, step: () => Promise<void>): Promise<void> {
-    // A failed step may have changed the file, so the disk says whether the document exists.
-    return this.#mutex(() => step().finally(() => this.#memory?.changed(name, existsSync(pathOf(this.folder, name)))));
+    return this.#mutex(async () => {
+      const offerId = purchasePattern.exec(name)?.[1];
+      if (offerId !== undefined) archiveOf(this.folder).reopen(offerId);
+      // A failed step may have changed the file, so the disk says whether the document exists.
+      await step().finally(() => this.#memory?.changed(name, existsSync(pathOf(this.folder, name))));
+    });
   }
 }
 
@@ -344,6 +368,13 @@ export async function resealHomeKeys(folders: readonly string[], current: Docume
     for (const { folder } of sharing) await writeFileAtomically(pathOf(folder, nextKeyName), sealed);
   }
   for (const folder of folders) await finish(folder);
+}
+
+/** Returns the names in a home's archive that begin with `prefix`. There can be millions. */
+export function archivedDocuments(folder: string, prefix: string): string[] {
+  return archiveOf(folder)
+    .paths(prefix)
+    .map((path) => path.slice(0, -suffix.length));
 }
 
 /** Returns the file name of a document. */

@@ -6,6 +6,7 @@ import { createDecipheriv, createHash, hkdfSync, randomBytes } from 'node:crypto
 import { writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { AppError } from '../../base/app-error.ts';
+import { assert } from '../../base/assert.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { type AeadKey, aeadKeyBytes, aeadTagBytes } from '../../crypto/aead.ts';
@@ -27,6 +28,8 @@ export interface KeyedPath {
   readonly key: Hex | null;
   /** Earlier releases encrypt with AES-256-CTR, without a header or tags. Such files are only read. */
   readonly isCounterMode?: true;
+  /** Returns the stored bytes from another place, if the file is missing. */
+  readonly fallback?: () => Uint8Array | undefined;
 }
 
 export function randomKey(): Hex {
@@ -98,7 +101,7 @@ export function openBytes(key: Hex, sealed: Uint8Array): Uint8Array | undefined 
 
 export class KeyedFile {
   readonly #place: KeyedPath;
-  readonly #file: FileHandle;
+  readonly #source: FileHandle | Uint8Array;
   /** Null if the file is plaintext or in counter mode. */
   #chunks: Chunks | null = null;
   #size = 0;
@@ -110,9 +113,14 @@ export class KeyedFile {
   /** The early flushes of a file that will be kept. They overlap with the work that fills it. Null for other files. */
   #flushes: Promise<PromiseSettledResult<void>[]>[] | null = null;
 
-  private constructor(place: KeyedPath, file: FileHandle) {
+  private constructor(place: KeyedPath, source: FileHandle | Uint8Array) {
     this.#place = place;
-    this.#file = file;
+    this.#source = source;
+  }
+
+  get #file(): FileHandle {
+    assert(!(this.#source instanceof Uint8Array), 'the file must be on the disk');
+    return this.#source;
   }
 
   /** Creates a file. It can be read while it grows. Others can open it after {@link finish}. @throws AppError `DISK_*` */
@@ -139,9 +147,14 @@ export class KeyedFile {
 
   /** Opens a file for reading. @throws AppError `STORED_DATA_DAMAGED` if the key or the file's length is wrong */
   static async open(place: KeyedPath): Promise<KeyedFile> {
-    const file = new KeyedFile(place, await open(place.path, 'r'));
+    const source = await open(place.path, 'r').catch((error: NodeJS.ErrnoException) => {
+      const bytes = place.fallback?.();
+      if (bytes === undefined) throw error;
+      return bytes;
+    });
+    const file = new KeyedFile(place, source);
     try {
-      const { size } = await file.#file.stat();
+      const size = source instanceof Uint8Array ? source.length : (await source.stat()).size;
       file.#size = size;
       if (place.key === null || place.isCounterMode) return file;
       file.#chunks = new Chunks(place.key, await file.#stored(0, new Uint8Array(HEADER_BYTES)));
@@ -262,7 +275,7 @@ export class KeyedFile {
   }
 
   async close(): Promise<void> {
-    await this.#file.close();
+    if (!(this.#source instanceof Uint8Array)) await this.#source.close();
   }
 
   #writeTail(isLast: boolean): void {
@@ -281,6 +294,7 @@ export class KeyedFile {
   /** Fills `bytes` from the disk, and returns the filled part. */
   async #stored(position: number, bytes: Uint8Array): Promise<Uint8Array> {
     const { length } = bytes;
+    if (this.#source instanceof Uint8Array) return this.#source.subarray(position, position + length);
     let filled = 0;
     for (let read = -1; filled < length && read !== 0; filled += read)
       read = (await this.#file.read(bytes, filled, length - filled, position + filled)).bytesRead;

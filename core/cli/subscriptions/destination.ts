@@ -1,21 +1,28 @@
 /** Reads `--into` and the options that go with it. */
 import { resolve } from 'node:path';
-import { type BucketAccess, isBucketAddress, parseBucketAddress, requireLocalPath } from '../../operations/destination.ts';
-import { argumentInvalid } from '../arguments.ts';
+import { type BucketAccess, isBucketAddress, KEEP_DAYS_MAX, parseBucketAddress, requireLocalPath } from '../../operations/destination.ts';
+import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { readBucketCredentials } from '../bucket-credentials.ts';
 
 export interface DestinationOptions {
   readonly into?: string;
   readonly compact?: boolean;
+  readonly keepDays?: string | false;
   readonly endpoint?: string;
   readonly region?: string;
   readonly virtualHosted?: boolean;
   readonly credentialsFd?: string;
 }
 
-export async function destinationIn(options: DestinationOptions): Promise<{ path?: string; compact?: boolean; bucket?: BucketAccess }> {
-  const { into, compact, endpoint, region, virtualHosted, credentialsFd } = options;
-  const chosen = { ...(into !== undefined && { path: pathOf(into) }), ...(compact !== undefined && { compact }) };
+export async function destinationIn(
+  options: DestinationOptions,
+): Promise<{ path?: string; compact?: boolean; keepDays?: number | null; bucket?: BucketAccess }> {
+  const { into, compact, keepDays, endpoint, region, virtualHosted, credentialsFd } = options;
+  const chosen = {
+    ...(into !== undefined && { path: pathOf(into) }),
+    ...(compact !== undefined && { compact }),
+    ...(keepDays !== undefined && { keepDays: keepDays === false ? null : wholeNumber(keepDays, '--keep-days', 1, KEEP_DAYS_MAX) }),
+  };
   if ((endpoint ?? region ?? virtualHosted ?? credentialsFd) === undefined) return chosen;
   if (endpoint === undefined) throw argumentInvalid('a bucket needs --endpoint, such as https://s3.eu-central-1.amazonaws.com');
   const credentials = await readBucketCredentials(credentialsFd);

@@ -99,7 +99,7 @@ export function change(subscriptionId: string, options: HomeOptions & LimitOptio
   return withMember(options, async (call) => {
     const destination = await destinationIn(options);
     const changesTable = Object.keys(destination).length > 0;
-    if (!changesLimits && !changesTable) throw argumentInvalid('give --budget, --until, --into or --compact');
+    if (!changesLimits && !changesTable) throw argumentInvalid('give --budget, --until, --into, --compact or --keep-days');
     const watch = { onProgress: printProgress };
     if (changesLimits) await call('subscription.change', { subscriptionId, ...limits }, watch);
     if (changesTable) await call('subscription.into', { subscriptionId, ...destination }, watch);
@@ -197,9 +197,12 @@ async function report(
     ...(into !== null && { into }),
     ...(view.bucket !== null && { endpoint: view.bucket.endpoint }),
     ...(view.compact && { compact: 'yes' }),
+    ...(view.keepDays !== null && { 'days kept in the home': view.keepDays }),
     ...(view.notInTable > 0 && { 'paid, not in the table': view.notInTable }),
   });
   warn(...warnings.map(english), ...(obstacle === null ? [] : [english(obstacle.what), english(obstacle.remedy)]));
+  if (view.keepDays !== null)
+    warn('Older periods stay only in the table. Vouchsafe cannot repair, show or export them. Back up the table.');
   return periods;
 }
 
@@ -221,6 +224,7 @@ function summaryJson(view: SubscriptionView, names: PartyNames) {
     until: iso(view.untilMs),
     into,
     compact: view.compact,
+    keepDays: view.keepDays,
     bucket: view.bucket,
     promise: view.promise,
     every: view.cadence.every,

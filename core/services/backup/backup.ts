@@ -5,12 +5,14 @@
  * Invariant: a restore writes to a temporary folder, and gives that folder its final name only after verifying all of the content.
  */
 
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, rmdir, statfs } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { archiveFile, archiveOf } from '../../adapters/home/archive.ts';
 import { systemSealing } from '../../adapters/home/argon2id.ts';
 import { type BackupOptions, type BackupSink, readBackup, writeBackup } from '../../adapters/home/backup-file.ts';
 import {
+  type ArchivedCounts,
   type BackupEntry,
   type BackupManifest,
   documentAt,
@@ -125,8 +127,12 @@ export async function saveBackup(
     const network = sources.find((source) => source.path === networkFile)?.place;
     if (network === undefined || !existsSync(network)) throw notWhole();
     readNetworkFile(await textFile(network, say`the file of the network`));
+    // The archive comes last, so it holds every file that has left the home's folder since the backup began.
+    const archive = await copyArchive(opened.folder, staging);
+    if (archive !== undefined) sources.push({ path: archiveFile, place: archive.place });
+    const facts = { createdAtMs, ...(archive && { archived: archive.counts }) };
     const inputs = [...documents, ...(await inputsOf(sources, signal, stepOf('read', options)))];
-    const { bytes } = await writeBackup(path, passphrase, { ...owner, kind, createdAtMs }, inputs, {
+    const { bytes } = await writeBackup(path, passphrase, { ...owner, kind, ...facts }, inputs, {
       signal,
       ...(cost ? { cost } : {}),
       onProgress: stepOf('write', options),
@@ -134,7 +140,7 @@ export async function saveBackup(
     await notePkgBackup(kind, opened.folder, { path: options.knownAs ?? path, savedAtMs: createdAtMs });
     if (options.knownAs === undefined && (kind === 'pkg' || kind === 'network'))
       await noteLastBackup(opened.folder, 'manual', { savedAtMs: createdAtMs, share });
-    return { bytes, summary: summaryOf(kind, { createdAtMs, files: inputs }) };
+    return { bytes, summary: summaryOf(kind, { ...facts, files: inputs }) };
   } catch (error) {
     const hasChanged = isAppError(error) && ['BACKUP_SOURCE_CHANGED', 'FILE_NOT_READABLE'].includes(error.code);
     if (!hasChanged || !staging.hasLooseFiles || attemptsLeft === 0) throw error;
@@ -142,6 +148,13 @@ export async function saveBackup(
     await staging.remove();
   }
   return saveBackup(opened, path, passphrase, options, attemptsLeft - 1);
+}
+
+async function copyArchive(home: string, staging: Staging): Promise<{ place: string; counts: ArchivedCounts } | undefined> {
+  const archive = archiveOf(home);
+  if (!archive.exists) return undefined;
+  const place = await staging.placeFor(statSync(archive.path).size);
+  return { place, counts: await archive.copyTo(place) };
 }
 
 /** Reads only the manifest of a backup. @throws the errors of {@link readBackup} */
@@ -306,7 +319,11 @@ function stepOf(step: BackupProgress['step'], { onProgress }: BackupWatch): (don
 
 function summaryOf(
   kind: HomeKind,
-  { createdAtMs, files }: Pick<BackupManifest, 'createdAtMs'> & { files: readonly BackupEntry[] },
+  {
+    createdAtMs,
+    files,
+    archived,
+  }: Pick<BackupManifest, 'createdAtMs'> & { files: readonly BackupEntry[]; archived?: ArchivedCounts | undefined },
 ): BackupSummary {
   /** Counts the different names in all folders called `folder`. Copies count once, because all proxies store the same ciphertexts. */
   const distinct = (folder: string): number => {
@@ -318,9 +335,9 @@ function summaryOf(
     createdAtMs,
     files: files.length,
     bytes: files.reduce((sum, { size }) => sum + size, 0),
-    documents: distinct('documents'),
+    documents: distinct('documents') + (archived?.documents ?? 0),
     datasets: distinct('datasets'),
-    received: distinct('received'),
+    received: distinct('received') + (archived?.received ?? 0),
     ciphertexts: distinct('ciphertexts'),
   };
 }
@@ -349,14 +366,17 @@ function isImmutable({ path }: BackupEntry): boolean {
   return path.startsWith('datasets/') || path.startsWith('received/');
 }
 
-/** Returns the paths to which a file is restored. In a network, every validator that ran gets a copy of the ledger. */
+/**
+ * Returns the paths to which a file is restored.
+ * A node's validators share one ledger. Any other validator that ran gets its own, because it may run alone.
+ */
 function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
   const document = documentAt(path);
   if (document !== null) return [join(document.home, documentFile(document.name))];
   if (manifest.version !== 3 || !path.startsWith('ledger/')) return [path];
-  return Object.keys(manifest.homes)
-    .filter((home) => isValidatorHome(home) && manifest.files.findLast((file) => file.path === `${home}/genesis.json`))
-    .map((home) => join(home, path));
+  const ran = Object.keys(manifest.homes).filter((home) => isValidatorHome(home) && manifest.files.findLast((file) => file.path === `${home}/genesis.json`));
+  const first = ran.find((home) => home.startsWith('validators/'));
+  return ran.filter((home) => home === first || !home.startsWith('validators/')).map((home) => join(home, path));
 }
 
 /** Lists the folders of the restored home. */

@@ -58,6 +58,37 @@ export interface PaidPeriod extends Pick<FeedRequest, 'version' | 'price'> {
   readonly offerId: string;
   readonly subscriptionId: Hex;
   readonly period: number;
+  /** Set if the home has archived the delivery. Reading `offerId` then costs a lookup. */
+  readonly isArchived?: true;
+}
+
+/** Consecutive archived periods of one request. Their memory does not grow with their number. */
+interface ArchivedRun {
+  readonly request: FeedRequest;
+  readonly first: number;
+  readonly count: number;
+  readonly offerOf: (period: number) => string;
+}
+
+class ArchivedPeriod implements PaidPeriod {
+  readonly isArchived = true;
+  readonly period: number;
+  readonly subscriptionId: Hex;
+  readonly version: number;
+  readonly price: bigint;
+  readonly #offerOf: ArchivedRun['offerOf'];
+
+  constructor({ request, offerOf }: ArchivedRun, period: number) {
+    this.period = period;
+    this.subscriptionId = request.subscriptionId;
+    this.version = request.version;
+    this.price = request.price;
+    this.#offerOf = offerOf;
+  }
+
+  get offerId(): string {
+    return this.#offerOf(this.period);
+  }
 }
 
 export class FeedBooks {
@@ -65,8 +96,9 @@ export class FeedBooks {
   readonly requests = new Map<Hex, FeedRequest>();
   /** The offers that are open or sold, and those that were bought and refunded. */
   readonly unpaid = new Map<string, FeedOffer>();
-  /** The paid periods in the order in which they were noted. */
-  readonly payments: PaidPeriod[] = [];
+  /** The paid periods that were noted as offers, in that order. */
+  readonly unarchived: PaidPeriod[] = [];
+  readonly #runs: ArchivedRun[] = [];
   readonly #byPeriod = new Map<number, PaidPeriod>();
   readonly #paidOffers = new Set<string>();
   readonly #byOrigin = new Map<string, Set<string>>();
@@ -77,6 +109,27 @@ export class FeedBooks {
     this.requests.set(request.requestId, request);
   }
 
+  /** Notes paid periods of the feed's owner without their offers. Call it once for a request, before any {@link noteOffer}. */
+  noteArchived(request: FeedRequest, runs: readonly (readonly [first: number, count: number])[], offerOf: ArchivedRun['offerOf']): void {
+    for (const [first, count] of runs) {
+      this.#runs.push({ request, first, count, offerOf });
+      this.#charge(request, count);
+    }
+  }
+
+  /** Builds the list of all paid periods, the archived ones first. */
+  get payments(): PaidPeriod[] {
+    const archived: PaidPeriod[] = [];
+    for (const run of this.#runs) for (let place = 0; place < run.count; place++) archived.push(new ArchivedPeriod(run, run.first + place));
+    return archived.concat(this.unarchived);
+  }
+
+  /** Counts the paid periods of one subscription, or of all. */
+  paidCount(only?: Hex): number {
+    const counts = ({ subscriptionId }: { readonly subscriptionId: Hex }) => subscriptionId === (only ?? subscriptionId);
+    return this.#runs.reduce((sum, { request, count }) => (counts(request) ? sum + count : sum), this.unarchived.filter(counts).length);
+  }
+
   /** Notes an offer's present state. Noting it twice changes nothing. */
   noteOffer(offer: FeedOffer): void {
     const { offerId, subscriptionId, state, price, delivery } = offer;
@@ -84,17 +137,17 @@ export class FeedBooks {
     else this.unpaid.set(offerId, offer);
     if (state !== 'paid' || this.#paidOffers.has(offerId)) return;
     this.#paidOffers.add(offerId);
-    this.#paidWei.set(subscriptionId, this.paidWei(subscriptionId) + price);
-    if (price === FREE_WEI) this.#freeWei.set(subscriptionId, this.freeWei(subscriptionId) + price);
-    if (delivery === null || this.#byPeriod.has(delivery.period)) return;
+    const earlier = delivery === null ? undefined : this.paidFor(delivery.period);
+    if (earlier?.offerId !== offerId) this.#charge(offer, 1);
+    if (delivery === null || earlier !== undefined) return;
     const paid = { offerId, subscriptionId, period: delivery.period, price, version: this.versionOf(offer) };
     this.#byPeriod.set(paid.period, paid);
-    this.payments.push(paid);
+    this.unarchived.push(paid);
     const origin = `${offer.owner} ${delivery.listing}`;
     this.#byOrigin.set(origin, (this.#byOrigin.get(origin) ?? new Set<string>()).add(offerId));
   }
 
-  /** Returns the payments' offers that come from this owner and feed. A user can buy others by hand. */
+  /** Returns the unarchived payments' offers that come from this owner and feed. A user can buy others by hand. */
   paidOffersOf(owner: Hex, listingId: Hex): ReadonlySet<string> {
     return this.#byOrigin.get(`${owner} ${listingId}`) ?? new Set();
   }
@@ -115,7 +168,8 @@ export class FeedBooks {
   }
 
   paidFor(period: number): PaidPeriod | undefined {
-    return this.#byPeriod.get(period);
+    const run = this.#runs.find(({ first, count }) => period >= first && period < first + count);
+    return run === undefined ? this.#byPeriod.get(period) : new ArchivedPeriod(run, period);
   }
 
   paidWei(subscriptionId: Hex): bigint {
@@ -130,12 +184,18 @@ export class FeedBooks {
   /** Whether an offer for this period is sold or paid, under any subscription. */
   isCharged(period: number): boolean {
     const isSold = ({ state, delivery }: FeedOffer) => state === 'sold' && delivery?.period === period;
-    return this.#byPeriod.has(period) || [...this.unpaid.values()].some(isSold);
+    return this.paidFor(period) !== undefined || [...this.unpaid.values()].some(isSold);
   }
 
   /** The prices that are sold or paid. */
   chargedWei(subscriptionId: Hex): bigint {
     const sold = this.unpaidOf(subscriptionId).filter(({ state }) => state === 'sold');
     return sold.reduce((sum, { price }) => sum + price, this.paidWei(subscriptionId));
+  }
+
+  #charge({ subscriptionId, price }: Pick<FeedRequest, 'subscriptionId' | 'price'>, periods: number): void {
+    const wei = BigInt(periods) * price;
+    this.#paidWei.set(subscriptionId, this.paidWei(subscriptionId) + wei);
+    if (price === FREE_WEI) this.#freeWei.set(subscriptionId, this.freeWei(subscriptionId) + wei);
   }
 }

@@ -1,10 +1,10 @@
 /** The table that a subscription's deliveries go into: its state, and the dialog that chooses it. */
 import { useState } from 'react';
-import { isCsvPath } from '../../../core/operations/destination.ts';
+import { isCsvPath, KEEP_DAYS_MAX } from '../../../core/operations/destination.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { type Task, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Checkbox, KeyValueList, Notice, Section, Select, Stack, Switch, TaskProgress, TextField } from '../../ui/index.ts';
+import { Button, Checkbox, KeyValueList, Notice, Row, Section, Select, Stack, Switch, TaskProgress, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Fields } from '../listings/fields.tsx';
 
@@ -21,18 +21,28 @@ function tableState({ notInTable, obstacle, paid }: SubscriptionView): string {
 export function Destination({ subscription, saving }: Shown & { readonly saving: Task<'subscription.into'> }) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
-  const { subscriptionId, into, bucket, compact, notInTable } = subscription;
+  const { subscriptionId, into, bucket, compact, notInTable, keepDays } = subscription;
+  const [isChanging, setChanging] = useState(false);
   const items =
     into === null
       ? [{ label: t('into'), value: t('into.none'), help: t('into.none.help') }]
       : [
           { label: t('into'), value: into, ...(bucket !== null && { help: bucket.endpoint }) },
           { label: ofListings('state'), value: t(`table.${tableState(subscription)}`, { count: notInTable }) },
+          { label: t('keep'), value: keepDays === null ? t('keep.all') : t('keep.days', { count: keepDays }) },
         ];
   return (
     <Section title={t('table')}>
       <Stack gap={3}>
         <KeyValueList items={items} />
+        {into !== null && (
+          <Row>
+            <Button size="small" onPress={() => setChanging(true)}>
+              {t('keep.change')}
+            </Button>
+          </Row>
+        )}
+        {isChanging && <KeepDialog subscription={subscription} onClose={() => setChanging(false)} />}
         {into !== null && !isCsvPath(into) && (
           <Switch
             isSelected={compact}
@@ -45,6 +55,28 @@ export function Destination({ subscription, saving }: Shown & { readonly saving:
         )}
       </Stack>
     </Section>
+  );
+}
+
+function KeepDialog({ subscription, onClose }: Shown & { readonly onClose: () => void }) {
+  const t = useTexts('subscriptions');
+  const saving = useTask('subscription.into');
+  const [typed, setTyped] = useState(String(subscription.keepDays ?? ''));
+  const keepDays = typed === '' ? null : Number(typed);
+  const isValid = keepDays === null || (/^\d+$/.test(typed) && keepDays >= 1 && keepDays <= KEEP_DAYS_MAX);
+  const save = () => saving.run({ subscriptionId: subscription.subscriptionId, keepDays });
+  return (
+    <DecisionDialog title={t('keep')} confirmLabel={t('keep.confirm')} onConfirm={isValid ? save : null} onClose={onClose}>
+      <TextField
+        label={t('keep.field')}
+        help={t('keep.help')}
+        value={typed}
+        maxLength={5}
+        onChange={(text) => setTyped(text.trim())}
+        problem={isValid ? null : t('keep.invalid', { most: KEEP_DAYS_MAX })}
+      />
+      {keepDays !== null && <Notice kind="warning">{t('keep.warning')}</Notice>}
+    </DecisionDialog>
   );
 }
 

@@ -1,14 +1,15 @@
 /** Lists the member's trades. The parameter `older` takes the complete views of trades from an earlier market. */
 
+import { archiveOf, type DeliveryFilter } from '../../../adapters/home/archive.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { isMyTurn, isOver, offerFilters } from '../../../operations/offer-states.ts';
 import type { OfferView } from '../../../operations/offers.ts';
-import { matches, pageOf } from '../../../operations/page.ts';
+import { matches, pageOf, type SearchRequest } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { partsOf } from '../datasets/lineage.ts';
 import { type Member, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
-import { type OwnTrade, ownTrades } from '../trade/own-trades.ts';
+import { archivedTrades, type OwnTrade, ownTrades } from '../trade/own-trades.ts';
 import { briefView, isReceived, listedView } from './offer-views.ts';
 import { searchedNames } from './people.ts';
 
@@ -29,6 +30,8 @@ interface SortedTrades {
 /** The view of an ended trade does not depend on the time, so it is built once for each result of `ownTrades`. */
 const sorted = new WeakMap<readonly OwnTrade[], SortedTrades>();
 
+const newestFirst = (left: Listed, right: Listed) => (right.view.sale?.atSeconds ?? 0) - (left.view.sale?.atSeconds ?? 0);
+
 function listed(member: Member, trade: OwnTrade, now: bigint): Listed {
   const received = trade.side === 'consumer' && isReceived(member, trade.offerId);
   return { view: briefView(member, trade, now, received), price: trade.offer?.price ?? 0n };
@@ -44,15 +47,50 @@ export function sortedTrades(member: Member, trades: readonly OwnTrade[]): Sorte
     if (isOver(entry.view)) ended.push(entry);
     else running.push(trade);
   }
-  ended.sort((left, right) => (right.view.sale?.atSeconds ?? 0) - (left.view.sale?.atSeconds ?? 0));
+  ended.sort(newestFirst);
   sorted.set(trades, { running, ended });
   return { running, ended };
 }
 
 /** Reads the trades. If the chain is unreachable, a window gets the records of the home. */
-export async function tradesFor({ participant }: Member, { isCommand }: Pick<Caller, 'isCommand'>): Promise<readonly OwnTrade[]> {
-  if (isCommand) return ownTrades(participant);
-  return (await whileOnline(() => ownTrades(participant), null)) ?? ownTrades(participant, false);
+async function tradesFor({ isCommand }: Pick<Caller, 'isCommand'>, read: (readsChain: boolean) => Promise<readonly OwnTrade[]>) {
+  if (isCommand) return read(true);
+  return (await whileOnline(() => read(true), null)) ?? read(false);
+}
+
+/** The beginning of a list. `rest` sums up the archived deliveries that were not read, because they come after the page. */
+export interface Leading {
+  readonly entries: Listed[];
+  readonly rest: { readonly count: number; readonly wei: bigint };
+}
+
+/** Reads as many archived deliveries as a page can need. A search needs all. A null filter matches none. */
+export async function leadingArchived(
+  member: Member,
+  filter: DeliveryFilter | null,
+  { offset = 0, limit, search }: SearchRequest,
+  caller: Pick<Caller, 'isCommand'>,
+): Promise<Leading> {
+  const { participant } = member;
+  if (filter === null) return { entries: [], rest: { count: 0, wei: 0n } };
+  const needed = search || limit === undefined ? undefined : offset + limit;
+  const { count, wei } = archiveOf(participant.home).total(filter);
+  const trades = await tradesFor(caller, (readsChain) => archivedTrades(participant, filter, needed, readsChain));
+  const entries = trades.map((trade) => listed(member, trade, 0n));
+  if (needed === undefined || needed >= count) return { entries, rest: { count: 0, wei: 0n } };
+  return { entries, rest: { count: count - entries.length, wei: wei - BigInt(sumOf(entries)) } };
+}
+
+type TradeRequest = RequestOf<'offer.list'> & Pick<DeliveryFilter, 'onlyWithData'>;
+
+/** Returns null if no archived delivery can match, because each is a paid purchase. */
+async function archiveFilter({ participant }: Member, asked: TradeRequest): Promise<DeliveryFilter | null> {
+  const { side, state = 'paid', offerId, datasetId, requestId, person, onlyWithData } = asked;
+  if (side === 'owner' || (state !== 'paid' && state !== 'ended') || !archiveOf(participant.home).exists) return null;
+  const filter = { requestId, person, onlyWithData };
+  if (datasetId === undefined) return { ...filter, offerIds: offerId === undefined ? undefined : [offerId] };
+  const offerIds = await whileOnline(() => participant.trade.offerIds({ datasetId: datasetId as Hex }), []);
+  return { ...filter, offerIds: offerIds.map(String).filter((id) => id === (offerId ?? id)) };
 }
 
 /** Returns the chain's time, if one of the trades needs it. */
@@ -91,16 +129,19 @@ export async function searched<Entry extends Listed>(
 /** Lists trades in brief: first those that wait for the member, then the running ones by deadline, then the others, newest first. */
 export async function listedTrades(
   member: Member,
-  { side, state, offerId, datasetId, requestId, person }: RequestOf<'offer.list'>,
+  asked: TradeRequest,
   caller: Pick<Caller, 'isCommand'>,
   older: readonly OfferView[] = [],
-): Promise<Listed[]> {
-  const { running, ended } = sortedTrades(member, await tradesFor(member, caller));
+): Promise<Leading> {
+  const { side, state, offerId, datasetId, requestId, person } = asked;
+  const { running, ended } = sortedTrades(member, await tradesFor(caller, (readsChain) => ownTrades(member.participant, readsChain)));
+  const { entries: archived, rest } = await leadingArchived(member, await archiveFilter(member, asked), asked, caller);
   const now = await timeFor(member, running);
   const datasetIds = datasetId === undefined ? null : [datasetId, ...(await partsOf(member.participant, datasetId as Hex))];
   const passes = ({ view }: Listed) =>
     (side === undefined || view.side === side) &&
     (state === undefined || offerFilters[state](view)) &&
+    (!asked.onlyWithData || (view.received && view.workState !== null)) &&
     (offerId === undefined || view.offerId === offerId) &&
     (datasetIds === null || datasetIds.includes(view.datasetId)) &&
     (requestId === undefined || view.requestId === requestId) &&
@@ -108,10 +149,10 @@ export async function listedTrades(
   const earlier = older.map(olderListed).filter(passes);
   const due = ({ view }: Listed) => view.dueAt ?? Number.MAX_SAFE_INTEGER;
   const first = [...running.map((trade) => listed(member, trade, now)).filter(passes), ...earlier.filter(({ view }) => !isOver(view))];
-  const last = ended.filter(passes).concat(earlier.filter(({ view }) => isOver(view)));
+  const last = [...ended.filter(passes), ...archived].sort(newestFirst).concat(earlier.filter(({ view }) => isOver(view)));
   first.sort((left, right) => Number(isMyTurn(right.view)) - Number(isMyTurn(left.view)) || due(left) - due(right));
   // An ended trade is under way only if the buyer has paid and must still receive the data.
-  return state === 'under-way' ? last.concat(first) : first.concat(last);
+  return { entries: state === 'under-way' ? last.concat(first) : first.concat(last), rest };
 }
 
 export async function listOffers(
@@ -121,13 +162,16 @@ export async function listOffers(
   older: readonly OfferView[] = [],
 ): Promise<ResponseOf<'offer.list'>> {
   if (asked.records !== undefined) return listRecords(member, asked);
-  const all = await searched(member, await listedTrades(member, asked, caller, older), asked.search);
+  const { entries, rest } = await listedTrades(member, asked, caller, older);
+  const all = await searched(member, entries, asked.search);
   const { items, total } = pageOf(all, asked);
-  return { items: await completeViews(member, items), total, wei: sumOf(all) };
+  return { items: await completeViews(member, items), total: total + rest.count, wei: String(BigInt(sumOf(all)) + rest.wei) };
 }
 
 async function listRecords(member: Member, asked: RequestOf<'offer.list'>): Promise<ResponseOf<'offer.list'>> {
-  const all = await ownTrades(member.participant, asked.records === 'with-chain');
+  const readsChain = asked.records === 'with-chain';
+  const current = await ownTrades(member.participant, readsChain);
+  const all = asked.side === 'owner' ? current : current.concat(await archivedTrades(member.participant, {}, undefined, readsChain));
   const trades = all.filter(({ side, work }) => work !== undefined && side === (asked.side ?? side));
   const now = await timeFor(member, trades);
   const entries = trades.map((trade) => listed(member, trade, now));

@@ -1,6 +1,6 @@
 /** Builds the view of a trade. A brief view needs no lookup, so lists filter and sort those, and complete only one page. */
 
-import { existsSync } from 'node:fs';
+import { hasReceived } from '../../../adapters/datasets/received-files.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { OfferView } from '../../../operations/offers.ts';
@@ -110,12 +110,8 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
   };
 }
 
-/**
- * Whether the data has been received. It is enough to check that the data's folder exists,
- * because the folder has a temporary name until the data is complete and checked.
- */
 export function isReceived({ participant }: Member, offerId: string): boolean {
-  return existsSync(participant.receivedFolder(offerId));
+  return hasReceived(participant, offerId);
 }
 
 export interface Sought {

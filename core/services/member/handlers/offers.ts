@@ -1,5 +1,6 @@
 /** Handles the operations on offers. Every step that changes a trade runs as a job of the agenda. */
 
+import { archiveOf } from '../../../adapters/home/archive.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { OfferView, StatedView, TradeTrustView } from '../../../operations/offers.ts';
@@ -144,7 +145,7 @@ function statedView(seen: OfferSeen | null): StatedView {
   };
 }
 
-export async function trustIn({ network, documents }: Pick<Participant, 'network' | 'documents'>): Promise<TradeTrustView> {
+export async function trustIn({ home, network, documents }: Pick<Participant, 'home' | 'network' | 'documents'>): Promise<TradeTrustView> {
   const earlier = network.authorities?.members.find(({ account }) => account === network.earlier?.enrolmentAddress);
   const records = [await documents.list(saleDocument('')), await documents.list(boughtDocument(''))];
   return {
@@ -152,6 +153,6 @@ export async function trustIn({ network, documents }: Pick<Participant, 'network
     isSplit: network.earlier !== undefined,
     earlierJudge: earlier?.name ?? null,
     contributors: contributorsOf(network.markets.at(-1)?.ceremony),
-    hasTraded: records.some((names) => names.length > 0),
+    hasTraded: records.some((names) => names.length > 0) || archiveOf(home).exists,
   };
 }

@@ -68,9 +68,7 @@ export async function listReceived(
   older: readonly ReceivedView[] = [],
 ): Promise<ResponseOf<'received.list'>> {
   const { offerId, search } = asked;
-  const trades = (await listedTrades(member, { side: 'consumer', offerId }, {})).filter(
-    ({ view }) => view.received && view.workState !== null,
-  );
+  const { entries: trades, rest } = await listedTrades(member, { ...asked, side: 'consumer', onlyWithData: true }, {});
   const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
   const orders = await member.participant.records(orderDocument('0x'), orderRecordSchema);
   const titles = new Map<string, string>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing.title] as const)));
@@ -80,7 +78,7 @@ export async function listReceived(
       views.push('view' in entry ? await receivedView(member, entry.view, titles.get(entry.view.requestId)) : entry);
     return views;
   };
-  if (!search) return { items: await viewsOf(pageOf(all, asked).items), total: all.length };
+  if (!search) return { items: await viewsOf(pageOf(all, asked).items), total: all.length + rest.count };
   const names = await searchedNames(member);
   const found = (await viewsOf(all)).filter(({ listingTitle, fileName, owner, words, datasetId, columns }) =>
     matches(

@@ -71,7 +71,7 @@ export async function exportPurchases(
 async function sortPurchases(member: Member, requestId: Hex, signal: AbortSignal) {
   const found: Omit<JoinedPurchase, 'seller'>[] = [];
   const leftOut: { offerId: string; reason: Reason; text: Sentence }[] = [];
-  for (const { view } of await listedTrades(member, { side: 'consumer', requestId }, {})) {
+  for (const { view } of (await listedTrades(member, { side: 'consumer', requestId }, {})).entries) {
     signal.throwIfAborted();
     if (!isBought(view)) continue;
     const { offerId } = view;

@@ -97,6 +97,11 @@ export class Membership {
     if (!this.#identity.hasShares) await this.#changeIdentity((identity) => ({ ...identity, hasShares: true }));
   }
 
+  /** Makes older programs refuse this home. */
+  async noteArchive(): Promise<void> {
+    if (!this.#identity.hasArchive) await this.#changeIdentity((identity) => ({ ...identity, hasArchive: true }));
+  }
+
   /** Stores the amount that this delegate keeps when it passes on coins. */
   setWorkingBalance(wei: bigint): Promise<void> {
     return this.#changeIdentity((identity) => {

@@ -16,9 +16,11 @@ import { indexedChainReader } from '../../../adapters/chain/index/indexed-chain-
 import { indexedMarkets } from '../../../adapters/chain/index/indexed-trade.ts';
 import { markOfAnchor } from '../../../adapters/chain/index/verified-events.ts';
 import { checkNetworkOnChain } from '../../../adapters/chain/network-check.ts';
+import { archiveDeliveries, type FinishedDelivery } from '../../../adapters/datasets/archiving.ts';
 import { type SealingWatch, sealFolders } from '../../../adapters/datasets/folder-sealing.ts';
 import { datasetPaths, HomeFolders } from '../../../adapters/datasets/home-folders.ts';
 import type { TableWorker } from '../../../adapters/datasets/table-datasets.ts';
+import { archiveOf } from '../../../adapters/home/archive.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { OnFaultyAuthority } from '../../../adapters/http/clients/key-collector.ts';
 import type { ProxyClient } from '../../../adapters/http/clients/proxy.ts';
@@ -310,6 +312,13 @@ export class Participant {
   /** Loads the records with a prefix, or those in a list of names. Unreadable records are reported and skipped. */
   records<Record>(chosen: string | readonly string[], schema: z.ZodType<Record>): Promise<Record[]> {
     return recordsIn(this.documents, chosen, schema, this.#onUnreadable);
+  }
+
+  /** Moves deliveries into the home's archive. Older programs refuse the home before the first file moves. @throws AppError `DISK_*` */
+  async archive(deliveries: readonly FinishedDelivery[]): Promise<void> {
+    await archiveOf(this.home).create();
+    await this.membership.noteArchive();
+    await archiveDeliveries(this.#store, deliveries);
   }
 
   removeDocument(name: string): Promise<void> {

@@ -5,6 +5,7 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
+import { archiveOf, archiveUnreadable } from '../../../adapters/home/archive.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { textFile } from '../../../adapters/system/text-file.ts';
@@ -31,6 +32,8 @@ const holderSchema = z.strictObject({
   roles: z.int(),
   /** An older program would ignore who needs approval. It cannot read an identity with this field, so it refuses the home. */
   hasShares: z.literal(true).exactOptional(),
+  /** An older program would miss the archived purchases, so this field makes it refuse the home too. */
+  hasArchive: z.literal(true).exactOptional(),
   /** Pseudonyms whose enrolment is final on chain. */
   pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })),
 });
@@ -67,6 +70,8 @@ export async function readHome(
       consequence: 'Nothing was changed.',
       remedy: 'Choose the home of a person, or join again in an empty folder.',
     });
+  const archive = archiveOf(store.folder);
+  if (identity.hasArchive && !archive.exists) throw archiveUnreadable(archive.path, 'ENOENT');
   const text = await textFile(join(store.folder, networkFileName), say`the network file in this home`);
   const { network, signer } = readNetworkFile(text);
   if (signer !== identity.networkSigner && !(await documents.load(pinsDocument, pinsSchema))?.hashes.includes(networkFileHash(text)))

@@ -1,7 +1,7 @@
 /** The steps of a purchase that an order or a subscription takes by itself. Each runs as a job of the agenda. */
 
-import { existsSync } from 'node:fs';
 import { finalNonce } from '../../../adapters/chain/final-nonce.ts';
+import { hasReceived } from '../../../adapters/datasets/received-files.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
@@ -67,8 +67,7 @@ async function rememberNonce({ participant: { index, trade, memory } }: Member, 
 /** Returns why the home lacks the checked data of a paid purchase, or null if it has the data. */
 export async function whyAbsent(participant: ReadingHome, offerId: string): Promise<LocalizedText | null> {
   const work = await boughtNamed(participant, offerId);
-  if (hasPassed(work))
-    return existsSync(participant.receivedFolder(offerId)) ? null : say`The data of this purchase is deleted from this computer.`;
+  if (hasPassed(work)) return hasReceived(participant, offerId) ? null : say`The data of this purchase is deleted from this computer.`;
   if (work?.state === 'ended') return say`The judges found the data correct, but it fails its check here.`;
   return (await participant.index.reading(() => isStillServed(participant, offerId)))
     ? say`The data is not on this computer.`

@@ -1,6 +1,6 @@
 /** Handles the operations on orders of listed datasets, and keeps the orders going. */
 
-import { existsSync } from 'node:fs';
+import { hasReceived } from '../../../adapters/datasets/received-files.ts';
 import { poll } from '../../../adapters/system/polling.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
@@ -16,7 +16,7 @@ import { type KnownListing, readListing, readListingPreview } from '../listings/
 import type { Member } from '../member.ts';
 import type { Part } from '../part.ts';
 import type { Caller } from '../progress.ts';
-import { askFor, boughtNamed, boughtOffers } from '../trade/buying.ts';
+import { askFor, boughtNamed, unarchivedPurchases } from '../trade/buying.ts';
 import { type OrderRecord, orderDocument, orderRecordSchema, requestsOf } from '../trade/order-record.ts';
 import { cannotBuy, readAccepted, termsFor } from './accepted.ts';
 import { hasPassed, isStillServed } from './by-rule.ts';
@@ -77,7 +77,7 @@ export async function openOrders(member: Member): Promise<OpenOrders> {
 }
 
 async function withoutData({ participant }: Member, orders: readonly Order[]): Promise<Order[]> {
-  const received = (await boughtOffers(participant)).filter(({ offerId }) => existsSync(participant.receivedFolder(offerId)));
+  const received = (await unarchivedPurchases(participant)).filter(({ offerId }) => hasReceived(participant, offerId));
   const requestIds = new Set(received.map(({ requestId }) => requestId));
   return orders.filter(({ record }) => !requestsOf(record).some((id) => requestIds.has(id)));
 }
@@ -147,7 +147,7 @@ async function adoptOrder(member: Member, link: string, newest: KnownListing, st
 
 async function isStillGood({ participant }: Member, offerId: string): Promise<boolean> {
   return offersAgain({
-    hasData: existsSync(participant.receivedFolder(offerId)),
+    hasData: hasReceived(participant, offerId),
     wasReceived: hasPassed(await boughtNamed(participant, offerId)),
     isServed: await isStillServed(participant, offerId),
   });

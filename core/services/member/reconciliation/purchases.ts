@@ -1,5 +1,6 @@
 /** Compares a buyer's purchases with the restored chain. No data is removed. */
-import { existsSync } from 'node:fs';
+
+import { hasReceived } from '../../../adapters/datasets/received-files.ts';
 import { orderIn } from '../../../sharing/listings/order.ts';
 import { marketOutcomes } from '../../../sharing/trade/market.ts';
 import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
@@ -34,7 +35,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   const known = work.state === 'ended' ? work.outcome : undefined;
   const isBought = state === 'sold' || state === 'paid';
   if (state === known || (isBought && (work.state === 'received' || work.state === 'refused'))) return;
-  const hasData = existsSync(home.receivedFolder(offerId));
+  const hasData = hasReceived(home, offerId);
   const isOwed = known === 'paid' ? hasPassed(work) : hasData && !isBought && (work.state === 'opened' || work.state === 'received');
   if (isOwed) {
     const payment = await lostPaymentOf(home, work, hasData);

@@ -1,5 +1,6 @@
 /** Compares a buyer's requests, orders and subscriptions with the restored chain. */
-import { existsSync } from 'node:fs';
+
+import { hasReceived } from '../../../adapters/datasets/received-files.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
 import { orderIn } from '../../../sharing/listings/order.ts';
@@ -7,7 +8,7 @@ import { type RequestWork, requestDocument, requestWorkSchema } from '../../../s
 import type { LocalHome } from '../home/ports.ts';
 import { hasPassed } from '../orders/by-rule.ts';
 import { recordDocument, recordSchema } from '../subscriptions/record.ts';
-import { boughtOffers, requests } from '../trade/buying.ts';
+import { requests, unarchivedPurchases } from '../trade/buying.ts';
 import { type OrderRecord, orderDocument, orderRecordSchema, requestsOf } from '../trade/order-record.ts';
 import { marketOfRequest } from '../trade/requests-seen.ts';
 import type { Comparison } from './comparison.ts';
@@ -58,7 +59,7 @@ function compareRequest(comparison: Comparison, work: RequestWork): void {
 async function compareOrders(comparison: Comparison, works: ReadonlyMap<Hex, RequestWork>): Promise<void> {
   const { home, chain, writes } = comparison;
   const orders = await home.records(orderDocument('0x'), orderRecordSchema);
-  const deleted = (await boughtOffers(home)).filter((work) => hasPassed(work) && !existsSync(home.receivedFolder(work.offerId)));
+  const deleted = (await unarchivedPurchases(home)).filter((work) => hasPassed(work) && !hasReceived(home, work.offerId));
   const save = (order: OrderRecord) => writes.push(() => home.documents.save(orderDocument(order.requestId), orderRecordSchema, order));
   for (const order of orders.filter(({ isCancelled }) => !isCancelled)) {
     const ids = requestsOf(order);

@@ -1,18 +1,21 @@
 /** Keeps the books of one pseudonym and one feed in step with the index. After the first reading, it reads only what new blocks name. */
 
 import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts';
+import { runsOf } from '../../../adapters/export/growing/delta-note.ts';
+import { type Archive, archiveOf } from '../../../adapters/home/archive.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
 import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';
 import { provedIn } from '../../../sharing/listings/as-listed.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
-import { FeedBooks, type FeedOffer } from '../../../sharing/listings/feed-books.ts';
+import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../sharing/listings/feed-books.ts';
 import { limitsIn } from '../../../sharing/listings/limits.ts';
 import { orderIn } from '../../../sharing/listings/order.ts';
 import { describedHash } from '../../../sharing/trade/messages.ts';
 import { statedIn } from '../../../sharing/trade/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
 import type { ReadingHome } from '../home/ports.ts';
+import { splitOffers } from '../trade/archived-offers.ts';
 
 export function feedOffer(tables: IndexTables, offer: IndexedOffer, subscriptionId: Hex): FeedOffer {
   const { offerId, market, state, owner, price, dueAt, answer, words } = offer;
@@ -37,6 +40,7 @@ export class Bookkeeper {
   /** Stops following the index. */
   readonly close: () => void;
   readonly #index: Participant['index'];
+  readonly #archive: Archive;
   readonly #account: ChainAccount;
   readonly #listingId: Hex;
   readonly #changed = { requests: new Set<Hex>(), offers: new Set<bigint>() };
@@ -44,8 +48,9 @@ export class Bookkeeper {
   #books: FeedBooks | undefined;
 
   /** `onChange` is called when a block may have changed the books. */
-  constructor({ index }: ReadingHome, account: ChainAccount, listingId: Hex, onChange: () => void) {
+  constructor({ home, index }: ReadingHome, account: ChainAccount, listingId: Hex, onChange: () => void) {
     this.#index = index;
+    this.#archive = archiveOf(home);
     this.#account = account;
     this.#listingId = listingId;
     this.close = index.onChange(({ everything, accounts, requests, offers }) => {
@@ -68,8 +73,8 @@ export class Bookkeeper {
       if (known === undefined) {
         for (const request of tables.requests({ buyers: [this.#account.address] }).items.reverse())
           this.#noteRequest(books, tables, request);
-        for (const requestId of books.requests.keys())
-          for (const offer of tables.offers({ requestId }).items.reverse()) noteOffer(books, tables, offer);
+        const others = [...books.requests.values()].flatMap((request) => this.#noteArchived(books, tables, request));
+        for (const offer of others) noteOffer(books, tables, offer);
       } else {
         for (const requestId of requests) this.#noteRequest(books, tables, tables.request(requestId));
         for (const offerId of offers) noteOffer(books, tables, tables.offer(offerId));
@@ -79,6 +84,18 @@ export class Bookkeeper {
       this.#books = books;
       return { books, blockSeconds: seconds };
     });
+  }
+
+  /** Makes the next reading start again, which frees the memory of newly archived deliveries. */
+  reset(): void {
+    this.#books = undefined;
+  }
+
+  /** Returns the request's other offers. */
+  #noteArchived(books: FeedBooks, tables: IndexTables, request: FeedRequest): IndexedOffer[] {
+    const { periods, offers } = splitOffers(tables, this.#archive, request.requestId);
+    books.noteArchived(request, runsOf(periods), (period) => this.#archive.offerOf(request.requestId, period));
+    return offers;
   }
 
   #noteRequest(books: FeedBooks, tables: IndexTables, request: IndexedRequest | undefined): void {

@@ -40,8 +40,8 @@ export class Collector {
   readonly #member: Member;
   /** The paid periods that the table has. */
   readonly #held = new Set<number>();
-  /** The offers that have been fetched, or that cannot be. */
-  readonly #fetched = new Set<string>();
+  /** The unarchived offers that have been fetched, or that cannot be. */
+  #fetched = new Set<string>();
   /** The other versions of the listing under which periods were bought, or why they cannot be read. */
   readonly #versions = new Map<number, Listing | AppError>();
   readonly #beforeUpkeep: (standing: Standing) => Promise<void>;
@@ -79,15 +79,16 @@ export class Collector {
     await this.#watcher?.stop();
   }
 
-  destinationView({ into, compact = false, bucket }: Destination) {
+  destinationView({ into, compact = false, bucket, keepDays }: Destination) {
     return {
+      keepDays: keepDays ?? null,
       compact: this.#table?.target.path === into ? this.#table.compact : compact,
       bucket: bucket ? { endpoint: bucket.endpoint, region: bucket.region } : null,
     };
   }
 
   isBehind(books: FeedBooks): boolean {
-    return this.#filled < books.payments.length;
+    return this.#filled < books.paidCount();
   }
 
   /** Returns null for a period that has not been compared with a table. */
@@ -97,8 +98,8 @@ export class Collector {
   }
 
   /** Returns the full paths or bucket addresses that a delivery was written to, or null if it is still on its way. */
-  filesOf({ offerId, period }: PaidPeriod, { into }: Destination): string[] | null {
-    if (!this.#fetched.has(offerId)) return null;
+  filesOf({ offerId, period, isArchived }: PaidPeriod, { into }: Destination): string[] | null {
+    if (!isArchived && !this.#fetched.has(offerId)) return null;
     if (into === null) return [];
     return this.#table?.target.path === into && this.#held.has(period) ? [fileOf(this.#table.target, period)] : null;
   }
@@ -113,9 +114,11 @@ export class Collector {
 
   /** Fetches the paid periods that the home lacks, and writes those that the table lacks. */
   async fill(standing: Standing, record: SubscriptionRecord, caller: Caller): Promise<void> {
-    const count = standing.books.payments.length;
+    const count = standing.books.paidCount();
     const payments = paymentsCovered(standing);
-    for (const payment of payments) if (!this.#fetched.has(payment.offerId)) await this.#fetch(payment, caller);
+    const unarchived = payments.filter(({ isArchived }) => !isArchived);
+    this.#fetched = new Set(unarchived.map(({ offerId }) => offerId).filter((offerId) => this.#fetched.has(offerId)));
+    for (const payment of unarchived) if (!this.#fetched.has(payment.offerId)) await this.#fetch(payment, caller);
     const target = targetOf(record.listing, record);
     if (target?.path !== this.#table?.target.path) this.#forgetTable();
     const fresh = payments.filter(({ period }) => !this.#held.has(period) && !this.gaps.get(period));

@@ -22,12 +22,14 @@ export interface Destination {
   /** The setting with which a deleted table is written again. An existing table has its own. */
   readonly compact?: boolean | undefined;
   readonly bucket?: BucketAccess | null | undefined;
+  readonly keepDays?: number | undefined;
 }
 
 interface Choice {
   readonly path?: string | undefined;
   readonly compact?: boolean | 'if-new' | undefined;
   readonly bucket?: BucketAccess | undefined;
+  readonly keepDays?: number | null | undefined;
 }
 
 export function targetOf(
@@ -47,10 +49,16 @@ export async function chooseDestination({ participant }: Member, listing: Listin
   const bucket = checkedAccess(into, asked.bucket ?? kept?.bucket ?? null);
   if (asked.compact === true && (into === null || isCsvPath(into)))
     throw invalidDestination(say`Only a Delta table can be compacted.`, say`Choose a folder or a bucket for the deliveries.`);
+  const keepDays = asked.keepDays === null ? undefined : (asked.keepDays ?? current?.keepDays);
+  if (keepDays !== undefined && into === null)
+    throw invalidDestination(
+      say`Without a table, this computer has the only copy of the deliveries.`,
+      say`Choose a folder or a bucket for the deliveries.`,
+    );
   const target = targetOf(listing, { into, bucket, compact: kept?.compact });
   if (target === null) return { into, compact: false, bucket };
   const compact = await withTableLock(participant, target, (tables) => tables.chooseTable(target, asked.compact ?? null, {}));
-  return { into, compact, bucket };
+  return { into, compact, bucket, keepDays };
 }
 
 function checkedPath(path: string): string {

@@ -95,7 +95,7 @@ async function foundView(participant: Participant, found: Found, link: string | 
     budget: String(budget),
     spent: String(spent),
     budgetLeft: String(budget > spent ? budget - spent : 0n),
-    paid: books.payments.filter((paid) => paid.subscriptionId === subscriptionId).length,
+    paid: books.paidCount(subscriptionId),
   };
   try {
     const { title, feed, ended } = (await readListing(participant, linkFor(found, link))).listing;

@@ -89,7 +89,7 @@ export function warningsOf(snapshot: Snapshot): Map<string, Sentence> {
   if (newest !== undefined && isRefused(newest))
     warnings.set(`clock ${revision}`, say`The clock of this computer was days ahead, so the owner makes no offers. Set the clock right.`);
   const sold = books.unpaidOf(subscribed.subscriptionId).filter((offer) => offer.state === 'sold');
-  const bought = sold.length + books.payments.filter(({ subscriptionId }) => subscriptionId === subscribed.subscriptionId).length;
+  const bought = sold.length + books.paidCount(subscribed.subscriptionId);
   const toCome = last - subscribed.first + 1 - bought;
   const affordable = bought + left;
   if (left > 0 && left < Math.min(toCome, affordable) && left <= Math.ceil(WARNING_SHARE * affordable))

@@ -105,6 +105,11 @@ export class Subscription {
     this.#bookkeeper.close();
   }
 
+  /** Call it after the archive has changed. */
+  reloadBooks(): Promise<void> {
+    return this.task.mutex(async () => this.#bookkeeper.reset());
+  }
+
   /** Reads the chain and the home. The books in the result follow later readings. @throws AppError `CHAIN_UNREACHABLE` */
   snapshot(): Promise<Snapshot> {
     const { participant } = this.#member;

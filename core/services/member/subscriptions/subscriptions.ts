@@ -20,6 +20,7 @@ import { buyersOf, requireUnbought } from './earlier-buyers.ts';
 import { exportStretch, requireOutsideTables } from './exporting.ts';
 import { findSubscriptions, foundViews, recordOfFound } from './found.ts';
 import { subscriptionSubject } from './health.ts';
+import { housekeeping } from './housekeeping.ts';
 import { recordDocument, recordSchema, type SubscriptionRecord } from './record.ts';
 import { failedDeliveries, holdsFeed } from './snapshot.ts';
 import { Subscription } from './subscription.ts';
@@ -36,6 +37,7 @@ export async function openSubscriptions(member: Member): Promise<OpenSubscriptio
   const all = records.sort((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record));
   member.health.watch(() => all.map((subscription) => subscriptionSubject(member, subscription)));
   const changing = createQueue();
+  const cleaning = housekeeping(member, all);
   let hasBegun = false;
   /** Runs a user's change, and lets the background work go on from there, also after a failure. */
   const change = async (id: string, work: (subscription: Subscription) => Promise<void>) => {
@@ -75,6 +77,7 @@ export async function openSubscriptions(member: Member): Promise<OpenSubscriptio
             subscription.collector.reset();
             return subscription.fillFolder(caller);
           });
+          cleaning.wake();
         }),
       'subscription.resume': ({ subscriptionId }) =>
         change(subscriptionId, async (subscription) => {
@@ -92,6 +95,7 @@ export async function openSubscriptions(member: Member): Promise<OpenSubscriptio
     begin() {
       hasBegun = true;
       for (const { task } of all) task.start();
+      cleaning.start();
     },
   };
 }
@@ -116,7 +120,11 @@ async function add(member: Member, asked: RequestOf<'subscription.add'>, all: Su
     if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || known.record.into !== record.into)
       throw subscribedAlready(known);
     if (!recordsWithin(known.record.listing.feed, asked.recordWithinSeconds)) throw subscribedAlready(known);
-    await known.save({ compact: record.compact, bucket: record.bucket });
+    await known.save({
+      compact: record.compact,
+      bucket: record.bucket,
+      ...(asked.keepDays !== undefined && { keepDays: record.keepDays }),
+    });
     await known.task.mutex(() => known.reconcileRequests(caller));
     return known;
   }

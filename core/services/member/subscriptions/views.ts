@@ -27,6 +27,7 @@ import { changesBetween } from './versions.ts';
 
 type PageRequest = Omit<RequestOf<'subscription.periods'>, 'subscriptionId'>;
 
+const DAY_MS = 86_400_000;
 const RECENT = 48;
 const MEASURED_MAX = 50;
 const PAGE_MAX = 10_000;
@@ -64,7 +65,8 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
     const state = stateOf(snapshot);
     const payments = books.payments.filter((paid) => paid.subscriptionId === subscriptionId);
     // The number of a period counts days or hours on the feed's own calendar, so this is the month in its zone.
-    const months = Map.groupBy(payments, ({ period }) => monthOf(1000 * period * cadence.periodSeconds));
+    const days = Map.groupBy(payments, ({ period }) => Math.floor((1000 * period * cadence.periodSeconds) / DAY_MS));
+    const months = Map.groupBy(days, ([day]) => monthOf(day * DAY_MS));
     const needsRun = (state === 'running' || [...snapshot.gaps.values()].includes(null)) && !subscription.task.isActive;
     return {
       subscriptionId,
@@ -92,7 +94,8 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
       paid: payments.length,
       notInTable: snapshot.gaps.size,
       months: [...months]
-        .map(([month, some]) => ({ month, paid: some.length, cost: String(costOf(some)) }))
+        .map(([month, itsDays]) => ({ month, some: itsDays.flatMap(([, paid]) => paid) }))
+        .map(({ month, some }) => ({ month, paid: some.length, cost: String(costOf(some)) }))
         .sort((left, right) => left.month.localeCompare(right.month)),
       warnings: [
         ...subscription.warnings(snapshot).values(),

@@ -1,7 +1,9 @@
 /** Implements a buyer's actions in a version 2 network: request, buy, receive, check and pay. Every action is safe to repeat. */
 
 import { existsSync } from 'node:fs';
+import { hasReceived } from '../../../adapters/datasets/received-files.ts';
 import type { Exported, ExportTarget } from '../../../adapters/export/export-table.ts';
+import { archivedDocuments } from '../../../adapters/home/home-store.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { proveStatement } from '../../../adapters/proving/prove-statement.ts';
 import { AppError } from '../../../base/app-error.ts';
@@ -52,6 +54,7 @@ import type { Participant } from '../home/participant.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../home/ports.ts';
 import { provingKeyOf, tradeTools } from '../home/trade-tools.ts';
 import { checkNameAtPayment } from '../names/purchases.ts';
+import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { isAsDelivered } from './deliveries.ts';
 import { deliveredPeriod } from './lost-payments.ts';
 import { requireOfferAsRead } from './offers-read.ts';
@@ -188,7 +191,15 @@ export function boughtNamed({ documents }: LocalHome, offerId: string): Promise<
   return documents.load(boughtDocument(offerId), boughtWorkSchema);
 }
 
-export function boughtOffers(participant: LocalHome): Promise<BoughtWork[]> {
+/** Reads all purchases, which takes long for a subscriber. */
+export async function boughtOffers(participant: LocalHome): Promise<BoughtWork[]> {
+  const prefix = boughtDocument('');
+  const names = new Set([...(await participant.documents.list(prefix)), ...archivedDocuments(participant.home, prefix)]);
+  return participant.records([...names].sort(), boughtWorkSchema);
+}
+
+/** Leaves out only finished deliveries of subscriptions. */
+export function unarchivedPurchases(participant: LocalHome): Promise<BoughtWork[]> {
   return participant.records(boughtDocument(''), boughtWorkSchema);
 }
 
@@ -246,7 +257,7 @@ export async function advanceBuying(
       };
       // `tables.receive` creates a folder at this path only after it has unpacked and checked the data.
       // So if the folder exists, only the offer's claims are left to check.
-      if (existsSync(tables.receivedFolder(id))) return checkClaims();
+      if (hasReceived(participant, id)) return checkClaims();
       await keepOrigin(participant, id, origin);
       await provedPositions(participant, id, requirement);
       const expected = { datasetId, datasetRoot, ciphertextHash, asked };
@@ -255,7 +266,12 @@ export async function advanceBuying(
     },
   });
   const { signal, onState } = watch;
-  return advance(machine, work, {
+  const save = async (next: BoughtWork) => {
+    // The ciphertext goes first, because no job returns to a purchase that has ended.
+    if (isFinished(next) && hasReceived(participant, next.offerId)) await dropCiphertexts(participant, [next]);
+    await machine.save(next);
+  };
+  return advance({ ...machine, save }, work, {
     ...(signal ? { signal } : {}),
     ...(onState ? { onState: ({ state }) => onState(state) } : {}),
   });
@@ -263,7 +279,7 @@ export async function advanceBuying(
 
 /** After a restore of the network, an offer can return with the id of data that has arrived. That data would pass for the new one. */
 async function requireSameData(participant: ReadingHome, offerId: string, watch: Watch): Promise<void> {
-  if (!existsSync(participant.receivedFolder(offerId))) return;
+  if (!hasReceived(participant, offerId)) return;
   if ((await checkBought(participant, offerId, watch)).every(({ local, chain }) => local === chain)) return;
   throw new AppError('OFFER_OTHER_DATA', {
     what: 'This offer has other data than you received for it before the network was restored.',
@@ -284,7 +300,7 @@ export async function checkBought(
   const work = await boughtNamed(participant, offerId);
   const tables = await participant.tables;
   const record = work && (await participant.chain.dataRecord(work.datasetId));
-  if (record === undefined || record === null || !existsSync(tables.receivedFolder(offerId))) throw notReceived(offerId);
+  if (record === undefined || record === null || !hasReceived(participant, offerId)) throw notReceived(offerId);
   const { root, fileSha256 } = await tables.recompute(offerId, record.datasetId, transferOf(participant, watch));
   const { original } = await tables.received(offerId);
   return [
@@ -304,7 +320,7 @@ export async function saveBought(
   watch: Watch = {},
 ): Promise<{ readonly sha256: Hex; readonly bytes: number; readonly name: string }> {
   const tables = await participant.tables;
-  if (existsSync(tables.receivedFolder(offerId))) return tables.save(offerId, path, transferOf(participant, watch));
+  if (hasReceived(participant, offerId)) return tables.save(offerId, path, transferOf(participant, watch));
   throw notReceived(offerId);
 }
 
@@ -320,7 +336,7 @@ export async function exportReceived(
   watch: Watch = {},
 ): Promise<Exported> {
   const tables = await participant.tables;
-  if (!existsSync(tables.receivedFolder(offerId))) throw notReceived(offerId);
+  if (!hasReceived(participant, offerId)) throw notReceived(offerId);
   const requested = asRequested ? { forPeople: true, asked: await offeredIn(participant, offerId) } : {};
   return tables.export(offerId, { ...target, ...requested }, transferOf(participant, watch));
 }

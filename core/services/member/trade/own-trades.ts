@@ -1,16 +1,21 @@
 /**
  * Joins the member's offers on the chain with its records of sales and purchases.
  * The result stays in memory. Only offers that a new block names are read again, so finished trades cost no lookup.
+ * Archived deliveries are read only on demand.
  */
 
+import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts';
+import { type Archive, archiveOf, type DeliveryFilter } from '../../../adapters/home/archive.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { RoleName } from '../../../operations/shapes.ts';
+import type { IndexedOffer } from '../../../sharing/chain-index.ts';
 import type { TradeOffer } from '../../../sharing/trade/market.ts';
 import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
-import type { BoughtWork } from '../../../sharing/trade/purchase-workflow.ts';
+import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
 import type { LocalHome, ReadingHome } from '../home/ports.ts';
-import { boughtOffers } from './buying.ts';
+import { splitOffers } from './archived-offers.ts';
+import { unarchivedPurchases } from './buying.ts';
 import { sales } from './selling.ts';
 
 export interface PricedOffer extends TradeOffer {
@@ -46,6 +51,7 @@ class TradeBook {
   /** The offers of the first `#pseudonyms` pseudonyms. A change replaces the map. */
   #offers: ReadonlyMap<string, PricedOffer> = new Map();
   #pseudonyms = 0;
+  #archiveRevision = 0;
   readonly #changed = new Set<bigint>();
   #joined: { readonly from: readonly unknown[]; readonly trades: readonly OwnTrade[] } | undefined;
 
@@ -62,21 +68,30 @@ class TradeBook {
     if (readsChain) await this.#participant.trade.blockSeconds();
     const offers = readsChain ? await this.#mutex(() => this.#readOffers()) : undefined;
     const sold = await sales(this.#participant);
-    const bought = await boughtOffers(this.#participant);
-    const from = [offers, sold, bought];
-    if (this.#joined === undefined || this.#joined.from.some((part, place) => part !== from[place]))
-      this.#joined = { from, trades: [...this.#join('owner', sold, offers), ...this.#join('consumer', bought, offers)] };
+    const bought = await unarchivedPurchases(this.#participant);
+    const archive = archiveOf(this.#participant.home);
+    const from = [offers, sold, bought, archive.revision];
+    if (this.#joined === undefined || this.#joined.from.some((part, place) => part !== from[place])) {
+      const trades = this.#join('owner', sold, offers);
+      for (const trade of this.#join('consumer', bought, offers))
+        if (!archive.has(trade.offerId))
+          trades.push(trade.work ? trade : { ...trade, work: await purchaseOf(this.#participant, trade.offerId) });
+      this.#joined = { from, trades };
+    }
     return this.#joined.trades;
   }
 
   async #readOffers(): Promise<ReadonlyMap<string, PricedOffer>> {
     const { pseudonyms, index } = this.#participant;
-    const isWhole = this.#pseudonyms === pseudonyms.length;
+    const archive = archiveOf(this.#participant.home);
+    const parties = pseudonyms.map(({ address }) => address);
+    const isWhole = this.#pseudonyms === pseudonyms.length && this.#archiveRevision === archive.revision;
     const changed = [...this.#changed];
     if (isWhole && changed.length === 0) return this.#offers;
     // Reset first, because a block can arrive during the reads below.
     this.#changed.clear();
     this.#pseudonyms = pseudonyms.length;
+    this.#archiveRevision = archive.revision;
     try {
       const offers = new Map(isWhole ? this.#offers : []);
       if (isWhole)
@@ -85,7 +100,7 @@ class TradeBook {
           if (offer !== null && sidesIn(this.#participant, offer).length > 0) offers.set(String(offerId), offer);
         }
       else
-        for (const { words: _, ...offer } of (await index.offers({ parties: pseudonyms.map(({ address }) => address) })).items)
+        for (const { words: _, ...offer } of await index.read((tables) => offersOf(tables, archive, parties)))
           offers.set(String(offer.offerId), offer);
       this.#offers = offers;
       return offers;
@@ -108,10 +123,40 @@ class TradeBook {
   }
 }
 
+function offersOf(tables: IndexTables, archive: Archive, parties: readonly Hex[]): IndexedOffer[] {
+  if (!archive.exists) return tables.offers({ parties }).items;
+  const bought = tables.requests({ buyers: parties }).items.flatMap(({ requestId }) => splitOffers(tables, archive, requestId).offers);
+  return [...tables.offers({ owners: parties }).items, ...bought];
+}
+
+/** An unreadable record is reported, and does not fail a list. */
+async function purchaseOf(participant: LocalHome, offerId: string): Promise<BoughtWork | undefined> {
+  if (!archiveOf(participant.home).exists) return undefined;
+  return (await participant.records([boughtDocument(offerId)], boughtWorkSchema))[0];
+}
+
+/** Reads the newest archived deliveries, or all without a `limit`. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set */
+export async function archivedTrades(
+  participant: ReadingHome,
+  filter: DeliveryFilter,
+  limit?: number,
+  readsChain = true,
+): Promise<OwnTrade[]> {
+  const trades: OwnTrade[] = [];
+  for (const { offerId } of archiveOf(participant.home).newest(filter, limit)) {
+    const work = await purchaseOf(participant, offerId);
+    const offer = readsChain ? await pricedOffer(participant, BigInt(offerId)) : null;
+    const subject = work ?? offer;
+    if (subject !== null)
+      trades.push({ offerId, side: 'consumer', requestId: subject.requestId, datasetId: subject.datasetId, offer, work });
+  }
+  return trades;
+}
+
 const books = new WeakMap<LocalHome, TradeBook>();
 
 /**
- * Lists the member's trades: first those with a record in the home, in the order of their ids.
+ * Lists the member's trades, apart from {@link archivedTrades}: first those with a record in the home, in the order of their ids.
  * Returns the same array until a trade changes. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set
  */
 export function ownTrades(participant: ReadingHome, readsChain = true): Promise<readonly OwnTrade[]> {

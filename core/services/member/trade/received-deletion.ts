@@ -1,16 +1,17 @@
 /** Deletes received data from a buyer's computer. */
 
-import { existsSync } from 'node:fs';
+import { hasReceived } from '../../../adapters/datasets/received-files.ts';
+import { archiveOf } from '../../../adapters/home/archive.ts';
 import { deleteSummaries } from '../../../adapters/viewer/summaries.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { OfferView } from '../../../operations/offers.ts';
-import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import { boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
 import type { LocalHome, ReadingHome } from '../home/ports.ts';
-import { boughtNamed, boughtOffers } from './buying.ts';
+import { dropCiphertexts } from './bought-ciphertexts.ts';
+import { boughtNamed } from './buying.ts';
 import { noteDataDeleted } from './lost-payments.ts';
 
 /** Safe to repeat. @throws AppError `PURCHASE_NOT_ENDED`, `PURCHASE_NOT_RECEIVED` */
@@ -18,9 +19,8 @@ export async function deleteReceived(
   participant: ReadingHome,
   { offerId, side, workState, ...offer }: Pick<OfferView, 'offerId' | 'side' | 'workState' | 'datasetId'>,
 ): Promise<void> {
-  const { documents } = participant;
   const datasetId = offer.datasetId as Hex;
-  if (side !== 'consumer' || (workState !== 'ended' && !existsSync(participant.receivedFolder(offerId))))
+  if (side !== 'consumer' || (workState !== 'ended' && !hasReceived(participant, offerId)))
     throw new AppError('PURCHASE_NOT_RECEIVED', {
       what: 'This computer has received no data for this offer.',
       consequence: 'Nothing was deleted.',
@@ -32,14 +32,24 @@ export async function deleteReceived(
       consequence: 'Nothing was deleted, because you need the data until then.',
       remedy: 'Confirm the purchase, or wait until it has been checked. Then delete the data.',
     });
-  const isNeeded = (await boughtOffers(participant)).some((work) => work.datasetId === datasetId && work.state !== 'ended');
-  const isOwn = (await documents.list(datasetDocument(datasetId))).length > 0;
-  await noteDataDeleted(participant, offerId);
-  await (await participant.tables).removeReceived(offerId, isNeeded || isOwn ? null : datasetId);
+  await dropCiphertexts(participant, [{ offerId, datasetId }]);
+  await removeData(participant, [offerId]);
   await deletePeriodSummaries(participant, offerId);
-  // The lists remember an ended purchase until its document is saved.
-  const work = await boughtNamed(participant, offerId);
-  if (work !== undefined) await documents.save(boughtDocument(offerId), boughtWorkSchema, work);
+}
+
+/** Deletes the data of ended purchases, from their folders and from the archive. */
+export async function removeData(participant: LocalHome, offerIds: readonly string[]): Promise<void> {
+  const archive = archiveOf(participant.home);
+  for (const offerId of offerIds) {
+    await noteDataDeleted(participant, offerId);
+    await (await participant.tables).removeReceived(offerId, null);
+  }
+  archive.removeData(offerIds);
+  for (const offerId of offerIds.filter((each) => !archive.has(each))) {
+    // The lists remember an ended purchase until its document is saved.
+    const work = await boughtNamed(participant, offerId);
+    if (work !== undefined) await participant.documents.save(boughtDocument(offerId), boughtWorkSchema, work);
+  }
 }
 
 /** The viewer's summaries of a subscription span several deliveries, so they lie outside a delivery's folder. */
@@ -52,7 +62,7 @@ async function deletePeriodSummaries({ index, folders }: ReadingHome, offerId: s
 /** Deleted data cannot be received again, so the usual advice for missing data would not work. @throws AppError `PURCHASE_NOT_RECEIVED` */
 export async function requireReceivedKept(participant: LocalHome, offerId: string): Promise<void> {
   const work = await boughtNamed(participant, offerId);
-  if (work?.state !== 'ended' || !work.received || existsSync(participant.receivedFolder(offerId))) return;
+  if (work?.state !== 'ended' || !work.received || hasReceived(participant, offerId)) return;
   throw new AppError('PURCHASE_NOT_RECEIVED', {
     what: 'The data of this purchase is deleted from this computer.',
     consequence: 'Nothing was copied or changed.',

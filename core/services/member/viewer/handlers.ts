@@ -1,6 +1,6 @@
 /** Handles the viewer's operations, for all kinds of subject (docs/spec/viewer.md). */
-import { existsSync } from 'node:fs';
 import type { KeyedFolder } from '../../../adapters/datasets/keyed-folder.ts';
+import { hasReceived } from '../../../adapters/datasets/received-files.ts';
 import { journalSubject } from '../../../adapters/viewer/journals.ts';
 import { FAN_OUT } from '../../../adapters/viewer/tree.ts';
 import { PATIENCE_MS, rangeOf, Viewer, type ViewerMethod } from '../../../adapters/viewer/viewer.ts';
@@ -61,7 +61,7 @@ export function openViewer(member: Member, parts: Parts): Part<'viewer.'> {
   async function prepare(signal: AbortSignal): Promise<number> {
     for (const subscription of (await parts.subscriptions()).all) {
       const snapshot = await offline(() => lastSnapshot(subscription));
-      if (snapshot.books.payments.length >= FAN_OUT) await (await newViewer(participant, subscription, snapshot)).prepare(signal);
+      if (snapshot.books.paidCount() >= FAN_OUT) await (await newViewer(participant, subscription, snapshot)).prepare(signal);
     }
     return PREPARE_MS.every;
   }
@@ -97,7 +97,7 @@ export function openViewer(member: Member, parts: Parts): Part<'viewer.'> {
 /** @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED`, `PURCHASE_NOT_RECEIVED` */
 async function folderOf(participant: LocalHome, { kind, id }: ViewerSubject): Promise<KeyedFolder> {
   if (kind === 'dataset') return participant.folders.ownFiles((await datasetNamed(participant, id as Hex)).datasetId);
-  if (existsSync(participant.receivedFolder(id))) return participant.folders.receivedFiles(id);
+  if (hasReceived(participant, id)) return participant.folders.receivedFiles(id);
   await requireReceivedKept(participant, id);
   throw new AppError('PURCHASE_NOT_RECEIVED', {
     what: 'This computer has received no data for this offer.',

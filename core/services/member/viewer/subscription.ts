@@ -1,5 +1,7 @@
 /** Shows a subscription: the paid periods whose checked data is in the home. */
-import { readdir, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
+import { hasReceived } from '../../../adapters/datasets/received-files.ts';
+import { archiveOf } from '../../../adapters/home/archive.ts';
 import type { Chunk, Range } from '../../../adapters/viewer/subject.ts';
 import { periodBlocks } from '../../../adapters/viewer/tables.ts';
 import { Viewer } from '../../../adapters/viewer/viewer.ts';
@@ -21,7 +23,8 @@ const viewers = new WeakMap<Subscription, { readonly stamp: string; readonly vie
 export async function subscriptionViewer(participant: ReadingHome, subscription: Subscription, snapshot: Snapshot): Promise<Viewer> {
   const { listing, limits } = subscription.record;
   const { mtimeMs, nlink } = await stat(participant.receivedFolder(''));
-  const stamp = [snapshot.books.payments.length, listing.version, subscription.versions.newest.version, limits.last, mtimeMs, nlink].join();
+  const files = [mtimeMs, nlink, archiveOf(participant.home).revision];
+  const stamp = [snapshot.books.paidCount(), listing.version, subscription.versions.newest.version, limits.last, files].join();
   const known = viewers.get(subscription);
   if (known?.stamp === stamp) return known.viewer;
   const viewer = await newViewer(participant, subscription, snapshot);
@@ -32,9 +35,14 @@ export async function subscriptionViewer(participant: ReadingHome, subscription:
 export async function newViewer(participant: ReadingHome, { record, versions }: Subscription, snapshot: Snapshot): Promise<Viewer> {
   const { folders } = participant;
   const { cadence, listingId, owner } = snapshot.subscribed;
-  const present = new Set(await readdir(participant.receivedFolder('')));
   const delivered = snapshot.books.paidOffersOf(owner, listingId);
-  const chunkOf = ({ offerId, period }: PaidPeriod): Chunk => ({
+  const archived = [...snapshot.books.requests.keys()].flatMap((requestId) => archiveOf(participant.home).withData(requestId));
+  const byPeriod = new Map(archived.map((delivery) => [delivery.period, delivery]));
+  const withData = (paid: PaidPeriod) => {
+    if (paid.isArchived) return byPeriod.get(paid.period);
+    return delivered.has(paid.offerId) && hasReceived(participant, paid.offerId) ? paid : undefined;
+  };
+  const chunkOf = ({ offerId, period }: Pick<PaidPeriod, 'offerId' | 'period'>): Chunk => ({
     number: period,
     ...timeOfPeriod(cadence, period),
     stamp: offerId,
@@ -46,7 +54,7 @@ export async function newViewer(participant: ReadingHome, { record, versions }: 
     },
   });
   const chunks = paymentsCovered(snapshot)
-    .filter(({ offerId }) => present.has(offerId) && delivered.has(offerId))
+    .flatMap((paid) => withData(paid) ?? [])
     .map(chunkOf)
     .filter(({ from }) => from <= 1000 * snapshot.nowSeconds)
     .sort((left, right) => left.number - right.number);

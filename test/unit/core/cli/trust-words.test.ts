@@ -14,7 +14,8 @@ function networkOf(names: string, ceremony?: object): Network {
   } as unknown as Network;
 }
 
-const trustOf = (names: string, ceremony?: object) => trustIn({ network: networkOf(names, ceremony), documents: new MemoryDocuments() });
+const trustOf = (names: string, ceremony?: object) =>
+  trustIn({ network: networkOf(names, ceremony), home: import.meta.dirname, documents: new MemoryDocuments() });
 
 test.each([
   ['A', false, 'the operator of this network checks the data and decides'],
@@ -32,7 +33,7 @@ test('describes the proving keys, unless the network has a single authority and 
 });
 
 test.each(['sale-1', 'bought-1'])('prints the judges before the first trade, but not if the document %s exists', async (document) => {
-  const home = { network: networkOf('ABC'), documents: new MemoryDocuments() };
+  const home = { network: networkOf('ABC'), home: import.meta.dirname, documents: new MemoryDocuments() };
   const call = (() => trustIn(home)) as Call;
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   await printBeforeFirstTrade(call);

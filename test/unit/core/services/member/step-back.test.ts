@@ -104,6 +104,7 @@ async function stepBack(stored: MemoryDocuments, crashAt = Infinity) {
     network: { chain: { chainId: 1 }, contracts: { tradeMarket: market }, markets: [{ address: market }] },
     pseudonyms: [{ index: 0, address: me }],
     clock: { nowMs: () => 200_000 },
+    home: folder,
     receivedFolder: (offerId: string) => join(folder, offerId),
   } as unknown as LocalHome;
   await stepBackTrades(home, chain, { number: 5, hash: hex(0), seconds: 200 }, { foundAtMs: 1, blockSeconds: 100, isPrepared: true });

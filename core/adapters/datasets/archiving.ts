@@ -1,0 +1,57 @@
+/** Moves the files of finished deliveries into the home's archive. */
+import { existsSync, rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { type ArchivedDelivery, archiveOf } from '../home/archive.ts';
+import { documentFile, type HomeStore, purchaseDocuments } from '../home/home-store.ts';
+import { writeFailure } from '../system/atomic-file.ts';
+import { folderName } from './home-folders.ts';
+import { plainDescription } from './keyed-folder.ts';
+import { isArchived } from './received-files.ts';
+
+/** An archived table is read into memory as a whole, so a larger one keeps its folder. */
+export const TABLE_BYTES_MAX = 8 << 20;
+/** One commit blocks the process, and needs this much free space. */
+const COMMIT_BYTES = 16 << 20;
+
+export type FinishedDelivery = Omit<ArchivedDelivery, 'hasData'>;
+
+/** The archive must exist. After a crash or a failure, everything is readable, and the call can be repeated. @throws AppError `DISK_*` */
+export async function archiveDeliveries(store: HomeStore, deliveries: readonly FinishedDelivery[]): Promise<void> {
+  const left = deliveries.toReversed();
+  while (left.length > 0) {
+    const batch: FinishedDelivery[] = [];
+    for (let bytes = 0; bytes < COMMIT_BYTES && left.length > 0; ) {
+      const delivery = left.pop() as FinishedDelivery;
+      batch.push(delivery);
+      bytes += tableBytes(join(store.folder, folderName.received(delivery.offerId)));
+    }
+    const documents = batch.flatMap(({ offerId }) => purchaseDocuments(offerId));
+    await store.moveOut(documents, () => move(store.folder, batch, documents.map(documentFile)));
+  }
+}
+
+/** It is synchronous, so a deletion cannot come between reading a file and storing it. */
+function move(home: string, deliveries: readonly FinishedDelivery[], documents: readonly string[]): void {
+  const folders = deliveries.map(({ offerId }) => folderName.received(offerId)).filter((name) => fitsArchive(join(home, name)));
+  const paths = [...folders.flatMap((name) => [`${name}/table`, `${name}/table.json`]), ...documents];
+  const rows = deliveries.map((delivery) => {
+    const folder = join(home, folderName.received(delivery.offerId));
+    return { ...delivery, hasData: existsSync(folder) || isArchived(folder) };
+  });
+  const present = paths.filter((path) => existsSync(join(home, path)));
+  archiveOf(home).add(rows, present);
+  try {
+    for (const path of [...folders, ...documents]) rmSync(join(home, path), { recursive: true, force: true });
+  } catch (cause) {
+    throw writeFailure(home, cause);
+  }
+}
+
+/** A feed sends no original file. A folder of an earlier release must be encrypted first. */
+function fitsArchive(folder: string): boolean {
+  return tableBytes(folder) <= TABLE_BYTES_MAX && !existsSync(join(folder, 'original')) && plainDescription(folder) === undefined;
+}
+
+function tableBytes(folder: string): number {
+  return statSync(join(folder, 'table'), { throwIfNoEntry: false })?.size ?? 0;
+}

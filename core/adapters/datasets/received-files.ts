@@ -1,0 +1,26 @@
+/** Finds received data, which is either in its folder or in the home's archive. */
+import { existsSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { archiveOf } from '../home/archive.ts';
+
+function placeOf(folder: string) {
+  if (basename(dirname(folder)) !== 'received') return undefined;
+  return { archive: archiveOf(dirname(dirname(folder))), prefix: `received/${basename(folder)}/` };
+}
+
+export function isArchived(folder: string): boolean {
+  const place = placeOf(folder);
+  return place !== undefined && place.archive.paths(place.prefix).length > 0;
+}
+
+/** Look in the folder first, because a file can move into the archive at any time. */
+export function archivedFile(folder: string, name: string): Uint8Array | undefined {
+  const place = placeOf(folder);
+  return place?.archive.read(place.prefix + name);
+}
+
+/** Whether the home has the data of a purchase. A folder has a temporary name until its data is complete and checked. */
+export function hasReceived(home: { receivedFolder(offerId: string): string }, offerId: string): boolean {
+  const folder = home.receivedFolder(offerId);
+  return existsSync(folder) || isArchived(folder);
+}

@@ -1,0 +1,84 @@
+/**
+ * Deletes the home's copy of old deliveries, for a subscription with `keepDays` (docs/spec/deliveries.md, "The home's copy").
+ * The record of a purchase stays, so its data is never fetched again.
+ */
+import { setImmediate as breathe } from 'node:timers/promises';
+import { hasReceived } from '../../../adapters/datasets/received-files.ts';
+import { periodsIn } from '../../../adapters/export/growing/delta-note.ts';
+import { archiveOf } from '../../../adapters/home/archive.ts';
+import { deleteSummaries } from '../../../adapters/viewer/summaries.ts';
+import { paymentsCovered } from '../../../sharing/listings/buyer-rules.ts';
+import { periodAt } from '../../../sharing/listings/periods.ts';
+import type { Member } from '../member.ts';
+import { isFinished } from '../trade/bought-ciphertexts.ts';
+import { boughtNamed } from '../trade/buying.ts';
+import { withTableLock } from '../trade/delivery-folder.ts';
+import { removeData } from '../trade/received-deletion.ts';
+import { targetOf } from './destination.ts';
+import type { Snapshot } from './snapshot.ts';
+import type { Subscription } from './subscription.ts';
+
+const DAY_MS = 86_400_000;
+const BATCH = 200;
+
+interface Copy {
+  readonly offerId: string;
+  readonly period: number;
+}
+
+/** `nowMs` must be a time that is not ahead. Subscriptions of one feed share their copies, so each that covers a period must let it go. */
+export async function dropExpired(member: Member, own: Subscription, all: readonly Subscription[], nowMs: number, signal: AbortSignal) {
+  const { participant } = member;
+  if (own.record.keepDays === undefined) return;
+  const { listingId } = own.record.listing;
+  const expired = await expiredCopies(member, own, nowMs);
+  for (let done = 0; done < expired.length; done += BATCH) {
+    signal.throwIfAborted();
+    let copies = expired.slice(done, done + BATCH);
+    for (const subscription of all.filter(({ record }) => record.listing.listingId === listingId))
+      copies = await releasedBy(member, subscription, copies, nowMs, signal);
+    if (copies.length === 0) continue;
+    const periods = copies.map(({ period }) => period);
+    const offerIds = copies.map(({ offerId }) => offerId);
+    await removeData(participant, offerIds);
+    deleteSummaries(participant.folders.periodSummaries('received', listingId), Math.min(...periods), Math.max(...periods));
+    member.changed('subscriptions', 'received');
+    await breathe();
+  }
+}
+
+/** The periods before this one have ended at least `keepDays` ago. */
+function firstKept({ record: { keepDays } }: Subscription, { subscribed }: Snapshot, nowMs: number): number {
+  return keepDays === undefined ? 0 : periodAt(subscribed.cadence, Math.max(0, nowMs - keepDays * DAY_MS));
+}
+
+async function expiredCopies({ participant }: Member, subscription: Subscription, nowMs: number): Promise<Copy[]> {
+  const snapshot = await subscription.snapshot();
+  const { books } = snapshot;
+  const before = firstKept(subscription, snapshot, nowMs);
+  const archived = [...books.requests.keys()].flatMap((requestId) => archiveOf(participant.home).withData(requestId, before));
+  const copies: Copy[] = archived.filter(({ period }) => books.paidFor(period)?.isArchived);
+  for (const { offerId, period } of books.unarchived)
+    if (period < before && hasReceived(participant, offerId) && isFinished(await boughtNamed(participant, offerId)))
+      copies.push({ offerId, period });
+  const covered = new Set(paymentsCovered(snapshot).map(({ period }) => period));
+  return copies.filter(({ period }) => covered.has(period));
+}
+
+/** Returns the copies that a subscription does not need. It looks at the table now, because an earlier comparison may be outdated. */
+async function releasedBy({ participant }: Member, subscription: Subscription, copies: Copy[], nowMs: number, signal: AbortSignal) {
+  const snapshot = await subscription.snapshot();
+  const { record } = subscription;
+  const needed = new Set(paymentsCovered(snapshot).map(({ period }) => period));
+  const before = firstKept(subscription, snapshot, nowMs);
+  // The event of a delivery reads its data.
+  const announced = new Set(periodsIn(record.announced ?? []));
+  const old = copies.map(({ period }) => period).filter((period) => period < before && needed.has(period) && announced.has(period));
+  const target = targetOf(record.listing, record);
+  if (target !== null && old.length > 0) {
+    const { missing, damaged } = await withTableLock(participant, target, (tables) => tables.deliveriesHeld(target, old, { signal }));
+    const isUnchanged = subscription.record.into === record.into && subscription.record.keepDays === record.keepDays;
+    if (damaged.length === 0 && isUnchanged) for (const period of old) if (!missing.includes(period)) needed.delete(period);
+  }
+  return copies.filter(({ period }) => !needed.has(period));
+}
