@@ -366,7 +366,7 @@ export const jsonFields = {
       limits: texts,
       switchOff: object({ ...nodeStatusView.shape.switchOff.shape, reasons: texts }),
     },
-    'An unknown figure is null. `authorityError` says why your own authority does not answer.',
+    'An unknown figure is null. `authorityError` says why your own authority does not answer. `disk.daysUntilFull` is also null if the use of the disk does not grow.',
   ),
   'authorities split': object({ ...changedAuthorities, backups: list({ file, savedAt: time }) }),
   'authorities approve': object(proposal).or(list(proposal)).describe('Prints the list if you give no id. `words` describes the proposal.'),

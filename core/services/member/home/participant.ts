@@ -174,7 +174,8 @@ export class Participant {
     this.#provider = provider;
     this.#rpcUrl = config.rpcUrl;
     this.memory = new ChainMemory(this.documents, world.clock, (account) => this.pseudonyms.some(({ address }) => address === account));
-    this.index = new ChainIndex(provider, { network }, parts.store.folder, world.clock, this.memory);
+    const hasHistory = async (): Promise<boolean> => this.pseudonyms.length > 0 || this.index.isEnrolled(this.keysOf(0).account.address);
+    this.index = new ChainIndex(provider, { network, hasHistory }, parts.store.folder, world.clock, this.memory);
     const sender = checkedSender(this.#sender, this.index, this.memory, () => this.checkNetwork());
     this.outbox = new Outbox(this.documents, sender, {
       isAwaited: awaitedSteps(this.documents),
