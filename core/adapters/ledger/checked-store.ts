@@ -41,6 +41,17 @@ const restPerWork = 9;
 /** Bounds the rest after a batch that waited for a busy or sleeping computer. */
 const restMsMax = 250;
 
+/** One of the store's files. */
+export interface Table {
+  /** Whether it holds both ledger keys and the store's own keys. Only the newest tables and one in each of LevelDB's levels do. */
+  readonly isMixed: boolean;
+  isIntact(): Promise<boolean>;
+}
+
+export interface PlainStore extends LedgerStore {
+  tables(): Table[];
+}
+
 interface Summary {
   /** The sum of all checksums. */
   total: number;
@@ -98,7 +109,9 @@ function hasTotal(view: StoreView, { total }: Summary): boolean {
 }
 
 /** Returns a wrapper that verifies every read, and throws `damaged()` if a check fails. Only an upgrade reads the whole store. */
-export async function checkedStore(plain: LedgerStore, damaged: () => Error, onUpgrade?: (entries: number) => void): Promise<CheckedStore> {
+export async function checkedStore(plain: PlainStore, damaged: () => Error, onUpgrade?: (entries: number) => void): Promise<CheckedStore> {
+  // In a mixed table, a single fault could hide both an index entry and its mirror.
+  for (const table of plain.tables()) if (table.isMixed && !(await table.isIntact())) throw damaged();
   const view = checksumView(plain, damaged);
   let summary = readSummary(view) ?? (await upgrade(plain, damaged, onUpgrade));
   if ((await openingTotalOf(view)) !== summary.openingTotal) throw damaged();
@@ -127,7 +140,7 @@ export async function checkedStore(plain: LedgerStore, damaged: () => Error, onU
       const signal = AbortSignal.any([closing.signal, options.signal ?? closing.signal]);
       if (signal.aborted) return false;
       const frozen = plain.freeze();
-      const check = checkAll(frozen, damaged, { ...options, signal }).finally(() => frozen.close());
+      const check = checkAll(frozen, plain.tables(), damaged, { ...options, signal }).finally(() => frozen.close());
       checks.add(check);
       return check.finally(() => checks.delete(check));
     },
@@ -162,12 +175,27 @@ async function openingTotalOf(view: StoreView): Promise<number> {
   return found.openingTotal;
 }
 
-async function checkAll(frozen: StoreView, damaged: () => Error, { signal, isPaced, onProgress }: CheckOptions): Promise<boolean> {
+async function checkAll(
+  frozen: StoreView,
+  tables: readonly Table[],
+  damaged: () => Error,
+  { signal, isPaced, onProgress }: CheckOptions,
+): Promise<boolean> {
+  let begunMs = performance.now();
+  const rest = async (): Promise<void> => {
+    if (isPaced) await sleep(Math.min(restMsMax, restPerWork * (performance.now() - begunMs)));
+    begunMs = performance.now();
+  };
+  // The files come first, because LevelDB can abort the process when it reads a damaged block.
+  for (const table of tables) {
+    if (signal?.aborted) return false;
+    if (!(await table.isIntact())) throw damaged();
+    await rest();
+  }
   const view = checksumView(frozen, damaged);
   const expected = readSummary(view);
   if (expected === undefined) throw damaged();
   const found = emptySummary();
-  let begunMs = performance.now();
   for await (const { entries } of batches(view, ledgerRange, smallBatch)) {
     if (signal?.aborted) return false;
     for (const { key, value } of entries) {
@@ -176,8 +204,7 @@ async function checkAll(frozen: StoreView, damaged: () => Error, { signal, isPac
       tally(found, key, value);
     }
     onProgress?.(found.entries, expected.entries);
-    if (isPaced) await sleep(Math.min(restMsMax, restPerWork * (performance.now() - begunMs)));
-    begunMs = performance.now();
+    await rest();
   }
   if (found.total !== expected.total || found.entries !== expected.entries) throw damaged();
   return true;

@@ -1,12 +1,15 @@
 /** Implements the ledger's store with LevelDB. Each write is one atomic batch, and resolves only after it is synced to disk. */
 
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { corruptStore } from '../../ledger/head-record.ts';
-import type { CheckedStore, LedgerStore, StoreView } from '../../ledger/ledger-store.ts';
+import type { CheckedStore, StoreView } from '../../ledger/ledger-store.ts';
 import { flushFolder } from '../system/atomic-file.ts';
-import { checkedStore } from './checked-store.ts';
+import { checkedStore, type PlainStore, type Table } from './checked-store.ts';
+import { isTableIntact } from './level-table.ts';
 
 type Snapshot = ReturnType<ClassicLevel['snapshot']>;
 
@@ -27,7 +30,7 @@ export async function openLevelLedgerStore(folder: string, onUpgrade?: (entries:
 }
 
 /** Opens the raw store, without checksums. */
-export async function openLevel(folder: string): Promise<LedgerStore> {
+export async function openLevel(folder: string): Promise<PlainStore> {
   const level = await loadLevel();
   const database = new level.ClassicLevel<Uint8Array, Uint8Array>(folder, {
     keyEncoding: 'view',
@@ -93,8 +96,27 @@ export async function openLevel(folder: string): Promise<LedgerStore> {
       const snapshot = database.snapshot();
       return { ...view(snapshot), close: () => snapshot.close() };
     },
+    tables: () => tablesOf(folder, () => database.getProperty('leveldb.sstables')),
     close: () => database.close(),
   };
+}
+
+/** `list` returns a line for each table in use: ` NUMBER:BYTES['FIRST KEY' @ 1 : 1 .. 'LAST KEY' @ 2 : 1]`. */
+function tablesOf(folder: string, list: () => string): Table[] {
+  return [...list().matchAll(/^ (\d+):\d+\[(.*)/gm)].map(([line, number = '', keys = '']) => ({
+    isMixed: !keys.startsWith("'\\xff") && keys.includes(" .. '\\xff"),
+    isIntact: async () => {
+      try {
+        return await isTableIntact(await readFile(join(folder, `${number.padStart(6, '0')}.ldb`)));
+      } catch (error) {
+        // A compaction may have replaced the table meanwhile.
+        if (!list().includes(line)) return true;
+        const { code } = causeOf(error);
+        if (code === 'ENOENT' || code === 'EIO') return false;
+        throw error;
+      }
+    },
+  }));
 }
 
 /** Some platforms have no binary of LevelDB. Every role but the validator works there. */

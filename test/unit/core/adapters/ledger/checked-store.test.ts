@@ -24,9 +24,7 @@ test.each(['key', 'value'] as const)('detects a single flipped bit in a %s on di
     const at = bytes.indexOf(entry[part].subarray(8, 20));
     bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
     writeFileSync(table, bytes);
-    const reopened = await openLevelLedgerStore(folder);
-    await expect(reopened.check()).rejects.toMatchObject({ code: 'LEDGER_STORE_CORRUPT' });
-    await reopened.close();
+    await expect(openLevelLedgerStore(folder)).rejects.toMatchObject({ code: 'LEDGER_STORE_CORRUPT' });
   }),
 );
 
@@ -49,6 +47,9 @@ test('keeps every value of a store in format version 1, even if the upgrade is i
     const store = await checkedStore({ ...plain, write }, damaged);
     expect(entries.filter(({ key, value }) => toHex(store.get(key) as Uint8Array) !== toHex(value))).toEqual([]);
     await store.close();
+    // The table of these entries has a compressed index.
+    const reopened = await openLevelLedgerStore(folder);
+    expect(await reopened.check().finally(reopened.close)).toBe(true);
   }));
 
 test.each(['missing', 'outdated', 'hidden from get'])('reports damage if an entry is %s', (fault) =>
