@@ -3,7 +3,7 @@
  * The archive has no proving keys, so Ada offered hour 13 while Carl was away. The nodes' keys have a cheap passphrase hash.
  * The tests build on each other.
  */
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { DeltaLog } from '../../core/adapters/export/growing/delta-log.ts';
@@ -32,6 +32,7 @@ let archivedLog: DeltaLog;
 const textOf = (name: string) => readFileSync(homes.at(name), 'utf8');
 const secondsAt = (hour: number) => homes.contents.firstSeconds + hour * 3600;
 const timeAt = (hour: number) => new Date(secondsAt(hour) * 1000).toISOString();
+const ledgersIn = (home: string) => globSync('validators/*/ledger*', { cwd: homes.at(home) });
 const readLog = () => DeltaLog.read(folderStore(homes.at('table')));
 
 async function startNodes(folder: string): Promise<Service> {
@@ -80,6 +81,10 @@ test('both nodes start, and the commands show what they showed', async () => {
     expect(await homes.json(home, ...command), command.join(' ')).toMatchObject(result);
 });
 
+test('each node keeps one of its six ledgers', async () => {
+  for (const home of ['alder', 'birch']) await expect.poll(() => ledgersIn(home), patiently).toHaveLength(1);
+});
+
 test("the members' backups restore the name, the feed and the deliveries", async () => {
   const [ada = '', carl = ''] = await Promise.all(['ada', 'carl'].map(homes.restore));
   expect(await homes.json(ada, 'identity', 'show')).toMatchObject({ names: [{ name: 'Müller Metering Ltd', state: 'confirmed' }] });
@@ -123,6 +128,7 @@ test("the restored node takes Birch's place, and the two companies make a paymen
   // Alder must restart too (docs/operate/companies.md#a-computer-is-lost).
   await stopNodes();
   const restored = await homes.restore('birch');
+  expect(ledgersIn(restored)).toHaveLength(1);
   await alder.start();
   birch = await startTestNode(homes.at(), 'Birch', { home: homes.at(restored), lock });
   expect(birch.address).toBe(address);
