@@ -34,13 +34,14 @@ let members: readonly string[];
 /** If a node is this many blocks behind, it copies the whole ledger instead of fetching each block. */
 const farBehindBlocks = 12;
 
-async function start(home: string): Promise<void> {
+async function start(home: string, sharing: readonly string[] = []): Promise<void> {
   const store = await HomeStore.open(home, lock);
   const keys = await openValidatorKeys(homeDocuments(store), home);
   await store.close();
   const listed = network.genesis.validators.flat()[members.indexOf(home)];
   const validator = await startValidator({
     folder: join(home, 'ledger'),
+    sharedFolders: sharing.map((each) => join(each, 'ledger')),
     genesis: network.genesis,
     verify,
     port: 0,
@@ -155,13 +156,21 @@ test('a returning validator and a new node copy the ledger, reach the same state
   for (const home of running.keys()) await reached(home, 150);
 
   const newcomer = join(folder, 'newcomer');
-  const store = await HomeStore.openOrCreate(newcomer, lock);
-  await makeValidatorKeys(homeDocuments(store), newcomer, systemRandom);
-  await store.close();
+  const sibling = join(folder, 'sibling');
+  const node = [newcomer, sibling];
+  for (const home of node) {
+    const store = await HomeStore.openOrCreate(home, lock);
+    await makeValidatorKeys(homeDocuments(store), home, systemRandom);
+    await store.close();
+  }
   const withholding = withholdBlocks();
   await start(returning);
-  await start(newcomer);
+  for (const home of node) await start(home, node);
   await vi.waitFor(() => expect(new Set(copied)).toEqual(new Set([returning, newcomer])), { timeout: 300_000, interval: 100 });
+  // One copy serves both validators of the new node.
+  await reached(sibling, 150);
+  await stop(sibling);
+  expect(existsSync(join(sibling, 'ledger'))).toBe(false);
   withholding.mockRestore();
 
   // Stop one whole group and one validator in the returning validator's group. A quorum now needs the returning validator.
