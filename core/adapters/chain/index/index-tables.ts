@@ -21,6 +21,7 @@ import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import type { PaidPrices } from '../../../sharing/rates.ts';
 import type { TradePayment } from '../../../sharing/settlement.ts';
 import type { DatasetUse, SaleState } from '../../../sharing/trade/market.ts';
+import { BatchRows } from './batch-rows.ts';
 import { Concerns, concernsSchema } from './concerns.ts';
 import { type BlockMark, positionOf, type StoredEvent } from './final-events.ts';
 import { IndexDamaged, IndexFile } from './index-file.ts';
@@ -117,6 +118,7 @@ const among = 'IN (SELECT value FROM json_each(?))';
 export class IndexTables {
   readonly file: IndexFile;
   readonly #texts: SharedTexts;
+  readonly #batch = new BatchRows();
   readonly #concerns: Concerns;
   /** The subjects of {@link revisionOf}. */
   readonly #revisions = new Map<Hex, number>();
@@ -129,7 +131,7 @@ export class IndexTables {
 
   inTransaction<Result>(work: () => Result): Result {
     try {
-      return this.file.inTransaction(work);
+      return this.file.inTransaction(() => this.#batch.during(work));
     } catch (error) {
       this.#texts.clearCache(); // it has keys that were rolled back
       this.#concerns.clearCounts();
@@ -139,15 +141,18 @@ export class IndexTables {
 
   item<Kind extends keyof Items>(kind: Kind, id = '', scope = ''): Items[Kind] | undefined {
     const sql = 'SELECT body FROM item WHERE kind = ? AND id = ? AND scope = ?';
-    return this.#bodies<Items[Kind]>(sql, kind, this.#texts.find(id), this.#texts.find(scope))[0];
+    const read = () => this.#bodies<Items[Kind]>(sql, kind, this.#texts.find(id), this.#texts.find(scope))[0];
+    return this.#batch.get(`${kind} ${id} ${scope}`, read);
   }
 
   request(requestId: Hex): IndexedRequest | undefined {
-    return this.#bodies<IndexedRequest>('SELECT body FROM request WHERE id = ?', this.#key(requestId))[0];
+    const key = this.#key(requestId);
+    return this.#batch.get(`request ${key}`, () => this.#bodies<IndexedRequest>('SELECT body FROM request WHERE id = ?', key)[0]);
   }
 
   offer(offerId: bigint): IndexedOffer | undefined {
-    return this.#bodies<IndexedOffer>('SELECT body FROM offer WHERE id = ?', this.#key(offerId))[0];
+    const key = this.#key(offerId);
+    return this.#batch.get(`offer ${key}`, () => this.#bodies<IndexedOffer>('SELECT body FROM offer WHERE id = ?', key)[0]);
   }
 
   requests({ openAt, buyers, markets }: RequestFilter, page?: IndexPage): Found<IndexedRequest> {
@@ -160,6 +165,7 @@ export class IndexTables {
   }
 
   offers(filter: OfferFilter, page?: IndexPage): Found<IndexedOffer> {
+    this.#batch.flush();
     return this.#found('offer', this.#offerConditions(filter), page);
   }
 
@@ -309,7 +315,9 @@ export class IndexTables {
   }
 
   putItem<Kind extends keyof Items>(kind: Kind, id: string, item: Items[Kind], scope = ''): void {
-    this.file.rows('INSERT OR REPLACE INTO item VALUES (?, ?, ?, ?)', kind, ...this.#added(id, scope), this.#encoded(item));
+    this.#batch.set(`${kind} ${id} ${scope}`, item, (newest) =>
+      this.file.rows('INSERT OR REPLACE INTO item VALUES (?, ?, ?, ?)', kind, ...this.#added(id, scope), this.#encoded(newest)),
+    );
   }
 
   /** A stored request keeps its position. */
@@ -319,23 +327,30 @@ export class IndexTables {
       ON CONFLICT (id) DO UPDATE SET deadline = excluded.deadline, body = excluded.body`;
     const keys = this.#added(requestId, market, buyer);
     this.file.rows(sql, position, ...keys, deadline, Number(exclusiveUntil !== 0n), this.#encoded(request));
+    this.#batch.set(`request ${keys[0]}`, request);
   }
 
   /** A stored offer keeps its position. */
   putOffer(offer: IndexedOffer, position: number): void {
-    const { offerId, market, requestId, datasetId, owner, buyer, state } = offer;
+    const { offerId, market, requestId, datasetId, owner, buyer } = offer;
     const sql = `INSERT INTO offer VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       ON CONFLICT (id) DO UPDATE SET state = excluded.state, period = excluded.period, body = excluded.body`;
     const keys = this.#added(subjectOf(offerId), market, requestId, datasetId, owner, buyer);
     const period = deliveryIn(offer.words)?.period ?? null;
     if (this.offer(offerId) === undefined)
       this.file.rows('INSERT INTO pair VALUES (?, ?, 1) ON CONFLICT DO UPDATE SET offers = offers + 1', ...this.#added(owner, buyer));
-    this.file.rows(sql, position, ...keys, state, period, this.#encoded(offer));
+    else this.#batch.flush(); // a write that is still waiting would keep the earlier period
+    this.#batch.set(`offer ${keys[0]}`, offer, (newest) =>
+      this.file.rows(sql, position, ...keys, newest.state, period, this.#encoded(newest)),
+    );
   }
 
   /** Stores a new state or deadline. */
   updateOffer(offer: IndexedOffer): void {
-    this.file.rows('UPDATE offer SET state = ?, body = ? WHERE id = ?', offer.state, this.#encoded(offer), this.#key(offer.offerId));
+    const key = this.#key(offer.offerId);
+    this.#batch.set(`offer ${key}`, offer, (newest) =>
+      this.file.rows('UPDATE offer SET state = ?, body = ? WHERE id = ?', newest.state, this.#encoded(newest), key),
+    );
   }
 
   addPayment(payment: IndexedPayment, position: number): void {
@@ -345,9 +360,12 @@ export class IndexTables {
 
     const day = atSeconds - (atSeconds % DAY_SECONDS);
     const sql = 'SELECT body FROM daily WHERE (payer, payee, kind, seconds, wei) = (?, ?, ?, ?, ?)';
-    const [earlier] = this.#bodies<TradePayment>(sql, ...columnsAt(day));
+    const columns = columnsAt(day);
+    const earlier = this.#batch.get(`daily ${columns}`, () => this.#bodies<TradePayment>(sql, ...columns)[0]);
     const daily = { from, to, kind, wei, atSeconds: day, count: (earlier?.count ?? 0) + 1 };
-    this.file.rows('INSERT OR REPLACE INTO daily VALUES (?, ?, ?, ?, ?, ?)', ...columnsAt(day), this.#encoded(daily));
+    this.#batch.set(`daily ${columns}`, daily, (newest) =>
+      this.file.rows('INSERT OR REPLACE INTO daily VALUES (?, ?, ?, ?, ?, ?)', ...columns, this.#encoded(newest)),
+    );
 
     if (kind !== 'price') return;
     const counting = 'INSERT INTO paid VALUES (?, ?, ?, ?, ?, 1) ON CONFLICT DO UPDATE SET count = count + 1';

@@ -106,3 +106,16 @@ it('counts offers by partner and prices by request, also after the chain went ba
   expect(other.tables.pricesByRequest('to', feedOwner)).toMatchObject([{ count: 2, wei: 10n ** 17n }]);
   expect(other.tables.pricesByRequest('from', feedOwner)).toEqual([]);
 });
+
+it('holds the same state after one batch as after single events', () => {
+  const some = events.slice(0, 20);
+  const [whole, single] = [[some], some.map((event) => [event])].map((batches) => {
+    const other = IndexStore.open(null, feedNetwork);
+    for (const batch of batches) other.append(batch, cursor, feedNetwork);
+    const built = other.tables;
+    const uses = built.offers({}).items.map(({ datasetId, market }) => built.item('use', datasetId, market));
+    return [built.offerCounts({}), built.offers({}), uses, built.dailyPayments({}), built.prices('to', feedOwner)];
+  });
+  expect(whole).toEqual(single);
+  expect(whole?.[0]).toEqual({ paid: 4, sold: 1 });
+});
