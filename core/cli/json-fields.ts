@@ -446,7 +446,7 @@ export const jsonFields = {
   'identity renew': object({ pseudonyms: list({ ...pseudonym, expires, revoked: flag, renewed: flag }) }),
   'identity name': object({ ...pick(namingView, 'address', 'name', 'state', 'needed', 'companies'), reason, becomesPublic: texts }),
   'identity withdraw': object({ to: text, coins, block }),
-  'identity restore': object({ restored, missing: list({ kind: text, id: text, what: text, why: text }) }),
+  'identity restore': object({ restored, missing: list({ kind: text, id: text, what: text, why: text }), pending: int }),
   statement: list(
     { coins, ...omit(settledMonthView, 'lines'), trades: int, endedAt: time, ...statementEntry, otherName: textOrNull },
     'Without a month, each entry is a month. With a month, each entry is a trade. `money` is null if there is no rate.',

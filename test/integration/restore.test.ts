@@ -40,6 +40,18 @@ const warm: Requirement = {
   keywords: [],
 };
 
+/** Collects the states of the task that fetches the remaining datasets. */
+function watchingHost() {
+  const states: string[] = [];
+  const lines: string[] = [];
+  const notify: MemberHost['notify'] = (event, value) => {
+    const work = value as MemberEvents['work'];
+    if (event === 'work' && work.kind === 'home.restore') states.push(work.state);
+  };
+  const host: MemberHost = { notify, log: (line) => lines.push(line), translate: english };
+  return { host, states, lines };
+}
+
 describe('restoring a lost home', () => {
   const lock = { key: new Uint8Array(32).fill(5) };
   let net: TradeNetwork;
@@ -223,12 +235,7 @@ describe('restoring a lost home', () => {
     await createFromPhrase('ada-quickly', adasPhrase);
     const config = { home: at('ada-quickly'), lock };
     const { participant, report } = await restoreHome(config, { newest: 0 });
-    const works: MemberEvents['work'][] = [];
-    const host: MemberHost = {
-      notify: (event, value) => void (event === 'work' && works.push(value as MemberEvents['work'])),
-      log: () => undefined,
-      translate: english,
-    };
+    const { host, states } = watchingHost();
     let program = await openProgram(participant, host);
     try {
       expect(report).toMatchObject({ pending: 2, missing: [] });
@@ -244,7 +251,7 @@ describe('restoring a lost home', () => {
       program = await openProgram(reopened, host);
       await reopened.index.catchUp();
       await program.begin();
-      await expect.poll(() => works.filter(({ kind }) => kind === 'home.restore').map(({ state }) => state)).toEqual(['running', 'done']);
+      await expect.poll(() => states).toEqual(['running', 'done']);
       expect(await datasets(reopened)).toHaveLength(3);
       expect(await termsOfDataset(reopened, last)).toBe(termsHash(TERMS));
       expect(await reopened.documents.list('restore-backlog')).toEqual([]);
@@ -271,6 +278,20 @@ describe('restoring a lost home', () => {
     expect(late.report.missing).toContainEqual(
       expect.objectContaining({ what: `The next steps of offer ${left}`, why: 'Its dataset could not be restored.' }),
     );
+  });
+
+  test('names the remaining datasets that no proxy can supply, and stops asking for them', async () => {
+    const { participant } = await restoreHome({ home: at('ada-late'), lock }, { newest: 0 });
+    const { host, states, lines } = watchingHost();
+    const program = await openProgram(participant, host);
+    try {
+      await program.begin();
+      await expect.poll(() => states).toEqual(['running', 'failed']);
+      expect(lines.filter((line) => line.startsWith('not restored: dataset'))).toHaveLength(3);
+      expect(await participant.documents.list('restore-backlog')).toEqual([]);
+    } finally {
+      await program.close();
+    }
   });
 
   /** Runs a command with the home's passphrase on file descriptor 3 and the backup's passphrase on file descriptor 4. */

@@ -1,10 +1,11 @@
 /** Lists and sums the member's paid trades. The parameter `older` takes the payments from an earlier market. */
 
+import type { PriceTotal } from '../../../adapters/chain/index/index-tables.ts';
 import { archiveOf } from '../../../adapters/home/archive.ts';
-import type { Hex } from '../../../base/bytes.ts';
 import { monthOf } from '../../../operations/offer-states.ts';
 import type { PaymentView } from '../../../operations/offers.ts';
 import { pageOf } from '../../../operations/page.ts';
+import type { RoleName } from '../../../operations/shapes.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { delegatesIn } from '../delegates/records.ts';
 import type { Member } from '../member.ts';
@@ -24,30 +25,69 @@ const paymentsIn = (entries: readonly Listed[]) =>
   entries.flatMap((entry) => (entry.view.sale?.state === 'paid' ? paidAt(entry, entry.view.sale.atSeconds) : []));
 
 /** Lists the unarchived payments, newest first. The home's records alone could omit a payment. @throws AppError `CHAIN_UNREACHABLE` */
-async function payments(member: Member, older: readonly PaymentView[], withDelegates = true): Promise<readonly Payment[]> {
+async function payments(member: Member, older: readonly PaymentView[], delegated: readonly Payment[]): Promise<readonly Payment[]> {
   const { ended } = sortedTrades(member, await ownTrades(member.participant));
   const paid = paidAmong.get(ended) ?? paymentsIn(ended);
   paidAmong.set(ended, paid);
-  const delegated = withDelegates ? await delegatedPayments(member) : [];
   if (older.length === 0 && delegated.length === 0) return paid;
   return [...paid, ...delegated, ...older.map(({ offer, atSeconds }) => paidAt(olderListed(offer), atSeconds))].sort(
     (left, right) => right.atSeconds - left.atSeconds,
   );
 }
 
-/** The payments of the member's delegates. Those of one delegate stay in memory until an event concerns it. */
-async function delegatedPayments(member: Member): Promise<Payment[]> {
-  const { index, documents } = member.participant;
-  const paymentsOf = async (address: Hex) =>
-    (await index.offers({ parties: [address], states: ['paid'] })).items.flatMap(({ words: _, ...offer }) => {
-      const trade = { offerId: String(offer.offerId), requestId: offer.requestId, datasetId: offer.datasetId, offer, work: undefined };
-      const sides = (['owner', 'consumer'] as const).filter((side) => (side === 'owner' ? offer.owner : offer.buyer) === address);
-      return sides.map((side) =>
-        paidAt({ view: briefView(member, { ...trade, side }, 0n, false), price: offer.price }, Number(offer.dueAt)),
-      );
-    });
-  const all = (await delegatesIn(documents)).map(({ address }) => index.remembered(address, 'paid', () => paymentsOf(address)));
-  return (await Promise.all(all)).flat();
+const directions = { owner: 'to', consumer: 'from' } as const;
+
+/** Lists each side of each delegate. A delegate has many trades, so the index sums and pages them. */
+async function delegatedSides({ participant }: Member, side: RoleName | undefined) {
+  const sides = side === undefined ? (['owner', 'consumer'] as const) : [side];
+  return (await delegatesIn(participant.documents)).flatMap(({ address }) => sides.map((each) => ({ address, side: each })));
+}
+
+/** Returns the delegates' payments that can be on the asked page or before it. `older` sums their other ones. */
+async function delegatedPayments(member: Member, asked: RequestOf<'offer.payments'>): Promise<{ newest: Payment[]; older: PriceTotal }> {
+  const { offset = 0, limit = Infinity, period } = asked;
+  const within = period ? secondsOf(period) : undefined;
+  const newest: Payment[] = [];
+  const all = { count: 0, wei: 0n };
+  for (const { address, side } of await delegatedSides(member, asked.side)) {
+    const { offers, total } = await member.participant.index.read((tables) => ({
+      offers: tables.newestPaid(directions[side], address, offset + limit, within),
+      total: tables.prices(directions[side], address, within),
+    }));
+    all.count += total.count;
+    all.wei += total.wei;
+    for (const offer of offers) {
+      const trade = {
+        offerId: String(offer.offerId),
+        side,
+        requestId: offer.requestId,
+        datasetId: offer.datasetId,
+        offer,
+        work: undefined,
+      };
+      newest.push(paidAt({ view: briefView(member, trade, 0n, false), price: offer.price }, Number(offer.dueAt)));
+    }
+  }
+  return { newest, older: { count: all.count - newest.length, wei: all.wei - BigInt(sumOf(newest)) } };
+}
+
+async function delegatedMonths(member: Member, side: RoleName): Promise<{ month: string; price: bigint; count: number }[]> {
+  const delegates = await delegatedSides(member, side);
+  if (delegates.length === 0) return [];
+  return member.participant.index.read((tables) => {
+    const months = [];
+    for (const { address } of delegates) {
+      let [newest] = tables.newestPaid(directions[side], address, 1);
+      while (newest !== undefined) {
+        const month = monthOf(Number(newest.dueAt));
+        const within = secondsOf(month);
+        const { count, wei } = tables.prices(directions[side], address, within);
+        months.push({ month, price: wei, count });
+        [newest] = tables.newestPaid(directions[side], address, 1, [0, within[0]]);
+      }
+    }
+    return months;
+  });
 }
 
 export async function listPayments(
@@ -56,37 +96,22 @@ export async function listPayments(
   older: readonly PaymentView[] = [],
 ): Promise<ResponseOf<'offer.payments'>> {
   const { side, period = '', limit } = asked;
-  const read = () => payments(member, older, limit !== 0);
+  const read = async () => {
+    const delegated = await delegatedPayments(member, asked);
+    return { delegated, paid: await payments(member, older, delegated.newest) };
+  };
   // A statement must not come from an old index.
-  const paid = await (limit === undefined ? member.participant.index.reading(read, { orOld: false }) : read());
+  const { paid, delegated } = await (limit === undefined ? member.participant.index.reading(read, { orOld: false }) : read());
   const filter = side === 'owner' ? null : { within: period ? secondsOf(period) : undefined };
   const { entries, rest } = await leadingArchived(member, filter, asked, { isCommand: true });
   const all = [...paid, ...paymentsIn(entries)]
     .filter(({ view, month }) => view.side === (side ?? view.side) && month.startsWith(period))
     .sort((left, right) => right.atSeconds - left.atSeconds);
-  const total = all.length + rest.count;
-  const wei = BigInt(sumOf(all)) + rest.wei;
-  if (limit === 0) return totalWithDelegates(member, asked, { total, wei });
+  const total = all.length + rest.count + delegated.older.count;
+  const wei = BigInt(sumOf(all)) + rest.wei + delegated.older.wei;
   const { items } = pageOf(all, asked);
   const offers = await completeViews(member, items);
   return { items: offers.map((offer, place) => ({ offer, atSeconds: (items[place] as Payment).atSeconds })), total, wei: String(wei) };
-}
-
-/** The home screen asks for this after each sale, so it reads none of the delegates' many trades. */
-async function totalWithDelegates(
-  { participant: { index, documents } }: Member,
-  { side, period }: RequestOf<'offer.payments'>,
-  own: { readonly total: number; readonly wei: bigint },
-): Promise<ResponseOf<'offer.payments'>> {
-  const directions = ({ owner: ['to'], consumer: ['from'], both: ['to', 'from'] } as const)[side ?? 'both'];
-  let { total, wei } = own;
-  for (const { address } of await delegatesIn(documents))
-    for (const direction of directions) {
-      const prices = await index.read((tables) => tables.prices(direction, address, period ? secondsOf(period) : undefined));
-      total += prices.count;
-      wei += prices.wei;
-    }
-  return { items: [], total, wei: String(wei) };
 }
 
 /** Returns the start and the end of a year or month in the local time zone. */
@@ -112,10 +137,13 @@ export async function listEarnings(
   { side, search }: RequestOf<'offer.earnings'>,
   older: readonly PaymentView[] = [],
 ): Promise<ResponseOf<'offer.earnings'>> {
-  const all = (await payments(member, older)).filter(({ view }) => view.side === side);
+  // Only a search needs each payment of the delegates.
+  const delegated = search ? (await delegatedPayments(member, { side })).newest : [];
+  const all = (await payments(member, older, delegated)).filter(({ view }) => view.side === side);
   const { entries } = await leadingArchived(member, search && side === 'consumer' ? {} : null, {}, { isCommand: true });
   const found = search ? new Set((await searched(member, [...all, ...paymentsIn(entries)], search)).map(({ month }) => month)) : undefined;
   const sums = [...all.map(({ month, price }) => ({ month, price, count: 1 })), ...(side === 'consumer' ? archivedMonths(member) : [])];
+  if (!search) sums.push(...(await delegatedMonths(member, side)));
   const months = [...Map.groupBy(sums, ({ month }) => month)]
     .map(([period, paid]) => ({
       period,
