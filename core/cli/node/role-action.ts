@@ -14,7 +14,8 @@ import { runUntilStopped } from './until-stopped.ts';
 
 export async function runRole(role: string): Promise<void> {
   printLog();
-  keepHeapSmall();
+  // A small heap saves a process about 40 MB, but executing blocks then takes up to a third longer. The other roles mostly wait.
+  if (role !== 'validators') keepHeapSmall();
   if (process.send !== undefined) return runForManager(role);
   const launch = launchOf(role, process.stdin.isTTY ? undefined : tryParseJson(await text(process.stdin)));
   await runUntilStopped(() => startRole(launch, ({ event, data }) => printEvent(event, data ?? {})));
