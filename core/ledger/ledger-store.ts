@@ -112,13 +112,7 @@ export const storageNodeKey = (address: Uint8Array, path: Uint8Array): Uint8Arra
 export const accountRange = range('account');
 /** The key ranges that hold the state, in key order. */
 export const stateRanges = [accountRange, range('code'), range('slot')];
-/** The key ranges that hold the trie nodes, which are derived from the state. */
-export const trieRanges = [range('node'), range('storageNode')];
 /** The key ranges whose entries never change, and where neither a hash nor the head shows which entries must exist. */
 export const indexRanges = (['epoch', 'height', 'log', 'topic', 'transaction'] as const).map(range);
 /** The key ranges whose entries change, and which no hash covers. They do not grow with the ledger's age. */
 export const openingRanges = (['head', 'topicMark', 'pending'] as const).map(range);
-/** The key ranges that hold the final blocks and their indexes, in key order. */
-export const historyRanges = (
-  ['topicMark', 'block', 'epoch', 'certificate', 'height', 'log', 'topic', 'receipts', 'transaction'] as const
-).map(range);
