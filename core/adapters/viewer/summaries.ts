@@ -1,9 +1,9 @@
 /**
  * Caches the summaries of chunks and groups, in memory and in encrypted files (docs/spec/viewer.md).
- * A file's key depends on the stamp of its data, so an outdated file counts as missing, like a damaged one.
+ * A summary's key depends on the stamp of its data, so an outdated one counts as missing, like a damaged one.
  */
 import { createHmac } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -11,6 +11,7 @@ import type { KeyedFolder } from '../datasets/keyed-folder.ts';
 import { ifWritable, unlessMissing } from '../system/atomic-file.ts';
 import { openBytes, sealBytes, subkey } from '../system/keyed-file.ts';
 import type { TreeNode } from './tree.ts';
+import { NAME_BYTES, readEntries, writeEntries } from './summary-file.ts';
 
 /** Raise it when the content of a summary changes. */
 const FORMAT = 2;
@@ -33,6 +34,8 @@ export class Summaries {
   readonly #folder: KeyedFolder;
   readonly #usesMemory: boolean;
   readonly #deletions = deletions;
+  /** A query asks for all its series of one node in a row. */
+  #lastRead: { readonly file: string; readonly entries: Map<string, Uint8Array> } | undefined;
 
   constructor(folder: KeyedFolder, usesMemory: boolean) {
     this.#folder = folder;
@@ -42,7 +45,7 @@ export class Summaries {
   get(node: TreeNode, topic: string): Float64Array | undefined {
     const path = this.#pathOf(node, topic);
     const known = memory.get(path);
-    const summary = known?.stamp === node.stamp ? known.summary : this.#read(path, node, topic);
+    const summary = known?.stamp === node.stamp ? known.summary : this.#read(node, topic);
     if (summary !== undefined) this.#remember(path, node, summary);
     return summary;
   }
@@ -54,19 +57,22 @@ export class Summaries {
     const write = async () => {
       // This fails if the data's folder has just been deleted.
       if (!existsSync(this.#folder.path)) mkdirSync(this.#folder.path, { mode: 0o700 });
-      writeFileSync(path, sealBytes(this.#keyOf(node, topic), zstdCompressSync(summary)), { mode: 0o600 });
+      const file = this.#fileOf(node);
+      const sealed = sealBytes(this.#keyOf(node, topic), zstdCompressSync(summary));
+      this.#lastRead = undefined;
+      writeEntries(file, readEntries(file).set(this.#nameOf(topic), sealed));
+      // Earlier releases have a file for each summary.
+      rmSync(path, { force: true });
     };
     await ifWritable(write).catch(unlessMissing);
   }
 
-  #read(path: string, node: TreeNode, topic: string): Float64Array | undefined {
-    try {
-      const sealed = readFileSync(path);
-      const plain = openBytes(this.#keyOf(node, topic), sealed);
-      return plain && new Float64Array(new Uint8Array(zstdDecompressSync(plain)).buffer);
-    } catch (error) {
-      return unlessMissing(error as NodeJS.ErrnoException);
-    }
+  #read(node: TreeNode, topic: string): Float64Array | undefined {
+    const file = this.#fileOf(node);
+    if (this.#lastRead?.file !== file) this.#lastRead = { file, entries: readEntries(file) };
+    const sealed = this.#lastRead.entries.get(this.#nameOf(topic));
+    const plain = sealed && openBytes(this.#keyOf(node, topic), sealed);
+    return plain && new Float64Array(new Uint8Array(zstdDecompressSync(plain)).buffer);
   }
 
   #remember(path: string, { stamp }: TreeNode, summary: Float64Array): void {
@@ -78,8 +84,15 @@ export class Summaries {
   }
 
   #pathOf(node: TreeNode, topic: string): string {
-    const name = createHmac('sha256', this.#folder.key).update(`summary name:${topic}`).digest('hex').slice(0, 16);
-    return join(this.#folder.path, `${node.number}_${'children' in node ? node.endNumber : node.number}_${name}`);
+    return `${this.#fileOf(node)}_${this.#nameOf(topic)}`;
+  }
+
+  #fileOf(node: TreeNode): string {
+    return join(this.#folder.path, `${node.number}_${'children' in node ? node.endNumber : node.number}`);
+  }
+
+  #nameOf(topic: string): string {
+    return createHmac('sha256', this.#folder.key).update(`summary name:${topic}`).digest().toString('hex', 0, NAME_BYTES);
   }
 
   #keyOf({ number, stamp }: TreeNode, topic: string): Hex {
