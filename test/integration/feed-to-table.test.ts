@@ -4,12 +4,6 @@ import { join } from 'node:path';
 import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { commitPath } from '../../core/adapters/export/growing/delta-log.ts';
-import { type Service, serve } from '../kit/command-line.ts';
-import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
-import { freePortsInARow } from '../kit/story-network.ts';
-import { startTradeNetwork, type TradeNetwork } from '../kit/trade-network.ts';
-import { draft, type Member, memberAt } from '../kit/typing-member.ts';
-import { startWebhookServer } from '../kit/webhook-server.ts';
 import { english } from '../../core/base/sentence.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
 import { openParticipant } from '../../core/services/member/home/participant-home.ts';
@@ -18,6 +12,12 @@ import { archiveFinished } from '../../core/services/member/subscriptions/archiv
 import { dropExpired } from '../../core/services/member/subscriptions/retention.ts';
 import { type OpenSubscriptions, openSubscriptions } from '../../core/services/member/subscriptions/subscriptions.ts';
 import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
+import { type Service, serve } from '../kit/command-line.ts';
+import { type InfluxSource, sendLines } from '../kit/line-protocol.ts';
+import { freePortsInARow } from '../kit/story-network.ts';
+import { startTradeNetwork, type TradeNetwork } from '../kit/trade-network.ts';
+import { draft, type Member, memberAt } from '../kit/typing-member.ts';
+import { startWebhookServer } from '../kit/webhook-server.ts';
 
 const HOUR_MS = 3_600_000;
 const firstHour = Math.floor(Date.now() / HOUR_MS) - 10;
@@ -270,7 +270,8 @@ test('--keep-days drops only old periods that are in the table, and never fetche
   const table = join(net.folder, 'mill');
   const change = (...options: string[]) => buyer.types('subscription', 'change', subscriptionId, ...options);
   const rowsInHome = async () => (await buyer.types('view', 'subscription', subscriptionId, '--series', 'kw')).series[0].count;
-  const drop = () => inHome(({ member }, { all, find }) => dropExpired(member, find(subscriptionId), all, startOf(26).getTime(), member.closing));
+  const drop = () =>
+    inHome(({ member }, { all, find }) => dropExpired(member, find(subscriptionId), all, startOf(26).getTime(), member.closing));
   expect(await change('--keep-days', '1')).toMatchObject({ keepDays: 1 });
   rmSync(table, { recursive: true });
   await drop();
@@ -286,4 +287,11 @@ test('--keep-days drops only old periods that are in the table, and never fetche
   expect(await buyer.types('view', 'purchase', periods[0].offerId, '--rows', '1')).toMatchObject({ totalRows: 60 });
   await buyer.types('purchase', 'delete', periods[0].offerId);
   expect(await buyer.types('purchase', 'received')).toHaveLength(3);
+});
+
+test('a home that has lost its archive neither opens nor replaces its backup', async () => {
+  rmSync(join(buyer.home, 'archive.sqlite'));
+  await expect(openParticipant({ home: buyer.home, lock: net.lock })).rejects.toMatchObject({ code: 'HOME_UNREADABLE' });
+  const saving = saveBackup(await openForBackup(buyer.home, net.lock), join(net.folder, 'buyer.backup'), net.lock.passphrase);
+  await expect(saving).rejects.toMatchObject({ code: 'HOME_UNREADABLE' });
 });

@@ -78,6 +78,11 @@ export class Archive {
     return this.#database !== undefined || existsSync(this.path);
   }
 
+  /** For a home that is known to have an archive. @throws AppError `HOME_UNREADABLE` */
+  requireFile(): void {
+    if (!this.exists) throw archiveUnreadable(this.path, 'ENOENT');
+  }
+
   /** Creates the file, unless it exists. @throws AppError `DISK_*` */
   async create(): Promise<void> {
     if (this.exists) return;
@@ -279,7 +284,7 @@ function whereOf({ offerIds, requestId, person, onlyWithData, within }: Delivery
   return { where: given.map(([sql]) => sql).join(' AND '), values: given.map(([, value]) => value as SQLInputValue) };
 }
 
-export function archiveUnreadable(path: string, reason: string): AppError {
+function archiveUnreadable(path: string, reason: string): AppError {
   return new AppError(
     'HOME_UNREADABLE',
     {

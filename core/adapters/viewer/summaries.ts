@@ -10,8 +10,8 @@ import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { KeyedFolder } from '../datasets/keyed-folder.ts';
 import { ifWritable, unlessMissing } from '../system/atomic-file.ts';
 import { openBytes, sealBytes, subkey } from '../system/keyed-file.ts';
-import type { TreeNode } from './tree.ts';
 import { NAME_BYTES, readEntries, writeEntries } from './summary-file.ts';
+import type { TreeNode } from './tree.ts';
 
 /** Raise it when the content of a summary changes. */
 const FORMAT = 2;

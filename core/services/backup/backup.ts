@@ -374,7 +374,9 @@ function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
   const document = documentAt(path);
   if (document !== null) return [join(document.home, documentFile(document.name))];
   if (manifest.version !== 3 || !path.startsWith('ledger/')) return [path];
-  const ran = Object.keys(manifest.homes).filter((home) => isValidatorHome(home) && manifest.files.findLast((file) => file.path === `${home}/genesis.json`));
+  const ran = Object.keys(manifest.homes).filter(
+    (home) => isValidatorHome(home) && manifest.files.findLast((file) => file.path === `${home}/genesis.json`),
+  );
   const first = ran.find((home) => home.startsWith('validators/'));
   return ran.filter((home) => home === first || !home.startsWith('validators/')).map((home) => join(home, path));
 }

@@ -8,6 +8,7 @@ import { readdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate as breathe, setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
+import { archiveOf } from '../../adapters/home/archive.ts';
 import { systemSealing } from '../../adapters/home/argon2id.ts';
 import type { BackupInput, BackupOwner } from '../../adapters/home/backup-file.ts';
 import { delegateBackup, type HomeKind, isNetworkHome, isValidatorHome } from '../../adapters/home/backup-manifest.ts';
@@ -67,6 +68,7 @@ const serviceShape = z.looseObject({
   artifactsFolder: z.string().optional(),
   card: z.unknown().optional(),
 });
+const withArchive = z.object({ hasArchive: z.literal(true) });
 /** The interval at which the backup checks whether a finished import has renamed the dataset's folder. */
 const settleMs = 100;
 const settleAttempts = 50;
@@ -90,7 +92,8 @@ async function contentOfHome(home: OpenHome, staging: Staging): Promise<Content>
     const inputs: BackupInput[] = [];
     for (const [name, sealed] of documents) {
       // Check that each document can be decrypted. Otherwise the backup of a damaged home could overwrite a good backup.
-      await openDocument(systemSealing, name, { key }, sealed);
+      const content = await openDocument(systemSealing, name, { key }, sealed);
+      if (name === 'identity' && withArchive.safeParse(content).success) archiveOf(home.folder).requireFile();
       inputs.push({
         path: `documents/${name}`,
         size: sealed.length,

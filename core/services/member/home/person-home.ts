@@ -5,7 +5,7 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { archiveOf, archiveUnreadable } from '../../../adapters/home/archive.ts';
+import { archiveOf } from '../../../adapters/home/archive.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { textFile } from '../../../adapters/system/text-file.ts';
@@ -70,8 +70,7 @@ export async function readHome(
       consequence: 'Nothing was changed.',
       remedy: 'Choose the home of a person, or join again in an empty folder.',
     });
-  const archive = archiveOf(store.folder);
-  if (identity.hasArchive && !archive.exists) throw archiveUnreadable(archive.path, 'ENOENT');
+  if (identity.hasArchive) archiveOf(store.folder).requireFile();
   const text = await textFile(join(store.folder, networkFileName), say`the network file in this home`);
   const { network, signer } = readNetworkFile(text);
   if (signer !== identity.networkSigner && !(await documents.load(pinsDocument, pinsSchema))?.hashes.includes(networkFileHash(text)))

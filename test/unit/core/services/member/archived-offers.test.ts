@@ -41,7 +41,8 @@ test.each([
 test('the books charge an archived offer once, and a second offer for its period too', () => {
   const books = new FeedBooks();
   const request = { ...facts, version: 1 } as unknown as FeedRequest;
-  const pay = (offerId: string, period: number) => books.noteOffer({ ...facts, offerId, state: 'paid', delivery: { period } } as unknown as FeedOffer);
+  const pay = (offerId: string, period: number) =>
+    books.noteOffer({ ...facts, offerId, state: 'paid', delivery: { period } } as unknown as FeedOffer);
   books.noteRequest(request);
   books.noteArchived(request, [[2, 2]], String);
   pay('2', 2);
