@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { concatBytes, equalBytes } from '../../base/bytes.ts';
 import { Decoder, Encoder } from '../../base/codec.ts';
+import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { corruptStore } from '../../ledger/head-record.ts';
 import {
@@ -264,6 +265,6 @@ export async function inBatches(store: StoreView, take: (entries: StoreWrite[]) 
     head ??= entries.find(({ key }) => equalBytes(key, headKey));
     await take(entries.filter((entry) => entry !== head));
   }
-  if (!hasTotal(store, found)) throw corruptStore('Entries of the ledger are missing or outdated.');
+  if (!hasTotal(store, found)) throw corruptStore(say`Entries of the ledger are missing or outdated.`);
   if (head !== undefined) await take([head]);
 }
