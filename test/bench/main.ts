@@ -42,7 +42,7 @@ const benches: Readonly<Record<string, Bench>> = {
   feeds: { title: 'Sources, feeds and subscriptions, compared with InfluxDB', arguments: [] },
   sources: { title: 'MQTT and OPC UA sources, compared with mosquitto_sub', arguments: [] },
   names: { title: 'A catalogue of 1,000 listings, with and without names', arguments: [] },
-  growth: { title: 'Screens and commands as a network grows tenfold', arguments: [] },
+  age: { title: 'Starting, joining, restoring and backing up after many sales', arguments: [] },
   app: { title: 'The app, compared with an empty Electron app', arguments: [], window: true },
   'app-data-file': {
     title: 'Window responsiveness: importing 1 GB and scrolling a million rows',
@@ -60,7 +60,9 @@ const firstOption = asked.findIndex((word) => word.startsWith('--'));
 /** The options are passed on to the benchmarks. */
 const options = firstOption === -1 ? [] : asked.splice(firstOption);
 /** `--folder` changes no figure, and names a place on this machine. */
-const shownOptions = options.filter((word, at) => !word.startsWith('--folder') && options[at - 1] !== '--folder');
+const shownOptions = options
+  .filter((word, at) => !word.startsWith('--folder') && options[at - 1] !== '--folder')
+  .map((word, at, all) => (all[at - 1] === '--against' ? 'CHECKOUT' : word));
 const namesOf = (word: string) => Object.keys(benches).filter((name) => name === word || benches[name]?.file === word);
 const unknown = asked.find((word) => namesOf(word).length === 0);
 if (unknown !== undefined) {

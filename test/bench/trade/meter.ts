@@ -58,7 +58,7 @@ function nameOf(id: string): string {
   return /main\.[jt]s$/.test(script) ? (/^[a-z]+( [a-z]+)?/.exec(words.join(' '))?.[0] ?? '') : (script.split('/').at(-1) ?? '');
 }
 
-function procFile(path: string): string {
+export function procFile(path: string): string {
   return unlessEnded(() => readFileSync(`/proc/${path}`, 'utf8')) ?? '';
 }
 

@@ -1,0 +1,43 @@
+/** Adds generated sales to a copy of the seed. */
+import { globSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { openChain } from './chain.ts';
+import { copyFolder } from './folders.ts';
+import { openMemberHome, openStorageHome } from './homes.ts';
+import { periodBefore, templatesOf } from './periods.ts';
+import { lock } from './programs.ts';
+import { buyers } from './seed.ts';
+
+const PERIODS_AT_ONCE = 200;
+
+/** `checkout` has made the seed. The sales are rounded up to whole periods. */
+export async function generate(checkout: string, folder: string, sales: number): Promise<void> {
+  // This checkout might migrate a home that it opens, so it opens copies.
+  const copies = join(folder, 'templates');
+  const open = (name: string) => {
+    copyFolder(join(folder, name), join(copies, name));
+    return openParticipant({ home: join(copies, name), lock });
+  };
+  const members = await Promise.all([open('owner'), ...buyers.map(open)]);
+  const [owner] = members;
+  const accounts = new Map<Hex, Uint8Array>(members.map(({ keysOf }) => [keysOf(0).account.address, keysOf(0).account.privateKey]));
+  const chain = await openChain(checkout, folder, accounts);
+  const templates = await templatesOf(owner, chain.offers);
+  const storage = globSync('*/proxy-*/proxy.sqlite', { cwd: folder }).map((file) => openStorageHome(join(folder, dirname(file))));
+  const fillers = [chain, ...storage, await openMemberHome(join(folder, 'owner')), await openMemberHome(join(folder, 'buyer'))];
+
+  const count = Math.ceil(sales / buyers.length);
+  const hours = Math.ceil(count / templates.length);
+  const waiting = Array.from({ length: hours }, (_, hour) => templates.map((template) => ({ template, before: hours - hour })))
+    .flat()
+    .slice(-count);
+  while (waiting.length > 0) {
+    const periods = waiting.splice(0, PERIODS_AT_ONCE).map(({ template, before }) => periodBefore(owner, template, before));
+    for (const filler of fillers) await filler.add(periods);
+    console.error(`Generated ${count - waiting.length} of ${count} periods.`);
+  }
+  for (const opened of [...fillers, ...members]) await opened.close();
+  rmSync(copies, { recursive: true });
+}

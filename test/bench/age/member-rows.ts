@@ -1,0 +1,108 @@
+/** What age costs owners and buyers. */
+import assert from 'node:assert/strict';
+import { monthOf } from '../../../core/operations/offer-states.ts';
+import { reachRunning } from '../../../core/services/member/running/client.ts';
+import { makeOpeningCheap } from '../../kit/cheap-passphrase.ts';
+import { weigh } from './folders.ts';
+import { lock, type Program } from './programs.ts';
+import { backUp, paidSales, type Scene, settleMember, startMember, timed } from './scene.ts';
+import { type Query, screensIn } from './screens.ts';
+import { buyers, seedIn } from './seed.ts';
+
+type Role = 'owner' | 'buyer';
+
+const SAMPLES = 5;
+const CROWD = 20;
+const constant = { times: 1.5 };
+const lists = {
+  owner: ['status', 'statement', 'request open', 'offer list', 'dataset list', 'catalogue list', 'feed list'],
+  buyer: ['status', 'statement', 'request list', 'purchase list', 'subscription list'],
+};
+
+export async function home(scene: Scene, role: Role): Promise<void> {
+  const { programs, note, sales } = scene;
+  note(`The ${role}'s first start, with any migration`, await settleMember(programs, role), 's');
+  const { files, bytes } = weigh(programs.at(role));
+  note(`The ${role}'s home`, files, 'files', role === 'buyer' ? { perSale: 0.1 } : undefined);
+  note(`The ${role}'s home`, bytes / 1e6, 'MB');
+  const member = await start(scene, role, `Starting the ${role}`);
+  await showScreens(scene, role, member);
+  assert.equal(await paidSales(programs, role), role === 'owner' ? sales : sales / buyers.length);
+  await member.crash();
+  await (await start(scene, role, `Starting the ${role} after a crash`)).stop();
+}
+
+async function start({ programs, note }: Scene, role: Role, what: string): Promise<Program> {
+  const member = await startMember(programs, role);
+  await member.rests();
+  const { seconds, megabytes } = member.usage();
+  note(what, seconds, 's', constant);
+  note(what, megabytes, 'MB of memory', constant);
+  return member;
+}
+
+async function showScreens({ programs, note }: Scene, role: Role, member: Program): Promise<void> {
+  const running = await reachRunning(programs.at(role), lock, console.error);
+  assert(running !== null);
+  const screens = screensIn(monthOf(seedIn(programs.folder).madeAtMs / 1000));
+  try {
+    for (const [screen, queries] of Object.entries<readonly Query[]>(screens[role])) {
+      const show = () => Promise.all(queries.map(([name, request]) => running.call(name, request)));
+      await show();
+      const before = member.usage().seconds;
+      for (let sample = 0; sample < SAMPLES; sample++) await show();
+      note(`The ${role}'s screen ${screen}`, (1000 * (member.usage().seconds - before)) / SAMPLES, 'ms');
+    }
+  } finally {
+    await running.close();
+  }
+}
+
+export async function commands({ programs, note }: Scene): Promise<void> {
+  for (const [role, lines] of Object.entries(lists)) {
+    // This brings the index up to date.
+    await paidSales(programs, role);
+    for (const line of lines) {
+      const { seconds, calls } = await programs.start(role, line.split(' ')).cost();
+      note(`The ${role}'s \`${line}\``, seconds, 's');
+      note(`The ${role}'s \`${line}\``, calls, 'calls', constant);
+    }
+  }
+}
+
+export async function backups(scene: Scene): Promise<void> {
+  for (const role of ['owner', 'buyer']) await backUp(scene, role, `The ${role}'s backup`);
+}
+
+async function join({ programs }: Scene, name: string): Promise<void> {
+  await programs.run(name, 'join', '--network', programs.at('Alder/network.json'), '--name', name);
+  await makeOpeningCheap(programs.at(name), lock.passphrase);
+}
+
+export async function newMember(scene: Scene): Promise<void> {
+  const { programs, note } = scene;
+  await timed(scene, "A new member's application", () => join(scene, 'new'));
+  const what = "A new member's first index";
+  const { seconds, bytes } = await timed(scene, what, () => programs.start('new', ['request', 'open']).cost());
+  note(what, seconds, 's', { perSale: 0.0009 });
+  note(what, bytes / 1e6, 'MB fetched');
+  note(what, weigh(programs.at('new')).bytes / 1e6, 'MB', { perSale: 0.0011 });
+}
+
+/** The members share one IP address, and therefore one budget at the nodes. */
+export async function crowd(scene: Scene): Promise<void> {
+  const names = Array.from({ length: CROWD }, (_, number) => `crowd-${number}`);
+  for (const name of names) await join(scene, name);
+  await timed(scene, `${CROWD} new members at once`, () => Promise.all(names.map((name) => scene.programs.run(name, 'request', 'open'))));
+}
+
+export async function restore(scene: Scene): Promise<void> {
+  const { programs, note, sales } = scene;
+  const words = ['join', '--network', programs.at('Alder/network.json'), '--restore', '--phrase-fd', '0'];
+  await programs.start('restored', words, `${seedIn(programs.folder).ownerPhrase}\n`).output();
+  const what = 'Restoring the owner from the phrase';
+  const command = programs.start('restored', ['identity', 'restore', '--json']);
+  note(what, (await timed(scene, what, command.cost)).seconds, 's');
+  assert.deepEqual(JSON.parse(await command.output()).missing.slice(0, 3), []);
+  assert.equal(await paidSales(programs, 'restored'), sales);
+}

@@ -1,0 +1,34 @@
+export interface Cost {
+  readonly seconds: number;
+  /** The JSON-RPC calls that the process has sent. A batch counts as all its calls. */
+  readonly calls: number;
+  /** The size of the answers to these calls. */
+  readonly bytes: number;
+}
+
+/** Writes the cost of this process to `folder` when it exits. A program preloads this function's text, so it uses no import. */
+export function meter(folder: string): void {
+  const counted = { calls: 0, bytes: 0 };
+  process.getBuiltinModule('node:diagnostics_channel').subscribe('http.client.request.created', (message) => {
+    const { request } = message as { readonly request: import('node:http').ClientRequest };
+    let calls = 0;
+    for (const method of ['write', 'end'] as const) {
+      const send = request[method].bind(request) as (...values: unknown[]) => never;
+      request[method] = (...values: unknown[]) => {
+        const [body] = values;
+        if (typeof body === 'string' || body instanceof Uint8Array)
+          calls += Buffer.from(body).toString('latin1').split('"jsonrpc"').length - 1;
+        return send(...values);
+      };
+    }
+    request.once('response', ({ headers }) => {
+      counted.calls += calls;
+      if (calls > 0) counted.bytes += Number(headers['content-length'] ?? 0);
+    });
+  });
+  process.on('exit', () => {
+    const { user, system } = process.cpuUsage();
+    const cost: Cost = { seconds: (user + system) / 1e6, ...counted };
+    process.getBuiltinModule('node:fs').writeFileSync(`${folder}/${process.pid}`, JSON.stringify(cost));
+  });
+}

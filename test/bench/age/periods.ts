@@ -1,0 +1,108 @@
+/** Derives past periods from each feed's real one. Each has its own id, root, header and ciphertext, and the template's readings. */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
+import { payloadOf } from '../../../core/adapters/datasets/table-folder.ts';
+import { loadKeccak256 } from '../../../core/adapters/ledger/wasm-keccak.ts';
+import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
+import { nodeAead } from '../../../core/adapters/system/node-aead.ts';
+import { concatBytes, type Hex, toBigEndian, toHex, utf8 } from '../../../core/base/bytes.ts';
+import { encodeSourceContext, type SourceContext } from '../../../core/crypto/context.ts';
+import { ciphertextLength, encodeFileHeader, FileSealer, fileHeaderBytes, fileLabelOf } from '../../../core/crypto/file-stream.ts';
+import { encapsulate } from '../../../core/crypto/identity-encryption.ts';
+import { encodeHeader } from '../../../core/crypto/scheme-encodings.ts';
+import { headerHash } from '../../../core/crypto/scheme-hashes.ts';
+import type { Commitment } from '../../../core/dataset/table/commitment.ts';
+import { TAG_ROOT } from '../../../core/dataset/table/constants.ts';
+import { tradeOfferId } from '../../../core/proofs/conditions/identifiers.ts';
+import { datasetIdOf } from '../../../core/proofs/identifiers.ts';
+import { periodSalt } from '../../../core/services/member/feeds/salts.ts';
+import type { Participant } from '../../../core/services/member/home/participant.ts';
+import { periodDocument } from '../../../core/services/member/home/period-names.ts';
+import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../core/sharing/dataset-record.ts';
+import { contextOfDataset, datasetIdentity } from '../../../core/sharing/dataset-workflow.ts';
+import { type Delivery, deliveryIn } from '../../../core/sharing/listings/delivery.ts';
+import { Rewrite } from './rewrite.ts';
+
+export interface RealOffer {
+  readonly offerId: bigint;
+  readonly requestId: Hex;
+  readonly datasetId: Hex;
+  readonly answer: bigint;
+  readonly words: string;
+}
+
+export interface Template {
+  readonly dataset: ReadyDataset;
+  readonly offers: readonly RealOffer[];
+  readonly delivery: Delivery;
+  readonly commitment: Commitment;
+  readonly payload: Uint8Array;
+}
+
+export interface Period {
+  readonly template: Template;
+  /** Turns what the template has left anywhere into what this period leaves. */
+  readonly rewrite: Rewrite;
+  readonly ciphertext: Uint8Array;
+}
+
+const poseidon = await loadPoseidon();
+const keccak256 = await loadKeccak256();
+
+export async function templatesOf(owner: Participant, all: readonly RealOffer[]): Promise<Template[]> {
+  const tables = await owner.tables;
+  const templates: Template[] = [];
+  for (const [datasetId, offers] of Map.groupBy(all, (offer) => offer.datasetId)) {
+    const dataset = await owner.documents.load(datasetDocument(datasetId), datasetWorkSchema);
+    const delivery = deliveryIn(offers[0]?.words ?? '');
+    assert(dataset?.state === 'ready' && delivery !== null, 'each real sale must be a delivery');
+    const payload = await buffer((await payloadOf(tables.ownFiles(datasetId), dataset.seed)).source());
+    templates.push({ dataset, offers, delivery, payload, commitment: await tables.commitment(dataset) });
+  }
+  return templates;
+}
+
+/** Returns the period that lies `count` periods before the template's. */
+export function periodBefore({ engine, parameters, network, random }: Participant, template: Template, count: number): Period {
+  const { dataset, delivery, commitment } = template;
+  const period = delivery.period - count;
+  const salt = periodSalt(delivery.listing, period, random);
+  const datasetId = datasetIdOf(dataset.owner, salt);
+  const root = poseidon.hash([TAG_ROOT, commitment.columnsRoot, commitment.original, BigInt(datasetId)]);
+  const ownerIdentity = datasetIdentity(network, { ...dataset, datasetId });
+  const context = { ...contextOfDataset(dataset), datasetId, ownerIdentity, datasetRoot: toHex(toBigEndian(root, 32)) };
+  const { header, key } = encapsulate(engine, parameters, context, random);
+  const ciphertext = encrypt(template.payload, key, context);
+
+  const rewrite = new Rewrite();
+  rewrite.addBytes(dataset.context, encodeSourceContext(context));
+  rewrite.addBytes(dataset.header, encodeHeader(engine, header));
+  rewrite.addBytes(dataset.headerHash, headerHash(engine, context, header));
+  rewrite.addBytes(dataset.ciphertextHash, createHash('sha256').update(ciphertext).digest());
+  rewrite.addNumber(BigInt(dataset.salt), BigInt(salt));
+  rewrite.addNumber(BigInt(dataset.datasetId), BigInt(datasetId));
+  rewrite.addNumber(commitment.root, root);
+  rewrite.addText(
+    periodDocument(delivery.listing, delivery.period, dataset.datasetId),
+    periodDocument(delivery.listing, period, datasetId),
+  );
+  rewrite.addText(`"period":${delivery.period}`, `"period":${period}`);
+  const earlierMs = count * (delivery.to - delivery.from);
+  for (const end of ['from', 'to'] as const) rewrite.addText(`"${end}":${delivery[end]}`, `"${end}":${delivery[end] - earlierMs}`);
+  for (const { offerId, requestId, answer, words } of template.offers) {
+    const described = (text: string) => keccak256(concatBytes(toBigEndian(answer, 32), utf8(text)));
+    rewrite.addBytes(toHex(described(words)), described(rewrite.text(words)));
+    rewrite.addNumber(offerId, tradeOfferId(requestId, datasetId));
+  }
+  return { template, rewrite, ciphertext };
+}
+
+/** The payload must fit into one chunk. */
+function encrypt(payload: Uint8Array, key: Uint8Array, context: SourceContext): Uint8Array {
+  const label = fileLabelOf(context);
+  const file = new Uint8Array(ciphertextLength(payload.length, label.chunkBytes));
+  file.set(encodeFileHeader(label));
+  new FileSealer(nodeAead, key, label.context, label).seal(file.subarray(fileHeaderBytes), payload, true);
+  return file;
+}
