@@ -8,7 +8,7 @@
  *   --folder build/age     keeps the networks for later runs; `work` in it has the last programs' logs
  *
  * The older checkout, or otherwise release 0.2.0, makes the networks. So the first start of each program shows its migration.
- * A missed goal is only printed. A row that fails with this checkout's programs ends the run with 1.
+ * It exits with 1 if a row fails with this checkout's programs, or if a command's calls grow. Other missed goals are only printed.
  */
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -89,6 +89,7 @@ async function measureNetworks(): Promise<void> {
     if (values.against !== undefined) await measure(maker, network, size, before);
     if (!(await measure(projectRoot, network, size, now))) process.exitCode = 1;
   }
+  if (now.missesCalls) process.exitCode = 1;
   report('Generated sales', sizes.join(' / '));
   for (const what of new Set([...now.names, ...before.names]))
     report(what, now.describe(what) + (values.against === undefined ? '' : `. The older checkout: ${before.describe(what)}`));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { DatabaseSync, type SQLOutputValue } from 'node:sqlite';
+import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 import { z } from 'zod';
 import { fileIn } from '../../../core/adapters/datasets/keyed-folder.ts';
 import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
@@ -91,7 +91,7 @@ export function openStorageHome(home: string): Filler {
   });
 }
 
-function rewritten({ rewrite }: Period, cell: SQLOutputValue): SQLOutputValue {
+function rewritten({ rewrite }: Period, cell: SQLInputValue): SQLInputValue {
   if (typeof cell === 'string') return rewrite.text(cell);
   return cell instanceof Uint8Array ? rewrite.bytes(cell) : cell;
 }

@@ -10,6 +10,7 @@ interface Series {
   readonly values: Map<number, number>;
 }
 
+const MISSED = 'MISSES';
 const smallUnits: Partial<Record<Unit, string>> = { s: 'ms', MB: 'kB' };
 const shown = (value: number) => String(value >= 100 ? Math.round(value) : Number(value.toPrecision(3)));
 
@@ -33,6 +34,12 @@ export class Results {
     return [...this.#figures.keys()];
   }
 
+  /** Unlike a time, a number of calls does not depend on the machine. */
+  get missesCalls(): boolean {
+    const all = [...this.#figures.values()].flatMap((units) => units.get('calls') ?? []);
+    return all.some((series) => this.#verdict('calls', series).includes(MISSED));
+  }
+
   describe(what: string): string {
     const parts = [...(this.#figures.get(what) ?? [])].map(([unit, series]) => {
       const values = this.#sizes.map((size) => series.values.get(size)).map((value) => (value === undefined ? 'failed' : shown(value)));
@@ -46,7 +53,7 @@ export class Results {
     const first = values.get(0);
     const last = values.get(sales);
     if (goal === undefined || first === undefined || last === undefined) return '';
-    const verdict = (isMet: boolean) => (isMet ? 'meets' : 'MISSES');
+    const verdict = (isMet: boolean) => (isMet ? 'meets' : MISSED);
     if ('times' in goal) return ` (${verdict(last <= goal.times * first)} the goal of ${goal.times} times)`;
     const each = (last - first) / sales;
     const scale = unit in smallUnits ? 1000 : 1;

@@ -79,7 +79,7 @@ async function sellOneHour(programs: Programs, feeds: number): Promise<void> {
     const terms = ['--price', '0.001', '--check-on-delivery'];
     const { link } = await programs.run('owner', 'feed', 'add', `m${feed}`, '--source', 'plant', ...columns, ...periods, ...terms);
     const wanted = ['--budget', '3', '--from', timeAt(-HOURS_MAX), '--until', timeAt(240)];
-    await Promise.all(buyers.map((buyer) => programs.run(buyer, 'subscription', 'add', link, ...wanted)));
+    for (const buyer of buyers) await programs.run(buyer, 'subscription', 'add', link, ...wanted);
     await write(hour + 1);
   }
   while ((await paidSales(programs, 'owner')) < feeds * buyers.length) await delay(5000);
