@@ -174,8 +174,7 @@ export class LedgerCopy {
     }
     await this.flush();
     this.#writing = this.#options.store.write([...added.flat(), progressWrite(this.height, this.#stateBytesMax)]);
-    // Until `flush` throws the error, it must not count as unhandled.
-    this.#writing.catch(() => undefined);
+    this.#writing.catch(() => undefined); // the next flush throws the error
     if (!hasMore) await this.flush();
     this.beginState();
     return added.length === blocks.length;
