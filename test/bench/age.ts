@@ -131,7 +131,7 @@ function measure(checkout: string, network: string, size: number, results: Resul
   };
   return withPrograms(new Programs(checkout, folder, seedIn(folder).madeAtMs), async (programs) => {
     const [alder, peer] = await startNodes(programs);
-    await Promise.all([alder, peer].map(settleNode));
+    await Promise.all([alder, peer].map((each) => settleNode(programs, each)));
     note("A node's first start, with any migration", alder.usage().seconds, 's');
     const sales = buyers.length * (feeds + Math.ceil(size / buyers.length));
     const scene: Scene = { programs, sales, node: alder, peer, note };

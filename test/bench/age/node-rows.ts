@@ -8,7 +8,7 @@ import { approve, newNode } from './seed.ts';
 async function restart(scene: Scene, what: string): Promise<void> {
   scene.node = await timed(scene, what, () => startNode(scene.programs, 'Alder'));
   scene.note(what, scene.node.usage().seconds, 's', { times: 2 });
-  await settleNode(scene.node);
+  await settleNode(scene.programs, scene.node);
   const { seconds, megabytes } = scene.node.usage();
   scene.note(`${what}, with its background work`, seconds, 's');
   scene.note(`${what}, with its background work`, megabytes, 'MB of memory');

@@ -1,5 +1,6 @@
 /** A running network of one size, with the programs of one checkout. */
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Program, Programs } from './programs.ts';
 import type { Goal, Unit } from './results.ts';
@@ -33,9 +34,10 @@ export async function startMember(programs: Programs, name: string): Promise<Pro
 }
 
 /** Waits for the end of a node's background work. The check of a ledger pauses often, so it can look like rest. */
-export async function settleNode(node: Program): Promise<void> {
+export async function settleNode({ checkout }: Programs, node: Program): Promise<void> {
   await delay(BACKGROUND_MS);
-  if (node.transcript().includes('ledger-checking')) await node.says('ledger-checked');
+  const checksInBackground = existsSync(join(checkout, 'core/services/validator/ledger-check.ts'));
+  if (checksInBackground) await node.says('ledger-checked');
   await node.rests();
 }
 
