@@ -331,7 +331,7 @@ export class IndexTables {
   }
 
   /** A stored offer keeps its position. */
-  putOffer(offer: IndexedOffer, position: number): void {
+  putOffer(offer: IndexedOffer, position: number | null = null): void {
     const { offerId, market, requestId, datasetId, owner, buyer } = offer;
     const sql = `INSERT INTO offer VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       ON CONFLICT (id) DO UPDATE SET state = excluded.state, period = excluded.period, body = excluded.body`;
