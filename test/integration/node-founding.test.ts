@@ -93,6 +93,20 @@ test('a founder signs no first file with other storage nodes, proving keys or pi
     expect(matches(change)).toBe(false);
 });
 
+// This comes before the moves, after which the roles restart at times of their own.
+test('a node reports its health, and keeps a webhook that accepts its test', async () => {
+  await expect
+    .poll(() => types(birch, 'network', 'health'), { timeout: 60_000, interval: 500 })
+    .toMatchObject({ trading: 'possible', findings: [{ code: 'backup-missing' }, { code: 'development-keys' }] });
+  const hook = await startWebhookServer();
+  writeFileSync(join(folder, 'url'), hook.url);
+  expect(await types(birch, 'webhook', 'set', '--url-file', join(folder, 'url'))).toEqual({ host: hook.host, waiting: 0, failure: null });
+  expect(hook.posts).toMatchObject([{ sender: expect.stringContaining('Birch') }]);
+  hook.status = 404;
+  expect((await vouchsafe(['webhook', 'test', '--home', birch.home], run)).errors).toContain('answered with the status 404');
+  expect(await types(birch, 'webhook', 'remove')).toMatchObject({ host: null });
+});
+
 test('a refused move does not touch the node', async () => {
   const savedAt = () => statSync(join(birch.home, 'node.json')).mtimeMs;
   const before = savedAt();
@@ -111,19 +125,6 @@ test('a move that is stopped at a taken port restores the address and the certif
   await moving.end('SIGTERM');
   expect(await readNode(home)).toEqual(before);
   await expect.poll(() => probeCertificate(card.authority), { timeout: 60_000, interval: 200 }).toBe('trusted');
-});
-
-test('a node reports its health, and keeps a webhook that accepts its test', async () => {
-  await expect
-    .poll(() => types(birch, 'network', 'health'), { timeout: 60_000, interval: 500 })
-    .toMatchObject({ trading: 'possible', findings: [{ code: 'backup-missing' }, { code: 'development-keys' }] });
-  const hook = await startWebhookServer();
-  writeFileSync(join(folder, 'url'), hook.url);
-  expect(await types(birch, 'webhook', 'set', '--url-file', join(folder, 'url'))).toEqual({ host: hook.host, waiting: 0, failure: null });
-  expect(hook.posts).toMatchObject([{ sender: expect.stringContaining('Birch') }]);
-  hook.status = 404;
-  expect((await vouchsafe(['webhook', 'test', '--home', birch.home], run)).errors).toContain('answered with the status 404');
-  expect(await types(birch, 'webhook', 'remove')).toMatchObject({ host: null });
 });
 
 test('`node status` shows both companies, also while the own node is stopped', async () => {
