@@ -26,7 +26,6 @@ import { requireCaughtUp } from '../../adapters/validator/learner-check.ts';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { resilienceOf } from '../../consensus/resilience.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
@@ -45,6 +44,7 @@ import { entryViews } from '../network/statement-entries.ts';
 import { type NetworkSurvey, surveyNetwork } from '../network/validator-survey.ts';
 import { CeremonyOperator } from './ceremony.ts';
 import { OperatorPowers } from './powers.ts';
+import { requireBlocksAfter } from './quorum-guard.ts';
 import { Settlement } from './settlement.ts';
 import { StartingCoins } from './starting-coins.ts';
 
@@ -232,7 +232,7 @@ async function changeValidators(
   const fault = validatorChangeFault(present, validators);
   if (fault !== null) throw changeRefused(fault);
   const survey = await surveyNetwork(network);
-  requireBlocksAfter(survey, present, validators, change);
+  requireBlocksAfter(survey.groups.flat(), present, validators, change);
   const order = orderFor(network.chain.genesisHash as Hex, now, validators);
   // Take the median, because one validator's false height must not prevent its replacement.
   const heights = survey.groups
@@ -269,27 +269,6 @@ function isDone(present: ValidatorList, change: ValidatorChange): boolean {
   if (change.kind !== 'replace' || change.key === change.by.key) return false;
   const [gone, come] = [change.key, change.by.key].map((key) => present.flat().find((validator) => validator.key === key));
   return gone === undefined && come !== undefined && isDeepStrictEqual(come, change.by);
-}
-
-/**
- * Checks that the currently running validators can still form a quorum after the change.
- * If the change adds a validator, that validator does not count towards this quorum, because it may fail.
- * Losing the quorum would halt the chain, and the operator could then not undo the change.
- * The check is skipped if the quorum is already lost before the change.
- */
-function requireBlocksAfter({ groups }: NetworkSurvey, present: ValidatorList, changed: ValidatorList, change: ValidatorChange): void {
-  const running = new Set<string>(groups.flat().flatMap(({ key, state }) => (state === 'running' ? [key] : [])));
-  const makesBlocks = (validators: ValidatorList): boolean =>
-    resilienceOf(validators.map((group) => ({ members: group.length, able: group.filter(({ key }) => running.has(key)).length })))
-      .makesBlocks;
-  if (!makesBlocks(present)) return;
-  if (change.kind === 'replace') running.delete(change.by.key);
-  if (makesBlocks(changed)) return;
-  throw new AppError('MEMBERSHIP_CHANGE_REFUSED', {
-    what: 'Too many validators are down. After this change, the running validators would be too few to make blocks.',
-    consequence: 'Nothing was sent; the validators are as before.',
-    remedy: 'Look at the list of validators. Start or replace each validator that is not connected, then repeat the change.',
-  });
 }
 
 /** Polls until the answer is not null. */
