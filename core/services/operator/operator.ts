@@ -23,7 +23,6 @@ import { poll } from '../../adapters/system/polling.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { requireCaughtUp } from '../../adapters/validator/learner-check.ts';
-import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
