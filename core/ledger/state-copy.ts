@@ -10,7 +10,6 @@ import type { StateEntry } from '../consensus/rbft/message.ts';
 import {
   accountKey,
   accountRange,
-  codeKey,
   type KeyRange,
   type LedgerStore,
   nodeKey,
@@ -23,6 +22,7 @@ import { emptyTrieRoot, type Keccak256, MerklePatriciaTrie } from './merkle-patr
 
 const noBytes = new Uint8Array(0);
 const endKey = Uint8Array.of(255);
+const codeRange: KeyRange = { from: utf8('c'), to: utf8('d') };
 /**
  * The slots that their trie still lacks, by address and hash. An empty value removes a slot.
  * The store sorts them into the trie's order, so each trie node is hashed and written about once.
@@ -86,9 +86,27 @@ export class StateCopy {
       if (!isWanted()) return false;
       await store.write(this.#dequeue(queued));
     }
-    for await (const accounts of pagesOf(store, accountRange))
-      if (!accounts.every(([key, value]) => this.#isComplete(addressIn(key), value))) return false;
-    return true;
+    const codeHashes = new Set<Hex>();
+    for await (const accounts of pagesOf(store, accountRange)) {
+      for (const [key, account] of accounts) {
+        const [, , storageRoot, codeHash] = RLP.decode(account) as [Uint8Array, Uint8Array, Uint8Array, Uint8Array];
+        if (!equalBytes(this.#rootOf(storageNodesOf(addressIn(key))), storageRoot)) return false;
+        codeHashes.add(toHex(codeHash));
+      }
+    }
+    return this.#endCode(codeHashes);
+  }
+
+  /** Returns whether the store has the accounts' code. Deletes all other code, because no root covers it. */
+  async #endCode(hashes: ReadonlySet<Hex>): Promise<boolean> {
+    const { store, keccak256 } = this.#options;
+    const missing = new Set(hashes);
+    missing.delete(toHex(keccak256(noBytes)));
+    for await (const codes of pagesOf(store, codeRange)) {
+      const unused = codes.filter(([key]) => !missing.delete(toHex(key.subarray(1))));
+      await this.#write(unused.map(([key]) => ({ key, value: null })));
+    }
+    return missing.size === 0;
   }
 
   async #endAccounts(): Promise<boolean> {
@@ -167,14 +185,6 @@ export class StateCopy {
   #rootOf(keyOf: NodeKey): Uint8Array {
     const node = this.#options.store.get(keyOf(noBytes));
     return node === undefined ? emptyTrieRoot : this.#options.keccak256(node);
-  }
-
-  /** Whether the store has the slots and the code of a verified account. */
-  #isComplete(address: Uint8Array, account: Uint8Array): boolean {
-    const { store, keccak256 } = this.#options;
-    const [, , storageRoot, codeHash] = RLP.decode(account) as [Uint8Array, Uint8Array, Uint8Array, Uint8Array];
-    if (!equalBytes(this.#rootOf(storageNodesOf(address)), storageRoot)) return false;
-    return equalBytes(codeHash, keccak256(noBytes)) || store.get(codeKey(codeHash)) !== undefined;
   }
 }
 

@@ -9,7 +9,7 @@ import { rm, statfs } from 'node:fs/promises';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { isResumable, LedgerCopy, type LedgerCopyOptions } from '../../ledger/ledger-copy.ts';
-import { type LedgerStore, pendingRange } from '../../ledger/ledger-store.ts';
+import { type CheckedStore, type LedgerStore, pendingRange } from '../../ledger/ledger-store.ts';
 import { mempoolTransactionsMax } from '../../ledger/limits.ts';
 import { flushFolder, renameDurably } from '../system/atomic-file.ts';
 import { verifyInBackground } from '../system/node-ed25519.ts';
@@ -55,7 +55,8 @@ export class CopyFolder {
    */
   async begin(present: LedgerStore, isWanted: () => boolean): Promise<LedgerCopy | null> {
     await this.close();
-    const opened = await this.#open(present);
+    const opened = await this.#open(present, isWanted);
+    if (opened === null) return null;
     const write: LedgerStore['write'] = async (writes) => {
       await requireRoom(this.#folder, this.#freeBytesMin);
       await opened.write(writes);
@@ -72,12 +73,13 @@ export class CopyFolder {
     }
   }
 
-  /** Opens the earlier copy. If that is damaged or belongs to another chain, an empty store replaces it. */
-  async #open(present: LedgerStore): Promise<LedgerStore> {
+  /** Opens the earlier copy. If that is damaged or belongs to another chain, an empty store replaces it. Returns null if cancelled. */
+  async #open(present: LedgerStore, isWanted: () => boolean): Promise<LedgerStore | null> {
     const folder = unfinished(this.#folder);
     try {
       const store = await openLevelLedgerStore(folder);
       this.#begun = { store, copy: null };
+      if (!(await checkWhile(store, isWanted))) return null;
       if (isResumable(store, present)) return store;
     } catch (error) {
       if (!isAppError(error, 'LEDGER_STORE_CORRUPT')) throw error;
@@ -110,6 +112,13 @@ export class CopyFolder {
     await flushFolder(unfinished(this.#folder));
     await renameDurably(unfinished(this.#folder), whole(this.#folder));
   }
+}
+
+/** Returns false if cancelled. @throws AppError `LEDGER_STORE_CORRUPT` */
+function checkWhile(store: CheckedStore, isWanted: () => boolean): Promise<boolean> {
+  const cancel = new AbortController();
+  const watch = setInterval(() => isWanted() || cancel.abort(), 100);
+  return store.check({ signal: cancel.signal }).finally(() => clearInterval(watch));
 }
 
 async function requireRoom(folder: string, bytes: number): Promise<void> {

@@ -23,6 +23,17 @@ export type SyncState = 'alone' | 'catching-up' | 'caught-up';
 const FETCHING_MS = 2_000;
 /** Seeds and ledger can give a validator two addresses, and either may be wrong. After this many polls without a peer, we try the other. */
 const LONELY_POLLS_MAX = 24;
+/** Blocks can arrive faster than the ledger executes them. They wait in memory and in the vote log, so their number is limited. */
+const UNEXECUTED_BLOCKS_MAX = 256;
+
+const pauses = new WeakMap<OrderedLedger, number>();
+
+/** Makes all validators of a ledger ignore fetched blocks, until the returned function is called. */
+export function pauseFetching(ledger: OrderedLedger): () => void {
+  const add = (count: number): void => void pauses.set(ledger, (pauses.get(ledger) ?? 0) + count);
+  add(1);
+  return () => add(-1);
+}
 
 export class LedgerPeers {
   readonly #ledger: OrderedLedger;
@@ -76,9 +87,12 @@ export class LedgerPeers {
     // A false seed could carry a member's name with another transport key.
     const isSeed = this.#dialled.get(from)?.transportKey !== this.#listed.get(from)?.transportKey;
     const { height } = runtime.final;
-    runtime.receive(from, isSeed ? { ...envelope, messages: envelope.messages.filter(({ kind }) => kind === 'blocks') } : envelope);
+    const isPaused = Boolean(pauses.get(this.#ledger)) || height - this.#height >= UNEXECUTED_BLOCKS_MAX;
+    const messages = envelope.messages.filter(({ kind }) => (kind === 'blocks' ? !isPaused : !isSeed));
+    runtime.receive(from, { ...envelope, messages });
     const blocks = runtime.final.height - height;
-    if (blocks > lagMax || (blocks > 0 && this.#seedsInUse().length > 0)) this.#fetchesUntilMs = performance.now() + FETCHING_MS;
+    const isBehind = isPaused || blocks > lagMax || (blocks > 0 && this.#seedsInUse().length > 0);
+    if (isBehind) this.#fetchesUntilMs = performance.now() + FETCHING_MS;
   }
 
   /** Sends the probes that are due. Asks a seed and a caller from a later epoch for blocks, because the runtime asks only members. */

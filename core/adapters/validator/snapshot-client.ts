@@ -8,6 +8,7 @@ import { equalBytes, type Hex } from '../../base/bytes.ts';
 import { farBehindBlocks, pastBlocksMax } from '../../consensus/limits.ts';
 import type { Message, SnapshotMessage, SnapshotQuestion } from '../../consensus/rbft/message.ts';
 import type { LedgerCopy } from '../../ledger/ledger-copy.ts';
+import { setResponseTimeout } from '../system/timeout.ts';
 
 /** These error codes mean that the disk cannot store the copy of the ledger. */
 const noRoomCodes: readonly string[] = ['DISK_FULL', 'LEDGER_DISK_FAILED', 'LEDGER_FOLDER_UNUSABLE'];
@@ -15,11 +16,18 @@ const noRoomCodes: readonly string[] = ['DISK_FULL', 'LEDGER_DISK_FAILED', 'LEDG
 const timeoutMs = 10_000;
 /** If the ledger grows by this many blocks without an offer, it is not far behind, and an unfinished copy is deleted. */
 const unofferedBlocksMax = 1_024;
+/** A peer may keep us waiting for a few timeouts in all, plus some time for each item that it sends. Then the next peer gets its turn. */
+const patience = { timeouts: 3, blockMs: 16, entryMs: 2 };
+/** Copying a block is at least this many times faster than executing it. */
+const speedupMin = 5;
+/** After this many attempts, the copy may never finish, so the ledger stops waiting for it. */
+const pausedAttemptsMax = 12;
+const progressEveryMs = 30_000;
 
 /** The place where a downloaded snapshot is stored. The stored snapshot is a second ledger, called the copy. */
 export interface CopyPlace {
   /**
-   * Resumes the earlier copy or starts one, and adds the blocks that the current ledger already has.
+   * Checks and resumes the earlier copy or starts one, and adds the blocks that the current ledger already has.
    * Returns null if `isWanted` returns false in the meantime.
    */
   begin(isWanted: () => boolean): Promise<LedgerCopy | null>;
@@ -35,6 +43,10 @@ interface SnapshotClientOptions {
   readonly liarsMax: () => number;
   readonly place: CopyPlace;
   readonly send: (to: Hex, message: SnapshotMessage) => void;
+  /** Stops catching up block by block, until the returned function is called. */
+  readonly pauseFetching?: () => () => void;
+  /** Receives lines for the operator's log. */
+  readonly onProgress?: (line: string) => void;
   /** Called when a peer sends invalid data. */
   readonly onRefused: (from: Hex, kind: Message['kind']) => void;
   /** Called when the copy cannot be stored, usually because the disk is full. The existing ledger keeps running. */
@@ -65,7 +77,13 @@ export class SnapshotClient {
   readonly #options: SnapshotClientOptions;
   /** The snapshot height that each peer offered. */
   readonly #offers = new Map<Hex, number>();
-  readonly #liars = new Set<Hex>();
+  /** The peers whose data did not fit the copy, with the kind of that data. */
+  readonly #liars = new Map<Hex, Message['kind']>();
+  #copy: LedgerCopy | null = null;
+  #attempts = 0;
+  /** How much longer the current peer may keep us waiting. */
+  #patienceMs = 0;
+  #reportedAtMs = performance.now();
   #asked: { readonly node: Hex; readonly question: SnapshotQuestion; readonly settle: (message: SnapshotMessage | null) => void } | null =
     null;
   #copying: Promise<void> | null = null;
@@ -82,18 +100,23 @@ export class SnapshotClient {
   receive(from: Hex, message: Message): void {
     if (this.#isOver) return;
     if (message.kind === 'snapshot-offer') {
-      if (this.#liars.has(from) || !this.#isFar(message.height)) return;
-      this.#offers.set(from, message.height);
+      if (!this.#isFar(message.height)) return;
       this.#offeredAt = this.#options.height();
-      if (this.#isAgreed) this.#copying ??= this.#copyFromAny();
+      if (!this.#liars.has(from)) this.#offers.set(from, message.height);
+      if (this.#isFar(this.#agreedHeight)) this.#copying ??= this.#copyFromAny();
     } else if (this.#asked?.node === from && isResponse(this.#asked.question, message)) this.#asked.settle(message);
     else if (this.#options.height() - this.#offeredAt >= unofferedBlocksMax) this.#copying ??= this.#discardLeftover();
   }
 
   async #discardLeftover(): Promise<void> {
     this.#offeredAt = Number.POSITIVE_INFINITY;
-    await this.#options.place.discard().catch(this.#options.onFailure);
+    await this.#discard();
     this.#copying = null;
+  }
+
+  #discard(): Promise<void> {
+    this.#copy = null;
+    return this.#options.place.discard().catch(this.#options.onFailure);
   }
 
   /** Stops the download, and keeps the copy. */
@@ -103,49 +126,76 @@ export class SnapshotClient {
     await this.#copying;
   }
 
-  #isFar(height: number): boolean {
-    return height - this.#options.height() >= (this.#options.farBehindBlocks ?? farBehindBlocks);
+  #isFar(height: number, from = this.#options.height()): boolean {
+    return height - from >= (this.#options.farBehindBlocks ?? farBehindBlocks);
   }
 
-  /**
-   * Whether enough peers report that this node is far behind.
-   * More than `liarsMax` peers must report this, so that Byzantine peers alone cannot trigger a download.
-   */
-  get #isAgreed(): boolean {
-    return [...this.#offers.values()].filter((height) => this.#isFar(height)).length > this.#options.liarsMax();
+  /** The height that more than `liarsMax` peers offer, or 0. Byzantine peers alone cannot raise it. */
+  get #agreedHeight(): number {
+    return [...this.#offers.values()].sort((left, right) => right - left)[this.#options.liarsMax()] ?? 0;
+  }
+
+  get #timeoutMs(): number {
+    return this.#options.timeoutMs ?? timeoutMs;
   }
 
   async #copyFromAny(): Promise<void> {
-    const { place, liarsMax, onGivenUp, onFailure } = this.#options;
-    const offered = [...this.#offers.values()];
+    const { place, height, liarsMax, pauseFetching } = this.#options;
+    const target = this.#agreedHeight;
+    // Executing blocks would take most of this thread's time, for a ledger that the copy replaces.
+    const isFaster = speedupMin * (target - height()) > target && this.#attempts < pausedAttemptsMax;
+    const resumeFetching = isFaster ? pauseFetching?.() : undefined;
     try {
-      if (await this.#isCopied()) {
+      if (await this.#isCopied(target)) {
         this.#isOver = true;
         place.install();
-      } else if (this.#liars.size > liarsMax()) {
-        // So many peers cannot all lie. The copy is wrong, for example because the network was restored from a backup.
-        this.#liars.clear();
-        await place.discard();
-      } else if (!offered.some((height) => this.#isFar(height))) await place.discard();
+      } else if (!this.#isFar(target)) await this.#discard();
+      else if (this.#liars.size > liarsMax()) await this.#suspectCopy();
     } catch (error) {
-      this.#isOver = true;
-      if (isAppError(error) && noRoomCodes.includes(error.code)) onGivenUp(error);
-      else onFailure(error);
-      // The copy may be the cause, and would then fail again after a restart.
-      await place.discard().catch(onFailure);
+      await this.#handle(error);
     }
+    resumeFetching?.();
     this.#copying = null;
   }
 
-  /** Tries the peers in turn. Returns whether the copy is complete and still far ahead of the ledger. */
-  async #isCopied(): Promise<boolean> {
-    let copy: LedgerCopy | null = null;
-    for (let [offer] = this.#offers; offer !== undefined; [offer] = this.#offers) {
-      const [node, height] = offer;
+  /** Looks for the fault in the copy, because more peers contradict it than can lie. */
+  async #suspectCopy(): Promise<void> {
+    const withOtherBlocks = [...this.#liars.values()].filter((kind) => kind === 'past');
+    this.#liars.clear();
+    // A false state proves nothing, because many validators can share one damaged ledger. The next `begin` checks the copy.
+    this.#copy = null;
+    // The copy is on another chain, for example because the network was restored from a backup.
+    if (withOtherBlocks.length > this.#options.liarsMax()) await this.#discard();
+  }
+
+  async #handle(error: unknown): Promise<void> {
+    const { onProgress, onGivenUp, onFailure } = this.#options;
+    // Only `begin` reads our own ledger. Later damage is in the copy, and must not start a repair of the ledger.
+    if (this.#copy !== null && isAppError(error, 'LEDGER_STORE_CORRUPT')) {
+      onProgress?.('The copy of the ledger is damaged, and starts again. Check the disk.');
+    } else {
+      this.#isOver = true;
+      if (isAppError(error) && noRoomCodes.includes(error.code)) onGivenUp(error);
+      else onFailure(error);
+    }
+    // The copy may be the cause, and would then fail again after a restart.
+    await this.#discard();
+  }
+
+  /** Tries each peer once. Returns whether the copy is complete and still far ahead of the ledger. */
+  async #isCopied(target: number): Promise<boolean> {
+    this.#copy ??= await this.#options.place.begin(() => this.#isWanted(target));
+    const copy = this.#copy;
+    if (copy === null) return false;
+    const tried = new Set<Hex>();
+    // The loop also sees the offers that arrive meanwhile.
+    for (const [node, height] of this.#offers) {
+      if (tried.has(node)) continue;
+      tried.add(node);
       this.#offers.delete(node);
       if (!this.#isWanted(height)) continue;
-      copy ??= await this.#options.place.begin(() => this.#isWanted(height));
-      if (copy === null) return false;
+      this.#attempts++;
+      this.#patienceMs = patience.timeouts * this.#timeoutMs;
       if ((await this.#addBlocks(copy, node, height)) && (await this.#addState(copy, node)) && this.#isFar(copy.height)) return true;
     }
     return false;
@@ -158,16 +208,15 @@ export class SnapshotClient {
   /** Downloads the blocks up to `height`. Returns whether it got them all. */
   async #addBlocks(copy: LedgerCopy, node: Hex, height: number): Promise<boolean> {
     const askAfter = (last: number) => (last < height ? this.#ask(node, { kind: 'past-wanted', fromHeight: last + 1 }) : null);
-    const lead = (): number => copy.height - this.#options.height();
-    const leadMin = lead() - pastBlocksMax;
     try {
       for (let next = askAfter(copy.height); next !== null; ) {
-        const blocks = (await next)?.blocks.slice(0, height - copy.height) ?? [];
+        const blocks = (await this.#waitFor(next))?.blocks.slice(0, height - copy.height) ?? [];
         if (blocks.length === 0) return false;
         next = askAfter(copy.height + blocks.length);
         if (!(await copy.addBlocks(blocks, true))) return this.#refuse(node, 'past');
-        // The ledger keeps catching up block by block. Give up on a peer that is slower than that.
-        if (lead() < leadMin || !this.#isWanted(height)) return false;
+        if (!this.#isWanted(height)) return false;
+        this.#patienceMs += patience.blockMs * blocks.length;
+        this.#report(`The copy of the ledger has ${copy.height} of ${height} blocks.`);
       }
       return true;
     } finally {
@@ -177,28 +226,57 @@ export class SnapshotClient {
 
   /** Downloads the peer's newest state, and the blocks up to it. Returns whether the copy is complete and verified. */
   async #addState(copy: LedgerCopy, node: Hex): Promise<boolean> {
-    let part = await this.#ask(node, { kind: 'state-wanted', after: new Uint8Array(0) });
-    if (part === null) return false;
-    const { height } = part;
-    const missing = height - copy.height;
-    if (missing < 0 || !(await this.#addBlocks(copy, node, height))) return false;
-    // An older peer lets its frozen state expire while it serves many blocks.
-    if (missing > pastBlocksMax) return this.#addState(copy, node);
-    const isWanted = (): boolean => this.#isWanted(height);
+    const askAfter = (after: Uint8Array) => this.#ask(node, { kind: 'state-wanted', after });
+    let part: StatePart | null;
+    let missing: number;
+    // An older peer lets its frozen state expire while it serves many blocks, so we then ask for a new one.
+    do {
+      part = await this.#waitFor(askAfter(new Uint8Array(0)));
+      // A state that is far behind would need a second copy.
+      if (part === null || this.#isFar(this.#agreedHeight, part.height)) return false;
+      missing = part.height - copy.height;
+      if (missing < 0 || !(await this.#addBlocks(copy, node, part.height))) return false;
+    } while (missing > pastBlocksMax);
+    const isWanted = (): boolean => this.#isWanted(copy.height);
+    let entries = 0;
+    // A peer that has sent its blocks quickly must not spend the saved time here.
+    this.#patienceMs = patience.timeouts * this.#timeoutMs;
     copy.beginState();
-    while (part?.height === height && isWanted()) {
+    while (part?.height === copy.height && isWanted()) {
       const after: Uint8Array | undefined = part.entries.at(-1)?.key;
-      if (after === undefined) return (await copy.isWhole(isWanted)) || (isWanted() && this.#refuse(node, 'state'));
-      const next: Promise<StatePart | null> = this.#ask(node, { kind: 'state-wanted', after });
+      if (after === undefined) {
+        this.#options.onProgress?.('The copy of the ledger is downloaded. The validator verifies its state.');
+        return (await copy.isWhole(isWanted)) || (isWanted() && this.#refuse(node, 'state'));
+      }
+      const next = askAfter(after);
       if (!(await copy.addState(part.entries))) return this.#refuse(node, 'state');
+      this.#patienceMs += patience.entryMs * part.entries.length;
+      entries += part.entries.length;
+      this.#report(`The copy of the ledger has all blocks, and ${entries} entries of the state.`);
       // A frozen state outlasts a broken connection, so a second request can save the download.
-      part = (await next) ?? (await this.#ask(node, { kind: 'state-wanted', after }));
+      part = (await this.#waitFor(next)) ?? (await this.#waitFor(askAfter(after)));
     }
     return false;
   }
 
+  /** Returns null if the peer has used up our patience. */
+  async #waitFor<Response>(response: Promise<Response>): Promise<Response | null> {
+    if (this.#patienceMs < 0) return null;
+    const begunMs = performance.now();
+    await response;
+    // A longer wait means that our own process has stalled.
+    this.#patienceMs -= Math.min(performance.now() - begunMs, this.#timeoutMs);
+    return response;
+  }
+
+  #report(line: string): void {
+    if (performance.now() - this.#reportedAtMs < progressEveryMs) return;
+    this.#reportedAtMs = performance.now();
+    this.#options.onProgress?.(line);
+  }
+
   #refuse(node: Hex, kind: Message['kind']): false {
-    this.#liars.add(node);
+    this.#liars.set(node, kind);
     this.#offers.delete(node);
     this.#options.onRefused(node, kind);
     return false;
@@ -214,7 +292,7 @@ export class SnapshotClient {
         this.#asked = null;
         resolve(message as ResponseTo<Asked> | null);
       };
-      const timeout = setTimeout(() => settle(null), this.#options.timeoutMs ?? timeoutMs);
+      const timeout = setResponseTimeout(() => settle(null), this.#timeoutMs);
       this.#asked = { node, question, settle };
       this.#options.send(node, question);
     });

@@ -7,7 +7,7 @@ import { fromHex, toHex } from '../../../../core/base/bytes.ts';
 import type { PastBlock, StateEntry } from '../../../../core/consensus/rbft/message.ts';
 import { decodeBlockHeader } from '../../../../core/ledger/block.ts';
 import { isResumable, LedgerCopy, pastBlocks, statePart } from '../../../../core/ledger/ledger-copy.ts';
-import { blockKey, type LedgerStore } from '../../../../core/ledger/ledger-store.ts';
+import { blockKey, codeKey, type LedgerStore } from '../../../../core/ledger/ledger-store.ts';
 import { stateByteGasMin } from '../../../../core/ledger/limits.ts';
 import { certificateFor } from '../../../kit/certified-proposer.ts';
 import { append, begunIn, copyOptions, makeChain, openLedger } from '../../../kit/copied-chain.ts';
@@ -93,6 +93,15 @@ describe('a copy', () => {
       else expect((await contentOf(copy)).join()).toBe(expected);
     }
     expect(refused).toBeGreaterThan(120);
+  });
+
+  test('keeps no code that belongs to no account', async () => {
+    const [accounts, codes, slots] = parts as [StateEntry[], StateEntry[], StateEntry[]];
+    const value = Uint8Array.of(1, 2, 3);
+    const junk = { key: codeKey((await copyOptions(original)).keccak256(value)), value };
+    const padded = [...codes, junk].sort((left, right) => Buffer.compare(left.key, right.key));
+    expect(await contentOf((await copyOf(blocks, [accounts, padded, slots])) as LedgerStore)).toEqual(await contentOf(original));
+    expect(await copyOf(blocks, [accounts, [junk], slots])).toBe('whole');
   });
 
   test('is abandoned if its blocks used too little gas to pay for the size of the received state', async () => {

@@ -11,7 +11,7 @@ import { keccak_256 } from '@noble/hashes/sha3.js';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { CopyFolder } from '../../../../../core/adapters/ledger/copy-folder.ts';
 import { openLedgerFolder } from '../../../../../core/adapters/ledger/ledger-folder.ts';
-import { openLevelLedgerStore } from '../../../../../core/adapters/ledger/level-ledger-store.ts';
+import { openLevel, openLevelLedgerStore } from '../../../../../core/adapters/ledger/level-ledger-store.ts';
 import { OrderedConsensusLedger, recordsOfLedger } from '../../../../../core/adapters/validator/consensus-ledger.ts';
 import { transportLimits } from '../../../../../core/adapters/validator/peer-transport.ts';
 import { ProposedBlocks } from '../../../../../core/adapters/validator/proposed-blocks.ts';
@@ -24,9 +24,10 @@ import type { SnapshotMessage } from '../../../../../core/consensus/rbft/message
 import type { DurableRecord } from '../../../../../core/consensus/record.ts';
 import { neededRecords } from '../../../../../core/consensus/record-compaction.ts';
 import { Runtime } from '../../../../../core/consensus/runtime.ts';
+import { corruptStore } from '../../../../../core/ledger/head-record.ts';
 import type { Ledger } from '../../../../../core/ledger/ledger.ts';
-import { type LedgerCopy, pastBlocks } from '../../../../../core/ledger/ledger-copy.ts';
-import { type LedgerStore, pendingKey, type StoreWrite } from '../../../../../core/ledger/ledger-store.ts';
+import { type LedgerCopy, pastBlocks, statePart } from '../../../../../core/ledger/ledger-copy.ts';
+import { type LedgerStore, pendingKey, receiptsKey, type StoreWrite } from '../../../../../core/ledger/ledger-store.ts';
 import { membersOf } from '../../../../../core/ledger/validators.ts';
 import { hashOf, memberVote, signerOf, verify } from '../../../../kit/consensus-scene.ts';
 import { append, begunIn, copyOptions, genesis, makeChain, openLedger } from '../../../../kit/copied-chain.ts';
@@ -40,6 +41,8 @@ beforeAll(async () => {
 }, 60_000);
 
 const patience = { timeout: 30_000 };
+const all = { from: Uint8Array.of(0), to: Uint8Array.of(255), limit: 10_000 };
+const contentOf = async (opened: LedgerStore) => (await opened.scan(all)).map(([key, value]) => toHex(key) + toHex(value)).sort();
 
 type Reply = (message: SnapshotMessage) => SnapshotMessage | null;
 const honest: Reply = (message) => message;
@@ -209,6 +212,104 @@ describe('a node that is far behind', () => {
   });
 });
 
+describe('a node whose peers keep offering', () => {
+  afterEach(() => vi.useRealTimers());
+
+  /** Runs until the copy is installed, and checks it. Each peer serves `source`, and changes its replies. Returns the events. */
+  async function eventsWith(peers: readonly { reply?: Reply; source?: LedgerStore }[], first = memoryStore()): Promise<string[]> {
+    const events: string[] = [];
+    let place = first;
+    let copy: LedgerCopy | undefined;
+    const respond = async (from: Hex, question: SnapshotMessage): Promise<void> => {
+      const { reply = honest, source = store } = peers[Number(from)] ?? {};
+      const height = pastBlocks(source, 1).length;
+      let message: SnapshotMessage = { kind: 'snapshot-offer', height };
+      if (question.kind === 'past-wanted') message = { ...question, kind: 'past', blocks: pastBlocks(source, question.fromHeight) };
+      if (question.kind === 'state-wanted')
+        message = { ...question, kind: 'state', height, entries: await statePart(source, question.after) };
+      await delay(0);
+      client.receive(from, reply(message) as SnapshotMessage);
+    };
+    const client = new SnapshotClient({
+      height: () => 0,
+      liarsMax: () => 0,
+      farBehindBlocks: 3,
+      place: {
+        begin: async () => {
+          events.push('begin');
+          copy = await begunIn(place);
+          await delay(0);
+          return copy;
+        },
+        discard: async () => {
+          events.push('discard');
+          place = memoryStore();
+        },
+        install: () => events.push('install'),
+      },
+      pauseFetching: () => {
+        events.push('pause');
+        return () => events.push('resume');
+      },
+      send: respond,
+      onRefused: () => undefined,
+      onGivenUp: (error) => expect.unreachable(String(error)),
+      onFailure: (error) => expect.unreachable(String(error)),
+    });
+    while (!events.includes('install'))
+      await Promise.all(peers.map((_, index) => respond(`0x0${index}`, { kind: 'snapshot-offer', height: 0 })));
+    await client.close();
+    await copy?.finish([]);
+    expect(await contentOf(place)).toEqual(await contentOf(store));
+    return events;
+  }
+
+  const oneRound = ['pause', 'begin', 'install', 'resume'];
+
+  test('keeps its blocks while all peers lack a slot, and lets the ledger go on after twelve attempts', async () => {
+    let faults = 13;
+    const reply: Reply = (message) => (isSlots(message) && faults-- > 0 ? { ...message, entries: message.entries.slice(1) } : message);
+    expect(await eventsWith([{ reply }])).toEqual([...Array(12).fill(['pause', 'begin', 'resume']).flat(), 'begin', 'begin', 'install']);
+  });
+
+  test('leaves a peer that sends one slot just before each timeout', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    let slots = 0;
+    const reply: Reply = (message) => {
+      if (!isSlots(message)) return message;
+      slots++;
+      vi.advanceTimersByTime(9_000);
+      return { ...message, entries: message.entries.slice(0, 1) };
+    };
+    expect(await eventsWith([{ reply }, {}])).toEqual(oneRound);
+    expect(slots).toBeLessThan(10);
+  });
+
+  test('does not adopt the true state of a peer that is itself far behind', async () => {
+    const source = memoryStore();
+    const behind = await openLedger(source);
+    for (const { block, certificate } of [1, 2, 3].flatMap((height) => ledger.certifiedAt(height) ?? [])) {
+      const verdict = await behind.verify(block, { checkClock: false });
+      if (verdict.ok) await behind.commit(verdict.executed, certificate);
+    }
+    expect(behind.head().header.height).toBe(3);
+    expect(await eventsWith([{ source }, {}])).toEqual(oneRound);
+  });
+
+  test('starts a damaged copy again, and reports no failure of its ledger', async () => {
+    const damaged = { ...memoryStore(), scan: () => Promise.reject(corruptStore('damaged')) };
+    expect(await eventsWith([{}], damaged)).toEqual(['pause', 'begin', 'discard', 'resume', ...oneRound]);
+  });
+
+  test('starts again if its copy is on a chain that a restore has ended', async () => {
+    const ended = memoryStore();
+    await append(await openLedger(ended), { to: null });
+    const place = memoryStore();
+    await (await begunIn(place)).addBlocks(pastBlocks(ended, 1));
+    expect(await eventsWith([{}], place)).toEqual(['pause', 'begin', 'discard', 'resume', ...oneRound]);
+  });
+});
+
 describe('consensus on a copied ledger', () => {
   const vote = { phase: 'prepare' as const, view: 2, blockHash: hashOf(8) };
   const raft: DurableRecord = { kind: 'raft', state: { term: 4, vote: null } };
@@ -360,8 +461,6 @@ describe('a snapshot', () => {
 
 describe('the folder of a ledger', () => {
   const waiting: StoreWrite = { key: pendingKey(`0x${'09'.repeat(32)}`), value: Uint8Array.of(1) };
-  const all = { from: Uint8Array.of(0), to: Uint8Array.of(255), limit: 10_000 };
-  const contentOf = async (opened: LedgerStore) => (await opened.scan(all)).map(([key, value]) => toHex(key) + toHex(value)).sort();
 
   let home: string;
   const old = memoryStore();
@@ -426,6 +525,19 @@ describe('the folder of a ledger', () => {
     await cp(join(home, 'others'), `${folder}-copy`, { recursive: true });
     if (fault === 'damaged') await writeFile(join(`${folder}-copy`, 'CURRENT'), 'nonsense');
     const place = new CopyFolder(folder, await copyOptions(old));
+    expect((await place.begin(old, () => true))?.height).toBe(0);
+    await place.close();
+  });
+
+  test('replaces an unfinished copy that has lost an entry', async () => {
+    const folder = join(home, 'gap');
+    await cp(join(home, 'old'), folder, { recursive: true });
+    const place = new CopyFolder(folder, await copyOptions(old));
+    expect((await place.begin(store, () => true))?.height).toBe(ledger.head().header.height);
+    await place.close();
+    const plain = await openLevel(`${folder}-copy`);
+    await plain.write([{ key: receiptsKey(3), value: null }]);
+    await plain.close();
     expect((await place.begin(old, () => true))?.height).toBe(0);
     await place.close();
   });
