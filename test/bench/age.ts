@@ -3,14 +3,18 @@
  *
  *   --sales 10000,100000   the sizes
  *   --feeds 50             the owner's hourly feeds; each has three subscribers
- *   --rows node,buyer      only these rows
- *   --against CHECKOUT     also measures an older checkout, which must be set up
- *   --folder build/age     keeps the networks for later runs; `work` in it has the last programs' logs
+ *   --rows node,buyer      only these rows; `crowd` is slow, and runs only if it is named
+ *   --resume               reuses the figures of each row that an earlier run has finished
+ *   --against CHECKOUT     also measures an older checkout, up to the smallest size; it must be set up
+ *   --folder build/age     keeps the networks for later runs
  *
- * The older checkout, or otherwise release 0.2.0, makes the networks. So the first start of each program shows its migration.
- * It exits with 1 if a row fails with this checkout's programs, or if a command's calls grow. Other missed goals are only printed.
+ * Release 0.2.0 makes the networks, and each checkout migrates them once. Delete its folder `migrated-*` to measure that again.
+ * The rows run on a copy, `work`, which keeps the programs' logs.
+ * It exits with 1 if a row fails with this checkout's programs, or if calls grow. Other missed goals are only printed.
  */
-import { basename, join, resolve } from 'node:path';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { enableQuickProofs } from '../kit/quick-proofs.ts';
 import { releasedCheckout } from '../kit/released-program.ts';
@@ -19,10 +23,11 @@ import { copyFolder, keep } from './age/folders.ts';
 import { generate } from './age/generate.ts';
 import { measureIndex } from './age/index-costs.ts';
 import { backups, commands, crowd, home, newMember, restore } from './age/member-rows.ts';
+import { migrate } from './age/migration.ts';
 import { company, node, nodeBackup, nodeCrash } from './age/node-rows.ts';
 import { Programs } from './age/programs.ts';
-import { Results } from './age/results.ts';
-import { type Scene, settleMember, settleNode, startNode } from './age/scene.ts';
+import { type Note, Results } from './age/results.ts';
+import { type Scene, settleServices, startNode } from './age/scene.ts';
 import { buyers, HOURS_MAX, makeSeed, saveSeed, seedIn } from './age/seed.ts';
 import { report } from './figures.ts';
 
@@ -41,13 +46,14 @@ const rows: Record<string, (scene: Scene) => Promise<void>> = {
 };
 const rowNames = [...Object.keys(rows), 'index'];
 /** With fewer sales, a new validator would execute the generated blocks instead of copying them. */
-const COMPANY_SALES_MIN = 2000;
+const SALES_MIN = 2000;
 
 const { values } = parseArgs({
   options: {
     sales: { type: 'string', default: '10000,100000' },
     feeds: { type: 'string', default: '50' },
-    rows: { type: 'string', default: rowNames.join() },
+    rows: { type: 'string', default: rowNames.filter((name) => name !== 'crowd').join() },
+    resume: { type: 'boolean' },
     against: { type: 'string' },
     folder: { type: 'string', default: join(projectRoot, 'build/age') },
   },
@@ -60,9 +66,12 @@ if (![feeds, ...generated].every((count) => Number.isInteger(count) && count > 0
 if (Math.max(...generated) > feeds * buyers.length * HOURS_MAX)
   refuse(`A feed has room for ${buyers.length * HOURS_MAX} sales. Raise --feeds.`);
 if (!asked.every((name) => rowNames.includes(name))) refuse(`The rows are ${rowNames.join(', ')}.`);
-if (asked.includes('company') && Math.min(...generated) < COMPANY_SALES_MIN) refuse(`The row company needs ${COMPANY_SALES_MIN} sales.`);
+if (Math.min(...generated) < SALES_MIN) refuse(`--sales needs at least ${SALES_MIN}.`);
 const sizes = [0, ...generated.sort((left, right) => left - right)];
 const askedRows = Object.entries(rows).filter(([name]) => asked.includes(name));
+const root = resolve(values.folder, `${feeds}-feeds`);
+/** A step may take this long. That is about ten times what the slowest one needs on a quiet machine. */
+const minutesFor = (size: number) => 15 + size / 1000;
 
 if (asked.includes('index') && !(await measureIndex())) process.exitCode = 1;
 if (askedRows.length > 0) await measureNetworks();
@@ -77,70 +86,79 @@ async function measureNetworks(): Promise<void> {
   console.log('Generated: copies of these sales in the ledgers, the storage nodes, and the homes of the owner and one buyer.');
   console.log('docs/benchmarks.md says how they differ from real sales. Times are processor times, unless they are "by the clock".');
   await enableQuickProofs();
-  const maker = values.against === undefined ? await releasedCheckout('61c4464') : resolve(values.against);
-  const root = resolve(values.folder, `${basename(maker)}-${feeds}-feeds`);
+  const maker = await releasedCheckout('61c4464', ['commands']);
   const seed = join(root, '0');
-  await keep(seed, (folder) => withPrograms(new Programs(maker, folder), (programs) => makeSeed(programs, feeds)));
+  await keep(seed, async (folder) => {
+    const programs = new Programs(maker, folder);
+    await programs.within(15 + 2 * feeds, () => makeSeed(programs, feeds)).finally(() => programs.stop());
+  });
   const now = new Results(sizes);
-  const before = new Results(sizes);
+  const olderSizes = sizes.slice(0, 2);
+  const older = new Results(olderSizes);
   for (const size of sizes) {
-    const network = join(root, String(size));
-    await keep(network, (folder) => makeNetwork(maker, seed, folder, size));
-    if (values.against !== undefined) await measure(maker, network, size, before);
-    if (!(await measure(projectRoot, network, size, now))) process.exitCode = 1;
+    await keep(join(root, String(size)), (folder) => {
+      copyFolder(seed, folder);
+      return generate(maker, folder, size);
+    });
+    if (!(await measure(projectRoot, size, now))) process.exitCode = 1;
+    if (values.against !== undefined && olderSizes.includes(size)) await measure(resolve(values.against), size, older);
   }
   if (now.missesCalls) process.exitCode = 1;
   report('Generated sales', sizes.join(' / '));
-  for (const what of new Set([...now.names, ...before.names]))
-    report(what, now.describe(what) + (values.against === undefined ? '' : `. The older checkout: ${before.describe(what)}`));
+  for (const what of now.names) report(what, now.describe(what));
+  for (const what of older.names) console.log(`The older checkout. ${what}: ${older.describe(what)}`);
 }
 
-function withPrograms<Result>(programs: Programs, work: (programs: Programs) => Promise<Result>): Promise<Result> {
-  return work(programs).finally(() => programs.stop());
-}
-
-function startNodes(programs: Programs) {
-  return Promise.all([startNode(programs, 'Alder'), startNode(programs, 'Birch')]);
-}
-
-/** The programs build their indexes themselves, and verify the generated blocks on the way. */
-async function makeNetwork(maker: string, seed: string, folder: string, size: number): Promise<void> {
-  copyFolder(seed, folder);
-  const before = process.cpuUsage();
-  await generate(maker, folder, size);
-  const { user, system } = process.cpuUsage(before);
-  console.error(`Generating took ${((user + system) / 1000 / size).toFixed(1)} ms a sale.`);
-  const begunMs = Date.now();
-  const { madeAtMs, ownerPhrase } = seedIn(folder);
-  await withPrograms(new Programs(maker, folder, madeAtMs), async (programs) => {
-    const nodes = await startNodes(programs);
-    await Promise.all([settleMember(programs, 'owner'), settleMember(programs, 'buyer')]);
-    await Promise.all(nodes.map((each) => each.rests()));
-  });
-  saveSeed(folder, { ownerPhrase, madeAtMs: madeAtMs + Date.now() - begunMs });
-}
-
-/** Measures a copy of the network. Returns whether all rows have ended without an error. */
-function measure(checkout: string, network: string, size: number, results: Results): Promise<boolean> {
-  console.error(`${size} generated sales, with the programs of ${checkout}`);
-  const folder = resolve(values.folder, 'work');
-  copyFolder(network, folder);
-  const note: Scene['note'] = (what, value, unit, goal) => {
+/** Prints the figures of `work` as they come, and stores them in `file` if it succeeds. */
+async function record(file: string, work: (note: Note) => Promise<void>): Promise<void> {
+  const notes: Parameters<Note>[] = [];
+  await work((...note) => {
+    const [what, value, unit] = note;
     console.error(`  ${what}: ${value.toFixed(2)} ${unit}`);
-    results.note(size, what, value, unit, goal);
-  };
-  return withPrograms(new Programs(checkout, folder, seedIn(folder).madeAtMs), async (programs) => {
-    const [alder, peer] = await startNodes(programs);
-    await Promise.all([alder, peer].map((each) => settleNode(programs, each)));
-    note("A node's first start, with any migration", alder.usage().seconds, 's');
-    const sales = buyers.length * (feeds + Math.ceil(size / buyers.length));
-    const scene: Scene = { programs, sales, node: alder, peer, note };
-    let isWhole = true;
-    for (const [name, row] of askedRows)
-      await row(scene).catch((error: unknown) => {
-        console.error(`  The row ${name} failed.`, error);
-        isWhole = false;
-      });
-    return isWhole;
+    notes.push(note);
   });
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, JSON.stringify(notes));
+}
+
+/** Returns whether all rows have ended without an error. */
+async function measure(checkout: string, size: number, results: Results): Promise<boolean> {
+  console.error(`${size} generated sales, with the programs of ${checkout}`);
+  const label = checkout === projectRoot ? 'here' : createHash('sha256').update(checkout).digest('hex').slice(0, 8);
+  const network = join(root, `migrated-${label}`, String(size));
+  const fileOf = (row: string) => join(`${network}-figures`, `${row}.json`);
+  await keep(network, (folder) =>
+    onCopy(checkout, join(root, String(size)), folder, (programs) =>
+      record(fileOf('migration'), (note) => programs.within(minutesFor(size), () => migrate(programs, note))),
+    ),
+  );
+  if (!values.resume) for (const [name] of askedRows) rmSync(fileOf(name), { force: true });
+  const openRows = () => askedRows.filter(([name]) => !existsSync(fileOf(name)));
+  if (openRows().length > 0)
+    await onCopy(checkout, network, resolve(values.folder, 'work'), async (programs) => {
+      const scene = await programs.within(minutesFor(size), () => startScene(programs, size));
+      for (const [name, row] of openRows())
+        await record(fileOf(name), (note) => programs.within(minutesFor(size), () => row({ ...scene, note }))).catch((error: unknown) =>
+          console.error(`  The row ${name} failed.`, error),
+        );
+    });
+  for (const file of [...askedRows.map(([name]) => name), 'migration'].map(fileOf).filter(existsSync)) {
+    const notes: Parameters<Note>[] = JSON.parse(readFileSync(file, 'utf8'));
+    for (const [what, value, unit, goal] of notes) results.note(size, what, value, unit, goal ?? undefined);
+  }
+  return openRows().length === 0;
+}
+
+async function onCopy(checkout: string, network: string, folder: string, work: (programs: Programs) => Promise<void>): Promise<void> {
+  copyFolder(network, folder);
+  const { madeAtMs, ownerPhrase } = seedIn(folder);
+  const programs = new Programs(checkout, folder, madeAtMs);
+  await work(programs).finally(() => programs.stop());
+  saveSeed(folder, { madeAtMs: programs.nowMs, ownerPhrase });
+}
+
+async function startScene(programs: Programs, size: number): Promise<Omit<Scene, 'note'>> {
+  const [alder, birch] = await Promise.all([startNode(programs, 'Alder'), startNode(programs, 'Birch')]);
+  await Promise.all([alder, birch].map(settleServices));
+  return { programs, size, sales: buyers.length * (feeds + Math.ceil(size / buyers.length)), nodes: { alder, birch } };
 }

@@ -16,11 +16,11 @@ export type Release = keyof typeof commits;
 const run = promisify(execFile);
 
 /** Returns the folder of the released checkout, which is kept in build/. The first call needs the npm registry. */
-export function releasedCheckout(release: Release): Promise<string> {
-  return withLock(join(projectRoot, 'build', `released-${release}.lock`), () => checkOut(commits[release]));
+export function releasedCheckout(release: Release, moreSteps: readonly string[] = []): Promise<string> {
+  return withLock(join(projectRoot, 'build', `released-${release}.lock`), () => checkOut(commits[release], moreSteps));
 }
 
-async function checkOut(commit: string): Promise<string> {
+async function checkOut(commit: string, moreSteps: readonly string[]): Promise<string> {
   const folder = join(projectRoot, 'build', 'released', commit);
   if (!existsSync(folder)) {
     const partial = `${folder}.partial`;
@@ -36,6 +36,6 @@ async function checkOut(commit: string): Promise<string> {
   }
   // Both programs run on the same Electron, so the set-up downloads none.
   const env = { ...process.env, ELECTRON_OVERRIDE_DIST_PATH: dirname(process.execPath) };
-  await run('node', ['scripts/run.mjs', 'setup', 'contracts', 'circuits'], { cwd: folder, env });
+  await run('node', ['scripts/run.mjs', 'setup', 'contracts', 'circuits', ...moreSteps], { cwd: folder, env });
   return folder;
 }

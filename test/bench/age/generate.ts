@@ -5,12 +5,14 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { openChain } from './chain.ts';
 import { copyFolder } from './folders.ts';
-import { openMemberHome, openStorageHome } from './homes.ts';
+import { openMemberHome, openStorageHome, withoutDeleted } from './homes.ts';
 import { periodBefore, templatesOf } from './periods.ts';
 import { lock } from './programs.ts';
 import { buyers } from './seed.ts';
 
-const PERIODS_AT_ONCE = 200;
+const PERIODS_AT_ONCE = 1000;
+/** After a year, this share of the periods is older than the default retention of 90 days. */
+const DELETED_SHARE = 0.75;
 
 /** `checkout` has made the seed. The sales are rounded up to whole periods. */
 export async function generate(checkout: string, folder: string, sales: number): Promise<void> {
@@ -26,15 +28,23 @@ export async function generate(checkout: string, folder: string, sales: number):
   const chain = await openChain(checkout, folder, accounts);
   const templates = await templatesOf(owner, chain.offers);
   const storage = globSync('*/proxy-*/proxy.sqlite', { cwd: folder }).map((file) => openStorageHome(join(folder, dirname(file))));
-  const fillers = [chain, ...storage, await openMemberHome(join(folder, 'owner')), await openMemberHome(join(folder, 'buyer'))];
+  const fillers = [
+    chain,
+    ...storage,
+    withoutDeleted(await openMemberHome(join(folder, 'owner'))),
+    await openMemberHome(join(folder, 'buyer')),
+  ];
 
   const count = Math.ceil(sales / buyers.length);
   const hours = Math.ceil(count / templates.length);
+  const keptHours = hours * (1 - DELETED_SHARE);
   const waiting = Array.from({ length: hours }, (_, hour) => templates.map((template) => ({ template, before: hours - hour })))
     .flat()
     .slice(-count);
   while (waiting.length > 0) {
-    const periods = waiting.splice(0, PERIODS_AT_ONCE).map(({ template, before }) => periodBefore(owner, template, before));
+    const periods = waiting
+      .splice(0, PERIODS_AT_ONCE)
+      .map(({ template, before }) => periodBefore(owner, template, before, before > keptHours));
     for (const filler of fillers) await filler.add(periods);
     console.error(`Generated ${count - waiting.length} of ${count} periods.`);
   }

@@ -84,11 +84,24 @@ export function openStorageHome(home: string): Filler {
   const copyFile: Copier = ({ rewrite, template, ciphertext }) =>
     writeFileSync(join(home, 'ciphertexts', rewrite.text(template.dataset.ciphertextHash).slice(2)), ciphertext, { mode: 0o600 });
   const find = async (period: Period) => [copyFile, ...rows.filter(({ cells: [id = null] }) => rewritten(period, id) !== id).map(copierOf)];
-  database.exec('BEGIN');
-  return filler(find, async () => {
+  database.exec('PRAGMA cache_size = -200000; BEGIN');
+  const copies = filler(find, async () => {
     database.exec('COMMIT');
     database.close();
   });
+  const insertMark = database.prepare('INSERT INTO deletion VALUES (?, ?, ?, ?, ?, 1)');
+  const add = (periods: readonly Period[]) => {
+    for (const { template, rewrite, deletionMark } of periods) {
+      const { datasetId, owner, headerHash, ciphertextHash } = template.dataset;
+      if (deletionMark !== null) insertMark.run(...[datasetId, owner, headerHash, ciphertextHash].map(rewrite.text), deletionMark);
+    }
+    return withoutDeleted(copies).add(periods);
+  };
+  return { add, close: copies.close };
+}
+
+export function withoutDeleted({ add, close }: Filler): Filler {
+  return { add: (periods) => add(periods.filter(({ deletionMark }) => deletionMark === null)), close };
 }
 
 function rewritten({ rewrite }: Period, cell: SQLInputValue): SQLInputValue {

@@ -1,19 +1,23 @@
 /** What age costs owners and buyers. */
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
 import { monthOf } from '../../../core/operations/offer-states.ts';
 import { reachRunning } from '../../../core/services/member/running/client.ts';
 import { makeOpeningCheap } from '../../kit/cheap-passphrase.ts';
 import { weigh } from './folders.ts';
+import { isRecent } from './migration.ts';
 import { lock, type Program } from './programs.ts';
-import { backUp, paidSales, type Scene, settleMember, startMember, timed } from './scene.ts';
+import { backUp, copyIndex, paidSales, type Scene, startMember, timed } from './scene.ts';
 import { type Query, screensIn } from './screens.ts';
 import { buyers, seedIn } from './seed.ts';
 
 type Role = 'owner' | 'buyer';
 
-const SAMPLES = 5;
+const SAMPLES = 3;
 const CROWD = 20;
+const LATER_DATASETS = 20;
 const constant = { times: 1.5 };
+const fewCalls = { most: 10 };
 const lists = {
   owner: ['status', 'statement', 'request open', 'offer list', 'dataset list', 'catalogue list', 'feed list'],
   buyer: ['status', 'statement', 'request list', 'purchase list', 'subscription list'],
@@ -21,13 +25,13 @@ const lists = {
 
 export async function home(scene: Scene, role: Role): Promise<void> {
   const { programs, note, sales } = scene;
-  note(`The ${role}'s first start, with any migration`, await settleMember(programs, role), 's');
+  // This also checks the index, as after every copy.
+  assert.equal(await paidSales(programs, role), role === 'owner' ? sales : sales / buyers.length);
   const { files, bytes } = weigh(programs.at(role));
   note(`The ${role}'s home`, files, 'files', role === 'buyer' ? { perSale: 0.1 } : undefined);
   note(`The ${role}'s home`, bytes / 1e6, 'MB');
   const member = await start(scene, role, `Starting the ${role}`);
   await showScreens(scene, role, member);
-  assert.equal(await paidSales(programs, role), role === 'owner' ? sales : sales / buyers.length);
   await member.crash();
   await (await start(scene, role, `Starting the ${role} after a crash`)).stop();
 }
@@ -49,9 +53,11 @@ async function showScreens({ programs, note }: Scene, role: Role, member: Progra
     for (const [screen, queries] of Object.entries<readonly Query[]>(screens[role])) {
       const show = () => Promise.all(queries.map(([name, request]) => running.call(name, request)));
       await show();
-      const before = member.usage().seconds;
+      const before = await member.costSoFar();
       for (let sample = 0; sample < SAMPLES; sample++) await show();
-      note(`The ${role}'s screen ${screen}`, (1000 * (member.usage().seconds - before)) / SAMPLES, 'ms');
+      const after = await member.costSoFar();
+      note(`The ${role}'s screen ${screen}`, (1000 * (after.seconds - before.seconds)) / SAMPLES, 'ms');
+      note(`The ${role}'s screen ${screen}`, (after.calls - before.calls) / SAMPLES, 'calls', fewCalls);
     }
   } finally {
     await running.close();
@@ -85,8 +91,8 @@ export async function newMember(scene: Scene): Promise<void> {
   const what = "A new member's first index";
   const { seconds, bytes } = await timed(scene, what, () => programs.start('new', ['request', 'open']).cost());
   note(what, seconds, 's', { perSale: 0.0009 });
-  note(what, bytes / 1e6, 'MB fetched');
-  note(what, weigh(programs.at('new')).bytes / 1e6, 'MB', { perSale: 0.0011 });
+  note(what, bytes / 1e6, 'MB fetched', { order: 'linear' });
+  note(what, weigh(programs.at('new')).bytes / 1e6, 'MB', { perSale: 0.00108 });
 }
 
 /** The members share one IP address, and therefore one budget at the nodes. */
@@ -100,9 +106,20 @@ export async function restore(scene: Scene): Promise<void> {
   const { programs, note, sales } = scene;
   const words = ['join', '--network', programs.at('Alder/network.json'), '--restore', '--phrase-fd', '0'];
   await programs.start('restored', words, `${seedIn(programs.folder).ownerPhrase}\n`).output();
-  const what = 'Restoring the owner from the phrase';
-  const command = programs.start('restored', ['identity', 'restore', '--json']);
-  note(what, (await timed(scene, what, command.cost)).seconds, 's');
+  await makeOpeningCheap(programs.at('restored'), lock.passphrase);
+  copyIndex(programs, 'restored');
+  // This checks the copied index.
+  await programs.run('restored', 'request', 'open');
+  const what = 'Restoring the owner from the phrase, after its index';
+  const command = programs.start('restored', ['identity', 'restore', '--json', ...(isRecent(programs) ? ['--background'] : [])]);
+  note(what, (await timed(scene, what, command.cost)).seconds, 's', { order: 'constant' });
   assert.deepEqual(JSON.parse(await command.output()).missing.slice(0, 3), []);
   assert.equal(await paidSales(programs, 'restored'), sales);
+  if (!isRecent(programs) || scene.size === 0) return;
+  const datasets = () => readdirSync(programs.at('restored/datasets')).length;
+  const before = datasets();
+  const member = await startMember(programs, 'restored');
+  await member.until(() => datasets() >= before + LATER_DATASETS);
+  note(`The restored owner's start, until ${LATER_DATASETS} more datasets have followed`, member.usage().seconds, 's');
+  await member.stop();
 }

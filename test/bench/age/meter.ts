@@ -6,7 +6,7 @@ export interface Cost {
   readonly bytes: number;
 }
 
-/** Writes the cost of this process to `folder` when it exits. A program preloads this function's text, so it uses no import. */
+/** Writes this process's cost to `folder` at SIGUSR2 and at its exit. Programs preload this function's text, so it uses no import. */
 export function meter(folder: string): void {
   const counted = { calls: 0, bytes: 0 };
   process.getBuiltinModule('node:diagnostics_channel').subscribe('http.client.request.created', (message) => {
@@ -26,9 +26,20 @@ export function meter(folder: string): void {
       if (calls > 0) counted.bytes += Number(headers['content-length'] ?? 0);
     });
   });
-  process.on('exit', () => {
+  const save = () => {
     const { user, system } = process.cpuUsage();
     const cost: Cost = { seconds: (user + system) / 1e6, ...counted };
-    process.getBuiltinModule('node:fs').writeFileSync(`${folder}/${process.pid}`, JSON.stringify(cost));
-  });
+    const { writeFileSync, renameSync } = process.getBuiltinModule('node:fs');
+    const file = `${folder}/${process.pid}`;
+    writeFileSync(`${file}.partial`, JSON.stringify(cost));
+    renameSync(`${file}.partial`, file);
+  };
+  process.on('exit', save).on('SIGUSR2', save);
+}
+
+/** Keeps a node's authority and storage nodes from starting while `file` exists. It is preloaded too. */
+export async function holdServices(file: string): Promise<void> {
+  if (!/ node role (authority|storage)$/.test(process.argv.join(' '))) return;
+  while (process.connected && process.getBuiltinModule('node:fs').existsSync(file))
+    await new Promise((resolve) => setTimeout(resolve, 500));
 }

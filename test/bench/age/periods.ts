@@ -1,6 +1,6 @@
 /** Derives past periods from each feed's real one. Each has its own id, root, header and ciphertext, and the template's readings. */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { payloadOf } from '../../../core/adapters/datasets/table-folder.ts';
 import { loadKeccak256 } from '../../../core/adapters/ledger/wasm-keccak.ts';
@@ -22,6 +22,7 @@ import { periodDocument } from '../../../core/services/member/home/period-names.
 import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../core/sharing/dataset-record.ts';
 import { contextOfDataset, datasetIdentity } from '../../../core/sharing/dataset-workflow.ts';
 import { type Delivery, deliveryIn } from '../../../core/sharing/listings/delivery.ts';
+import { deletionMark } from '../../../core/sharing/trade/deletion.ts';
 import { Rewrite } from './rewrite.ts';
 
 export interface RealOffer {
@@ -45,6 +46,8 @@ export interface Period {
   /** Turns what the template has left anywhere into what this period leaves. */
   readonly rewrite: Rewrite;
   readonly ciphertext: Uint8Array;
+  /** Null while the owner keeps the period. */
+  readonly deletionMark: Hex | null;
 }
 
 const poseidon = await loadPoseidon();
@@ -64,7 +67,8 @@ export async function templatesOf(owner: Participant, all: readonly RealOffer[])
 }
 
 /** Returns the period that lies `count` periods before the template's. */
-export function periodBefore({ engine, parameters, network, random }: Participant, template: Template, count: number): Period {
+export function periodBefore(owner: Participant, template: Template, count: number, isDeleted: boolean): Period {
+  const { engine, parameters, network, random } = owner;
   const { dataset, delivery, commitment } = template;
   const period = delivery.period - count;
   const salt = periodSalt(delivery.listing, period, random);
@@ -72,13 +76,14 @@ export function periodBefore({ engine, parameters, network, random }: Participan
   const root = poseidon.hash([TAG_ROOT, commitment.columnsRoot, commitment.original, BigInt(datasetId)]);
   const ownerIdentity = datasetIdentity(network, { ...dataset, datasetId });
   const context = { ...contextOfDataset(dataset), datasetId, ownerIdentity, datasetRoot: toHex(toBigEndian(root, 32)) };
-  const { header, key } = encapsulate(engine, parameters, context, random);
+  // A header is slow to make, and nobody keeps that of a deleted period.
+  const { header, key } = isDeleted ? { header: null, key: randomBytes(32) } : encapsulate(engine, parameters, context, random);
   const ciphertext = encrypt(template.payload, key, context);
 
   const rewrite = new Rewrite();
   rewrite.addBytes(dataset.context, encodeSourceContext(context));
-  rewrite.addBytes(dataset.header, encodeHeader(engine, header));
-  rewrite.addBytes(dataset.headerHash, headerHash(engine, context, header));
+  if (header !== null) rewrite.addBytes(dataset.header, encodeHeader(engine, header));
+  rewrite.addBytes(dataset.headerHash, header === null ? randomBytes(32) : headerHash(engine, context, header));
   rewrite.addBytes(dataset.ciphertextHash, createHash('sha256').update(ciphertext).digest());
   rewrite.addNumber(BigInt(dataset.salt), BigInt(salt));
   rewrite.addNumber(BigInt(dataset.datasetId), BigInt(datasetId));
@@ -95,7 +100,8 @@ export function periodBefore({ engine, parameters, network, random }: Participan
     rewrite.addBytes(toHex(described(words)), described(rewrite.text(words)));
     rewrite.addNumber(offerId, tradeOfferId(requestId, datasetId));
   }
-  return { template, rewrite, ciphertext };
+  const mark = isDeleted ? deletionMark(owner.keysOf(0), network.chain.chainId, datasetId) : null;
+  return { template, rewrite, ciphertext, deletionMark: mark };
 }
 
 /** The payload must fit into one chunk. */

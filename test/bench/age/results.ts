@@ -2,8 +2,15 @@
 
 /** `s` and `ms` are processor time. */
 export type Unit = 's' | 'ms' | 's by the clock' | 'MB' | 'MB of memory' | 'MB fetched' | 'files' | 'calls';
-/** The most that a figure may be: a multiple of the new network's, or an increase for each sale. */
-export type Goal = { readonly times: number } | { readonly perSale: number };
+/** The most that a figure may be at the largest size. */
+type Goal =
+  | { readonly most: number }
+  /** A multiple of the new network's figure. */
+  | { readonly times: number }
+  | { readonly perSale: number }
+  /** The growth since the smallest generated size. */
+  | { readonly order: 'constant' | 'linear' };
+export type Note = (what: string, value: number, unit: Unit, goal?: Goal) => void;
 
 interface Series {
   readonly goal: Goal | undefined;
@@ -34,28 +41,35 @@ export class Results {
     return [...this.#figures.keys()];
   }
 
-  /** Unlike a time, a number of calls does not depend on the machine. */
+  /** Unlike a time, calls and their bytes do not depend on the machine. */
   get missesCalls(): boolean {
-    const all = [...this.#figures.values()].flatMap((units) => units.get('calls') ?? []);
-    return all.some((series) => this.#verdict('calls', series).includes(MISSED));
+    const all = [...this.#figures.values()].flatMap((units) => [...units]);
+    return all.some(([unit, series]) => ['calls', 'MB fetched'].includes(unit) && this.#verdict(unit, series).includes(MISSED));
   }
 
   describe(what: string): string {
     const parts = [...(this.#figures.get(what) ?? [])].map(([unit, series]) => {
-      const values = this.#sizes.map((size) => series.values.get(size)).map((value) => (value === undefined ? 'failed' : shown(value)));
+      const values = this.#sizes.map((size) => series.values.get(size)).map((value) => (value === undefined ? '–' : shown(value)));
       return `${values.join(' / ')} ${unit}${this.#verdict(unit, series)}`;
     });
-    return parts.join('; ') || 'failed';
+    return parts.join('; ');
   }
 
   #verdict(unit: Unit, { goal, values }: Series): string {
     const sales = Math.max(...this.#sizes);
-    const first = values.get(0);
     const last = values.get(sales);
-    if (goal === undefined || first === undefined || last === undefined) return '';
+    if (goal === undefined || last === undefined) return '';
     const verdict = (isMet: boolean) => (isMet ? 'meets' : MISSED);
-    if ('times' in goal) return ` (${verdict(last <= goal.times * first)} the goal of ${goal.times} times)`;
-    const each = (last - first) / sales;
+    const ratio = (size: number, most: number) => {
+      const base = values.get(size);
+      if (base === undefined || size === sales) return '';
+      return ` (${shown(last / base)} times ${verdict(last <= most * base)} the goal of ${shown(most)})`;
+    };
+    const smallest = this.#sizes[1] as number;
+    if ('most' in goal) return ` (${verdict(last <= goal.most)} the goal of ${goal.most})`;
+    if ('times' in goal) return ratio(0, goal.times);
+    if ('order' in goal) return ratio(smallest, goal.order === 'constant' ? 1.5 : (1.2 * sales) / smallest);
+    const each = (last - (values.get(0) ?? 0)) / sales;
     const scale = unit in smallUnits ? 1000 : 1;
     const cost = `${shown(scale * each)} ${smallUnits[unit] ?? unit} a sale`;
     return ` (${cost} ${verdict(each <= goal.perSale)} the goal of ${shown(scale * goal.perSale)})`;

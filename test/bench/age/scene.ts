@@ -1,30 +1,33 @@
 /** A running network of one size, with the programs of one checkout. */
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
+import { copyFileSync, rmSync } from 'node:fs';
 import type { Program, Programs } from './programs.ts';
-import type { Goal, Unit } from './results.ts';
+import type { Note } from './results.ts';
 
 export interface Scene {
   readonly programs: Programs;
+  /** The generated sales. */
+  readonly size: number;
   /** The paid sales, generated and real. */
   readonly sales: number;
-  /** Alder's node. */
-  node: Program;
-  /** Birch's node. */
-  readonly peer: Program;
-  note(what: string, value: number, unit: Unit, goal?: Goal): void;
+  /** The rows restart Alder's node. */
+  readonly nodes: { alder: Program; readonly birch: Program };
+  readonly note: Note;
 }
 
 /** A node of two companies has a front, an authority, two storage nodes and six validators. */
 const SERVICES = 10;
-/** Background work after a start begins within this time. */
-const BACKGROUND_MS = 12_000;
+export const INDEX = 'chain-index.sqlite';
+export const serviceHomes = ['pkg', 'proxy-1', 'proxy-2'];
 
 export async function startNode(programs: Programs, company: string): Promise<Program> {
   const node = programs.start(company, ['node', 'up']);
-  await node.says(' ready {', SERVICES);
+  await nodeIsReady(node);
   return node;
+}
+
+export async function nodeIsReady(node: Program): Promise<void> {
+  await node.says(' ready {', SERVICES);
+  await node.says('"role":"storage"');
 }
 
 export async function startMember(programs: Programs, name: string): Promise<Program> {
@@ -33,26 +36,19 @@ export async function startMember(programs: Programs, name: string): Promise<Pro
   return member;
 }
 
-/** Waits for the end of a node's background work. The check of a ledger pauses often, so it can look like rest. */
-export async function settleNode({ checkout }: Programs, node: Program): Promise<void> {
-  await delay(BACKGROUND_MS);
-  const checksInBackground = existsSync(join(checkout, 'core/services/validator/ledger-check.ts'));
-  if (checksInBackground) await node.says('ledger-checked');
-  await node.rests();
+/** Waits until a node's authority and storage nodes rest, and returns their cost. The validators may still check their ledger. */
+export async function settleServices(node: Program): Promise<{ seconds: number; calls: number }> {
+  const ids = ['authority', 'storage'].map(node.role);
+  await Promise.all(ids.map((id) => node.rests(id)));
+  const costs = await Promise.all(ids.map((id) => node.costSoFar(id)));
+  const total = (field: 'seconds' | 'calls') => costs.reduce((sum, cost) => sum + cost[field], 0);
+  return { seconds: total('seconds'), calls: total('calls') };
 }
 
-/** Runs a member until its index is complete, and its files no longer change in number. Returns its processor seconds. */
-export async function settleMember(programs: Programs, name: string): Promise<number> {
-  const member = await startMember(programs, name);
-  await paidSales(programs, name);
-  const files = () => readdirSync(programs.at(name)).length;
-  for (let before = 0; files() !== before; await member.rests()) {
-    before = files();
-    await delay(BACKGROUND_MS);
-  }
-  const { seconds } = member.usage();
-  await member.stop();
-  return seconds;
+/** Gives a closed home the owner's index. All homes have the same one, and building it is slow. */
+export function copyIndex(programs: Programs, home: string): void {
+  for (const ending of ['-wal', '-shm']) rmSync(programs.at(home, INDEX + ending), { force: true });
+  copyFileSync(programs.at('owner', INDEX), programs.at(home, INDEX));
 }
 
 export async function paidSales(programs: Programs, name: string): Promise<number> {

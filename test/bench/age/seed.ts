@@ -2,7 +2,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createNode } from '../../../core/services/node/creation.ts';
 import { makeOpeningCheap } from '../../kit/cheap-passphrase.ts';
 import { HOUR_MS, hourOfLines } from '../../kit/feed-scene.ts';
 import { sendLines } from '../../kit/line-protocol.ts';
@@ -15,6 +14,8 @@ export const buyers = ['buyer', 'second', 'third'] as const;
 /** Feeds and subscriptions begin this many hours before the real delivery. The default retention keeps them all. */
 export const HOURS_MAX = 2000;
 const SERIES = ['temperature', 'pressure', 'flow', 'power'];
+
+type Creation = typeof import('../../../core/services/node/creation.ts');
 
 interface Seed {
   readonly madeAtMs: number;
@@ -43,6 +44,7 @@ export async function makeSeed(programs: Programs, feeds: number): Promise<void>
 }
 
 export async function newNode(programs: Programs, name: string) {
+  const { createNode }: Creation = await import(join(programs.checkout, 'core/services/node/creation.ts'));
   const { address } = await createNode({ lock, host: '127.0.0.1', port: 0, validatorPort: 0, home: programs.at(name), name });
   const program = programs.start(name, ['node', 'up']);
   await program.says(address);
@@ -81,6 +83,7 @@ async function sellOneHour(programs: Programs, feeds: number): Promise<void> {
     const wanted = ['--budget', '3', '--from', timeAt(-HOURS_MAX), '--until', timeAt(240)];
     for (const buyer of buyers) await programs.run(buyer, 'subscription', 'add', link, ...wanted);
     await write(hour + 1);
+    console.error(`Subscribed to ${feed + 1} of ${feeds} feeds.`);
   }
   while ((await paidSales(programs, 'owner')) < feeds * buyers.length) await delay(5000);
   await Promise.all(members.map((member) => member.rests().then(member.stop)));

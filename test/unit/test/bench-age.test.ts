@@ -27,8 +27,8 @@ test('compares the largest network with the new one, and gives no verdict on a f
   results.note(0, 'node', 5, 'MB', { perSale: 0.01 });
   results.note(1000, 'node', 13, 'MB');
   results.note(0, 'backup', 1, 's', { times: 2 });
-  expect(results.describe('node')).toBe('2 / 4.5 s (MISSES the goal of 2 times); 5 / 13 MB (8 kB a sale meets the goal of 10)');
-  expect(results.describe('backup')).toBe('1 / failed s');
+  expect(results.describe('node')).toBe('2 / 4.5 s (2.25 times MISSES the goal of 2); 5 / 13 MB (8 kB a sale meets the goal of 10)');
+  expect(results.describe('backup')).toBe('1 / – s');
   expect(results.missesCalls).toBe(false);
   results.note(0, 'list', 4, 'calls', { times: 1.5 });
   results.note(1000, 'list', 7, 'calls');

@@ -1,0 +1,54 @@
+/** The first start of a checkout's programs on the data of release 0.2.0. */
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { usageOf } from '../feeds/usage.ts';
+import type { Program, Programs } from './programs.ts';
+import type { Note } from './results.ts';
+import { copyIndex, INDEX, nodeIsReady, paidSales, serviceHomes, settleServices, startMember } from './scene.ts';
+import { companies } from './seed.ts';
+
+/** A buyer archives its deliveries if this many are waiting. */
+const ARCHIVE_BATCH = 200;
+
+/** Whether the programs share a node's ledger, archive deliveries, and restore in the background. An older checkout may not. */
+export const isRecent = ({ checkout }: Programs) => existsSync(join(checkout, 'core/services/validator/ledger-check.ts'));
+
+export async function migrate(programs: Programs, note: Note): Promise<void> {
+  const nodes = await programs.holdingServices(() => buildIndexes(programs, note));
+  await Promise.all(nodes.map(nodeIsReady));
+  await Promise.all(['owner', 'buyer'].map((role) => migrateMember(programs, role, note)));
+  const [{ seconds }] = await Promise.all([settleServices(nodes[0]), settleServices(nodes[1])]);
+  note("The first start of a node's other services after 0.2.0", seconds, 's');
+  // The check of a ledger comes first, and takes a tenth of the time at most.
+  if (isRecent(programs)) await Promise.all(nodes.map((node) => node.says('ledger-spare-removed', 5)));
+}
+
+/** The owner's program verifies the generated blocks on the way. Returns the nodes. */
+async function buildIndexes(programs: Programs, note: Note): Promise<[Program, Program]> {
+  const alder = programs.start('Alder', ['node', 'up']);
+  const birch = programs.start('Birch', ['node', 'up']);
+  await alder.says('"role":"validators"');
+  await alder.says('"service":"validator"', 6);
+  note("The first start of a node's validators after 0.2.0", usageOf({ pid: alder.role('validators') }).seconds, 's');
+  await birch.says('"service":"validator"', 6);
+  rmSync(programs.at('owner', INDEX));
+  const { seconds, bytes } = await programs.start('owner', ['request', 'open']).cost();
+  note('The index of a restored member', seconds, 's');
+  note('The index of a restored member', bytes / 1e6, 'MB fetched', { order: 'linear' });
+  for (const company of companies) for (const home of serviceHomes) copyIndex(programs, join(company, home));
+  copyIndex(programs, 'buyer');
+  return [alder, birch];
+}
+
+async function migrateMember(programs: Programs, role: string, note: Note): Promise<void> {
+  const member = await startMember(programs, role);
+  const purchases = () => readdirSync(programs.at(role)).filter((name) => name.startsWith('bought-')).length;
+  await member.rests();
+  if (isRecent(programs)) await member.until(() => purchases() < ARCHIVE_BATCH, 10_000);
+  await paidSales(programs, role);
+  await member.rests();
+  const { seconds, megabytes } = member.usage();
+  note(`The ${role}'s first start after 0.2.0`, seconds, 's');
+  note(`The ${role}'s first start after 0.2.0`, megabytes, 'MB of memory');
+  await member.stop();
+}
