@@ -16,12 +16,15 @@ import { RpcError, type RpcMethod, rpcErrorCodes } from './json-rpc.ts';
 import type { Ledger } from './ledger.ts';
 import { feeHistoryBlocksMax } from './limits.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
+import type { Ordering } from './ordering.ts';
 
 const provedAccounts = z.array(address).max(128);
 const unixSeconds = amount.transform(Number).pipe(z.int());
 
 interface EthereumMethodsOptions {
   readonly ledger: Ledger;
+  /** Forwards the transactions that arrive here. */
+  readonly ordering?: Ordering;
   readonly clock: Clock;
   readonly random: Random;
   readonly keccak256: Keccak256;
@@ -56,7 +59,7 @@ export function ethereumMethods(options: EthereumMethodsOptions): ReadonlyMap<st
         };
       }),
       eth_sendRawTransaction: method([bytes], async (raw) => {
-        const verdict = await ledger.submit(raw);
+        const verdict = await ledger.submit(raw, options.ordering);
         if (verdict.ok) return verdict.hash;
         const { quota, reason, membershipFault } = verdict;
         throw new RpcError(quota ? rpcErrorCodes.limit : rpcErrorCodes.server, reason, membershipFault && { membershipFault });

@@ -1,6 +1,6 @@
 /** Encodes the head record, which points to the last final block in a store. A checksum detects damage to the record. */
 import { keccak_256 } from '@noble/hashes/sha3.js';
-import { AppError } from '../base/app-error.ts';
+import { AppError, isAppError } from '../base/app-error.ts';
 import { equalBytes, fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../base/codec.ts';
 import { type LocalizedText, say } from '../base/sentence.ts';
@@ -61,6 +61,11 @@ function newerVersion(version: number): AppError {
     },
     { data: { version } },
   );
+}
+
+/** Whether the store is damaged or its disk fails. The ledger must then close. */
+export function isStoreFailure(error: unknown): boolean {
+  return isAppError(error, 'LEDGER_STORE_CORRUPT') || isAppError(error, 'LEDGER_DISK_FAILED');
 }
 
 /** Returns the error for a damaged or inconsistent store. */

@@ -45,7 +45,8 @@ export interface CheckOptions {
 /** A store that detects damage. Its reads throw `LEDGER_STORE_CORRUPT`. */
 export interface CheckedStore extends LedgerStore {
   /**
-   * Verifies all entries of a snapshot, while writes continue. Returns false if the signal or `close` cancelled the check.
+   * Verifies all entries, while writes continue. Returns false if the signal or `close` cancelled the check.
+   * The next check continues a cancelled one, also after a restart.
    * @throws AppError `LEDGER_STORE_CORRUPT`
    */
   check(options?: CheckOptions): Promise<boolean>;

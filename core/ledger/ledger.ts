@@ -21,7 +21,7 @@ import { headKey } from './ledger-store.ts';
 import { blockBytesMax, blockGasMax, blockHashesMax, blockTransactionsMax, callsWaitingMax, proposalMsMax } from './limits.ts';
 import { completeTopics } from './log-index.ts';
 import type { Misbehaviour } from './misbehaviour.ts';
-import type { BlockVerdict, ExecutedBlock, OrderedLedger, ProposalPlace, SubmitVerdict } from './ordering.ts';
+import type { BlockVerdict, ExecutedBlock, OrderedLedger, Ordering, ProposalPlace, SubmitListener, SubmitVerdict } from './ordering.ts';
 import { collectProof, type StateProof } from './state-proof.ts';
 import { endsEpoch, epochAfter, type LedgerEpoch } from './system-transactions.ts';
 import type { SignedTransaction } from './transaction.ts';
@@ -127,13 +127,13 @@ export class Ledger implements OrderedLedger {
     return () => this.#leftOutListeners.delete(listener);
   }
 
-  onSubmitted(listener: (raw: Uint8Array) => void): () => void {
+  onSubmitted(listener: SubmitListener): () => void {
     return this.#waiting.onSubmitted(listener);
   }
 
   /** Submits a signed transaction. An accepted transaction is durable when the promise resolves. Submitting it again is harmless. */
-  submit(raw: Uint8Array): Promise<SubmitVerdict> {
-    return this.#waiting.submit(raw);
+  submit(raw: Uint8Array, via?: Ordering): Promise<SubmitVerdict> {
+    return this.#waiting.submit(raw, via);
   }
 
   take(raw: Uint8Array): boolean {

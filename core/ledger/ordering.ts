@@ -33,6 +33,9 @@ export type SubmitVerdict =
   | { readonly ok: true; readonly hash: Hex }
   | { readonly ok: false; readonly reason: string; readonly quota: boolean; readonly membershipFault?: Sentence };
 
+/** `via` is the consensus of the validator that has received the transaction from a client. */
+export type SubmitListener = (raw: Uint8Array, via?: Ordering) => void;
+
 /** The view in which a block is proposed. The ledger supplies the height and the epoch. */
 export interface ProposalPlace {
   readonly view: number;
@@ -71,7 +74,7 @@ export interface OrderedLedger {
   /** Returns a final block with its certificate. Returns undefined for the genesis block, which has no certificate. */
   certifiedAt(height: number): { readonly block: Block; readonly certificate: BlockCertificate } | undefined;
   /** Calls `listener` with each transaction that a client submits, once the transaction is durable. */
-  onSubmitted(listener: (raw: Uint8Array) => void): () => void;
+  onSubmitted(listener: SubmitListener): () => void;
   /** Calls `listener` when `blocksLeftOutMax` final blocks have all skipped the same executable transaction. */
   onLeftOut(listener: () => void): () => void;
   /** Returns the signed bytes of each pending transaction. */

@@ -11,7 +11,7 @@ import { type LedgerStore, pendingKey, pendingRange, type StoreWrite, transactio
 import { mempoolTransactionsMax } from './limits.ts';
 import { type BlockShares, Mempool } from './mempool.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
-import type { SubmitVerdict } from './ordering.ts';
+import type { Ordering, SubmitListener, SubmitVerdict } from './ordering.ts';
 import { checkSystem, isSystemTransaction, type SystemState, type SystemVerdict } from './system-transactions.ts';
 import type { SignedTransaction, TransactionDecoder, TransactionVerdict } from './transaction.ts';
 
@@ -29,7 +29,7 @@ export class WaitingTransactions {
   readonly #system: SystemState;
   readonly #mempool: Mempool;
   readonly #executableListeners = new Set<() => void>();
-  readonly #submittedListeners = new Set<(raw: Uint8Array) => void>();
+  readonly #submittedListeners = new Set<SubmitListener>();
   /**
    * The hashes of the pending system transactions (system-transactions.ts).
    * These transactions are checked again after each block, because any block can make them invalid.
@@ -54,7 +54,7 @@ export class WaitingTransactions {
     return () => this.#executableListeners.delete(listener);
   }
 
-  onSubmitted(listener: (raw: Uint8Array) => void): () => void {
+  onSubmitted(listener: SubmitListener): () => void {
     this.#submittedListeners.add(listener);
     return () => this.#submittedListeners.delete(listener);
   }
@@ -88,7 +88,7 @@ export class WaitingTransactions {
   }
 
   /** Adds a client's transaction. An accepted transaction is durable when the promise resolves. */
-  async submit(raw: Uint8Array): Promise<SubmitVerdict> {
+  async submit(raw: Uint8Array, via?: Ordering): Promise<SubmitVerdict> {
     const hash = this.#hashOf(raw);
     if (this.#isFinal(hash)) return { ok: true, hash };
     const decoded = this.#admissible(raw);
@@ -105,7 +105,7 @@ export class WaitingTransactions {
       }
     }
     await this.#write(verdict.kind === 'known' ? [] : writes);
-    if (verdict.kind === 'added') for (const listener of this.#submittedListeners) listener(transaction.raw);
+    if (verdict.kind === 'added') for (const listener of this.#submittedListeners) listener(transaction.raw, via);
     for (const listener of this.#executableListeners) listener();
     return { ok: true, hash };
   }

@@ -7,13 +7,13 @@ import type { CheckedStore, LedgerStore } from '../../ledger/ledger-store.ts';
 import { renameDurably, writing } from '../system/atomic-file.ts';
 import { inBatches } from './checked-store.ts';
 import { adoptCopy } from './copy-folder.ts';
-import { openLevelLedgerStore } from './level-ledger-store.ts';
+import { openLevelLedgerStore, unwritable } from './level-ledger-store.ts';
 
 /**
  * Opens the store in a folder, and creates the folder if needed.
  * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_STORE_CORRUPT`
  */
-export async function openLedgerFolder(folder: string, onUpgrade?: (entries: number) => void): Promise<CheckedStore> {
+export async function openLedgerFolder(folder: string, onUpgrade?: (percent: number) => void): Promise<CheckedStore> {
   await adoptCopy(folder);
   return openLevelLedgerStore(folder, onUpgrade);
 }
@@ -34,8 +34,10 @@ export async function copyLedger(ledger: LedgerStore, folder: string): Promise<v
   const frozen = ledger.freeze();
   try {
     const copy = await openLevelLedgerStore(folder);
+    // Damage to the copy must not count against the ledger.
+    const write: LedgerStore['write'] = (entries) => copy.write(entries).catch((error: unknown) => Promise.reject(unwritable(error)));
     try {
-      await inBatches(frozen, (entries) => copy.write(entries)).finally(() => copy.close());
+      await inBatches(frozen, write).finally(() => copy.close());
     } catch (error) {
       await rm(folder, { recursive: true, force: true });
       throw error;

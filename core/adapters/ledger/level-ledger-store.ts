@@ -1,6 +1,5 @@
 /** Implements the ledger's store with LevelDB. Each write is one atomic batch, and resolves only after it is synced to disk. */
 
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
 import { AppError } from '../../base/app-error.ts';
@@ -9,29 +8,51 @@ import { corruptStore } from '../../ledger/head-record.ts';
 import type { CheckedStore, StoreView } from '../../ledger/ledger-store.ts';
 import { flushFolder } from '../system/atomic-file.ts';
 import { checkedStore, type PlainStore, type Table } from './checked-store.ts';
-import { isTableIntact } from './level-table.ts';
+import { ledgerRange } from './entry-checksums.ts';
+import { noteUpgrade } from './ledger-notes.ts';
+import { guardAgainstCrashLoop, lacksCurrent, lacksManifest } from './level-folder.ts';
+import { loadTableCheck, type TableCheck } from './level-table.ts';
 
 type Snapshot = ReturnType<ClassicLevel['snapshot']>;
+
+interface LevelStore extends PlainStore {
+  /** Estimates the size on disk of the ledger's entries below `key`. */
+  bytesBelow(key: Uint8Array): Promise<number>;
+}
 
 const cacheBytes = 67_108_864;
 const writeBufferBytes = 16_777_216;
 
 /**
  * Opens the store in a folder, and creates the folder if needed.
- * A store that an older program wrote is read once in full. Meanwhile, `onUpgrade` receives the number of entries read.
+ * A store that an older program wrote is read once in full. Meanwhile, `onUpgrade` receives each new percentage.
  * @throws AppError `LEDGER_FOLDER_LOCKED`, `LEDGER_FOLDER_UNUSABLE`, `LEDGER_PLATFORM_UNSUPPORTED`, `LEDGER_STORE_CORRUPT`
  */
-export async function openLevelLedgerStore(folder: string, onUpgrade?: (entries: number) => void): Promise<CheckedStore> {
+export async function openLevelLedgerStore(folder: string, onUpgrade?: (percent: number) => void): Promise<CheckedStore> {
   const plain = await openLevel(folder);
-  return checkedStore(plain, () => damaged(folder), onUpgrade).catch(async (error: unknown) => {
+  let reported = -1;
+  const report = async (next: Uint8Array): Promise<void> => {
+    const share = (await plain.bytesBelow(next)) / Math.max(1, await plain.bytesBelow(ledgerRange.to));
+    const percent = Math.min(100, Math.floor(100 * share));
+    if (percent <= reported) return;
+    reported = percent;
+    await noteUpgrade(folder, percent);
+    onUpgrade?.(percent);
+  };
+  try {
+    const store = await checkedStore(plain, () => damaged(folder), report);
+    await noteUpgrade(folder, null);
+    return store;
+  } catch (error) {
     await plain.close();
     throw error;
-  });
+  }
 }
 
-/** Opens the raw store, without checksums. */
-export async function openLevel(folder: string): Promise<PlainStore> {
+async function openDatabase(folder: string) {
   const level = await loadLevel();
+  if (await lacksCurrent(folder)) throw damaged(folder);
+  const endGuard = await guardAgainstCrashLoop(folder);
   const database = new level.ClassicLevel<Uint8Array, Uint8Array>(folder, {
     keyEncoding: 'view',
     valueEncoding: 'view',
@@ -41,15 +62,29 @@ export async function openLevel(folder: string): Promise<PlainStore> {
   try {
     await database.open();
   } catch (error) {
-    throw openingError(folder, error);
+    await endGuard();
+    throw await openingError(folder, error);
   }
+  return { database, close: () => database.close().then(endGuard) };
+}
+
+/** Opens the raw store, without checksums. */
+export async function openLevel(folder: string): Promise<LevelStore> {
+  const stateOf = await loadTableCheck();
+  const { database, close } = await openDatabase(folder);
+  const tables = () => tablesOf(folder, () => database.getProperty('leveldb.sstables'), stateOf);
+  // The EVM would blame the transaction for any error that is no AppError.
+  const readingError = (error: unknown) => {
+    if (isDamage(error, tables)) return damaged(folder);
+    return String(error).includes('IO error') ? unreadable(folder, error) : error;
+  };
   const view = (snapshot?: Snapshot): Omit<StoreView, 'close'> => ({
     get: (key) => {
       try {
         // Without options, the library takes a faster path.
         return snapshot === undefined ? database.getSync(key) : database.getSync(key, { snapshot });
       } catch (error) {
-        throw readingError(folder, error);
+        throw readingError(error);
       }
     },
     scan: async ({ from, to, limit, bytesMax }) => {
@@ -63,13 +98,16 @@ export async function openLevel(folder: string): Promise<PlainStore> {
           await iterator.close();
         }
       } catch (error) {
-        throw readingError(folder, error);
+        throw readingError(error);
       }
     },
   });
+  let writeFailure: AppError | undefined;
   return {
     ...view(),
     write: async (writes) => {
+      // LevelDB would append to a half-written record, and lose the new batch at its next opening.
+      if (writeFailure !== undefined) throw writeFailure;
       try {
         // A chained batch costs less per entry than an array of operations.
         const batch = database.batch();
@@ -81,42 +119,35 @@ export async function openLevel(folder: string): Promise<PlainStore> {
         // On macOS, LevelDB's sync does not flush the drive's cache, but flushing the folder does.
         if (process.platform === 'darwin') await flushFolder(folder);
       } catch (error) {
-        throw new AppError(
-          'LEDGER_DISK_FAILED',
-          {
-            what: 'The ledger could not be written to the disk.',
-            consequence: 'This validator stops without saving the last block. All confirmed blocks are safe.',
-            remedy: 'Free some disk space or repair the disk, then start the validator again.',
-          },
-          { cause: error },
-        );
+        writeFailure = isDamage(error, tables) ? damaged(folder) : unwritable(error);
+        throw writeFailure;
       }
     },
     freeze: () => {
       const snapshot = database.snapshot();
       return { ...view(snapshot), close: () => snapshot.close() };
     },
-    tables: () => tablesOf(folder, () => database.getProperty('leveldb.sstables')),
-    close: () => database.close(),
+    tables,
+    bytesBelow: (key) => database.approximateSize(ledgerRange.from, key),
+    close,
   };
 }
 
 /** `list` returns a line for each table in use: ` NUMBER:BYTES['FIRST KEY' @ 1 : 1 .. 'LAST KEY' @ 2 : 1]`. */
-function tablesOf(folder: string, list: () => string): Table[] {
-  return [...list().matchAll(/^ (\d+):\d+\[(.*)/gm)].map(([line, number = '', keys = '']) => ({
+function tablesOf(folder: string, list: () => string, stateOf: TableCheck): Table[] {
+  const tables = [...list().matchAll(/^ (\d+):\d+\[(.*)/gm)].map(([line, number = '', keys = '']) => ({
+    number: Number(number),
     isMixed: !keys.startsWith("'\\xff") && keys.includes(" .. '\\xff"),
-    isIntact: async () => {
+    isIntact: () => {
       try {
-        return await isTableIntact(await readFile(join(folder, `${number.padStart(6, '0')}.ldb`)));
-      } catch (error) {
         // A compaction may have replaced the table meanwhile.
-        if (!list().includes(line)) return true;
-        const { code } = causeOf(error);
-        if (code === 'ENOENT' || code === 'EIO') return false;
-        throw error;
+        return stateOf(join(folder, `${number.padStart(6, '0')}.ldb`)) === 'intact' || !list().includes(line);
+      } catch (error) {
+        throw unreadable(folder, error);
       }
     },
   }));
+  return tables.sort((one, other) => one.number - other.number);
 }
 
 /** Some platforms have no binary of LevelDB. Every role but the validator works there. */
@@ -137,11 +168,38 @@ async function loadLevel() {
 }
 
 /**
- * If a read error indicates damaged files, converts that error to `LEDGER_STORE_CORRUPT`.
- * LevelDB opens most files only when it needs them, so any read can reveal damage.
+ * Any read can reveal damage, and a write reports the damage that a compaction has met.
+ * For a missing or truncated table, LevelDB gives only a system error with the file's name.
  */
-function readingError(folder: string, error: unknown): unknown {
-  return causeOf(error).code === 'LEVEL_CORRUPTION' ? damaged(folder) : error;
+function isDamage(error: unknown, tables: () => Table[]): boolean {
+  const { cause, code } = causeOf(error);
+  if (code === 'LEVEL_CORRUPTION') return true;
+  const named = /(\d+)\.ldb/.exec(String(cause))?.[1];
+  return named !== undefined && tables().some((table) => table.number === Number(named) && !table.isIntact());
+}
+
+export function unwritable(cause: unknown): AppError {
+  return new AppError(
+    'LEDGER_DISK_FAILED',
+    {
+      what: 'The ledger could not be written to the disk.',
+      consequence: 'This validator stops without saving the last block. All confirmed blocks are safe.',
+      remedy: 'Free some disk space or repair the disk, then start the validator again.',
+    },
+    { cause },
+  );
+}
+
+function unreadable(folder: string, cause: unknown): AppError {
+  return new AppError(
+    'LEDGER_DISK_FAILED',
+    {
+      what: say`The ledger in ${folder} cannot be read (${cause instanceof Error ? cause.message : String(cause)}).`,
+      consequence: 'Nothing was changed.',
+      remedy: "Check the disk, the folder's permissions and the limit of open files. Then start the validator again.",
+    },
+    { cause },
+  );
 }
 
 function damaged(folder: string): AppError {
@@ -153,7 +211,7 @@ function causeOf(error: unknown): { readonly cause: unknown; readonly code: unkn
   return { cause, code: cause instanceof Error && 'code' in cause ? cause.code : undefined };
 }
 
-function openingError(folder: string, error: unknown): AppError {
+async function openingError(folder: string, error: unknown): Promise<AppError> {
   const { cause, code } = causeOf(error);
   if (code === 'LEVEL_LOCKED') {
     return new AppError(
@@ -166,7 +224,7 @@ function openingError(folder: string, error: unknown): AppError {
       { data: { folder }, cause: error },
     );
   }
-  if (code === 'LEVEL_CORRUPTION') return damaged(folder);
+  if (code === 'LEVEL_CORRUPTION' || (await lacksManifest(folder))) return damaged(folder);
   return new AppError(
     'LEDGER_FOLDER_UNUSABLE',
     {

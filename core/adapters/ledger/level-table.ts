@@ -2,10 +2,13 @@
  * Verifies the checksums in a table file of LevelDB, which classic-level ignores. LevelDB's `doc/table_format.md` has the format.
  * A footer points to two blocks, which point to the Bloom filters and to the data blocks. Each block ends in a type and a CRC-32C.
  */
+import { readFileSync } from 'node:fs';
 import { createCRC32, type IHasher } from 'hash-wasm';
 import { snappyUncompress } from 'hyparquet/src/snappy.js';
+import { once } from '../../base/once.ts';
 
 const footerBytes = 48;
+const magic = Buffer.from('57fb808b247547db', 'hex');
 const trailerBytes = 5;
 const snappyType = 1;
 const castagnoli = 0x82f63b78;
@@ -16,11 +19,26 @@ interface BlockHandle {
   readonly end: number;
 }
 
-let loaded: Promise<IHasher> | undefined;
+/** `incomplete` means that the file or its end is missing. That is damage only if LevelDB uses the table. */
+export type TableCheck = (path: string) => 'intact' | 'incomplete' | 'damaged';
 
-export async function isTableIntact(table: Buffer): Promise<boolean> {
-  loaded ??= createCRC32(castagnoli);
-  const hasher = await loaded;
+export const loadTableCheck = once(async (): Promise<TableCheck> => {
+  const hasher = await createCRC32(castagnoli);
+  return (path) => {
+    try {
+      const table = readFileSync(path);
+      if (!table.subarray(-magic.length).equals(magic)) return 'incomplete';
+      return hasValidChecksums(table, hasher) ? 'intact' : 'damaged';
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code === 'ENOENT') return 'incomplete';
+      if (code === 'EIO') return 'damaged';
+      throw error;
+    }
+  };
+});
+
+function hasValidChecksums(table: Buffer, hasher: IHasher): boolean {
   const isIntact = ({ start, end }: BlockHandle): boolean => {
     if (end + trailerBytes > table.length) return false;
     hasher.init().update(table.subarray(start, end + 1));

@@ -10,14 +10,15 @@ import { decodeHeadRecord } from '../../ledger/head-record.ts';
 import { headKey, type LedgerStore, pendingRange, type StoreView, type StoreWrite, transactionKey } from '../../ledger/ledger-store.ts';
 import { mempoolTransactionsMax } from '../../ledger/limits.ts';
 import { renameDurably, writing } from '../system/atomic-file.ts';
-import { checksumView } from './checked-store.ts';
 import { adoptCopy } from './copy-folder.ts';
+import { checksumView } from './entry-checksums.ts';
 import { openLevel, openLevelLedgerStore } from './level-ledger-store.ts';
 
 interface FoundLedger {
   readonly folder: string;
   /** -1 if the ledger is empty, and -2 if it is damaged. */
   readonly height: number;
+  readonly damage?: AppError;
   readonly genesisHash?: Hex | undefined;
   readonly pending: readonly StoreWrite[];
 }
@@ -44,7 +45,7 @@ export async function findLedgers(folders: readonly string[], genesisHash: Hex):
       const ledger = await inspect(folder);
       if ((ledger.genesisHash ?? genesisHash) === genesisHash) found.push(ledger);
     } catch (error) {
-      if (isAppError(error, 'LEDGER_STORE_CORRUPT')) found.push({ folder, height: -2, pending: [] });
+      if (isAppError(error, 'LEDGER_STORE_CORRUPT')) found.push({ folder, height: -2, damage: error, pending: [] });
       else if (isAppError(error, 'LEDGER_FOLDER_UNUSABLE')) unusable.push(error);
       else throw error;
     }
@@ -91,7 +92,10 @@ export async function chooseLedger(
   if (folders.every((folder) => folder === own || !hasLedger(folder))) return { folder: own, spares: [], pending: [] };
   const { found, unusable } = await findLedgers(folders, genesisHash);
   for (const error of unusable) onUnusable(error);
-  const [longest, ...spares] = found;
+  const [longest, ...others] = found;
+  // A damaged ledger may be the longest, so only the operator deletes it.
+  for (const { damage } of others) if (damage !== undefined) onUnusable(damage);
+  const spares = others.filter(({ damage }) => damage === undefined);
   return { folder: longest?.folder ?? own, spares: spares.map(({ folder }) => folder), pending: spares.flatMap(({ pending }) => pending) };
 }
 

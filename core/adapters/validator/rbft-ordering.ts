@@ -4,7 +4,6 @@
  */
 
 import { type KeyObject, randomInt } from 'node:crypto';
-import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import { unsafeGroupsOf } from '../../consensus/committee.ts';
@@ -13,6 +12,7 @@ import { pollMs, tickMs } from '../../consensus/limits.ts';
 import { isAuthentic, type Message, type SnapshotMessage, type Trust } from '../../consensus/rbft/message.ts';
 import { type Envelope, Runtime } from '../../consensus/runtime.ts';
 import type { Verify } from '../../consensus/signing.ts';
+import { isStoreFailure } from '../../ledger/head-record.ts';
 import type { LedgerStore } from '../../ledger/ledger-store.ts';
 import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
 import type { OrderedLedger, Ordering } from '../../ledger/ordering.ts';
@@ -124,12 +124,7 @@ export interface OrderingStatus extends VotingStatus {
 export async function startRbftOrdering(options: RbftOptions): Promise<Ordering> {
   const { ledger, folder, keys, validators, keccak256, blocks, verify, onEvent } = options;
   const key = publicKeyName(keys.consensus);
-  let isOver = false;
-  const fail = (error: unknown): void => {
-    if (isOver) return;
-    isOver = true;
-    options.onFailure(error);
-  };
+  const { end, fail, guarded } = failureLatch(options.onFailure);
   const time = new ValidatorClock(folder, ledger, ledger.clock);
   await time.save();
   const { log, voter, refillTo } = await openVoteLog(options, fail);
@@ -149,16 +144,11 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     onEvent({ kind: 'refused-message', from, message });
   };
   const snapshots = exchangeSnapshots(options, sendSnapshot, onRefused, fail);
-  const transport = await startTransport(options, voter.needsRecovery, (from, envelope) => {
-    if (isOver) return;
-    try {
-      snapshots.receive(from, envelope.messages, peers.has(from));
-      peers.deliver(from, envelope, runtime);
-    } catch (error) {
-      if (!isAppError(error, 'LEDGER_STORE_CORRUPT')) throw error;
-      fail(error);
-    }
-  }).catch(async (error: unknown) => {
+  const receive = guarded((from: Hex, envelope: Envelope): void => {
+    snapshots.receive(from, envelope.messages, peers.has(from));
+    peers.deliver(from, envelope, runtime);
+  });
+  const transport = await startTransport(options, voter.needsRecovery, receive).catch(async (error: unknown) => {
     await log.close();
     throw error;
   });
@@ -183,13 +173,15 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   });
   // Before serving clients, wait until the ledger has replayed the blocks in the vote log.
   await port.settled();
-  const subscriptions = [followHead(options, peers, refillTo), ...spreadTransactions(ledger, runtime)];
+  const follow = guarded(() => followHead(options, peers, refillTo));
+  follow();
+  const subscriptions = [ledger.onBlock(follow), ...spreadTransactions(ledger, runtime, (via) => via === ordering)];
   transport.announce();
-  const stopTicking = startTicking(runtime, port, peerRound(runtime, peers, onEvent), () => isOver);
+  const stopTicking = onEveryTick(guarded(ticker(runtime, port, peerRound(runtime, peers, onEvent))));
   const stopWatching = watchBlockers(time, runtime, port, onEvent, fail);
   const isBehind = () => refillTo !== null || peers.syncState !== 'caught-up';
   const voting = reportVoting({ key, genesisHash: ledger.genesisHash, folder, runtime, time, isBehind });
-  return {
+  const ordering: Ordering = {
     isRefilling: refillTo !== null,
     status: (): OrderingStatus => ({
       ...statusOf(key, runtime, transport, peers),
@@ -199,7 +191,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
       nowMs: Math.floor(ledger.clock.nowMs()),
     }),
     stop: async () => {
-      isOver = true;
+      end();
       for (const unsubscribe of subscriptions) unsubscribe();
       reporter.stop();
       voting.stop();
@@ -211,6 +203,31 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
       await log.close();
     },
   };
+  return ordering;
+}
+
+/** Reports the first failure. A `guarded` handler reports the ledger's errors instead of ending the process, and rests after the end. */
+function failureLatch(onFailure: (error: unknown) => void) {
+  let isOver = false;
+  const end = (): void => {
+    isOver = true;
+  };
+  const fail = (error: unknown): void => {
+    if (isOver) return;
+    end();
+    onFailure(error);
+  };
+  function guarded<Values extends unknown[]>(handler: (...values: Values) => void) {
+    return (...values: Values): void => {
+      try {
+        if (!isOver) handler(...values);
+      } catch (error) {
+        if (!isStoreFailure(error)) throw error;
+        fail(error);
+      }
+    };
+  }
+  return { end, fail, guarded };
 }
 
 async function startTransport(
@@ -345,23 +362,21 @@ function exchangeSnapshots(
   };
 }
 
-/** Keeps the peers current, and ends a refill. Returns a function that unsubscribes. */
-function followHead({ ledger, restart }: RbftOptions, peers: LedgerPeers, refillTo: number | null): () => void {
-  const update = (): void => {
-    peers.update();
-    if (refillTo !== null && ledger.head().header.height >= refillTo) restart();
-  };
-  update();
-  return ledger.onBlock(update);
+/** Keeps the peers current, and ends a refill. */
+function followHead({ ledger, restart }: RbftOptions, peers: LedgerPeers, refillTo: number | null): void {
+  peers.update();
+  if (refillTo !== null && ledger.head().header.height >= refillTo) restart();
 }
 
-/** Forwards clients' transactions to the other validators. Returns the functions that unsubscribe. */
-function spreadTransactions(ledger: OrderedLedger, runtime: Runtime): (() => void)[] {
+/** Forwards the transactions of this validator's clients. Returns the functions that unsubscribe. */
+function spreadTransactions(ledger: OrderedLedger, runtime: Runtime, isOwn: (via: Ordering) => boolean): (() => void)[] {
   // Forward all pending transactions, because the validator may have stopped before it forwarded them.
   for (const transaction of ledger.waitingTransactions()) runtime.spread(transaction);
   runtime.notifyExecutable();
   return [
-    ledger.onSubmitted((transaction) => runtime.spread(transaction)),
+    ledger.onSubmitted((transaction, via) => {
+      if (via === undefined || isOwn(via)) runtime.spread(transaction);
+    }),
     ledger.onExecutable(() => runtime.notifyExecutable()),
     ledger.onLeftOut(() => runtime.notifyLeftOut()),
   ];
@@ -377,18 +392,18 @@ function liarsMaxOf({ validators: groups }: LedgerEpoch): number {
   return unsafeGroupsOf(groups.length) * Math.max(...groups.map(({ length }) => length));
 }
 
-function startTicking(runtime: Runtime, port: OrderedConsensusLedger, onPoll: () => void, isOver: () => boolean): () => void {
+/** Returns the work of each tick. */
+function ticker(runtime: Runtime, port: OrderedConsensusLedger, onPoll: () => void): () => void {
   let view = 0;
   let ticks = 0;
-  return onEveryTick(() => {
-    if (isOver()) return;
+  return () => {
     runtime.tick();
     const present = runtime.machine?.status.view ?? 0;
     // After a view change, drop pending transactions that cannot be executed. They would otherwise cause endless view changes.
     if (present > view) port.sift();
     view = present;
     if (++ticks % (pollMs / tickMs) === 0) onPoll();
-  });
+  };
 }
 
 const syncLines: Readonly<Record<SyncState, string>> = {

@@ -1,7 +1,7 @@
 /** Checks a whole ledger in the background, and then deletes its spares. */
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { type LedgerChoice, removeSpare } from '../../adapters/ledger/spare-ledgers.ts';
-import { isAppError } from '../../base/app-error.ts';
+import { isStoreFailure } from '../../ledger/head-record.ts';
 import type { CheckedStore } from '../../ledger/ledger-store.ts';
 import type { Stoppable } from '../scheduler/kept-service.ts';
 import { ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
@@ -16,18 +16,18 @@ interface LedgerCheck {
   readonly choice: LedgerChoice;
   readonly world: ServiceWorld;
   readonly log: ServiceLog;
-  readonly onDamage: (error: unknown) => void;
+  readonly onFailure: (error: unknown) => void;
 }
 
-export function startLedgerCheck({ store, choice, world, log, onDamage }: LedgerCheck): Stoppable {
+export function startLedgerCheck({ store, choice, world, log, onFailure }: LedgerCheck): Stoppable {
   const { folder } = choice;
   const spares = new Set(choice.spares);
   const check = async (signal: AbortSignal): Promise<void> => {
     try {
-      if (!(await store.check({ signal, isPaced: true, onProgress: progressLog(log, 'ledger-checking', folder) }))) return;
+      if (!(await store.check({ signal, isPaced: true, onProgress: progressLog(log, folder) }))) return;
     } catch (error) {
-      if (!isAppError(error, 'LEDGER_STORE_CORRUPT')) throw error;
-      return onDamage(error);
+      if (!isStoreFailure(error)) throw error;
+      return onFailure(error);
     }
     log({ event: 'ledger-checked', data: { folder } });
     for (const spare of spares) {
@@ -42,11 +42,11 @@ export function startLedgerCheck({ store, choice, world, log, onDamage }: Ledger
 }
 
 /** Logs the progress of a pass over a large ledger. */
-export function progressLog(log: ServiceLog, event: string, folder: string): (entries: number, total?: number) => void {
+function progressLog(log: ServiceLog, folder: string): (entries: number, total: number) => void {
   let reported = 0;
   return (entries, total) => {
-    if (entries - reported < ENTRIES_PER_REPORT) return;
+    if (entries - reported < Math.max(ENTRIES_PER_REPORT, total / 20)) return;
     reported = entries;
-    log({ event, data: { folder, entries, ...(total !== undefined && { total }) } });
+    log({ event: 'ledger-checking', data: { folder, entries, total } });
   };
 }

@@ -20,7 +20,7 @@ import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
 import { PaceHistory } from '../../ledger/pace.ts';
 import { ledgerCommon, rememberingDecoder, type TransactionDecoder, transactionDecoder } from '../../ledger/transaction.ts';
 import type { ServiceWorld } from '../scheduler/service-scheduler.ts';
-import { progressLog, startLedgerCheck } from './ledger-check.ts';
+import { startLedgerCheck } from './ledger-check.ts';
 
 export interface LedgerSettings {
   /** The validator's own ledger folder. It is created if no ledger exists. */
@@ -60,8 +60,8 @@ export interface OpenLedger {
  */
 const decoders = new Map<number, TransactionDecoder>();
 
-/** `onDamage` receives the damage that the background check or a backup finds. */
-export async function openLedger(settings: LedgerSettings, choice: LedgerChoice, onDamage: (error: unknown) => void): Promise<OpenLedger> {
+/** `onFailure` receives what the background check or a backup finds: damage, or a failing disk. */
+export async function openLedger(settings: LedgerSettings, choice: LedgerChoice, onFailure: (error: unknown) => void): Promise<OpenLedger> {
   const { genesis, verify, clock, log } = settings;
   const { folder } = choice;
   const crypto = await loadLedgerCrypto();
@@ -71,7 +71,7 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
   const decodeTransaction = decoders.get(genesis.chainId) ?? rememberingDecoder(transactionDecoder(rules), keccak256);
   decoders.set(genesis.chainId, decodeTransaction);
   const common = { genesis, keccak256, decodeTransaction, verify };
-  const store = await openLedgerFolder(folder, progressLog(settings.onEvent, 'ledger-upgrading', folder));
+  const store = await openLedgerFolder(folder, (percent) => settings.onEvent({ event: 'ledger-upgrading', data: { folder, percent } }));
   let ledger: Ledger;
   try {
     await adoptPending(store, choice);
@@ -88,7 +88,7 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
   }
   watchClock(ledger, clock, log);
   const copy = placeForCopy(new CopyFolder(folder, { ...common, pause: nextEvents }), store);
-  const check = startLedgerCheck({ store, choice, world: settings.world, log: settings.onEvent, onDamage });
+  const check = startLedgerCheck({ store, choice, world: settings.world, log: settings.onEvent, onFailure });
   return {
     folder,
     ledger,
@@ -98,7 +98,7 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
     copyPlace: copy.place,
     copyTo: (target) =>
       copyLedger(store, target).catch((error: unknown) => {
-        if (isAppError(error, 'LEDGER_STORE_CORRUPT')) onDamage(error);
+        if (isAppError(error, 'LEDGER_STORE_CORRUPT')) onFailure(error);
         throw error;
       }),
     close: async () => {

@@ -6,12 +6,13 @@ import { type JsonRpcServer, startJsonRpcServer } from '../../adapters/ledger/js
 import { rememberingVerifier } from '../../adapters/system/node-ed25519.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { release } from '../../base/release.ts';
 import { ethereumMethods } from '../../ledger/ethereum-methods.ts';
 import { parseGenesisDocument } from '../../ledger/genesis.ts';
+import { isStoreFailure } from '../../ledger/head-record.ts';
 import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
 import type { OrderedLedger, Ordering } from '../../ledger/ordering.ts';
 import { systemWorld } from '../scheduler/service-scheduler.ts';
@@ -132,6 +133,7 @@ function serve(config: ValidatorConfig, chain: OrderedChain, keccak256: Keccak25
   const { host = '127.0.0.1', port, tls, publicHosts, front, clock = systemClock } = config;
   const ofEthereum = ethereumMethods({
     ledger: chain.ledger,
+    ordering: chain.ordering,
     clock,
     random: systemRandom,
     keccak256,
@@ -139,7 +141,7 @@ function serve(config: ValidatorConfig, chain: OrderedChain, keccak256: Keccak25
   });
   const onFailure = (method: string, error: unknown): void => {
     config.log?.(`${method} failed: ${error instanceof Error ? error.message : String(error)}`);
-    if (isAppError(error, 'LEDGER_DISK_FAILED') || isAppError(error, 'LEDGER_STORE_CORRUPT')) fail(error);
+    if (isStoreFailure(error)) fail(error);
   };
   return startJsonRpcServer({
     listen: { host, port, front, ...(tls && { tls }), ...(publicHosts && { publicHosts }) },

@@ -43,7 +43,7 @@ test('keeps every value of a store in format version 1, even if the upgrade is i
     const plain = await openLevel(folder);
     await plain.write(entries);
     const write: LedgerStore['write'] = (writes) => plain.write(writes).then(() => Promise.reject(new Error('the power failed')));
-    for (let batch = 0; batch < 4; batch++) await expect(checkedStore({ ...plain, write }, damaged)).rejects.toThrow('the power failed');
+    for (let batch = 0; batch < 7; batch++) await expect(checkedStore({ ...plain, write }, damaged)).rejects.toThrow('the power failed');
     const store = await checkedStore({ ...plain, write }, damaged);
     expect(entries.filter(({ key, value }) => toHex(store.get(key) as Uint8Array) !== toHex(value))).toEqual([]);
     await store.close();
@@ -62,7 +62,7 @@ test.each(['missing', 'outdated', 'hidden from get'])('reports damage if an entr
     const isHidden = fault === 'hidden from get';
     if (!isHidden) await plain.write([{ ...entry, value: fault === 'missing' ? null : old }]);
     const get: LedgerStore['get'] = (key) => (isHidden && toHex(key) === toHex(entry.key) ? undefined : plain.get(key));
-    const reopened = await checkedStore({ ...plain, freeze: () => ({ ...plain.freeze(), get }) }, damaged);
+    const reopened = await checkedStore({ ...plain, get }, damaged);
     await expect(reopened.check()).rejects.toThrow('damaged');
     await store.close();
   }),
@@ -123,13 +123,40 @@ test('checks beside writes, reports progress, and ends on a signal or on closing
     const check = store.check({ isPaced: true, onProgress: (done, total) => progress.push(`${done}/${total}`) });
     await store.write(logEntries(1_200, 10));
     expect(await check).toBe(true);
-    expect(progress).toEqual(['500/1200', '1000/1200', '1200/1200']);
+    expect(progress).toEqual(['500/1210', '1000/1210', '1210/1210']);
     const cancel = new AbortController();
     expect(await store.check({ signal: cancel.signal, onProgress: () => cancel.abort() })).toBe(false);
     const interrupted = store.check();
     await store.close();
     expect([await interrupted, await store.check()]).toEqual([false, false]);
   }));
+
+test.each([false, true])('continues a check after each restart, with writes on both sides of it (lost entry: %s)', (isLost) =>
+  withFolder(async (folder) => {
+    const progress: number[] = [];
+    for (let run = 0; run < 3; run++) {
+      const plain = await openLevel(folder);
+      const store = await checkedStore(plain, damaged);
+      if (run === 0) await store.write(logEntries(0, 1_700));
+      if (run === 0 && isLost) await plain.write([{ key: logKey(address, 100), value: null }]);
+      const cancel = new AbortController();
+      const onProgress = (done: number) => {
+        progress.push(done);
+        cancel.abort();
+      };
+      expect(await store.check({ signal: cancel.signal, onProgress })).toBe(false);
+      await store.write([
+        { ...entry, value: Uint8Array.of(run) },
+        { key: logKey(address, run), value: null },
+        ...logEntries(2_000 + run, 1),
+      ]);
+      await store.close();
+    }
+    expect(progress).toEqual([500, 1_000, 1_499]);
+    const store = await checkedStore(await openLevel(folder), damaged);
+    expect(await store.check().catch(String).finally(store.close)).toBe(isLost ? 'Error: damaged' : true);
+  }),
+);
 
 test.each([
   ['head record', headKey],
@@ -159,9 +186,7 @@ test('upgrades what an older program added, resumes after a failed write, and re
     await older.write(logEntries(0, 3));
     const write: LedgerStore['write'] = (writes) => plain.write(writes).then(() => Promise.reject(new Error('the power failed')));
     await expect(checkedStore({ ...plain, write }, damaged)).rejects.toThrow('the power failed');
-    const progress: number[] = [];
-    const store = await checkedStore(plain, damaged, (entries) => progress.push(entries));
-    expect(progress).toEqual([3]);
+    const store = await checkedStore(plain, damaged, async () => expect.unreachable('the stored batch is read again'));
     expect(await store.check()).toBe(true);
     await plain.write([{ key: logKey(address, 1), value: null }]);
     const range = { from: logKey(address, 0), to: logKey(address, 9) };

@@ -1,0 +1,127 @@
+/** The checksums of a store's entries, and the records that add them up (docs/spec/ledger-store.md). */
+import { crc32 } from 'node:zlib';
+import { concatBytes, equalBytes } from '../../base/bytes.ts';
+import { Decoder, Encoder } from '../../base/codec.ts';
+import { type KeyRange, openingRanges, type StoreView, type StoreWrite } from '../../ledger/ledger-store.ts';
+
+const checksumBytes = 4;
+/** The store's own keys sort after this range. */
+export const ledgerRange: KeyRange = { from: Uint8Array.of(0), to: Uint8Array.of(255) };
+/** The key of the entry that holds the sum of the checksums of all ledger entries, modulo 2^32. */
+export const totalKey = Uint8Array.of(255, 0);
+/** The key of the {@link Summary}. Older programs update only `totalKey`, so two different sums show that one of them wrote last. */
+const summaryKey = Uint8Array.of(255, 1);
+const passKey = Uint8Array.of(255, 3);
+
+export interface Summary {
+  /** The sum of all checksums. */
+  total: number;
+  /** The sum of the checksums in `openingRanges`. */
+  openingTotal: number;
+  entries: number;
+}
+
+/** How far an upgrade or a full check has come. */
+export interface Pass {
+  /** The number of the last verified table file. */
+  readonly table: number;
+  readonly next: Uint8Array;
+  /** Covers the entries below `next`. Each write keeps it current, so a pass needs no snapshot and outlasts a restart. */
+  readonly found: Summary;
+}
+
+export const emptySummary = (): Summary => ({ total: 0, openingTotal: 0, entries: 0 });
+export const newPass = (): Pass => ({ table: 0, next: ledgerRange.from, found: emptySummary() });
+
+const encodeUint32 = (value: number) => Uint8Array.of(value >>> 24, value >>> 16, value >>> 8, value);
+
+function checksumOf(key: Uint8Array, value: Uint8Array): number {
+  return value.length === 0 ? crc32(key) : crc32(value, crc32(key));
+}
+
+export const withChecksum = ({ key, value }: StoreWrite): StoreWrite => ({
+  key,
+  value: value && concatBytes(value, encodeUint32(checksumOf(key, value))),
+});
+
+export const hasChecksum = (key: Uint8Array, stored: Uint8Array) =>
+  equalBytes(stored.subarray(-checksumBytes), encodeUint32(checksumOf(key, stored.subarray(0, -checksumBytes))));
+
+/** Verifies only the checksum of each entry that it reads. */
+export function checksumView(plain: StoreView, damaged: () => Error): StoreView {
+  const checked = (key: Uint8Array, stored: Uint8Array): Uint8Array => {
+    if (!hasChecksum(key, stored)) throw damaged();
+    return stored.subarray(0, -checksumBytes);
+  };
+  return {
+    get: (key) => {
+      const stored = plain.get(key);
+      return stored && checked(key, stored);
+    },
+    scan: async (range) => (await plain.scan(range)).map(([key, stored]) => [key, checked(key, stored)]),
+    close: () => plain.close(),
+  };
+}
+
+/** Adds an entry to the summary, or subtracts it. */
+export function tally(summary: Summary, key: Uint8Array, value: Uint8Array | null | undefined, sign: 1 | -1 = 1): void {
+  if (!value) return;
+  const change = sign * checksumOf(key, value);
+  summary.total = (summary.total + change) >>> 0;
+  summary.entries += sign;
+  if (openingRanges.some(({ from }) => from[0] === key[0])) summary.openingTotal = (summary.openingTotal + change) >>> 0;
+}
+
+const summaryEncoder = ({ total, openingTotal, entries }: Summary) => new Encoder().uint(total, 4).uint(openingTotal, 4).uint(entries, 8);
+const decodeSummary = (decoder: Decoder): Summary => ({
+  total: decoder.count(4),
+  openingTotal: decoder.count(4),
+  entries: decoder.count(8),
+});
+
+export function storedTotal(view: StoreView): number | undefined {
+  const bytes = view.get(totalKey);
+  return bytes && new Decoder(bytes).count(4);
+}
+
+export function summaryWrites(summary: Summary, pass: Pass): StoreWrite[] {
+  return [
+    withChecksum({ key: totalKey, value: encodeUint32(summary.total) }),
+    withChecksum({ key: summaryKey, value: summaryEncoder(summary).finish() }),
+    passWrite(pass, summary.total),
+  ];
+}
+
+/** Returns undefined if the summary is missing or outdated. */
+export function readSummary(view: StoreView): Summary | undefined {
+  const bytes = view.get(summaryKey);
+  const summary = bytes && decodeSummary(new Decoder(bytes));
+  return summary?.total === storedTotal(view) ? summary : undefined;
+}
+
+/** `total` is the sum of the whole store, which format 1 lacks. */
+export function passWrite({ table, next, found }: Pass, total = 0): StoreWrite {
+  return withChecksum({ key: passKey, value: summaryEncoder(found).uint(table, 8).bytes(next).uint(total, 4).finish() });
+}
+
+/** Returns a new pass if an older program has changed the store since the stored one. */
+export function readPass(view: StoreView): Pass {
+  const bytes = view.get(passKey);
+  if (bytes === undefined) return newPass();
+  const decoder = new Decoder(bytes);
+  const pass = { found: decodeSummary(decoder), table: decoder.count(8), next: decoder.bytes(bytes.length) };
+  return decoder.count(4) === (storedTotal(view) ?? 0) ? pass : newPass();
+}
+
+export const keyAfter = (key: Uint8Array): Uint8Array => Uint8Array.of(...key, 0);
+
+/** Yields the entries of a range in key order. `next` is the key at which the following batch begins. */
+export async function* batches(store: StoreView, range: KeyRange, limit = 10_000) {
+  for (let next = range.from; ; ) {
+    const entries = await store.scan({ from: next, to: range.to, limit, bytesMax: 4_194_304 });
+    const last = entries.at(-1);
+    if (last === undefined) return;
+    next = keyAfter(last[0]);
+    yield { entries: entries.map(([key, value]) => ({ key, value })), next };
+  }
+}

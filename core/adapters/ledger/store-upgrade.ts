@@ -1,0 +1,58 @@
+/** Verifies a store that is new or that an older program wrote, and adds the mirror. Each batch stores how far the upgrade has come. */
+import { equalBytes } from '../../base/bytes.ts';
+import type { LedgerStore } from '../../ledger/ledger-store.ts';
+import {
+  batches,
+  checksumView,
+  hasChecksum,
+  ledgerRange,
+  newPass,
+  passWrite,
+  readPass,
+  type Summary,
+  storedTotal,
+  summaryWrites,
+  tally,
+  totalKey,
+  withChecksum,
+} from './entry-checksums.ts';
+import { mirrorWrites } from './index-mirror.ts';
+
+/** While a store of format 1 gets its checksums, this entry holds the key at which to continue. Afterwards, it holds its own key. */
+const progressKey = ledgerRange.to;
+
+/** Receives the key up to which the upgrade is stored. */
+export type UpgradeProgress = (next: Uint8Array) => Promise<void>;
+
+export async function upgradeStore(plain: LedgerStore, damaged: () => Error, onProgress?: UpgradeProgress): Promise<Summary> {
+  const view = checksumView(plain, damaged);
+  const isFormat1 = await addChecksums(plain, damaged);
+  const total = storedTotal(view);
+  const { found, next: from } = readPass(view);
+  for await (const { entries, next } of batches(view, { from, to: ledgerRange.to })) {
+    for (const { key, value } of entries) tally(found, key, value);
+    await plain.write([...mirrorWrites(entries), passWrite({ table: 0, next, found }, total)]);
+    await onProgress?.(next);
+  }
+  if (!isFormat1 && found.total !== total) {
+    // The next attempt must read everything again, because the operator may have repaired the files.
+    await plain.write([passWrite(newPass(), total)]);
+    throw damaged();
+  }
+  await plain.write([withChecksum({ key: progressKey, value: progressKey }), ...summaryWrites(found, newPass())]);
+  return found;
+}
+
+/** Adds the checksums to a store of format 1. Returns false for a store of a later format. */
+async function addChecksums(plain: LedgerStore, damaged: () => Error): Promise<boolean> {
+  const [progress] = await checksumView(plain, damaged).scan({ from: progressKey, to: totalKey, limit: 1 });
+  // If the progress key is missing, the store normally has format 1, which has no checksums.
+  // But if the first entry has a checksum, the store is damaged and has lost its progress key.
+  const [first] = await plain.scan({ ...ledgerRange, limit: 1 });
+  if (progress === undefined && first !== undefined && hasChecksum(...first)) throw damaged();
+  const from = progress?.[1] ?? ledgerRange.from;
+  if (plain.get(totalKey) !== undefined || equalBytes(from, progressKey)) return false;
+  for await (const { entries, next } of batches(plain, { from, to: progressKey }))
+    await plain.write([...entries, { key: progressKey, value: next }].map(withChecksum));
+  return true;
+}
