@@ -25,3 +25,19 @@ export async function abortingOnStop<Result>(work: (signal: AbortSignal) => Prom
     if (received !== undefined) process.kill(process.pid, received);
   }
 }
+
+const START_GRACE_MS = 20_000;
+
+/** Waits for a server's start, but ends the process if the start outlasts `stopped` for long. A ledger's upgrade can, and resumes later. */
+export function exitIfStartLingers<Started>(starting: Promise<Started>, stopped: Promise<unknown>): Promise<Started> {
+  const watch = async (): Promise<void> => {
+    const [{ status }] = await Promise.allSettled([stopped]);
+    // The caller reports a failure.
+    if (status === 'rejected') return;
+    const timer = setTimeout(() => process.exit(), START_GRACE_MS);
+    await Promise.allSettled([starting]);
+    clearTimeout(timer);
+  };
+  void watch();
+  return starting;
+}

@@ -18,6 +18,8 @@ export const findingView = z.strictObject({
     'chain-unreadable',
     'unknown',
     'task-blocked',
+    'ledger-upgrading',
+    'ledger-damaged',
     'backup-missing',
     'backup-outdated',
     'backup-overdue',

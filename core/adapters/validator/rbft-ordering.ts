@@ -21,7 +21,7 @@ import { membersOf, type ValidatorList } from '../../ledger/validators.ts';
 import { voteBlockerText } from '../../ledger/vote-blockers.ts';
 import { signerOf } from '../system/node-ed25519.ts';
 import { heightBeforeLog, OrderedConsensusLedger, recordsOfLedger } from './consensus-ledger.ts';
-import { LedgerPeers, type Seeds, type SyncState } from './ledger-peers.ts';
+import { LedgerPeers, pauseFetching, type Seeds, type SyncState } from './ledger-peers.ts';
 import { filesIn } from './log-files.ts';
 import { MisbehaviourReporter } from './misbehaviour-reporter.ts';
 import type { StrangerStatus } from './peer-listener.ts';
@@ -345,6 +345,8 @@ function exchangeSnapshots(
     ...common,
     liarsMax: () => liarsMaxOf(ledger.epoch),
     place: copyPlace,
+    pauseFetching: () => pauseFetching(ledger),
+    onProgress: (line) => onEvent({ kind: 'catching-up', height: common.height(), line }),
     onRefused,
     onGivenUp: ({ message }) => onEvent({ kind: 'copy-given-up', reason: message }),
   });

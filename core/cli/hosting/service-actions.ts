@@ -14,7 +14,7 @@ import { addressArgument, argumentInvalid, hexArgument, id32, offerIdArgument, p
 import { withOperator } from '../network/with-operator.ts';
 import { addEntries, addResult, print, printEvent, printFields, printLog, printMessage } from '../output.ts';
 import { roleOf, roleWord } from '../role-words.ts';
-import { stopSignals } from '../stop-signals.ts';
+import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
 import type { MetricsOptions } from './metrics-option.ts';
@@ -52,7 +52,8 @@ export async function serveUntilStopped(
   try {
     const start = async (home: string): Promise<void> => {
       if (isStopped) return;
-      const service = await startService(home, lock, logOf(home), (error) => stopped.reject(error), homes);
+      const starting = startService(home, lock, logOf(home), (error) => stopped.reject(error), homes);
+      const service = await exitIfStartLingers(starting, stopped.promise);
       running.push(service);
       if (service.name !== 'validator') backedUp.push(home);
       await metrics?.add(home, service);

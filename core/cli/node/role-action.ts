@@ -9,7 +9,7 @@ import { startRole } from '../../services/node-runtime/roles/role.ts';
 import type { Stoppable } from '../../services/scheduler/kept-service.ts';
 import { argumentInvalid } from '../arguments.ts';
 import { printEvent, printLog, warn } from '../output.ts';
-import { stopSignals } from '../stop-signals.ts';
+import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';
 import { runUntilStopped } from './until-stopped.ts';
 
 export async function runRole(role: string): Promise<void> {
@@ -36,7 +36,7 @@ async function runForManager(role: string): Promise<void> {
   for (const signal of stopSignals) process.on(signal, () => undefined);
   if (process.connected) await once(process, 'disconnect');
   // The manager has received the error of a failed start.
-  const [outcome] = await Promise.allSettled([starting]);
+  const [outcome] = await exitIfStartLingers(Promise.allSettled([starting]), Promise.resolve());
   if (outcome.status === 'fulfilled') await outcome.value?.stop();
 }
 

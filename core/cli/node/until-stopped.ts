@@ -1,5 +1,5 @@
 /** Keeps a node or one of its roles running in this process. */
-import { stopSignals } from '../stop-signals.ts';
+import { exitIfStartLingers, stopSignals } from '../stop-signals.ts';
 
 /** Stops what `start` returns when a signal arrives, or when the IPC channel to the parent process closes. */
 export async function runUntilStopped(start: () => Promise<{ stop(): Promise<void> }>): Promise<void> {
@@ -9,7 +9,7 @@ export async function runUntilStopped(start: () => Promise<{ stop(): Promise<voi
   for (const event of events) process.on(event, stop);
   if (process.connected === false) stop();
   try {
-    const running = await start();
+    const running = await exitIfStartLingers(start(), stopped.promise);
     await stopped.promise;
     await running.stop();
   } finally {

@@ -12,7 +12,12 @@ function sharingKey(home: string): string {
   const path = resolve(home);
   const parent = dirname(path);
   if (basename(parent) === 'validators' && isNode(dirname(parent))) return parent;
-  // No other company can refill a sole operator's ledger, so its odd and even groups keep one each.
-  const group = /^validator-(\d+)-\d+$/.exec(basename(path))?.[1];
-  return group === undefined ? path : `${parent} ${Number(group) % 2}`;
+  const parity = groupParity(path);
+  return parity === undefined ? path : `${parent} ${parity}`;
+}
+
+/** No other company can refill a sole operator's ledger, so its odd and even groups keep one each. Undefined for any other validator. */
+export function groupParity(home: string): number | undefined {
+  const group = /^validator-(\d+)-\d+$/.exec(basename(home))?.[1];
+  return group === undefined ? undefined : Number(group) % 2;
 }

@@ -9,7 +9,6 @@ import { loadMclBn254 } from '../../adapters/ledger/mcl-bn254.ts';
 import { adoptPending, type LedgerChoice } from '../../adapters/ledger/spare-ledgers.ts';
 import type { CopyPlace } from '../../adapters/validator/snapshot-client.ts';
 import { isAppError } from '../../base/app-error.ts';
-import { toHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
 import type { Verify } from '../../consensus/signing.ts';
 import { clockComplaint } from '../../ledger/block-time.ts';
@@ -17,7 +16,6 @@ import type { GenesisDocument } from '../../ledger/genesis.ts';
 import { Ledger } from '../../ledger/ledger.ts';
 import type { LedgerStore } from '../../ledger/ledger-store.ts';
 import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
-import { PaceHistory } from '../../ledger/pace.ts';
 import { ledgerCommon, rememberingDecoder, type TransactionDecoder, transactionDecoder } from '../../ledger/transaction.ts';
 import type { ServiceWorld } from '../scheduler/service-scheduler.ts';
 import { startLedgerCheck } from './ledger-check.ts';
@@ -45,7 +43,6 @@ export interface OpenLedger {
   readonly folder: string;
   readonly ledger: Ledger;
   readonly store: LedgerStore;
-  readonly pace: PaceHistory;
   readonly keccak256: Keccak256;
   /** After its `install`, closing makes the copy the ledger. */
   readonly copyPlace: CopyPlace;
@@ -94,7 +91,6 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
     ledger,
     store,
     keccak256,
-    pace: new PaceHistory(ledger, clock, (raw) => toHex(keccak256(raw))),
     copyPlace: copy.place,
     copyTo: (target) =>
       copyLedger(store, target).catch((error: unknown) => {

@@ -154,7 +154,7 @@ class SharedLedger {
     return {
       begin: async (isWanted) => {
         if (!isCopier()) return null;
-        log('The ledger is far behind. The validator copies it from the others and keeps following the chain meanwhile.');
+        log('The ledger is far behind. The validator copies it from the others.');
         return opened.copyPlace.begin(isWanted);
       },
       discard: async () => {

@@ -8,13 +8,14 @@ import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
-import type { Hex } from '../../base/bytes.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
 import { release } from '../../base/release.ts';
 import { ethereumMethods } from '../../ledger/ethereum-methods.ts';
 import { parseGenesisDocument } from '../../ledger/genesis.ts';
 import { isStoreFailure } from '../../ledger/head-record.ts';
 import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
 import type { OrderedLedger, Ordering } from '../../ledger/ordering.ts';
+import { type FollowedLedger, PaceHistory } from '../../ledger/pace.ts';
 import { systemWorld } from '../scheduler/service-scheduler.ts';
 import type { LedgerSettings, OpenLedger } from './open-ledger.ts';
 import { type OrderedChain, orderingMethods } from './ordering-methods.ts';
@@ -68,10 +69,12 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
   const user: LedgerUser = {
     settings,
     start: async (opened, controls) => {
-      const { ledger, store, pace, keccak256 } = opened;
+      const { ledger, store, keccak256 } = opened;
       // A restart keeps the port that the system has chosen.
       const port = config.port === 0 && latest !== undefined ? Number(new URL(latest.url).port) : config.port;
       const ordering = await config.order(ledger, { ...controls, keccak256, store });
+      const { pace, unsubscribe } = followPace(opened, ordering);
+      const stopOrdering = () => ordering.stop().finally(unsubscribe);
       try {
         const server = await serve(
           { ...config, port },
@@ -80,9 +83,9 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
           controls.onFailure,
         );
         latest = { opened, ordering, url: server.url };
-        return { stop: () => server.close().finally(() => ordering.stop()) };
+        return { stop: () => server.close().finally(stopOrdering) };
       } catch (error) {
-        await ordering.stop();
+        await stopOrdering();
         throw error;
       }
     },
@@ -103,6 +106,21 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
       await current().opened.copyTo(folder);
     },
     stop: () => shared.leave(user),
+  };
+}
+
+/** A validator times only its own clients' transactions, because the operator adds up the figures of all validators. */
+function followPace({ ledger, keccak256 }: OpenLedger, ordering: Ordering) {
+  const subscriptions: (() => void)[] = [];
+  const followed: FollowedLedger = {
+    onSubmitted: (listener) => subscriptions.push(ledger.onSubmitted((raw, via) => via === ordering && listener(raw))),
+    onBlock: (listener) => subscriptions.push(ledger.onBlock(listener)),
+  };
+  return {
+    pace: new PaceHistory(followed, ledger.clock, (raw) => toHex(keccak256(raw))),
+    unsubscribe: () => {
+      for (const end of subscriptions) end();
+    },
   };
 }
 

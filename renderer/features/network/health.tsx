@@ -29,6 +29,8 @@ export function Health({
   const validators = useCall('ownNetwork.validators', { networkId }, often);
   const storage = useCall('ownNetwork.proxies', { networkId }, often);
   const services = useCall('app.services', {});
+  const upgrade = health.data?.findings.find(({ code }) => code === 'ledger-upgrading');
+  if (upgrade !== undefined && state === 'starting') return <Notice title={inWords(upgrade.what)}>{inWords(upgrade.remedy)}</Notice>;
   const error = health.error ?? validators.error ?? storage.error ?? services.error;
   if (error !== null) return <ErrorPanel error={error} compact />;
   if (health.data === undefined || validators.data === undefined || storage.data === undefined || services.data === undefined)

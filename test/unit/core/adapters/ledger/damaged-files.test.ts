@@ -1,18 +1,19 @@
 /** Tests that lost, truncated and overwritten files count as damage. Any other error would repeat at each start, without a repair. */
-import { createHash } from 'node:crypto';
+import { createCipheriv } from 'node:crypto';
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openLevelLedgerStore } from '../../../../../core/adapters/ledger/level-ledger-store.ts';
-import { toHex } from '../../../../../core/base/bytes.ts';
+import { toBigEndian, toHex } from '../../../../../core/base/bytes.ts';
 import { blockKey, headKey, transactionKey } from '../../../../../core/ledger/ledger-store.ts';
 import { withFolder } from '../../../../kit/ledger-network.ts';
 
 const corrupt = { code: 'LEDGER_STORE_CORRUPT' };
 const original = mkdtempSync(join(tmpdir(), 'vouchsafe-files-'));
-const noise = (seed: number, outputLength: number) => createHash('shake128', { outputLength }).update(String(seed)).digest();
+const noise = (seed: number, length: number) =>
+  createCipheriv('aes-128-ctr', toBigEndian(BigInt(seed), 16), Buffer.alloc(16)).update(Buffer.alloc(length));
 const blocks = Array.from({ length: 700 }, (_, height) => ({ key: blockKey(height), value: noise(height, 10_000) }));
 const filesIn = (folder: string, pattern: string) =>
   globSync(pattern, { cwd: folder })

@@ -68,6 +68,8 @@ beforeAll(async () => {
   );
   answers = await Promise.all(questions.map(async (ask) => textOf(await ask(whole))));
   await store.close();
+  // Opening deletes the tables that a compaction has left behind.
+  await (await openLevel(original)).close();
 });
 afterAll(() => rmSync(original, { recursive: true, force: true }));
 

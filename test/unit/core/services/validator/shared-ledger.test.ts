@@ -141,6 +141,17 @@ test('falls back to a spare if the longest ledger fails the check', async () => 
   expect(onDisk()).toEqual(['a/ledger-damaged', 'b/ledger']);
 });
 
+test('keeps a damaged ledger that may be longer than the one in use', async () => {
+  await writeLedger('a', 2);
+  await writeLedger('b', 0);
+  await writeLedger('c', 0);
+  writeFileSync(join(folderOf('a'), 'CURRENT'), '');
+  await start('a');
+  beginCheck();
+  await expect.poll(() => events).toEqual(['ledger-unusable', 'ledger-checked', 'ledger-spare-removed']);
+  expect(onDisk()).toEqual(['a/ledger', 'b/ledger']);
+});
+
 test('finishes a deletion and the installation of a copy that a crash has interrupted', async () => {
   await writeLedger('b', 2);
   cpSync(folderOf('b'), `${folderOf('a')}-spare`, { recursive: true });
