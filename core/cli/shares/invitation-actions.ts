@@ -15,8 +15,8 @@ import { isSameCode, signerCode } from '../../sharing/signer-code.ts';
 import { argumentInvalid, hexArgument, parseCoins, wholeNumber } from '../arguments.ts';
 import { nameOf } from '../feeds/feed-options.ts';
 import { join } from '../member/person-actions.ts';
-import { addResult, print, printMessage, setExitCode } from '../output.ts';
-import { type DestinationOptions, destinationIn } from '../subscriptions/destination.ts';
+import { addResult, print, printMessage, setExitCode, warn } from '../output.ts';
+import { type DestinationOptions, destinationIn, keepDaysWarning } from '../subscriptions/destination.ts';
 import { shellWord } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { invitationPath } from './share-actions.ts';
@@ -55,6 +55,7 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
     if (forMs > 0 && isPending(view)) await poll(attempt, { everyMs: 500, mostMs: 3000, forMs });
     addResult<'share accept'>(invitationJson(view));
     printInvitation(view, home);
+    if (options.keepDays) warn(keepDaysWarning);
     if (view.obstacle !== null || ['needs-role', 'needs-consent', 'ended'].includes(view.state)) setExitCode(1);
   });
 }

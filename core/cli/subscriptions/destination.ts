@@ -4,6 +4,8 @@ import { type BucketAccess, isBucketAddress, KEEP_DAYS_MAX, parseBucketAddress, 
 import { argumentInvalid, wholeNumber } from '../arguments.ts';
 import { readBucketCredentials } from '../bucket-credentials.ts';
 
+export const keepDaysWarning = 'Older periods stay only in the table. Vouchsafe cannot repair, show or export them. Back up the table.';
+
 export interface DestinationOptions {
   readonly into?: string;
   readonly compact?: boolean;

@@ -20,7 +20,7 @@ import { printBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { type AcceptingOptions, accepted, explainTerms } from './accepting.ts';
-import { type DestinationOptions, destinationIn } from './destination.ts';
+import { type DestinationOptions, destinationIn, keepDaysWarning } from './destination.ts';
 import { newVersionLines, priceWords } from './version-output.ts';
 
 interface LimitOptions extends DestinationOptions {
@@ -201,8 +201,7 @@ async function report(
     ...(view.notInTable > 0 && { 'paid, not in the table': view.notInTable }),
   });
   warn(...warnings.map(english), ...(obstacle === null ? [] : [english(obstacle.what), english(obstacle.remedy)]));
-  if (view.keepDays !== null)
-    warn('Older periods stay only in the table. Vouchsafe cannot repair, show or export them. Back up the table.');
+  if (view.keepDays !== null) warn(keepDaysWarning);
   return periods;
 }
 

@@ -208,7 +208,8 @@ export class Invitation {
     const limits = { fromMs: share.fromMs ?? 0, untilMs: Math.min(share.untilMs ?? Infinity, OPEN_END_MS), budget: consent.budget };
     const asked = { ...accepted, ...limits, ...destination, payAgain: share.price === '0' };
     const { subscriptionId } = await subscriptions.handlers['subscription.add'](asked, caller);
-    await this.save({ askedWith: subscriptionId as Hex });
+    // From here on, only the subscription says what to delete. A later acceptance must not bring an old limit back.
+    await this.save({ askedWith: subscriptionId as Hex, destination: { ...destination, keepDays: undefined } });
   }
 
   async #progress(): Promise<Progress> {
@@ -224,7 +225,7 @@ export class Invitation {
     const subscription = this.#buying.subscriptions.all.find(({ subscriptionId }) => subscriptionId === askedWith);
     if (subscription === undefined) return { state: 'stopped' };
     const snapshot = await subscription.snapshot();
-    const delivered = snapshot.books.payments.filter(({ subscriptionId }) => subscriptionId === askedWith).length;
+    const delivered = snapshot.books.paidCount(askedWith);
     const { into, listing } = subscription.record;
     const facts = { subscriptionId: askedWith, delivered, into, price: listing.price, obstacle: subscription.task.blockingError };
     const state = stateOf(snapshot);

@@ -89,7 +89,8 @@ class Invitations implements Part<'invitation.'> {
       if (!isOver(await refreshedView(rival))) throw acceptedAlready(rival);
       await rival.task.mutex(() => rival.stop(caller));
     }
-    const { path, compact, bucket, viaDelegate = false, pseudonymIndex = known?.record.pseudonymIndex ?? 0 } = asked;
+    const { path, compact, bucket, keepDays, viaDelegate = false, pseudonymIndex = known?.record.pseudonymIndex ?? 0 } = asked;
+    const table = path === undefined ? (known?.record.destination ?? {}) : { path, compact, bucket };
     const record: InvitationRecord = {
       version: 1,
       number: (this.#all[0]?.record.number ?? 0) + 1,
@@ -97,7 +98,7 @@ class Invitations implements Part<'invitation.'> {
       consent: consentOf(asked, known?.record.share.listingId === share.listingId ? known.record.consent : {}),
       pseudonymIndex,
       viaDelegate,
-      destination: path === undefined ? (known?.record.destination ?? {}) : { path, compact, bucket },
+      destination: keepDays === undefined ? table : { ...table, keepDays },
       askedWith: null,
       savedAs: null,
       isEnded: false,
@@ -115,13 +116,17 @@ class Invitations implements Part<'invitation.'> {
     if (askedWith === null || (await invitation.view()).state === 'stopped') return invitation.save(next);
     const isSame = next.share.key === share.key && next.share.mandate?.signature === share.mandate?.signature;
     if (!isSame || next.pseudonymIndex !== pseudonymIndex) throw acceptedAlready(invitation);
-    if (next.destination.path === destination.path) return;
-    if (share.kind === 'feed')
-      await this.#buying.subscriptions.handlers['subscription.into']({ subscriptionId: askedWith, ...next.destination }, caller);
-    await invitation.save({ destination: next.destination, savedAs: null });
+    const { keepDays, ...table } = next.destination;
+    const isMoved = table.path !== destination.path;
+    if (share.kind === 'feed' && (isMoved || keepDays !== undefined))
+      await this.#buying.subscriptions.handlers['subscription.into'](
+        { subscriptionId: askedWith, keepDays, ...(isMoved && table) },
+        caller,
+      );
+    if (isMoved) await invitation.save({ destination: table, savedAs: null });
   }
 
-  #checked({ invitation, path, pseudonymIndex = 0 }: Acceptance): InvitedShare {
+  #checked({ invitation, path, keepDays, pseudonymIndex = 0 }: Acceptance): InvitedShare {
     const { network: own, pseudonyms, keysOf } = this.#member.participant;
     const { share, network: text } = readInvitation(invitation);
     const { network } = readNetworkFile(text);
@@ -141,6 +146,7 @@ class Invitations implements Part<'invitation.'> {
         say`This invitation is signed for the delegate ${share.mandate.delegate}.`,
         say`Accept it in the home of that delegate.`,
       );
+    if (share.kind === 'dataset' && keepDays) throw shareError('SHARE_INVALID', say`Days to keep are only for a feed.`);
     if (share.kind === 'dataset' && path !== undefined) requireLocalPath(path);
     return share;
   }
