@@ -7,12 +7,12 @@ import { english } from '../../core/base/sentence.ts';
 import { path } from '../../core/operations/shapes.ts';
 import type { OperationName } from '../../core/operations/table.ts';
 import type { CallContext, Handlers } from '../../core/services/hosting/link.ts';
+import { sealingTask } from '../../core/services/member/conversion-task.ts';
 import { warnOfAuthority } from '../../core/services/member/handlers/network.ts';
 import type { Workers } from '../../core/services/member/home/world.ts';
 import type { Member, MemberHost } from '../../core/services/member/member.ts';
 import type { MemberProgram } from '../../core/services/member/program.ts';
 import { progressShown } from '../../core/services/member/progress.ts';
-import { sealingTask } from '../../core/services/member/sealing-task.ts';
 import { inLanguage } from '../language.ts';
 import type { Surroundings } from './service-process.ts';
 

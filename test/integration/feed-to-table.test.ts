@@ -233,6 +233,9 @@ test('archived deliveries show, export, repair and restore as before', async () 
     expect(await call('offer.list', { offset: 1, limit: 2 })).toEqual({ ...offers, items: offers.items.slice(1, 3) });
     expect(await call('offer.payments', { limit: 0 })).toEqual({ ...payments, items: [] });
     return [
+      await call('offer.list', { side: 'consumer', records: 'alone' }),
+      await call('offer.list', { side: 'consumer', records: 'with-chain' }),
+      new Set((await call('received.list', { search: 'kw' })).items),
       new Set(offers.items),
       new Set(payments.items),
       new Set((await call('received.list', {})).items),
@@ -272,12 +275,20 @@ test('--keep-days drops only old periods that are in the table, and never fetche
   const rowsInHome = async () => (await buyer.types('view', 'subscription', subscriptionId, '--series', 'kw')).series[0].count;
   const drop = () =>
     inHome(({ member }, { all, find }) => dropExpired(member, find(subscriptionId), all, startOf(26).getTime(), member.closing));
+  const { listingId } = await buyer.types('subscription', 'stop', subscriptionId);
+  const limits = ['--budget', '1', '--from', startOf(1).toISOString(), '--until', startOf(100).toISOString()];
+  const later = await buyer.types('subscription', 'add', listingId, ...limits);
   expect(await change('--keep-days', '1')).toMatchObject({ keepDays: 1 });
   rmSync(table, { recursive: true });
   await drop();
   expect(await rowsInHome()).toBe(180);
 
   expect(await change('--into', table)).toMatchObject({ keepDays: 1, notInTable: 0 });
+  await drop();
+  // A later subscription of the second hour needs the same copy.
+  expect(await rowsInHome()).toBe(120);
+  await buyer.types('subscription', 'change', later.subscriptionId, '--into', join(net.folder, 'later.csv'), '--keep-days', '1');
+  await inHome((_, { find }) => find(later.subscriptionId).save({ announced: find(subscriptionId).record.announced }));
   await drop();
   expect(await rowsInHome()).toBe(60);
   rmSync(table, { recursive: true });

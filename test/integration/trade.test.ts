@@ -741,7 +741,7 @@ test('a buyer saves all purchases of a request as one table, and learns which ar
   await expect(inProcess()).rejects.toThrow('You have bought nothing');
   await agreeToTerms(buyer, String(second), termsHash('Keep it.\nPurchase 1: free'));
   for (const offerId of [first, second, deleted]) await advanceBuying(buyer, offerId, all);
-  await (await buyer.tables).removeReceived(String(deleted), null);
+  await (await buyer.tables).removeReceived(String(deleted));
   await advanceBuying(buyer, refunded, { buy: true, confirm: false });
   vi.spyOn(await buyer.tables, 'receive').mockRejectedValueOnce(new Error('stopped'));
   await codeOf(advanceBuying(buyer, waiting, all));

@@ -230,9 +230,8 @@ export class TableDatasets extends HomeFolders {
     return removeFiles(this.home, this.ownFolder(datasetId), datasetId);
   }
 
-  /** Deletes received data, and the ciphertext of `datasetId` if that is given. */
-  removeReceived(offerId: string, datasetId: Hex | null): Promise<void> {
-    return removeFiles(this.home, this.receivedFolder(offerId), datasetId);
+  removeReceived(offerId: string): Promise<void> {
+    return removeFiles(this.home, this.receivedFolder(offerId), null);
   }
 
   /** Returns a file's column names. The caller uses them to look up a preset (saved import settings). */

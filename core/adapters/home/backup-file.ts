@@ -508,7 +508,8 @@ function tooLarge(): AppError {
   return new AppError('BACKUP_TOO_LARGE', {
     what: 'The home holds more than a backup can: 1 TiB, or about 2.5 million files.',
     consequence: 'No backup was made. An existing backup with this name is unchanged.',
-    remedy: 'Leave out the encrypted datasets, or stop Vouchsafe and copy the folder of the home.',
+    remedy:
+      'If you have subscriptions, let Vouchsafe run until it has archived their deliveries. Otherwise leave out the encrypted datasets, or stop Vouchsafe and copy the folder of the home.',
   });
 }
 

@@ -47,7 +47,8 @@ const readingsMax = 1000;
 const documentNamePattern = /^[a-z0-9][a-z0-9-]{0,99}$/;
 /** The documents of a purchase, which can be in the archive. The record itself moves last, so it marks an unfinished move. */
 const purchaseKinds = ['answer', 'origin', 'owner-name', 'bought'];
-const purchasePattern = new RegExp(`^(?:${purchaseKinds.join('|')})-(\\d+)$`);
+const purchasePattern = new RegExp(`^(?:${purchaseKinds.join('|')})-\\d+$`);
+const recordPattern = /^bought-(\d+)$/;
 
 export const purchaseDocuments = (offerId: string): string[] => purchaseKinds.map((kind) => `${kind}-${offerId}`);
 
@@ -319,8 +320,8 @@ export class HomeStore {
 
   #change(name: string, step: () => Promise<void>): Promise<void> {
     return this.#mutex(async () => {
-      const offerId = purchasePattern.exec(name)?.[1];
-      if (offerId !== undefined) archiveOf(this.folder).reopen(offerId);
+      const offerId = recordPattern.exec(name)?.[1];
+      if (offerId !== undefined) archiveOf(this.folder).reopen([offerId]);
       // A failed step may have changed the file, so the disk says whether the document exists.
       await step().finally(() => this.#memory?.changed(name, existsSync(pathOf(this.folder, name))));
     });

@@ -9,6 +9,7 @@ import { existsSync, statSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, rmdir, statfs } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { archiveFile, archiveOf } from '../../adapters/home/archive.ts';
+import { copyArchive } from '../../adapters/home/archive-copy.ts';
 import { systemSealing } from '../../adapters/home/argon2id.ts';
 import { type BackupOptions, type BackupSink, readBackup, writeBackup } from '../../adapters/home/backup-file.ts';
 import {
@@ -128,7 +129,7 @@ export async function saveBackup(
     if (network === undefined || !existsSync(network)) throw notWhole();
     readNetworkFile(await textFile(network, say`the file of the network`));
     // The archive comes last, so it holds every file that has left the home's folder since the backup began.
-    const archive = await copyArchive(opened.folder, staging);
+    const archive = await stageArchive(opened.folder, staging, signal);
     if (archive !== undefined) sources.push({ path: archiveFile, place: archive.place });
     const facts = { createdAtMs, ...(archive && { archived: archive.counts }) };
     const inputs = [...documents, ...(await inputsOf(sources, signal, stepOf('read', options)))];
@@ -150,11 +151,15 @@ export async function saveBackup(
   return saveBackup(opened, path, passphrase, options, attemptsLeft - 1);
 }
 
-async function copyArchive(home: string, staging: Staging): Promise<{ place: string; counts: ArchivedCounts } | undefined> {
+async function stageArchive(
+  home: string,
+  staging: Staging,
+  signal?: AbortSignal,
+): Promise<{ place: string; counts: ArchivedCounts } | undefined> {
   const archive = archiveOf(home);
   if (!archive.exists) return undefined;
   const place = await staging.placeFor(statSync(archive.path).size);
-  return { place, counts: await archive.copyTo(place) };
+  return { place, counts: await copyArchive(archive.path, place, signal) };
 }
 
 /** Reads only the manifest of a backup. @throws the errors of {@link readBackup} */

@@ -93,7 +93,7 @@ async function contentOfHome(home: OpenHome, staging: Staging): Promise<Content>
     for (const [name, sealed] of documents) {
       // Check that each document can be decrypted. Otherwise the backup of a damaged home could overwrite a good backup.
       const content = await openDocument(systemSealing, name, { key }, sealed);
-      if (name === 'identity' && withArchive.safeParse(content).success) archiveOf(home.folder).requireFile();
+      if (name === 'identity') archiveOf(home.folder).setRequired(withArchive.safeParse(content).success);
       inputs.push({
         path: `documents/${name}`,
         size: sealed.length,

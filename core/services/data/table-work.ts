@@ -82,7 +82,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   writeTable: { takes: [id, madeTable], writes: (datasetId) => datasetId },
   finishImport: { takes: [hash], writes: (datasetId) => datasetId },
   remove: { takes: [hash], writes: (datasetId) => datasetId },
-  removeReceived: { takes: [offerIdText, hash.nullable()], writes: (offerId) => offerId },
+  removeReceived: { takes: [offerIdText], writes: (offerId) => offerId },
   cutPlan: { takes: [id, cutChoice] },
   emptyCells: { takes: [id, z.int().min(0), z.int().min(0), z.int().min(0)] },
   cutContents: { takes: [id, cutChoice] },

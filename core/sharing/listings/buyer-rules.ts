@@ -3,6 +3,7 @@
  * B9 is the outbox's guard, B10 is feed-books.ts, and B14 is the check in delivery.ts.
  * The functions take the rules as a parameter, so that a test can show what happens without one of them.
  */
+
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { isSameExtent } from '../../dataset/table/extent.ts';
@@ -11,9 +12,18 @@ import { statedIn } from '../trade/terms-of-use.ts';
 import { isProvedAsListed, type Promised, provedIn } from './as-listed.ts';
 import { type DeadlinePromise, isInTime } from './deadline.ts';
 import { columnsHash } from './delivery.ts';
-import { type FeedBooks, type FeedOffer, type FeedRequest, FREE_WEI, type Limits, type PaidPeriod } from './feed-books.ts';
+import {
+  type FeedBooks,
+  type FeedOffer,
+  type FeedRequest,
+  FREE_WEI,
+  type Limits,
+  type PaidPeriod,
+  type WantedRange,
+} from './feed-books.ts';
 import type { ListedFeed, Listing } from './listing.ts';
 import { ORDER_SECONDS_MAX } from './order.ts';
+import type { PeriodSet } from './period-set.ts';
 import { periodRange } from './periods.ts';
 
 /** A subscription as the buyer's home has it. */
@@ -167,14 +177,19 @@ export function laterSubscriptions({ subscribed, books }: Standing): Set<Hex> {
   return new Set(place < 0 ? [] : all.slice(place + 1));
 }
 
-/** Returns the payments that belong in a subscription's table: its own, and those of earlier subscriptions for its periods. */
-export function paymentsCovered(standing: Standing): PaidPeriod[] {
+/** Says which payments belong in a subscription's table: its own, and those of earlier subscriptions for its periods. */
+export function coveredRange(standing: Standing): WantedRange {
   const { subscriptionId: own, first } = standing.subscribed;
   const { last } = limitsOf(standing);
   const later = laterSubscriptions(standing);
-  return standing.books.payments.filter(
-    ({ subscriptionId, period }) => subscriptionId === own || (period >= first && period <= last && !later.has(subscriptionId)),
-  );
+  return (subscriptionId) => {
+    if (subscriptionId === own) return [0, Infinity];
+    return later.has(subscriptionId) ? [0, -1] : [first, last];
+  };
+}
+
+export function paymentsCovered(standing: Standing, except?: PeriodSet): PaidPeriod[] {
+  return standing.books.payments(coveredRange(standing), except);
 }
 
 /** Returns the subscription's offers that the market would still sell, oldest period first. */

@@ -2,12 +2,14 @@
  * What the chain says about one buyer's subscriptions of one feed (docs/spec/subscriptions.md). The buyer's rules read nothing else about
  * money, so a restored backup and a second computer decide alike (B10). Noting an offer costs the same after any number of deliveries.
  */
+
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { SaleState } from '../trade/market.ts';
 import type { Proved } from './as-listed.ts';
 import type { Delivery } from './delivery.ts';
 import { chainPrice } from './order.ts';
+import { PeriodSet } from './period-set.ts';
 
 /** What the market takes for a free period. */
 export const FREE_WEI = chainPrice(0n);
@@ -62,11 +64,19 @@ export interface PaidPeriod extends Pick<FeedRequest, 'version' | 'price'> {
   readonly isArchived?: true;
 }
 
-/** Consecutive archived periods of one request. Their memory does not grow with their number. */
-interface ArchivedRun {
-  readonly request: FeedRequest;
+/** The first and the last period that are wanted from the payments of a subscription. */
+export type WantedRange = (subscriptionId: Hex) => readonly [first: number, last: number];
+
+/** Consecutive paid periods at one price. */
+export interface PaidRun {
   readonly first: number;
   readonly count: number;
+  readonly price: bigint;
+}
+
+interface ArchivedRequest {
+  readonly request: FeedRequest;
+  readonly periods: PeriodSet;
   readonly offerOf: (period: number) => string;
 }
 
@@ -76,9 +86,9 @@ class ArchivedPeriod implements PaidPeriod {
   readonly subscriptionId: Hex;
   readonly version: number;
   readonly price: bigint;
-  readonly #offerOf: ArchivedRun['offerOf'];
+  readonly #offerOf: ArchivedRequest['offerOf'];
 
-  constructor({ request, offerOf }: ArchivedRun, period: number) {
+  constructor({ request, offerOf }: ArchivedRequest, period: number) {
     this.period = period;
     this.subscriptionId = request.subscriptionId;
     this.version = request.version;
@@ -98,7 +108,7 @@ export class FeedBooks {
   readonly unpaid = new Map<string, FeedOffer>();
   /** The paid periods that were noted as offers, in that order. */
   readonly unarchived: PaidPeriod[] = [];
-  readonly #runs: ArchivedRun[] = [];
+  readonly #archived: ArchivedRequest[] = [];
   readonly #byPeriod = new Map<number, PaidPeriod>();
   readonly #paidOffers = new Set<string>();
   readonly #byOrigin = new Map<string, Set<string>>();
@@ -110,24 +120,40 @@ export class FeedBooks {
   }
 
   /** Notes paid periods of the feed's owner without their offers. Call it once for a request, before any {@link noteOffer}. */
-  noteArchived(request: FeedRequest, runs: readonly (readonly [first: number, count: number])[], offerOf: ArchivedRun['offerOf']): void {
-    for (const [first, count] of runs) {
-      this.#runs.push({ request, first, count, offerOf });
-      this.#charge(request, count);
-    }
+  noteArchived(request: FeedRequest, periods: readonly number[], offerOf: ArchivedRequest['offerOf']): void {
+    this.#archived.push({ request, periods: PeriodSet.of(periods), offerOf });
+    this.#charge(request, periods.length);
   }
 
-  /** Builds the list of all paid periods, the archived ones first. */
-  get payments(): PaidPeriod[] {
-    const archived: PaidPeriod[] = [];
-    for (const run of this.#runs) for (let place = 0; place < run.count; place++) archived.push(new ArchivedPeriod(run, run.first + place));
-    return archived.concat(this.unarchived);
+  /** Lists the paid periods, the archived ones first. Archived periods that are left out cost no time. */
+  payments(wanted: WantedRange = () => [0, Infinity], except?: PeriodSet): PaidPeriod[] {
+    const archived = this.#archived.flatMap((some) =>
+      some.periods.list(wanted(some.request.subscriptionId), except).map((period) => new ArchivedPeriod(some, period)),
+    );
+    return [...archived, ...this.unarchived.filter((paid) => isWanted(paid, wanted) && !except?.has(paid.period))];
+  }
+
+  paidRuns(subscriptionId: Hex): PaidRun[] {
+    const archived = this.#archived.filter(({ request }) => request.subscriptionId === subscriptionId);
+    const others = this.unarchived.filter((paid) => paid.subscriptionId === subscriptionId);
+    return [
+      ...archived.flatMap(({ request, periods }) => periods.runs.map(([first, count]) => ({ first, count, price: request.price }))),
+      ...others.map(({ period, price }) => ({ first: period, count: 1, price })),
+    ];
   }
 
   /** Counts the paid periods of one subscription, or of all. */
   paidCount(only?: Hex): number {
     const counts = ({ subscriptionId }: { readonly subscriptionId: Hex }) => subscriptionId === (only ?? subscriptionId);
-    return this.#runs.reduce((sum, { request, count }) => (counts(request) ? sum + count : sum), this.unarchived.filter(counts).length);
+    const archived = this.#archived.filter(({ request }) => counts(request));
+    return archived.reduce((sum, { periods }) => sum + periods.size, this.unarchived.filter(counts).length);
+  }
+
+  /** Returns the last archived and the last other payment from the period `first` on. Either can be the newer one. */
+  lastPayments(first: number): PaidPeriod[] {
+    const highest = Math.max(...this.#archived.map(({ periods }) => periods.last));
+    const archived = highest >= first ? this.paidFor(highest) : undefined;
+    return [archived, this.unarchived.findLast(({ period }) => period >= first)].filter((paid) => paid !== undefined);
   }
 
   /** Notes an offer's present state. Noting it twice changes nothing. */
@@ -168,8 +194,8 @@ export class FeedBooks {
   }
 
   paidFor(period: number): PaidPeriod | undefined {
-    const run = this.#runs.find(({ first, count }) => period >= first && period < first + count);
-    return run === undefined ? this.#byPeriod.get(period) : new ArchivedPeriod(run, period);
+    const archived = this.#archived.findLast(({ periods }) => periods.has(period));
+    return archived === undefined ? this.#byPeriod.get(period) : new ArchivedPeriod(archived, period);
   }
 
   paidWei(subscriptionId: Hex): bigint {
@@ -198,4 +224,9 @@ export class FeedBooks {
     this.#paidWei.set(subscriptionId, this.paidWei(subscriptionId) + wei);
     if (price === FREE_WEI) this.#freeWei.set(subscriptionId, this.freeWei(subscriptionId) + wei);
   }
+}
+
+export function isWanted({ subscriptionId, period }: PaidPeriod, wanted: WantedRange): boolean {
+  const [first, last] = wanted(subscriptionId);
+  return period >= first && period <= last;
 }

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { formatCoins } from '../../../core/base/coins.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { depositOf, KEPT_SECONDS } from '../../../core/sharing/trade/market.ts';
+import { untidyHomes, wrongPayments } from './archives.ts';
 import { STARTING_WEI } from './computer.ts';
 import { lateOffers, missedDeadlines, overdueDays } from './deadlines.ts';
 import { growthOf, type Sample } from './growth.ts';
@@ -37,6 +38,8 @@ export const checks: readonly Check[] = [
   { name: 'each shift is delivered whole', when: 'calm', violations: ({ plant }) => plant.wrongRows() },
   { name: 'only a fault makes a period overdue', when: 'calm', violations: missedDeadlines },
   { name: 'paid periods are in the table', when: 'calm', violations: wrongTables },
+  { name: 'buyers list each payment once', when: 'calm', violations: wrongPayments },
+  { name: 'old deliveries are archived', when: 'end', violations: untidyHomes },
   { name: 'all work finishes', when: 'calm', violations: unfinishedWork },
   { name: 'the health says when data flows again', when: 'calm', violations: falseAlarms },
   { name: 'members see the confirmed names', when: 'calm', violations: wrongNames },

@@ -7,7 +7,7 @@ import { type Trade, takeSnapshot } from './snapshot.ts';
 import { type Context, type Steps, waitFor } from './steps.ts';
 import { requireNone } from './story.ts';
 import { startOfDay, today } from './time.ts';
-import { RETRY_TICK_MS, settle, type World } from './world.ts';
+import { idle, RETRY_TICK_MS, settle, type World } from './world.ts';
 
 export async function* restoreAll(context: Context): Steps {
   const { world, note } = context;
@@ -27,6 +27,11 @@ export async function* restoreAll(context: Context): Steps {
     const sold = (await paidPeriods(world)).filter(({ blockNumber }) => blockNumber > savedHeight);
     return sold.length > 0 ? sold : null;
   });
+
+  // Choosing a table wakes the archiving, so this buyer loses archived payments.
+  const [buyer] = world.buyers;
+  for (const { subscriptionId } of buyer.subscriptions.values()) await buyer.call('subscription.into', { subscriptionId });
+  await idle(world);
 
   note('lose all computers, and restore the backups');
   await restoreNodes(world);

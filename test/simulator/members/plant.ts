@@ -59,7 +59,7 @@ export class Plant {
       pseudonymIndex: 0,
     });
     const limits = { budget: String(AMPLE_BUDGET), untilMs: startOfDay(10_000) };
-    await this.buyer.call('subscription.add', { listing: link, ...limits, path: this.#table, pseudonymIndex: 0 });
+    await this.buyer.call('subscription.add', { listing: link, ...limits, path: this.#table, keepDays: 1, pseudonymIndex: 0 });
   }
 
   /** Works the shift of this day, if it has one. The counter starts again with each shift. */

@@ -64,6 +64,12 @@ export interface Leading {
   readonly rest: { readonly count: number; readonly wei: bigint };
 }
 
+/** Leaves out the deliveries that were archived after these trades were read. Query the archive before the next `await`. */
+export function stillUnarchived<Entry extends Listed>({ participant }: Member, entries: readonly Entry[]): readonly Entry[] {
+  const archive = archiveOf(participant.home);
+  return archive.exists ? entries.filter(({ view }) => view.side === 'owner' || !archive.has(view.offerId)) : entries;
+}
+
 /** Reads as many archived deliveries as a page can need. A search needs all. A null filter matches none. */
 export async function leadingArchived(
   member: Member,
@@ -72,13 +78,16 @@ export async function leadingArchived(
   caller: Pick<Caller, 'isCommand'>,
 ): Promise<Leading> {
   const { participant } = member;
-  if (filter === null) return { entries: [], rest: { count: 0, wei: 0n } };
-  const needed = search || limit === undefined ? undefined : offset + limit;
-  const { count, wei } = archiveOf(participant.home).total(filter);
-  const trades = await tradesFor(caller, (readsChain) => archivedTrades(participant, filter, needed, readsChain));
+  const archive = archiveOf(participant.home);
+  const none = { count: 0, wei: 0n };
+  const total = filter === null ? none : archive.total(filter);
+  if (filter === null || total.count === 0) return { entries: [], rest: none };
+  const needed = search || limit === undefined ? total.count : Math.min(total.count, offset + limit);
+  const deliveries = archive.newest(filter, needed);
+  const trades = await tradesFor(caller, (readsChain) => archivedTrades(participant, deliveries, readsChain));
   const entries = trades.map((trade) => listed(member, trade, 0n));
-  if (needed === undefined || needed >= count) return { entries, rest: { count: 0, wei: 0n } };
-  return { entries, rest: { count: count - entries.length, wei: wei - BigInt(sumOf(entries)) } };
+  if (needed === total.count) return { entries, rest: none };
+  return { entries, rest: { count: total.count - entries.length, wei: total.wei - BigInt(sumOf(entries)) } };
 }
 
 type TradeRequest = RequestOf<'offer.list'> & Pick<DeliveryFilter, 'onlyWithData'>;
@@ -135,7 +144,9 @@ export async function listedTrades(
 ): Promise<Leading> {
   const { side, state, offerId, datasetId, requestId, person } = asked;
   const { running, ended } = sortedTrades(member, await tradesFor(caller, (readsChain) => ownTrades(member.participant, readsChain)));
-  const { entries: archived, rest } = await leadingArchived(member, await archiveFilter(member, asked), asked, caller);
+  const filter = await archiveFilter(member, asked);
+  const unarchived = filter === null ? ended : stillUnarchived(member, ended);
+  const { entries: archived, rest } = await leadingArchived(member, filter, asked, caller);
   const now = await timeFor(member, running);
   const datasetIds = datasetId === undefined ? null : [datasetId, ...(await partsOf(member.participant, datasetId as Hex))];
   const passes = ({ view }: Listed) =>
@@ -149,7 +160,7 @@ export async function listedTrades(
   const earlier = older.map(olderListed).filter(passes);
   const due = ({ view }: Listed) => view.dueAt ?? Number.MAX_SAFE_INTEGER;
   const first = [...running.map((trade) => listed(member, trade, now)).filter(passes), ...earlier.filter(({ view }) => !isOver(view))];
-  const last = [...ended.filter(passes), ...archived].sort(newestFirst).concat(earlier.filter(({ view }) => isOver(view)));
+  const last = [...unarchived.filter(passes), ...archived].sort(newestFirst).concat(earlier.filter(({ view }) => isOver(view)));
   first.sort((left, right) => Number(isMyTurn(right.view)) - Number(isMyTurn(left.view)) || due(left) - due(right));
   // An ended trade is under way only if the buyer has paid and must still receive the data.
   return { entries: state === 'under-way' ? last.concat(first) : first.concat(last), rest };
@@ -170,8 +181,11 @@ export async function listOffers(
 
 async function listRecords(member: Member, asked: RequestOf<'offer.list'>): Promise<ResponseOf<'offer.list'>> {
   const readsChain = asked.records === 'with-chain';
-  const current = await ownTrades(member.participant, readsChain);
-  const all = asked.side === 'owner' ? current : current.concat(await archivedTrades(member.participant, {}, undefined, readsChain));
+  const { owner: sold = [], consumer: bought = [] } = Object.groupBy(await ownTrades(member.participant, readsChain), ({ side }) => side);
+  const deliveries = asked.side === 'owner' ? [] : archiveOf(member.participant.home).newest({});
+  const archived = await archivedTrades(member.participant, deliveries, readsChain);
+  const purchases = new Map([...bought, ...archived].map((trade) => [trade.offerId, trade]));
+  const all = sold.concat([...purchases.values()].sort((left, right) => (left.offerId < right.offerId ? -1 : 1)));
   const trades = all.filter(({ side, work }) => work !== undefined && side === (asked.side ?? side));
   const now = await timeFor(member, trades);
   const entries = trades.map((trade) => listed(member, trade, now));

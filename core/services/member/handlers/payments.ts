@@ -10,7 +10,7 @@ import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { delegatesIn } from '../delegates/records.ts';
 import type { Member } from '../member.ts';
 import { ownTrades } from '../trade/own-trades.ts';
-import { completeViews, type Listed, leadingArchived, olderListed, searched, sortedTrades, sumOf } from './offer-list.ts';
+import { completeViews, type Listed, leadingArchived, olderListed, searched, sortedTrades, stillUnarchived, sumOf } from './offer-list.ts';
 import { briefView } from './offer-views.ts';
 
 interface Payment extends Listed {
@@ -103,8 +103,9 @@ export async function listPayments(
   // A statement must not come from an old index.
   const { paid, delegated } = await (limit === undefined ? member.participant.index.reading(read, { orOld: false }) : read());
   const filter = side === 'owner' ? null : { within: period ? secondsOf(period) : undefined };
+  const unarchived = stillUnarchived(member, paid);
   const { entries, rest } = await leadingArchived(member, filter, asked, { isCommand: true });
-  const all = [...paid, ...paymentsIn(entries)]
+  const all = [...unarchived, ...paymentsIn(entries)]
     .filter(({ view, month }) => view.side === (side ?? view.side) && month.startsWith(period))
     .sort((left, right) => right.atSeconds - left.atSeconds);
   const total = all.length + rest.count + delegated.older.count;
@@ -142,7 +143,8 @@ export async function listEarnings(
   const all = (await payments(member, older, delegated)).filter(({ view }) => view.side === side);
   const { entries } = await leadingArchived(member, search && side === 'consumer' ? {} : null, {}, { isCommand: true });
   const found = search ? new Set((await searched(member, [...all, ...paymentsIn(entries)], search)).map(({ month }) => month)) : undefined;
-  const sums = [...all.map(({ month, price }) => ({ month, price, count: 1 })), ...(side === 'consumer' ? archivedMonths(member) : [])];
+  const sums = stillUnarchived(member, all).map(({ month, price }) => ({ month, price, count: 1 }));
+  if (side === 'consumer') sums.push(...archivedMonths(member));
   if (!search) sums.push(...(await delegatedMonths(member, side)));
   const months = [...Map.groupBy(sums, ({ month }) => month)]
     .map(([period, paid]) => ({

@@ -70,7 +70,7 @@ export async function readHome(
       consequence: 'Nothing was changed.',
       remedy: 'Choose the home of a person, or join again in an empty folder.',
     });
-  if (identity.hasArchive) archiveOf(store.folder).requireFile();
+  archiveOf(store.folder).setRequired(identity.hasArchive === true);
   const text = await textFile(join(store.folder, networkFileName), say`the network file in this home`);
   const { network, signer } = readNetworkFile(text);
   if (signer !== identity.networkSigner && !(await documents.load(pinsDocument, pinsSchema))?.hashes.includes(networkFileHash(text)))

@@ -76,10 +76,11 @@ export class Order {
     const buyers = [keysOf(pseudonymIndex).account.address];
     // O4: the deliveries that a subscription leaves open count against the buyer's limit.
     const hasRoom = await index.read((tables) => {
-      const offers = (state: 'open' | 'paid') => tables.offers({ buyers, owners: [owner], states: [state] }).items;
-      const open = offers('open').filter(({ requestId }) => orderIn(tables.request(requestId)?.words ?? '')?.subscription !== undefined);
+      const offers = tables.offers({ buyers, owners: [owner], states: ['open'] }).items;
+      const open = offers.filter(({ requestId }) => orderIn(tables.request(requestId)?.words ?? '')?.subscription !== undefined);
       if (open.length === 0) return true;
-      const hasPaid = offers('paid').some(({ price }) => hasPaidFor(chainPrice(listing.price), price));
+      const prices = tables.dailyPayments({ from: buyers, to: [owner], kind: 'price' });
+      const hasPaid = prices.some(({ wei }) => hasPaidFor(chainPrice(listing.price), wei));
       return roomForOffers(open.length, hasPaid) > 0;
     });
     if (!hasRoom)

@@ -1,6 +1,7 @@
 /** Compares a buyer's purchases with the restored chain. No data is removed. */
 
 import { hasReceived } from '../../../adapters/datasets/received-files.ts';
+import { archiveOf } from '../../../adapters/home/archive.ts';
 import { orderIn } from '../../../sharing/listings/order.ts';
 import { marketOutcomes } from '../../../sharing/trade/market.ts';
 import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
@@ -23,6 +24,13 @@ export async function comparePurchases(comparison: Comparison): Promise<void> {
   for (const job of await loadJobs(documents, () => undefined))
     if (job.kind === 'purchase' && !['sold', 'paid'].includes(chain.offer(BigInt(job.id))?.state ?? 'none'))
       writes.push(() => documents.remove(jobDocument(job)));
+  // A payment that is made again has another time, even if the record of its purchase stays as it is.
+  const archive = archiveOf(home.home);
+  const outdated = archive.newest({}).filter(({ offerId, seconds }) => {
+    const offer = chain.offer(BigInt(offerId));
+    return offer?.state !== 'paid' || Number(offer.dueAt) !== seconds;
+  });
+  writes.push(async () => void archive.reopen(outdated.map(({ offerId }) => offerId)));
   for (const work of await boughtOffers(home)) await comparePurchase(comparison, work);
 }
 

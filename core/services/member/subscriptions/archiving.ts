@@ -1,11 +1,13 @@
 /** Chooses the deliveries for the home's archive (docs/spec/formats-files.md, "The archive"). */
+
 import { setImmediate as breathe } from 'node:timers/promises';
 import type { FinishedDelivery } from '../../../adapters/datasets/archiving.ts';
 import { archiveOf } from '../../../adapters/home/archive.ts';
 import { isAppError } from '../../../base/app-error.ts';
+import { isServed } from '../../../sharing/trade/market.ts';
 import { boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
+import { conversionTask } from '../conversion-task.ts';
 import type { Member } from '../member.ts';
-import { homeTask } from '../sealing-task.ts';
 import { dropCiphertexts, isFinished } from '../trade/bought-ciphertexts.ts';
 import { unarchivedPurchases } from '../trade/buying.ts';
 import type { Subscription } from './subscription.ts';
@@ -21,17 +23,13 @@ export async function archiveFinished(member: Member, all: readonly Subscription
   const archive = archiveOf(participant.home);
   const works = await unarchivedPurchases(participant);
   // A crash after a commit leaves a delivery in both places, and so can a backup.
-  const doubled = works.filter(({ offerId }) => archive.has(offerId));
-  for (const { offerId } of doubled) archive.reopen(offerId);
-  if (doubled.length > 0) for (const subscription of all) await subscription.reloadBooks();
-  await participant.tables;
+  if (archive.reopen(works.map(({ offerId }) => offerId))) for (const subscription of all) await subscription.reloadBooks();
   // Earlier releases keep every ciphertext. This comes first, because it makes room on a full disk.
-  const finished = works.filter(isFinished);
-  await dropCiphertexts(participant, finished, signal);
-  if (finished.length < least) return;
-  const waiting = [...(await waitingPeriods(member, all))];
+  await dropCiphertexts(participant, works.filter(isFinished), signal);
+  const waiting = [...(await participant.index.reading(() => waitingPeriods(member, all)))];
   if (waiting.length < least) return;
-  const task = waiting.length >= SHOWN_MIN ? homeTask(participant.home, member.host, 'archive') : undefined;
+  await participant.prepareFolders();
+  const task = waiting.length >= SHOWN_MIN ? conversionTask(participant.home, member.host, 'archive') : undefined;
   try {
     for (let done = 0; done < waiting.length; done += BATCH) {
       signal.throwIfAborted();
@@ -52,13 +50,17 @@ async function waitingPeriods({ participant }: Member, all: readonly Subscriptio
   const archive = archiveOf(participant.home);
   const waiting = new Map<string, number>();
   for (const subscription of all) {
-    const { books, subscribed } = await subscription.snapshot();
+    const { books, subscribed, blockSeconds } = await subscription.snapshot();
     const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
     for (const { offerId, period } of books.unarchived) {
       if (!delivered.has(offerId) || archive.has(offerId)) continue;
       const [work] = await participant.records([boughtDocument(offerId)], boughtWorkSchema);
-      if (isFinished(work)) waiting.set(offerId, period);
+      // After a restore from the phrase, old deliveries have at most a first record, and their data has left the storage nodes.
+      const isUnfetched = work ? work.state === 'found' : (await participant.documents.list(boughtDocument(offerId))).length === 0;
+      const unfetched = isUnfetched ? await participant.trade.offer(BigInt(offerId)) : null;
+      if (isFinished(work) || (unfetched !== null && !isServed(unfetched, BigInt(blockSeconds)))) waiting.set(offerId, period);
     }
+    await breathe();
   }
   return waiting;
 }

@@ -1,7 +1,6 @@
 /** Keeps the books of one pseudonym and one feed in step with the index. After the first reading, it reads only what new blocks name. */
 
 import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts';
-import { runsOf } from '../../../adapters/export/growing/delta-note.ts';
 import { type Archive, archiveOf } from '../../../adapters/home/archive.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { ChainAccount } from '../../../crypto/key-derivation.ts';
@@ -64,15 +63,15 @@ export class Bookkeeper {
 
   /** Returns the books at the newest final block. @throws AppError `CHAIN_UNREACHABLE` */
   read(): Promise<{ readonly books: FeedBooks; readonly blockSeconds: number }> {
-    return this.#index.read((tables, { seconds }) => {
+    return this.#index.read((tables, { seconds, hash }) => {
       const known = this.#books;
       // A reading that fails halfway must not leave half of a block in the books.
       this.#books = undefined;
       const books = known ?? new FeedBooks();
       const { requests, offers } = this.#changed;
       if (known === undefined) {
-        for (const request of tables.requests({ buyers: [this.#account.address] }).items.reverse())
-          this.#noteRequest(books, tables, request);
+        for (const requestId of requestsByListing(tables, hash, this.#account.address).get(this.#listingId) ?? [])
+          this.#noteRequest(books, tables, tables.request(requestId));
         const others = [...books.requests.values()].flatMap((request) => this.#noteArchived(books, tables, request));
         for (const offer of others) noteOffer(books, tables, offer);
       } else {
@@ -94,7 +93,7 @@ export class Bookkeeper {
   /** Returns the request's other offers. */
   #noteArchived(books: FeedBooks, tables: IndexTables, request: FeedRequest): IndexedOffer[] {
     const { periods, offers } = splitOffers(tables, this.#archive, request.requestId);
-    books.noteArchived(request, runsOf(periods), (period) => this.#archive.offerOf(request.requestId, period));
+    books.noteArchived(request, periods, (period) => this.#archive.offerOf(request.requestId, period));
     return offers;
   }
 
@@ -114,6 +113,20 @@ export class Bookkeeper {
       limits: limitsIn(words, this.#account.privateKey, order.subscription.last),
     });
   }
+}
+
+type RequestIds = ReadonlyMap<Hex | undefined, readonly Hex[]>;
+const lastRequests = new WeakMap<IndexTables, { readonly stamp: string; readonly ids: RequestIds }>();
+
+/** Returns a buyer's requests, oldest first. All its subscriptions start at the same block, so they share one reading. */
+function requestsByListing(tables: IndexTables, block: Hex, buyer: Hex): RequestIds {
+  const stamp = `${block} ${buyer} ${tables.revisionOf(buyer)}`;
+  const last = lastRequests.get(tables);
+  if (last?.stamp === stamp) return last.ids;
+  const groups = Map.groupBy(tables.requests({ buyers: [buyer] }).items.reverse(), ({ words }) => orderIn(words)?.listing);
+  const ids = new Map([...groups].map(([listingId, requests]) => [listingId, requests.map(({ requestId }) => requestId)]));
+  lastRequests.set(tables, { stamp, ids });
+  return ids;
 }
 
 function noteOffer(books: FeedBooks, tables: IndexTables, offer: IndexedOffer | undefined): void {

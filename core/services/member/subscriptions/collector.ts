@@ -2,6 +2,7 @@
  * Brings each paid period of a subscription into the home, and from there into the buyer's table (docs/spec/deliveries.md).
  * Invariant: a paid period that has been compared with the table is either in the table, or in `gaps`.
  */
+
 import { join } from 'node:path';
 import { keepsChanging } from '../../../adapters/export/growing/refusals.ts';
 import { type GrowingTarget, type Holdings, periodFileName } from '../../../adapters/export/growing/shapes.ts';
@@ -9,11 +10,12 @@ import { type AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { english, type LocalizedText, say, sentenceOf } from '../../../base/sentence.ts';
 import { isCsvPath } from '../../../operations/destination.ts';
-import { paymentsCovered, refusalOfPaid, type Standing } from '../../../sharing/listings/buyer-rules.ts';
-import type { FeedBooks, PaidPeriod } from '../../../sharing/listings/feed-books.ts';
+import { coveredRange, paymentsCovered, refusalOfPaid, type Standing } from '../../../sharing/listings/buyer-rules.ts';
+import { type FeedBooks, isWanted, type PaidPeriod } from '../../../sharing/listings/feed-books.ts';
 import { linkOf } from '../../../sharing/listings/link.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
 import { orderIn } from '../../../sharing/listings/order.ts';
+import { PeriodSet } from '../../../sharing/listings/period-set.ts';
 import { transientErrors } from '../../../sharing/service-ports.ts';
 import type { Task } from '../../scheduler/task.ts';
 import { readListing } from '../listings/reading.ts';
@@ -39,7 +41,7 @@ export class Collector {
   readonly written = new Set<number>();
   readonly #member: Member;
   /** The paid periods that the table has. */
-  readonly #held = new Set<number>();
+  #held = new PeriodSet();
   /** The unarchived offers that have been fetched, or that cannot be. */
   #fetched = new Set<string>();
   /** The other versions of the listing under which periods were bought, or why they cannot be read. */
@@ -98,8 +100,9 @@ export class Collector {
   }
 
   /** Returns the full paths or bucket addresses that a delivery was written to, or null if it is still on its way. */
-  filesOf({ offerId, period, isArchived }: PaidPeriod, { into }: Destination): string[] | null {
-    if (!isArchived && !this.#fetched.has(offerId)) return null;
+  filesOf(payment: PaidPeriod, { into }: Destination): string[] | null {
+    const { period } = payment;
+    if (!this.#isFetched(payment)) return null;
     if (into === null) return [];
     return this.#table?.target.path === into && this.#held.has(period) ? [fileOf(this.#table.target, period)] : null;
   }
@@ -115,25 +118,30 @@ export class Collector {
   /** Fetches the paid periods that the home lacks, and writes those that the table lacks. */
   async fill(standing: Standing, record: SubscriptionRecord, caller: Caller): Promise<void> {
     const count = standing.books.paidCount();
-    const payments = paymentsCovered(standing);
-    const unarchived = payments.filter(({ isArchived }) => !isArchived);
+    const covered = coveredRange(standing);
+    const unarchived = standing.books.unarchived.filter((payment) => isWanted(payment, covered));
     this.#fetched = new Set(unarchived.map(({ offerId }) => offerId).filter((offerId) => this.#fetched.has(offerId)));
     for (const payment of unarchived) if (!this.#fetched.has(payment.offerId)) await this.#fetch(payment, caller);
     const target = targetOf(record.listing, record);
     if (target?.path !== this.#table?.target.path) this.#forgetTable();
-    const fresh = payments.filter(({ period }) => !this.#held.has(period) && !this.gaps.get(period));
+    // The books may have got further payments meanwhile, which wait for the next fill.
+    const payments = (except?: PeriodSet) => paymentsCovered(standing, except).filter((payment) => this.#isFetched(payment));
+    const fresh = target === null ? [] : payments(this.#held).filter(({ period }) => !this.gaps.get(period));
     // They count as lacking even if the table cannot be reached.
     if (this.#table !== undefined) for (const { period } of fresh) this.gaps.set(period, null);
-    if (target !== null && (this.#isStale || fresh.length > 0)) await this.#reconcile(target, payments, standing, record, caller);
+    if (target !== null && (this.#isStale || fresh.length > 0)) await this.#reconcile(target, payments(), standing, record, caller);
     this.#filled = count;
   }
 
   /** Finds the gaps without fetching or writing data, for a command that runs no background work. */
   async inspect(standing: Standing, record: SubscriptionRecord): Promise<void> {
     const target = targetOf(record.listing, record);
-    const payments = paymentsCovered(standing);
-    if (target !== null && payments.some(({ period }) => this.isInTable(period) === null))
-      await this.#compare(target, payments, standing, record);
+    if (target !== null && paymentsCovered(standing, this.#held).some(({ period }) => !this.gaps.has(period)))
+      await this.#compare(target, paymentsCovered(standing), standing, record);
+  }
+
+  #isFetched(payment: PaidPeriod): boolean {
+    return payment.isArchived ?? this.#fetched.has(payment.offerId);
   }
 
   /** Deliveries come before upkeep, so a compaction that finds no room holds up none of them. */
@@ -173,7 +181,7 @@ export class Collector {
     const target = this.#unreadable ?? (this.#isStale ? undefined : this.#table?.target);
     if (target === undefined) return false;
     try {
-      const { missing, needsUpkeep } = await this.#holdings(target, [...this.#held], signal);
+      const { missing, needsUpkeep } = await this.#holdings(target, this.#held.list(), signal);
       return wasUnreadable || missing.length > 0 || needsUpkeep;
     } catch (error) {
       if (!isAppError(error)) throw error;
@@ -240,7 +248,7 @@ export class Collector {
   }
 
   #forgetTable(): void {
-    this.#held.clear();
+    this.#held = new PeriodSet();
     this.written.clear();
     this.gaps.clear();
     this.#table = undefined;

@@ -2,10 +2,11 @@
  * Tells the host of each delivery. `vouchsafe run` writes these events to its log (docs/manual/scripts.md).
  * Invariant: a period is stored as announced only after its event. A crash can therefore repeat an event, but loses none.
  */
-import { periodsIn, runsOf } from '../../../adapters/export/growing/delta-note.ts';
+
 import { english } from '../../../base/sentence.ts';
 import { paymentsCovered, type Standing } from '../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../sharing/listings/feed-books.ts';
+import { PeriodSet } from '../../../sharing/listings/period-set.ts';
 import { type Cadence, periodRange } from '../../../sharing/listings/periods.ts';
 import type { Task } from '../../scheduler/task.ts';
 import type { Member } from '../member.ts';
@@ -34,7 +35,7 @@ export class DeliveryEvents {
 
   /** Call this before a purchase. The periods that were paid before the subscription's first round are no news. */
   async begin({ books }: Standing): Promise<void> {
-    if (this.#subscription.record.announced === undefined) await this.#save(books.payments.map(({ period }) => period));
+    if (this.#subscription.record.announced === undefined) await this.#save(PeriodSet.of(books.payments().map(({ period }) => period)));
   }
 
   /** Announces the new deliveries that have arrived, and those that were written again. */
@@ -44,9 +45,11 @@ export class DeliveryEvents {
     if (!task.isActive) return;
     await this.begin(standing);
     const { record } = this.#subscription;
-    const announced = new Set(periodsIn(record.announced ?? []));
+    const announced = new PeriodSet(record.announced);
     const countBefore = announced.size;
-    const due = paymentsCovered(standing).filter(({ period }) => !announced.has(period) || collector.written.has(period));
+    const unchanged = new PeriodSet(record.announced);
+    for (const period of collector.written) unchanged.delete(period);
+    const due = paymentsCovered(standing, unchanged);
     for (const payment of due.sort((left, right) => left.period - right.period)) {
       const files = collector.filesOf(payment, record);
       if (files === null) continue;
@@ -55,11 +58,11 @@ export class DeliveryEvents {
       announced.add(payment.period);
       collector.written.delete(payment.period);
     }
-    if (announced.size > countBefore) await this.#save([...announced]);
+    if (announced.size > countBefore) await this.#save(announced);
   }
 
-  #save(periods: readonly number[]): Promise<void> {
-    return this.#subscription.save({ announced: runsOf(periods.toSorted((left, right) => left - right)) });
+  #save(periods: PeriodSet): Promise<void> {
+    return this.#subscription.save({ announced: periods.runs });
   }
 
   async #notify(record: SubscriptionRecord, cadence: Cadence, { offerId, period }: PaidPeriod, files: string[]): Promise<void> {

@@ -23,8 +23,8 @@ export function subscriptionSubject(member: Member, subscription: Subscription):
 async function factsOf({ participant: { index } }: Member, subscription: Subscription): Promise<SubscriptionFacts> {
   const snapshot = await subscription.snapshot();
   const { cadence, first } = snapshot.subscribed;
-  const latest = snapshot.books.payments.findLast(({ period }) => period >= first);
-  const offer = latest && (await index.read((tables) => tables.offer(BigInt(latest.offerId))));
+  const latest = snapshot.books.lastPayments(first);
+  const offeredSeconds = await index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.atSeconds ?? []));
   return {
     state: stateOf(snapshot),
     isFeedEnded: snapshot.isFeedEnded,
@@ -34,7 +34,7 @@ async function factsOf({ participant: { index } }: Member, subscription: Subscri
     timetable: { cadence, calendar: subscription.versions.calendar, promise: promiseOf(subscription.record.listing) },
     // The clock may have been ahead at the time of subscribing. The first request has the chain's time.
     startMs: Math.max(periodRange(cadence, first).fromMs, subscribedMs(subscription, snapshot)),
-    deliveredMs: offer === undefined ? null : 1000 * offer.atSeconds,
+    deliveredMs: offeredSeconds.length === 0 ? null : 1000 * Math.max(...offeredSeconds),
   };
 }
 

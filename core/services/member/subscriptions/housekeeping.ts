@@ -1,6 +1,9 @@
 /** Keeps a subscriber's home small in the background. */
+
 import { ClockWatch } from '../../../adapters/system/clock-watch.ts';
+import { isAppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
+import { SLOW_RETRY_MS } from '../../scheduler/retry-policy.ts';
 import type { Task } from '../../scheduler/task.ts';
 import type { Member } from '../member.ts';
 import { archiveFinished } from './archiving.ts';
@@ -20,8 +23,10 @@ export function housekeeping(member: Member, all: readonly Subscription[]): Task
     // The watch cannot see every jump, so the chain's time has to agree too.
     const nowMs = Math.min(clockWatch.trustedMs(), 1000 * (index.status().blockSeconds ?? 0));
     for (const subscription of [...all]) await attempt(dropExpired(member, subscription, all, nowMs, signal));
-    if (failures.length > 0) throw failures[0];
-    return PAUSE_MS;
+    // A backup that copies the archive is no failure.
+    const failure = failures.find((error) => !isAppError(error, 'HOME_BUSY'));
+    if (failure !== undefined) throw failure;
+    return failures.length > 0 ? SLOW_RETRY_MS : PAUSE_MS;
   };
   const notice = { about: { kind: 'subscription', id: '', side: 'consumer' }, title: say`Old deliveries cannot be cleaned up` } as const;
   return member.scheduler.add({ name: 'old deliveries', run, notice });

@@ -2,12 +2,14 @@
  * Deletes the home's copy of old deliveries, for a subscription with `keepDays` (docs/spec/deliveries.md, "The home's copy").
  * The record of a purchase stays, so its data is never fetched again.
  */
+
 import { setImmediate as breathe } from 'node:timers/promises';
 import { hasReceived } from '../../../adapters/datasets/received-files.ts';
-import { periodsIn } from '../../../adapters/export/growing/delta-note.ts';
 import { archiveOf } from '../../../adapters/home/archive.ts';
 import { deleteSummaries } from '../../../adapters/viewer/summaries.ts';
-import { paymentsCovered } from '../../../sharing/listings/buyer-rules.ts';
+import { coveredRange } from '../../../sharing/listings/buyer-rules.ts';
+import { isWanted } from '../../../sharing/listings/feed-books.ts';
+import { PeriodSet } from '../../../sharing/listings/period-set.ts';
 import { periodAt } from '../../../sharing/listings/periods.ts';
 import type { Member } from '../member.ts';
 import { isFinished } from '../trade/bought-ciphertexts.ts';
@@ -19,7 +21,8 @@ import type { Snapshot } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
 const DAY_MS = 86_400_000;
-const BATCH = 200;
+/** One deletion blocks the process, and needs as much free space as it frees. */
+const BATCH = 20;
 
 interface Copy {
   readonly offerId: string;
@@ -31,13 +34,14 @@ export async function dropExpired(member: Member, own: Subscription, all: readon
   const { participant } = member;
   if (own.record.keepDays === undefined) return;
   const { listingId } = own.record.listing;
-  const expired = await expiredCopies(member, own, nowMs);
-  for (let done = 0; done < expired.length; done += BATCH) {
+  const sharing = () => all.filter(({ record }) => record.listing.listingId === listingId);
+  const settings = () => JSON.stringify(sharing().map(({ record }) => [record.into, record.keepDays, record.limits.last]));
+  const checkedSettings = settings();
+  let expired = await expiredCopies(member, own, nowMs);
+  for (const subscription of sharing()) if (expired.length > 0) expired = await releasedBy(member, subscription, expired, nowMs, signal);
+  for (let done = 0; done < expired.length && settings() === checkedSettings; done += BATCH) {
     signal.throwIfAborted();
-    let copies = expired.slice(done, done + BATCH);
-    for (const subscription of all.filter(({ record }) => record.listing.listingId === listingId))
-      copies = await releasedBy(member, subscription, copies, nowMs, signal);
-    if (copies.length === 0) continue;
+    const copies = expired.slice(done, done + BATCH);
     const periods = copies.map(({ period }) => period);
     const offerIds = copies.map(({ offerId }) => offerId);
     await removeData(participant, offerIds);
@@ -54,31 +58,44 @@ function firstKept({ record: { keepDays } }: Subscription, { subscribed }: Snaps
 
 async function expiredCopies({ participant }: Member, subscription: Subscription, nowMs: number): Promise<Copy[]> {
   const snapshot = await subscription.snapshot();
-  const { books } = snapshot;
+  const { books, subscribed } = snapshot;
   const before = firstKept(subscription, snapshot, nowMs);
   const archived = [...books.requests.keys()].flatMap((requestId) => archiveOf(participant.home).withData(requestId, before));
   const copies: Copy[] = archived.filter(({ period }) => books.paidFor(period)?.isArchived);
+  // What the user has bought from another owner is not in the table, even if its period is.
+  const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
   for (const { offerId, period } of books.unarchived)
-    if (period < before && hasReceived(participant, offerId) && isFinished(await boughtNamed(participant, offerId)))
+    if (
+      period < before &&
+      delivered.has(offerId) &&
+      hasReceived(participant, offerId) &&
+      isFinished(await boughtNamed(participant, offerId))
+    )
       copies.push({ offerId, period });
-  const covered = new Set(paymentsCovered(snapshot).map(({ period }) => period));
+  const covered = periodsCovered(snapshot, copies);
   return copies.filter(({ period }) => covered.has(period));
+}
+
+function periodsCovered(snapshot: Snapshot, copies: readonly Copy[]): Set<number> {
+  const covered = coveredRange(snapshot);
+  const payments = copies.flatMap(({ period }) => snapshot.books.paidFor(period) ?? []);
+  return new Set(payments.filter((payment) => isWanted(payment, covered)).map(({ period }) => period));
 }
 
 /** Returns the copies that a subscription does not need. It looks at the table now, because an earlier comparison may be outdated. */
 async function releasedBy({ participant }: Member, subscription: Subscription, copies: Copy[], nowMs: number, signal: AbortSignal) {
   const snapshot = await subscription.snapshot();
   const { record } = subscription;
-  const needed = new Set(paymentsCovered(snapshot).map(({ period }) => period));
+  const needed = periodsCovered(snapshot, copies);
   const before = firstKept(subscription, snapshot, nowMs);
   // The event of a delivery reads its data.
-  const announced = new Set(periodsIn(record.announced ?? []));
-  const old = copies.map(({ period }) => period).filter((period) => period < before && needed.has(period) && announced.has(period));
+  const announced = new PeriodSet(record.announced);
+  const old = [...needed].filter((period) => period < before && announced.has(period));
   const target = targetOf(record.listing, record);
   if (target !== null && old.length > 0) {
     const { missing, damaged } = await withTableLock(participant, target, (tables) => tables.deliveriesHeld(target, old, { signal }));
-    const isUnchanged = subscription.record.into === record.into && subscription.record.keepDays === record.keepDays;
-    if (damaged.length === 0 && isUnchanged) for (const period of old) if (!missing.includes(period)) needed.delete(period);
+    const lacking = new Set(missing);
+    if (damaged.length === 0) for (const period of old) if (!lacking.has(period)) needed.delete(period);
   }
   return copies.filter(({ period }) => !needed.has(period));
 }

@@ -21,13 +21,13 @@ import { whyAbsent } from '../orders/by-rule.ts';
 import { failedCheck } from '../orders/order.ts';
 import { lostPayments } from '../trade/lost-payments.ts';
 import { subscriptionSubject } from './health.ts';
+import { monthlyCosts } from './monthly-costs.ts';
 import { failedDeliveries, lastEnded, type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { changesBetween } from './versions.ts';
 
 type PageRequest = Omit<RequestOf<'subscription.periods'>, 'subscriptionId'>;
 
-const DAY_MS = 86_400_000;
 const RECENT = 48;
 const MEASURED_MAX = 50;
 const PAGE_MAX = 10_000;
@@ -60,13 +60,9 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
     const { listingId, feed } = listing;
     const next = subscription.newVersion(snapshot);
     const uncounted = uncountedWei(snapshot);
-    const costOf = (some: PaidPeriod[]) => some.reduce((sum, { price }) => (uncounted > 0n && price === FREE_WEI ? sum : sum + price), 0n);
     const { budget, last } = limitsOf(snapshot);
     const state = stateOf(snapshot);
-    const payments = books.payments.filter((paid) => paid.subscriptionId === subscriptionId);
-    // The number of a period counts days or hours on the feed's own calendar, so this is the month in its zone.
-    const days = Map.groupBy(payments, ({ period }) => Math.floor((1000 * period * cadence.periodSeconds) / DAY_MS));
-    const months = Map.groupBy(days, ([day]) => monthOf(day * DAY_MS));
+    const runs = books.paidRuns(subscriptionId).map((run) => (uncounted > 0n && run.price === FREE_WEI ? { ...run, price: 0n } : run));
     const needsRun = (state === 'running' || [...snapshot.gaps.values()].includes(null)) && !subscription.task.isActive;
     return {
       subscriptionId,
@@ -91,12 +87,9 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
         firstMs: periodRange(cadence, feed?.firstPeriod ?? first).fromMs,
       },
       recordWithinSeconds: subscribed.recordWithinSeconds ?? null,
-      paid: payments.length,
+      paid: books.paidCount(subscriptionId),
       notInTable: snapshot.gaps.size,
-      months: [...months]
-        .map(([month, itsDays]) => ({ month, some: itsDays.flatMap(([, paid]) => paid) }))
-        .map(({ month, some }) => ({ month, paid: some.length, cost: String(costOf(some)) }))
-        .sort((left, right) => left.month.localeCompare(right.month)),
+      months: monthlyCosts(runs, cadence.periodSeconds),
       warnings: [
         ...subscription.warnings(snapshot).values(),
         ...(needsRun ? [say`Deliveries arrive only while "vouchsafe run" is running.`] : []),
@@ -120,11 +113,6 @@ function versionView(listing: Listing) {
   const { version, title, price, conditions, everyReading } = listing;
   const terms = listing.terms && { hash: listing.terms, licence: licenceOf(listing.terms) };
   return { version, title, price, conditions, everyReading, terms, promise: promiseOf(listing) };
-}
-
-/** An offer that was bought by hand can name a period beyond the calendar. */
-function monthOf(ms: number): string {
-  return new Date(Math.min(ms, Date.UTC(9999, 0))).toISOString().slice(0, 7);
 }
 
 /** Returns the periods that have ended, newest first. */

@@ -4,8 +4,9 @@
  * Archived deliveries are read only on demand.
  */
 
+import { setImmediate as breathe } from 'node:timers/promises';
 import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts';
-import { type Archive, archiveOf, type DeliveryFilter } from '../../../adapters/home/archive.ts';
+import { type Archive, archiveOf } from '../../../adapters/home/archive.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { RoleName } from '../../../operations/shapes.ts';
@@ -72,10 +73,10 @@ class TradeBook {
     const archive = archiveOf(this.#participant.home);
     const from = [offers, sold, bought, archive.revision];
     if (this.#joined === undefined || this.#joined.from.some((part, place) => part !== from[place])) {
-      const trades = this.#join('owner', sold, offers);
-      for (const trade of this.#join('consumer', bought, offers))
-        if (!archive.has(trade.offerId))
-          trades.push(trade.work ? trade : { ...trade, work: await purchaseOf(this.#participant, trade.offerId) });
+      // The record of a reopened delivery may be only in the archive.
+      const reopened = await this.#participant.records(archive.reopenedOffers().map(boughtDocument), boughtWorkSchema);
+      const purchases = this.#join('consumer', [...bought, ...reopened], offers).filter(({ offerId }) => !archive.has(offerId));
+      const trades = [...this.#join('owner', sold, offers), ...purchases];
       this.#joined = { from, trades };
     }
     return this.#joined.trades;
@@ -85,13 +86,13 @@ class TradeBook {
     const { pseudonyms, index } = this.#participant;
     const archive = archiveOf(this.#participant.home);
     const parties = pseudonyms.map(({ address }) => address);
-    const isWhole = this.#pseudonyms === pseudonyms.length && this.#archiveRevision === archive.revision;
+    if (this.#archiveRevision !== archive.revision) this.#followArchive(archive);
+    const isWhole = this.#pseudonyms === pseudonyms.length;
     const changed = [...this.#changed];
     if (isWhole && changed.length === 0) return this.#offers;
     // Reset first, because a block can arrive during the reads below.
     this.#changed.clear();
     this.#pseudonyms = pseudonyms.length;
-    this.#archiveRevision = archive.revision;
     try {
       const offers = new Map(isWhole ? this.#offers : []);
       if (isWhole)
@@ -108,6 +109,13 @@ class TradeBook {
       this.#pseudonyms = 0;
       throw error;
     }
+  }
+
+  #followArchive(archive: Archive): void {
+    const isOwnSale = (offer: PricedOffer) => sidesIn(this.#participant, offer).includes('owner');
+    this.#offers = new Map([...this.#offers].filter(([offerId, offer]) => isOwnSale(offer) || !archive.has(offerId)));
+    for (const offerId of archive.reopenedOffers()) this.#changed.add(BigInt(offerId));
+    this.#archiveRevision = archive.revision;
   }
 
   #join(side: RoleName, works: readonly (SaleWork | BoughtWork)[], offers: ReadonlyMap<string, PricedOffer> = new Map()): OwnTrade[] {
@@ -129,22 +137,16 @@ function offersOf(tables: IndexTables, archive: Archive, parties: readonly Hex[]
   return [...tables.offers({ owners: parties }).items, ...bought];
 }
 
-/** An unreadable record is reported, and does not fail a list. */
-async function purchaseOf(participant: LocalHome, offerId: string): Promise<BoughtWork | undefined> {
-  if (!archiveOf(participant.home).exists) return undefined;
-  return (await participant.records([boughtDocument(offerId)], boughtWorkSchema))[0];
-}
-
-/** Reads the newest archived deliveries, or all without a `limit`. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set */
+/** An unreadable record is reported, and does not fail a list. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set */
 export async function archivedTrades(
   participant: ReadingHome,
-  filter: DeliveryFilter,
-  limit?: number,
-  readsChain = true,
+  deliveries: readonly { readonly offerId: string }[],
+  readsChain: boolean,
 ): Promise<OwnTrade[]> {
   const trades: OwnTrade[] = [];
-  for (const { offerId } of archiveOf(participant.home).newest(filter, limit)) {
-    const work = await purchaseOf(participant, offerId);
+  for (const [place, { offerId }] of deliveries.entries()) {
+    if (place % 1000 === 999) await breathe();
+    const [work] = await participant.records([boughtDocument(offerId)], boughtWorkSchema);
     const offer = readsChain ? await pricedOffer(participant, BigInt(offerId)) : null;
     const subject = work ?? offer;
     if (subject !== null)

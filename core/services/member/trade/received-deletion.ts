@@ -42,7 +42,7 @@ export async function removeData(participant: LocalHome, offerIds: readonly stri
   const archive = archiveOf(participant.home);
   for (const offerId of offerIds) {
     await noteDataDeleted(participant, offerId);
-    await (await participant.tables).removeReceived(offerId, null);
+    await (await participant.tables).removeReceived(offerId);
   }
   archive.removeData(offerIds);
   for (const offerId of offerIds.filter((each) => !archive.has(each))) {

@@ -9,7 +9,8 @@ import { HomeFolders } from '../../../../../core/adapters/datasets/home-folders.
 import { hasReceived } from '../../../../../core/adapters/datasets/received-files.ts';
 import { describeFolder, openCells, readTableDocument, writeCells } from '../../../../../core/adapters/datasets/table-folder.ts';
 import { type Archive, archiveOf } from '../../../../../core/adapters/home/archive.ts';
-import { archivedDocuments, HomeStore } from '../../../../../core/adapters/home/home-store.ts';
+import { copyArchive } from '../../../../../core/adapters/home/archive-copy.ts';
+import { archivedDocuments, HomeStore, resealHomeKeys } from '../../../../../core/adapters/home/home-store.ts';
 
 const ids = ['1', '10', '2'];
 const facts = { requestId: '0x01', owner: '0x02', buyer: '0x03', price: 10n ** 20n } as const;
@@ -62,7 +63,7 @@ test('archived deliveries leave no files, and stay readable and encrypted', asyn
   expect(readFileSync(archive.path).includes('secret')).toBe(false);
   expect(archive.total({ within: [101, 103] })).toEqual({ count: 2, wei: 2n * facts.price });
   expect(archive.newest({ person: facts.owner }, 1)).toMatchObject([{ offerId: '2' }]);
-  expect(await archive.copyTo(join(root, 'copy'))).toEqual({ documents: 3, received: 3 });
+  expect(await copyArchive(archive.path, join(root, 'copy'))).toEqual({ documents: 3, received: 3 });
 });
 
 test('a changed document hides its archived copy, and a removed one does not return', async () => {
@@ -119,5 +120,71 @@ test.each(['', 'damaged'])('an archive with the content "%s" is an error for rea
   await archiveDeliveries(store, deliveries);
   writeFileSync(archive.path, content);
   await expect(store.read('bought-1', z.string())).rejects.toMatchObject({ code: 'HOME_UNREADABLE' });
-  await expect(archive.copyTo(join(root, 'copy'))).rejects.toMatchObject({ code: 'HOME_UNREADABLE' });
+  await expect(copyArchive(archive.path, join(root, 'copy'))).rejects.toMatchObject({ code: 'HOME_UNREADABLE' });
+});
+
+test('a changed byte of an archived document prevents a backup', async () => {
+  const stored = readFileSync(join(store.folder, 'bought-10.sealed')).subarray(-16);
+  await archiveDeliveries(store, deliveries);
+  const bytes = readFileSync(archive.path);
+  const place = bytes.indexOf(stored);
+  bytes.writeUInt8(bytes.readUInt8(place) ^ 1, place);
+  writeFileSync(archive.path, bytes);
+  await expect(copyArchive(archive.path, join(root, 'copy'))).rejects.toThrow('bought-10.sealed is damaged');
+  await expectWhole(['1', '2']);
+});
+
+test('an archive that vanishes is neither empty nor made again', async () => {
+  await archiveDeliveries(store, deliveries);
+  rmSync(archive.path);
+  expect(() => hasReceived(folders, '1')).toThrow('ENOENT');
+  await expect(archive.create()).rejects.toMatchObject({ code: 'HOME_UNREADABLE' });
+});
+
+test('a backup that holds the archive delays only changes of archived data', async () => {
+  await archiveDeliveries(store, deliveries.slice(0, 2));
+  const backup = new DatabaseSync(archive.path);
+  try {
+    backup.exec('BEGIN; SELECT COUNT(*) FROM file');
+    await store.write('bought-3', 'new');
+    archive.removeData(['3']);
+    await expect(archiveDeliveries(store, deliveries)).rejects.toMatchObject({ code: 'HOME_BUSY' });
+    await expectWhole();
+  } finally {
+    backup.close();
+  }
+});
+
+test('archived deliveries open under a new passphrase', async () => {
+  const next = { key: new Uint8Array(32).fill(1) };
+  await archiveDeliveries(store, deliveries);
+  await resealHomeKeys([store.folder], { key: new Uint8Array(32) }, next);
+  await store.close();
+  store = await HomeStore.open(store.folder, next);
+  folders = new HomeFolders(store.folder, store.folderKey);
+  await expectWhole();
+});
+
+test('another offer for the same period leaves the first in the archive', async () => {
+  await archiveDeliveries(store, deliveries);
+  archive.reopen(['1']);
+  await archiveDeliveries(store, [{ ...facts, offerId: '7', period: 0, seconds: 200 }]);
+  expect([archive.offerOf(facts.requestId, 0), archive.reopenedOffers()]).toEqual(['7', ['1']]);
+  await expectWhole();
+});
+
+test('the totals agree with the lists after each change', async () => {
+  const other = { ...facts, requestId: '0x05', owner: '0x06', offerId: '7', period: 0, seconds: 101 } as const;
+  const filters = [{}, { onlyWithData: true }, { person: other.owner }, { requestId: facts.requestId }, { offerIds: ['1', '7'] }];
+  const changes = [
+    () => archiveDeliveries(store, [...deliveries, other]),
+    () => archive.removeData(['10']),
+    () => archive.reopen(['1', '7']),
+  ];
+  for (const change of changes) {
+    await change();
+    for (const within of [undefined, [0, 101], [101, 102], [101, 103]] as const)
+      for (const filter of filters) expect(archive.total({ ...filter, within }).count).toBe(archive.newest({ ...filter, within }).length);
+  }
+  expect(archive.total({}).count).toBe(2);
 });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { IndexTables } from '../../../../../core/adapters/chain/index/index-tables.ts';
 import { archiveOf } from '../../../../../core/adapters/home/archive.ts';
+import { monthlyCosts } from '../../../../../core/services/member/subscriptions/monthly-costs.ts';
 import { splitOffers } from '../../../../../core/services/member/trade/archived-offers.ts';
 import type { OfferFilter } from '../../../../../core/sharing/chain-index.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../core/sharing/listings/feed-books.ts';
@@ -44,11 +45,29 @@ test('the books charge an archived offer once, and a second offer for its period
   const pay = (offerId: string, period: number) =>
     books.noteOffer({ ...facts, offerId, state: 'paid', delivery: { period } } as unknown as FeedOffer);
   books.noteRequest(request);
-  books.noteArchived(request, [[2, 2]], String);
+  books.noteArchived(request, [2, 3], String);
   pay('2', 2);
   pay('30', 3);
   pay('5', 5);
   expect([books.paidWei(facts.subscriptionId), books.paidCount(), books.paidCount('0x05')]).toEqual([20n, 3, 0]);
-  expect(books.payments.map(({ offerId }) => offerId)).toEqual(['2', '3', '5']);
+  expect(books.payments().map(({ offerId }) => offerId)).toEqual(['2', '3', '5']);
   expect([1, 2, 3, 4, 5].filter((period) => books.isCharged(period))).toEqual([2, 3, 5]);
+  // An old payment outside the archive must not pass for the latest delivery.
+  pay('1', 1);
+  expect(books.lastPayments(0).map(({ period }) => period)).toEqual([3, 1]);
+});
+
+test('splits a run of paid periods at the ends of months', () => {
+  const first = Date.UTC(2027, 11, 31, 22) / 3_600_000;
+  const runs = [
+    { first: Number.MAX_SAFE_INTEGER, count: 1, price: 1n },
+    { first, count: 747, price: 2n },
+    { first: first - 5, count: 1, price: 3n },
+  ];
+  expect(monthlyCosts(runs, 3600)).toEqual([
+    { month: '2027-12', paid: 3, cost: '7' },
+    { month: '2028-01', paid: 744, cost: '1488' },
+    { month: '2028-02', paid: 1, cost: '2' },
+    { month: '9999-01', paid: 1, cost: '1' },
+  ]);
 });

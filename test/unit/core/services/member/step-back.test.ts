@@ -1,8 +1,10 @@
 /** Steps the documents of a home back against a small chain, with a crash at each write. */
+
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { archiveOf } from '../../../../../core/adapters/home/archive.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { tradeRequestId } from '../../../../../core/proofs/conditions/identifiers.ts';
 import { recordsIn } from '../../../../../core/services/member/home/person-home.ts';
@@ -13,7 +15,10 @@ import type { Documents } from '../../../../../core/sharing/documents.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'step-back-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => {
+  archiveOf(folder).close();
+  rmSync(folder, { recursive: true });
+});
 for (const offerId of ['11', '12']) mkdirSync(join(folder, offerId));
 
 const hex = (value: number, bytes = 32): Hex => `0x${value.toString(16).padStart(2 * bytes, '0')}`;
@@ -34,6 +39,8 @@ const chainOffers = [
   { offerId: 11n, state: 'open', atSeconds: 50 },
   { offerId: 12n, state: 'sold', atSeconds: 50 },
   { offerId: 14n, state: 'sold', atSeconds: 150 },
+  { offerId: 21n, state: 'paid', atSeconds: 50, dueAt: 60n },
+  { offerId: 22n, state: 'paid', atSeconds: 50, dueAt: 160n },
 ];
 const chain = {
   request: (requestId: Hex) => (requestId === idOf(1) ? { blockNumber: 3 } : undefined),
@@ -152,4 +159,14 @@ test('reaches the same result after a crash at any write, and after a complete r
     await expect(stepBack(documents, crashAt)).rejects.toThrow('crash');
     expect((await stepBack(documents)).after, `crash at write ${crashAt}`).toEqual(after);
   }
+});
+
+test('reopens the archived deliveries whose payment is lost, unconfirmed or made again', async () => {
+  const archive = archiveOf(folder);
+  const facts = { requestId: hex(7), owner: me, buyer: me, price: 1n, seconds: 60, hasData: true };
+  const deliveries = ['12', '13', '21', '22'].map((offerId, period) => ({ ...facts, offerId, period }));
+  await archive.create();
+  archive.add(deliveries, []);
+  await stepBack(homeBefore());
+  expect(archive.reopenedOffers()).toEqual(['12', '13', '22']);
 });

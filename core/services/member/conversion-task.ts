@@ -5,7 +5,7 @@ import type { AppError } from '../../base/app-error.ts';
 import { viewOfError } from '../hosting/link.ts';
 import type { MemberHost } from './member.ts';
 
-export function homeTask(home: string, host: MemberHost, job: 'encrypt' | 'archive') {
+export function conversionTask(home: string, host: MemberHost, job: 'encrypt' | 'archive') {
   const id = createHash('sha256').update(`${job} ${home}`).digest('hex').slice(0, 24);
   const task = { id, kind: `home.${job}`, subject: '', about: null, progress: null, error: null, cancellable: false };
   const step = job === 'encrypt' ? job : 'copy';
@@ -22,6 +22,6 @@ export function homeTask(home: string, host: MemberHost, job: 'encrypt' | 'archi
 }
 
 export function sealingTask(home: string, host: MemberHost): SealingWatch {
-  const { onProgress, onFailure } = homeTask(home, host, 'encrypt');
+  const { onProgress, onFailure } = conversionTask(home, host, 'encrypt');
   return { onSealing: onProgress, onNotSealed: onFailure };
 }

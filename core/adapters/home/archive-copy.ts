@@ -1,0 +1,46 @@
+/** Copies a home's archive for a backup. The copy is checked, because the backup of a damaged home could replace a good one. */
+import { backup, type DatabaseSync } from 'node:sqlite';
+import { setImmediate as breathe } from 'node:timers/promises';
+import { crc32 } from 'node:zlib';
+import { archiveFailure, archiveUnreadable, openDatabase } from './archive-database.ts';
+import type { ArchivedCounts } from './backup-manifest.ts';
+
+const ROWS_AT_ONCE = 1000;
+
+/** Others can read the archive meanwhile. @throws AppError `HOME_UNREADABLE`, `DISK_*` */
+export async function copyArchive(path: string, target: string, signal?: AbortSignal): Promise<ArchivedCounts> {
+  try {
+    // The copy is one step in another thread. A write between two steps would make it start again.
+    await withDatabase(path, (source) => backup(source, target, { rate: -1 }));
+    return await withDatabase(target, (copy) => check(copy, path, signal));
+  } catch (cause) {
+    signal?.throwIfAborted();
+    throw archiveFailure(path, cause, target);
+  }
+}
+
+function withDatabase<Result>(path: string, work: (database: DatabaseSync) => Promise<Result>): Promise<Result> {
+  const database = openDatabase(path);
+  return work(database).finally(() => database.close());
+}
+
+/** As in the rest of a home, a damaged document prevents the backup, and one damaged table does not. */
+async function check(copy: DatabaseSync, archive: string, signal: AbortSignal | undefined): Promise<ArchivedCounts> {
+  for (const table of ['request', 'delivery'])
+    if (copy.prepare(`PRAGMA integrity_check(${table})`).get()?.integrity_check !== 'ok')
+      throw archiveUnreadable(archive, 'its structure is damaged');
+  const rowsAfter = copy.prepare(`SELECT rowid, path, checksum, iif(path GLOB '*.sealed', bytes, NULL) AS document,
+    (SELECT rowid FROM file AS named WHERE named.path = file.path) AS found FROM file WHERE rowid > ? ORDER BY rowid LIMIT ${ROWS_AT_ONCE}`);
+  const counts = { documents: 0, received: 0 };
+  for (let rows = rowsAfter.all(0); rows.length > 0; rows = rowsAfter.all(Number(rows.at(-1)?.rowid))) {
+    for (const { rowid, path, checksum, document, found } of rows) {
+      const isSound = found === rowid && (document === null || crc32(document as Uint8Array) === checksum);
+      if (!isSound) throw archiveUnreadable(archive, `${path} is damaged`);
+      if (document !== null) counts.documents++;
+      if (String(path).endsWith('/table')) counts.received++;
+    }
+    await breathe();
+    signal?.throwIfAborted();
+  }
+  return counts;
+}

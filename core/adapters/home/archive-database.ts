@@ -1,0 +1,83 @@
+/** Creates and opens the SQLite file of a home's archive, and explains its failures (docs/spec/formats-files.md, "The archive"). */
+import { closeSync, openSync } from 'node:fs';
+import { DatabaseSync } from 'node:sqlite';
+import { AppError } from '../../base/app-error.ts';
+import { say, verbatim } from '../../base/sentence.ts';
+import { replacing, writeFailure } from '../system/atomic-file.ts';
+
+const FORMAT = 1;
+/** A reader waits only for one commit. A writer could wait for a whole backup, so it gives up early. */
+export const BUSY_MS = { read: 30_000, write: 500 };
+const SQLITE_BUSY = 5;
+/** The system's names for SQLite's result codes. */
+const writeErrors: Readonly<Record<number, string>> = { 8: 'EROFS', 10: 'EIO', 13: 'ENOSPC', 14: 'EACCES' };
+
+/**
+ * `current` is 0 once a purchase's record or payment has changed. Until it is archived again, the row does not tell its state.
+ * The last four columns of a request sum up its current deliveries.
+ */
+const schema = `PRAGMA journal_mode = OFF; PRAGMA auto_vacuum = FULL; BEGIN;
+CREATE TABLE file (path TEXT PRIMARY KEY, checksum INT NOT NULL, bytes BLOB NOT NULL) STRICT;
+CREATE TABLE request (
+  key INTEGER PRIMARY KEY, requestId TEXT UNIQUE, owner TEXT, buyer TEXT, price TEXT,
+  deliveries INT, withData INT, firstSeconds INT, lastSeconds INT
+) STRICT;
+CREATE TABLE delivery (offerId TEXT PRIMARY KEY, request INT, period INT, seconds INT, hasData INT, current INT) STRICT;
+CREATE INDEX delivery_request ON delivery (request, period, current, hasData, seconds);
+CREATE INDEX delivery_seconds ON delivery (seconds);
+CREATE INDEX delivery_reopened ON delivery (offerId) WHERE current = 0;
+PRAGMA user_version = ${FORMAT}; COMMIT`;
+
+/** @throws AppError `DISK_*` */
+export async function createDatabase(path: string): Promise<void> {
+  await replacing(path, async (partial) => {
+    closeSync(openSync(partial, 'wx', 0o600));
+    const database = new DatabaseSync(partial);
+    try {
+      database.exec(schema);
+    } finally {
+      database.close();
+    }
+  }).catch((cause: unknown) => Promise.reject(archiveFailure(path, cause)));
+}
+
+/** The file has a rollback journal. Unlike a write-ahead log, that lets a full or read-only disk be read, and keeps no deleted data. */
+export function openDatabase(path: string): DatabaseSync {
+  const database = new DatabaseSync(path);
+  try {
+    database.exec(`PRAGMA busy_timeout = ${BUSY_MS.read}; PRAGMA synchronous = EXTRA; PRAGMA fullfsync = ON; PRAGMA secure_delete = ON`);
+    const format = database.prepare('PRAGMA user_version').get()?.user_version;
+    if (format !== FORMAT) throw archiveUnreadable(path, `unknown format ${format}`);
+    return database;
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+}
+
+/** Explains why the archive at `path` could not be changed, or copied to `written`. */
+export function archiveFailure(path: string, cause: unknown, written = path): unknown {
+  if (cause instanceof AppError) return cause;
+  const { errcode, message } = cause as Error & { errcode?: number };
+  if (errcode === undefined) return writeFailure(written, cause);
+  if ((errcode & 0xff) === SQLITE_BUSY)
+    return new AppError('HOME_BUSY', {
+      what: 'A backup or another program is reading the archive of deliveries.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Try again when it has finished.',
+    });
+  const code = writeErrors[errcode & 0xff];
+  return code === undefined ? archiveUnreadable(path, message) : writeFailure(written, { code, message });
+}
+
+export function archiveUnreadable(path: string, reason: string): AppError {
+  return new AppError(
+    'HOME_UNREADABLE',
+    {
+      what: say`The archive of deliveries ${path} cannot be read (${verbatim(reason)}).`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Check the disk, and restore the home from a backup or from the recovery phrase. Your tables and coins stay as they are.',
+    },
+    { data: { path } },
+  );
+}

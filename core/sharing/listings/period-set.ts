@@ -1,0 +1,86 @@
+export type PeriodRun = [first: number, count: number];
+
+/** A set of period numbers. It stores runs of consecutive periods, so an unbroken year costs as much as one period. */
+export class PeriodSet {
+  /** Ascending, with a gap between any two. */
+  readonly #runs: PeriodRun[];
+
+  /** `runs` must come from {@link runs}. */
+  constructor(runs: readonly Readonly<PeriodRun>[] = []) {
+    this.#runs = runs.map(([first, count]) => [first, count]);
+  }
+
+  static of(periods: Iterable<number>): PeriodSet {
+    const set = new PeriodSet();
+    for (const period of periods) set.add(period);
+    return set;
+  }
+
+  get runs(): PeriodRun[] {
+    return this.#runs.map(([first, count]) => [first, count]);
+  }
+
+  get size(): number {
+    return this.#runs.reduce((sum, [, count]) => sum + count, 0);
+  }
+
+  /** The highest period, or -1. */
+  get last(): number {
+    return endOf(this.#runs.at(-1) ?? [0, 0]) - 1;
+  }
+
+  has(period: number): boolean {
+    return this.#nextAbsent(period) > period;
+  }
+
+  add(period: number): void {
+    const place = this.#placeOf(period);
+    const before = place < 0 ? undefined : this.#runs[place];
+    if (before !== undefined && period < endOf(before)) return;
+    const after = this.#runs[place + 1];
+    const following = after?.[0] === period + 1 ? after[1] : 0;
+    if (following > 0) this.#runs.splice(place + 1, 1);
+    if (before !== undefined && period === endOf(before)) before[1] += 1 + following;
+    else this.#runs.splice(place + 1, 0, [period, 1 + following]);
+  }
+
+  delete(period: number): void {
+    const place = this.#placeOf(period);
+    const run = this.#runs[place];
+    if (run === undefined || period >= endOf(run)) return;
+    const before: PeriodRun = [run[0], period - run[0]];
+    const after: PeriodRun = [period + 1, endOf(run) - period - 1];
+    this.#runs.splice(place, 1, ...[before, after].filter(([, count]) => count > 0));
+  }
+
+  /** Lists the periods from `first` to `last` in ascending order. It skips each run of `except` in one step. */
+  list([first, last]: readonly [number, number] = [0, Infinity], except = new PeriodSet()): number[] {
+    const periods: number[] = [];
+    for (const run of this.#runs) {
+      const end = Math.min(endOf(run), last + 1);
+      for (let period = except.#nextAbsent(Math.max(run[0], first)); period < end; period = except.#nextAbsent(period + 1))
+        periods.push(period);
+    }
+    return periods;
+  }
+
+  /** Returns the first period from this one on that the set lacks. */
+  #nextAbsent(period: number): number {
+    const place = this.#placeOf(period);
+    return place < 0 ? period : Math.max(period, endOf(this.#runs[place] as PeriodRun));
+  }
+
+  /** Returns the place of the last run that begins at or before the period, or -1. */
+  #placeOf(period: number): number {
+    let low = 0;
+    let high = this.#runs.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#runs[middle] as PeriodRun)[0] <= period) low = middle + 1;
+      else high = middle;
+    }
+    return low - 1;
+  }
+}
+
+const endOf = (run: PeriodRun): number => run[0] + run[1];

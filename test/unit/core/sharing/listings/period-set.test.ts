@@ -1,0 +1,23 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { runsOf } from '../../../../../core/adapters/export/growing/delta-note.ts';
+import { PeriodSet } from '../../../../../core/sharing/listings/period-set.ts';
+
+test('behaves like a plain set, and joins all neighbouring periods', () => {
+  const period = fc.nat(15);
+  const periods = fc.array(period, { maxLength: 25, size: 'max' });
+  const property = fc.property(periods, fc.array(period), periods, period, period, (added, deleted, except, first, last) => {
+    const set = new PeriodSet(PeriodSet.of(added).runs);
+    for (const each of deleted) set.delete(each);
+    const plain = [...new Set(added)].filter((each) => !deleted.includes(each)).sort((left, right) => left - right);
+    expect([set.runs, set.size, set.last, set.has(first)]).toEqual([
+      runsOf(plain),
+      plain.length,
+      plain.at(-1) ?? -1,
+      plain.includes(first),
+    ]);
+    const wanted = plain.filter((each) => each >= first && each <= last && !except.includes(each));
+    expect(set.list([first, last], PeriodSet.of(except))).toEqual(wanted);
+  });
+  fc.assert(property, { seed: 1, numRuns: 500 });
+});
