@@ -45,6 +45,7 @@ import { canReplaceValidators, renewValidators } from '../node/restore.ts';
 import { beginVotesAnew } from '../validator/state.ts';
 import { type CopyRunning, contentOf, homesIn, networkFile, networkFiles, notWhole, type OpenHome, type OpenNetwork } from './content.ts';
 import { FileWriter, flushesAtOnce, inputsOf } from './many-files.ts';
+import { ledgerKeepers, linkLedgers } from './restored-ledgers.ts';
 
 /** Progress, measured in bytes. To save a backup, this module reads each file twice: once to hash it, and once to write it. */
 interface BackupProgress {
@@ -247,6 +248,7 @@ export async function restoreBackup(
   };
   try {
     const manifest = await readBackup(file, passphrase, sink, watchOf(options));
+    await linkLedgers(partial, manifest, writer);
     await writer.flushed();
     await adoptHomes(partial, manifest, lock);
     const kind = kindOfBackup(manifest);
@@ -371,19 +373,12 @@ function isImmutable({ path }: BackupEntry): boolean {
   return path.startsWith('datasets/') || path.startsWith('received/');
 }
 
-/**
- * Returns the paths to which a file is restored.
- * A node's validators share one ledger. Any other validator that ran gets its own, because it may run alone.
- */
+/** Returns the paths to which a file is restored. */
 function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
   const document = documentAt(path);
   if (document !== null) return [join(document.home, documentFile(document.name))];
   if (manifest.version !== 3 || !path.startsWith('ledger/')) return [path];
-  const ran = Object.keys(manifest.homes).filter(
-    (home) => isValidatorHome(home) && manifest.files.findLast((file) => file.path === `${home}/genesis.json`),
-  );
-  const first = ran.find((home) => home.startsWith('validators/'));
-  return ran.filter((home) => home === first || !home.startsWith('validators/')).map((home) => join(home, path));
+  return ledgerKeepers(manifest).map((home) => join(home, path));
 }
 
 /** Lists the folders of the restored home. */
