@@ -84,6 +84,7 @@ export class Copier {
     const { queue, index, signal } = this.#options;
     const untilMs = performance.now() + TURN_MS;
     queue.rewindAfterOverflow(signingKey);
+    queue.retryAfterClockJump(signingKey);
     do {
       const { items, next } = await client.inventory(queue.cursor(signingKey), signal);
       // A restart of either side may have removed the cause of a failure.

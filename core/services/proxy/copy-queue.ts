@@ -64,8 +64,10 @@ export class CopyQueue {
     return stored.get(peer, this.#kinds) as InventoryCursor | undefined;
   }
 
+  /** Items that were set aside do not count, because only adding a page trims them. */
   hasRoom(peer: Hex): boolean {
-    return Number(this.#database.prepare('SELECT COUNT(*) AS count FROM copy_queue WHERE peer = ?').get(peer)?.count) < PEER_ROWS_MAX;
+    const waiting = this.#database.prepare('SELECT COUNT(*) AS count FROM copy_queue WHERE peer = ? AND due_ms < ?');
+    return Number(waiting.get(peer, NEVER_MS)?.count) < PEER_ROWS_MAX;
   }
 
   add(peer: Hex, items: readonly (InventoryItem & { readonly isMissing: boolean })[], next: InventoryCursor): void {
@@ -99,6 +101,13 @@ export class CopyQueue {
     this.#database
       .prepare('UPDATE copy_queue SET due_ms = 1 WHERE peer = ? AND due_ms > 1 AND (missing OR due_ms = ?)')
       .run(peer, NEVER_MS);
+  }
+
+  /** Makes the items due that were postponed while the clock was ahead. */
+  retryAfterClockJump(peer: Hex): void {
+    this.#database
+      .prepare('UPDATE copy_queue SET due_ms = 1 WHERE peer = ? AND due_ms > ? AND due_ms < ?')
+      .run(peer, this.#clock.nowMs() + RETRY_MS.most, NEVER_MS);
   }
 
   /** Queues the repair of each damaged file from this peer. */

@@ -347,6 +347,21 @@ test('asks for a refused item again only after its node has restarted', async ()
   expect(await second.client().terms(termsHash('For research.'))).toBe('For research.');
 });
 
+test('takes a deletion that it has postponed while its clock was a year ahead', async () => {
+  const scene = await twoNodes();
+  const { world, dataset, first, second } = scene;
+  const yearMinutes = 365 * 24 * 60;
+  await second.round();
+  await first.delete(dataset);
+  world.chain.records.clear();
+  await second.round();
+  pass(scene, yearMinutes);
+  await second.round();
+  pass(scene, -yearMinutes);
+  world.chain.records.set(dataset.record.datasetId, dataset.record);
+  expect([await second.round(), await second.has(dataset)]).toEqual([complete, false]);
+});
+
 test('counts the files of a database in format 8', async () => {
   const { first } = await twoNodes();
   const usage = async () => [{ ...(await first.storage()), freeBytes: 0 }, (await first.client().limits())?.usedBytes];
@@ -412,14 +427,16 @@ test('copies a dataset that unrecorded headers have pushed out of the queue', as
   const { world, dataset, first, second, record } = scene;
   world.chain.records.clear();
   await second.round();
+  const dueMs = Math.floor(world.clock.nowMs()) + 30 * 60_000;
   alter(
     second,
     `WITH RECURSIVE numbers(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 9999)
-     INSERT INTO copy_queue SELECT 'dataset', format('0x%064x', n), 0, '${first.listed.signingKey}', NULL, 0, 1, 1 << 50 FROM numbers`,
+     INSERT INTO copy_queue SELECT 'dataset', format('0x%064x', n), 0, '${first.listed.signingKey}', NULL, 0, 1, ${dueMs} FROM numbers`,
   );
   await first.upload(record());
   world.chain.records.clear();
   await second.round();
+  alter(second, `DELETE FROM copy_queue WHERE due_ms = ${dueMs}`);
   await second.restart();
   world.chain.records.set(dataset.record.datasetId, dataset.record);
   pass(scene, 61);
