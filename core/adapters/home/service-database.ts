@@ -8,9 +8,12 @@ import { backup, DatabaseSync } from 'node:sqlite';
 import { pathToFileURL } from 'node:url';
 import { AppError } from '../../base/app-error.ts';
 import { say, verbatim } from '../../base/sentence.ts';
+import { writeFailure } from '../system/atomic-file.ts';
 
 /** An SQL statement waits at most this long for another process to unlock the file. */
 const busyTimeoutMs = 2000;
+/** `SQLITE_FULL`, and `SQLITE_IOERR_SHMSIZE` if not even the index of the write-ahead log fits. */
+const diskFullCodes: readonly unknown[] = [13, 4874];
 
 /** Opens or creates `fileName` in `home`. `migrations[k]` upgrades format k to k + 1, so the current format is `migrations.length`. */
 export function openServiceDatabase(home: string, fileName: string, migrations: readonly string[]): DatabaseSync {
@@ -37,6 +40,7 @@ export function openServiceDatabase(home: string, fileName: string, migrations: 
   } catch (error) {
     database.close();
     if (error instanceof AppError) throw error;
+    throwIfDiskFull(path, error);
     throw new AppError(
       'HOME_UNREADABLE',
       {
@@ -48,6 +52,12 @@ export function openServiceDatabase(home: string, fileName: string, migrations: 
     );
   }
   return database;
+}
+
+/** @throws AppError `DISK_FULL` if `error` says that SQLite had no room to write at `path` */
+export function throwIfDiskFull(path: string, error: unknown): void {
+  if (error instanceof Error && 'errcode' in error && diskFullCodes.includes(error.errcode))
+    throw writeFailure(path, { code: 'ENOSPC', message: error.message });
 }
 
 /**
@@ -87,7 +97,8 @@ export function inTransaction<Result>(database: DatabaseSync, work: () => Result
     database.exec('COMMIT');
     return result;
   } catch (error) {
-    database.exec('ROLLBACK');
+    // On a full disk, SQLite may have rolled back already.
+    if (database.isTransaction) database.exec('ROLLBACK');
     throw error;
   }
 }

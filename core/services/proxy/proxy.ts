@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { DiskBlobStore } from '../../adapters/blobs/blob-store.ts';
-import { openServiceDatabase } from '../../adapters/home/service-database.ts';
+import { openServiceDatabase, throwIfDiskFull } from '../../adapters/home/service-database.ts';
 import { blobNameOf, sendBlob } from '../../adapters/http/server/blob-response.ts';
 import {
   createHttpServer,
@@ -208,6 +208,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
   } catch (error) {
     await scheduler.close();
     database.close();
+    throwIfDiskFull(config.home, error);
     throw error;
   }
 }
