@@ -7,6 +7,7 @@ import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type OutputOptions, type Plugin, rolldown } from 'rolldown';
+import { assert } from '../base/assert.ts';
 import { jsonHelp } from './json-help.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -82,7 +83,11 @@ function sourceUrls(folder: string): Plugin {
 
 /** Makes the bundle start the bundled source. It must follow {@link sourceUrls}, which would replace the bundle's own URL. */
 function bundledSource(): Plugin {
-  const handler = (code: string) => code.replace("'../sources/source-process.ts'", "new URL('source-process.js', import.meta.url).href");
+  const handler = (code: string) => {
+    const path = "'../sources/source-process.ts'";
+    assert(code.includes(path), `own-process.ts must name ${path}`);
+    return code.replace(path, "new URL('source-process.js', import.meta.url).href");
+  };
   return { name: 'bundled-source', transform: { filter: { id: /own-process\.ts$/ }, handler } };
 }
 
