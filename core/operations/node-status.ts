@@ -43,10 +43,14 @@ const diskForecast = z.strictObject({
 });
 export type DiskForecast = z.infer<typeof diskForecast>;
 
-export function diskOutlook({ growthBytesPerDay, daysUntilFull }: DiskForecast): 'unknown' | 'steady' | 'soon' | 'later' | 'distant' {
+type DiskOutlook = 'soon' | 'low' | 'unknown' | 'steady' | 'later' | 'distant';
+
+export function diskOutlook({ freeBytes, growthBytesPerDay, daysUntilFull }: DiskForecast): DiskOutlook {
+  if (daysUntilFull !== null && daysUntilFull < 30) return 'soon';
+  // The use of a full disk does not grow either.
+  if (freeBytes < 2e9) return 'low';
   if (growthBytesPerDay === null) return 'unknown';
   if (daysUntilFull === null) return 'steady';
-  if (daysUntilFull < 30) return 'soon';
   return daysUntilFull <= 2 * 365 ? 'later' : 'distant';
 }
 

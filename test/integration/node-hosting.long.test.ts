@@ -75,7 +75,7 @@ test('the status and the metrics say when the disk will be full, once the node h
   expect(await status()).toContain('must run for three days');
   const [{ atMs }] = JSON.parse(readFileSync(path, 'utf8'));
   writeFileSync(path, JSON.stringify([0, 1, 2, 3].map((day) => ({ atMs: atMs - (3 - day) * 86_400_000, usedBytes: day * 1e15 }))));
-  expect(await status()).toContain('full in about 1 day');
+  expect(await status()).toMatch(/full in about 1 day.*or will be within 30 days/s);
   const urls = alder.transcript().match(/(?<=metrics \{"url":")[^"]+/g) ?? [];
   const pages = await Promise.all(urls.map(async (url) => (await fetch(url)).text()));
   expect(pages.join()).toMatch(/^vouchsafe_disk_full_in_seconds\S+ 0$/m);

@@ -39,6 +39,7 @@ function diskWords(disk: DiskForecast): string {
     unknown: 'the node must run for three days to estimate when it will be full',
     steady: 'its use is not growing',
     soon: `${full}. Make room, or enlarge the disk.`,
+    low: 'nearly full. Make room, or enlarge the disk.',
     later: full,
     distant: `enough for more than two years ${rate}`,
   };

@@ -7,9 +7,10 @@ import type { DiskForecast } from '../../operations/node-status.ts';
 import { putJson, textIn } from '../company/files.ts';
 
 const DAY_MS = 86_400_000;
-const HISTORY_MS = 15 * DAY_MS;
-/** Three days lie between four samples. */
-const SAMPLES_MIN = 4;
+const HISTORY_MS = 25 * DAY_MS;
+const WEEK_DAYS = 7;
+/** The median of three rates ignores one outlier. */
+const RATES_MIN = 3;
 
 const historyFile = 'disk-history.json';
 const sampleShape = z.object({ atMs: z.number(), usedBytes: z.int().min(0) });
@@ -28,14 +29,22 @@ export async function diskForecastIn(folder: string, nowMs: number): Promise<Dis
   return forecastOf(await samplesIn(folder, nowMs), bavail * bsize);
 }
 
-/** The higher of two rates counts. The mean misses the growth after a clean-up, and the median misses a weekly upload. */
+/**
+ * Medians ignore what happens once, such as a copy of the ledger, a clean-up or a jump of the clock.
+ * The last days show a new pace early, and the last weeks show a weekly upload. The higher rate counts.
+ */
 export function forecastOf(samples: readonly Sample[], freeBytes: number): DiskForecast {
-  if (samples.length < SAMPLES_MIN) return { freeBytes, growthBytesPerDay: null, daysUntilFull: null };
-  const rates = samples.slice(1).map((sample, before) => dailyGrowth(samples[before] as Sample, sample));
-  const median = rates.toSorted((left, right) => left - right)[Math.floor((rates.length - 1) / 2)] as number;
-  const mean = dailyGrowth(samples[0] as Sample, samples.at(-1) as Sample);
-  const growthBytesPerDay = Math.round(Math.max(0, median, mean));
+  const byDays = medianGrowth(samples.slice(-WEEK_DAYS - 1));
+  if (byDays === null) return { freeBytes, growthBytesPerDay: null, daysUntilFull: null };
+  const byWeeks = medianGrowth(samples.filter((_, position) => (samples.length - 1 - position) % WEEK_DAYS === 0));
+  const growthBytesPerDay = Math.round(Math.max(0, byDays, byWeeks ?? 0));
   return { freeBytes, growthBytesPerDay, daysUntilFull: growthBytesPerDay === 0 ? null : Math.floor(freeBytes / growthBytesPerDay) };
+}
+
+function medianGrowth(samples: readonly Sample[]): number | null {
+  const rates = samples.slice(1).map((sample, before) => dailyGrowth(samples[before] as Sample, sample));
+  if (rates.length < RATES_MIN) return null;
+  return rates.toSorted((left, right) => left - right)[Math.floor((rates.length - 1) / 2)] as number;
 }
 
 function dailyGrowth(from: Sample, to: Sample): number {

@@ -1,14 +1,16 @@
-/** Finds what only this computer knows: its blocked tasks and the state of its backups. */
+/** Finds what only this computer knows: its blocked tasks, its disk and the state of its backups. */
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isAppError } from '../../base/app-error.ts';
 import { english, sentenceOf } from '../../base/sentence.ts';
 import { type BlockedTask, hasLasted } from '../../operations/blocked-task.ts';
 import { type Finding, findingView } from '../../operations/network-health.ts';
+import { diskOutlook } from '../../operations/node-status.ts';
 import { backupState } from '../company/backup-state.ts';
 import { blockedTasksOf } from '../company/blocked-tasks.ts';
 import { jsonIn, putJson } from '../company/files.ts';
 import { isNode } from '../company/node-folder.ts';
+import { diskForecastIn } from './disk-forecast.ts';
 import { findingOf, problems } from './problems.ts';
 
 const relayedFile = 'node-findings.json';
@@ -16,7 +18,8 @@ const relayedFile = 'node-findings.json';
 /** `folder` is that of a node, a company or a network. */
 export async function localFindingsIn(folder: string, nowMs: number): Promise<Finding[]> {
   const tasks = isNode(folder) ? (await blockedTasksOf(folder)).flatMap((process) => process.tasks ?? []) : [];
-  return [...taskFindings(tasks, nowMs), ...(await backupFindings(folder, nowMs))];
+  const disk = isNode(folder) ? await diskFindings(folder, nowMs) : [];
+  return [...taskFindings(tasks, nowMs), ...disk, ...(await backupFindings(folder, nowMs))];
 }
 
 /** A node's manager calls this, because a confined authority sees only its own home. */
@@ -36,6 +39,11 @@ export function taskFindings(tasks: readonly BlockedTask[], nowMs: number): Find
   return [...new Map(lasting.map((task) => [english(task.error.what), task])).values()].map(({ home, name, sinceMs, error }) =>
     findingOf(problems.taskBlocked(home === '' ? name : `${home}, ${name}`, sinceMs, sentenceOf(error.what), error.remedy), 'warning'),
   );
+}
+
+async function diskFindings(folder: string, nowMs: number): Promise<Finding[]> {
+  const outlook = diskOutlook(await diskForecastIn(folder, nowMs));
+  return outlook === 'soon' || outlook === 'low' ? [findingOf(problems.diskFilling, 'warning')] : [];
 }
 
 async function backupFindings(folder: string, nowMs: number): Promise<Finding[]> {

@@ -97,6 +97,11 @@ export const problems = {
     problem('task-blocked', say`A background task (${name}) has been failing since ${new Date(sinceMs)}. ${what}`, remedy),
   taskBlockedAt: (url: string) =>
     problem('task-blocked', say`A background task of the service at ${url} keeps failing.`, say`Its log gives the reason and the remedy.`),
+  diskFilling: problem(
+    'disk-filling',
+    say`Your node's disk is nearly full, or will be within 30 days.`,
+    say`Make room, or enlarge the disk.`,
+  ),
   backup: {
     missing: problem('backup-missing', say`This computer knows of no backup of your keys.`, backUp),
     outdated: problem('backup-outdated', say`Your last backup lacks your present key share.`, backUp),

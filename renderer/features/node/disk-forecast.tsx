@@ -14,9 +14,10 @@ export function DiskForecast({ network }: { readonly network: OwnNetworkView }) 
   if (error !== null || data === undefined) return null;
   const { freeBytes, growthBytesPerDay, daysUntilFull } = data.disk;
   const outlook = diskOutlook(data.disk);
+  const isUrgent = outlook === 'soon' || outlook === 'low';
   const values = { count: Math.max(1, daysUntilFull ?? 0), growth: formatBytes(growthBytesPerDay ?? 0, language) };
   return (
-    <Notice kind={outlook === 'soon' ? 'warning' : 'info'} title={t('disk.free', { free: formatBytes(freeBytes, language) })}>
+    <Notice kind={isUrgent ? 'warning' : 'info'} title={t('disk.free', { free: formatBytes(freeBytes, language) })}>
       {t(`disk.${outlook}`, values)}
     </Notice>
   );
