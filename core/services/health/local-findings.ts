@@ -11,6 +11,7 @@ import { blockedTasksOf } from '../company/blocked-tasks.ts';
 import { jsonIn, putJson } from '../company/files.ts';
 import { isNode } from '../company/node-folder.ts';
 import { diskForecastIn } from './disk-forecast.ts';
+import { ledgerFindings } from './ledger-findings.ts';
 import { findingOf, problems } from './problems.ts';
 
 const relayedFile = 'node-findings.json';
@@ -19,7 +20,7 @@ const relayedFile = 'node-findings.json';
 export async function localFindingsIn(folder: string, nowMs: number): Promise<Finding[]> {
   const tasks = isNode(folder) ? (await blockedTasksOf(folder)).flatMap((process) => process.tasks ?? []) : [];
   const disk = isNode(folder) ? await diskFindings(folder, nowMs) : [];
-  return [...taskFindings(tasks, nowMs), ...disk, ...(await backupFindings(folder, nowMs))];
+  return [...taskFindings(tasks, nowMs), ...ledgerFindings(folder), ...disk, ...(await backupFindings(folder, nowMs))];
 }
 
 /** A node's manager calls this, because a confined authority sees only its own home. */
