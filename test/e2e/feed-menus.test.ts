@@ -338,7 +338,7 @@ describe('a feed that promises completeness', () => {
     await hands.press('Set days to keep');
     await window.getByRole('textbox', { name: 'Days to keep' }).fill('30');
     await expectOfPage(window.getByText('Older periods stay only in the table.')).toBeVisible(patient);
-    await snap('keep-days');
+    await check('keep-days');
     await confirm('Save');
     await see('Kept for 30 days');
     await snap('table');

@@ -114,10 +114,15 @@ test('a partner gets only the whole periods within its bounds, even if it edits 
     edited(forMaker.file, { fromMs: null, untilMs: null }),
     '--into',
     scene.at('feed.csv'),
+    '--keep-days',
+    '30',
   );
   await plant.types('share', 'confirm', 'Service', '--code', code);
   await expect.poll(() => rowsIn(scene.at('feed.csv')), patiently).toHaveLength(1);
   expect(await eve.types('catalogue', 'show', linkOf(shareIn(forMaker.file)))).toMatchObject({ preview: null });
+  expect(await maker.types('subscription', 'list')).toMatchObject([{ keepDays: 30 }]);
+  await maker.types('share', 'accept', forMaker.file, '--no-keep-days');
+  expect(await maker.types('subscription', 'list')).toMatchObject([{ keepDays: null, into: scene.at('feed.csv') }]);
 });
 
 test('a named partner signs for its delegate, and nobody else can use or replace that signature', async () => {
