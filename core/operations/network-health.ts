@@ -14,6 +14,7 @@ export const findingView = z.strictObject({
     'cannot-vote',
     'share-missing',
     'storage-full',
+    'disk-filling',
     'service-blocked',
     'chain-unreadable',
     'unknown',
