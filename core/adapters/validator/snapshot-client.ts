@@ -44,9 +44,9 @@ interface SnapshotClientOptions {
   readonly place: CopyPlace;
   readonly send: (to: Hex, message: SnapshotMessage) => void;
   /** Stops catching up block by block, until the returned function is called. */
-  readonly pauseFetching?: () => () => void;
+  readonly pauseFetching: () => () => void;
   /** Receives lines for the operator's log. */
-  readonly onProgress?: (line: string) => void;
+  readonly onProgress: (line: string) => void;
   /** Called when a peer sends invalid data. */
   readonly onRefused: (from: Hex, kind: Message['kind']) => void;
   /** Called when the copy cannot be stored, usually because the disk is full. The existing ledger keeps running. */
@@ -144,7 +144,7 @@ export class SnapshotClient {
     const target = this.#agreedHeight;
     // Executing blocks would take most of this thread's time, for a ledger that the copy replaces.
     const isFaster = speedupMin * (target - height()) > target && this.#attempts < pausedAttemptsMax;
-    const resumeFetching = isFaster ? pauseFetching?.() : undefined;
+    const resumeFetching = isFaster ? pauseFetching() : undefined;
     try {
       if (await this.#isCopied(target)) {
         this.#isOver = true;
@@ -172,7 +172,7 @@ export class SnapshotClient {
     const { onProgress, onGivenUp, onFailure } = this.#options;
     // Only `begin` reads our own ledger. Later damage is in the copy, and must not start a repair of the ledger.
     if (this.#copy !== null && isAppError(error, 'LEDGER_STORE_CORRUPT')) {
-      onProgress?.('The copy of the ledger is damaged, and starts again. Check the disk.');
+      onProgress('The copy of the ledger is damaged, and starts again. Check the disk.');
     } else {
       this.#isOver = true;
       if (isAppError(error) && noRoomCodes.includes(error.code)) onGivenUp(error);
@@ -245,7 +245,7 @@ export class SnapshotClient {
     while (part?.height === copy.height && isWanted()) {
       const after: Uint8Array | undefined = part.entries.at(-1)?.key;
       if (after === undefined) {
-        this.#options.onProgress?.('The copy of the ledger is downloaded. The validator verifies its state.');
+        this.#options.onProgress('The copy of the ledger is downloaded. The validator verifies its state.');
         return (await copy.isWhole(isWanted)) || (isWanted() && this.#refuse(node, 'state'));
       }
       const next = askAfter(after);
@@ -272,7 +272,7 @@ export class SnapshotClient {
   #report(line: string): void {
     if (performance.now() - this.#reportedAtMs < progressEveryMs) return;
     this.#reportedAtMs = performance.now();
-    this.#options.onProgress?.(line);
+    this.#options.onProgress(line);
   }
 
   #refuse(node: Hex, kind: Message['kind']): false {

@@ -44,6 +44,8 @@ const patience = { timeout: 30_000 };
 const all = { from: Uint8Array.of(0), to: Uint8Array.of(255), limit: 10_000 };
 const contentOf = async (opened: LedgerStore) => (await opened.scan(all)).map(([key, value]) => toHex(key) + toHex(value)).sort();
 
+const unobserved = { pauseFetching: () => () => undefined, onProgress: () => undefined };
+
 type Reply = (message: SnapshotMessage) => SnapshotMessage | null;
 const honest: Reply = (message) => message;
 
@@ -58,6 +60,7 @@ async function copyFrom(
   let copy: LedgerCopy | null = null;
   const finished = Promise.withResolvers<'installed' | 'discarded' | 'given up'>();
   const client = new SnapshotClient({
+    ...unobserved,
     height: ownHeight,
     liarsMax: () => 0,
     farBehindBlocks: 5,
@@ -130,6 +133,7 @@ describe('a node that is far behind', () => {
   test('starts a copy only if more than `liarsMax` peers claim that the node is far behind', async () => {
     let begun = 0;
     const client = new SnapshotClient({
+      ...unobserved,
       height: () => 0,
       liarsMax: () => 4,
       place: {
@@ -169,6 +173,7 @@ describe('a node that is far behind', () => {
     let height = 0;
     const start = () =>
       new SnapshotClient({
+        ...unobserved,
         height: () => height,
         liarsMax: () => 0,
         place: { begin: () => begunIn(kept), discard, install: () => expect.unreachable('no copy may be installed') },
@@ -231,6 +236,7 @@ describe('a node whose peers keep offering', () => {
       client.receive(from, reply(message) as SnapshotMessage);
     };
     const client = new SnapshotClient({
+      ...unobserved,
       height: () => 0,
       liarsMax: () => 0,
       farBehindBlocks: 3,
