@@ -2,7 +2,7 @@
  * Starts the real programs on networks with many generated sales, and on a new one. It needs Linux.
  *
  *   --sales 10000,100000   the sizes
- *   --feeds 50             the owner's hourly feeds; each has three subscribers
+ *   --feeds 10             the owner's hourly feeds; each has three subscribers
  *   --rows node,buyer      only these rows; `crowd` is slow, and runs only if it is named
  *   --resume               reuses the figures of each row that an earlier run has finished
  *   --against CHECKOUT     also measures an older checkout, up to the smallest size; it must be set up
@@ -51,7 +51,7 @@ const SALES_MIN = 2000;
 const { values } = parseArgs({
   options: {
     sales: { type: 'string', default: '10000,100000' },
-    feeds: { type: 'string', default: '50' },
+    feeds: { type: 'string', default: '10' },
     rows: { type: 'string', default: rowNames.filter((name) => name !== 'crowd').join() },
     resume: { type: 'boolean' },
     against: { type: 'string' },
@@ -129,7 +129,7 @@ async function measure(checkout: string, size: number, results: Results): Promis
   const fileOf = (row: string) => join(`${network}-figures`, `${row}.json`);
   await keep(network, (folder) =>
     onCopy(checkout, join(root, String(size)), folder, (programs) =>
-      record(fileOf('migration'), (note) => programs.within(minutesFor(size), () => migrate(programs, note))),
+      record(fileOf('migration'), (note) => programs.within(minutesFor(size), () => migrate(programs, note, size))),
     ),
   );
   if (!values.resume) for (const [name] of askedRows) rmSync(fileOf(name), { force: true });

@@ -5,8 +5,8 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { openChain } from './chain.ts';
 import { copyFolder } from './folders.ts';
-import { openMemberHome, openStorageHome, withoutDeleted } from './homes.ts';
-import { periodBefore, templatesOf } from './periods.ts';
+import { backdateSubscriptions, openMemberHome, openStorageHome, withoutDeleted } from './homes.ts';
+import { periodBefore, type Template, templatesOf } from './periods.ts';
 import { lock } from './programs.ts';
 import { buyers } from './seed.ts';
 
@@ -49,5 +49,6 @@ export async function generate(checkout: string, folder: string, sales: number):
     console.error(`Generated ${count - waiting.length} of ${count} periods.`);
   }
   for (const opened of [...fillers, ...members]) await opened.close();
+  await backdateSubscriptions(join(folder, 'buyer'), (templates[0] as Template).delivery.period, hours);
   rmSync(copies, { recursive: true });
 }

@@ -1,6 +1,6 @@
 /** Gives the homes of members and storage nodes a copy of all that they keep of a real period. No write waits for the disk. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 import { z } from 'zod';
@@ -47,6 +47,19 @@ export async function openMemberHome(home: string): Promise<Filler> {
   };
   const find = ({ rewrite }: Period) => Promise.all(files.filter((file) => rewrite.text(file) !== file).map(copierOf));
   return filler(find, () => store.close());
+}
+
+/** Lets each subscription begin `hours` before its real delivery. A real home has announced all those deliveries. */
+export async function backdateSubscriptions(home: string, realPeriod: number, hours: number): Promise<void> {
+  const store = await HomeStore.openToRead(home, lock);
+  const { key } = store.accessForChild();
+  const first = realPeriod - hours;
+  for (const file of globSync('subscription-*.sealed', { cwd: home })) {
+    const name = basename(file, '.sealed');
+    const record = { ...(await store.read(name, z.looseObject({}))), first, announced: [[first, hours + 1]] };
+    writeFileSync(join(home, file), await sealDocument(systemSealing, name, { key }, record));
+  }
+  await store.close();
 }
 
 async function contentLike(store: HomeStore, file: string): Promise<(period: Period) => Promise<Uint8Array> | Uint8Array | string> {

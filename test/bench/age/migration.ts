@@ -1,6 +1,10 @@
 /** The first start of a checkout's programs on the data of release 0.2.0. */
+import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { openLevelLedgerStore } from '../../../core/adapters/ledger/level-ledger-store.ts';
+import { removeSpare } from '../../../core/adapters/ledger/spare-ledgers.ts';
+import { validatorHomes } from '../../../core/services/company/node-folder.ts';
 import { usageOf } from '../feeds/usage.ts';
 import type { Program, Programs } from './programs.ts';
 import type { Note } from './results.ts';
@@ -13,14 +17,28 @@ const ARCHIVE_BATCH = 200;
 /** Whether the programs share a node's ledger, archive deliveries, and restore in the background. An older checkout may not. */
 export const isRecent = ({ checkout }: Programs) => existsSync(join(checkout, 'core/services/validator/ledger-check.ts'));
 
-export async function migrate(programs: Programs, note: Note): Promise<void> {
+export async function migrate(programs: Programs, note: Note, size: number): Promise<void> {
   const nodes = await programs.holdingServices(() => buildIndexes(programs, note));
   await Promise.all(nodes.map(nodeIsReady));
   await Promise.all(['owner', 'buyer'].map((role) => migrateMember(programs, role, note)));
   const [{ seconds }] = await Promise.all([settleServices(nodes[0]), settleServices(nodes[1])]);
   note("The first start of a node's other services after 0.2.0", seconds, 's');
-  // The check of a ledger comes first, and takes a tenth of the time at most.
-  if (isRecent(programs)) await Promise.all(nodes.map((node) => node.says('ledger-spare-removed', 5)));
+  if (!isRecent(programs)) return;
+  // A node deletes its spare ledgers after a check, which pauses nine tenths of the time. Only a new node's check is quick enough.
+  if (size === 0) await Promise.all(nodes.map((node) => node.says('ledger-spare-removed', 5)));
+  await programs.stop();
+  await checkLedger(programs, note);
+}
+
+/** Runs a node's check without its pauses, and deletes the spares. All ledgers were equally long, so each node has chosen its first. */
+async function checkLedger(programs: Programs, note: Note): Promise<void> {
+  const [first = '', ...others] = validatorHomes;
+  const store = await openLevelLedgerStore(programs.at('Alder', first, 'ledger'));
+  const before = process.cpuUsage();
+  assert(await store.check({}).finally(() => store.close()));
+  const { user, system } = process.cpuUsage(before);
+  note("The background check of a node's ledger", (user + system) / 1e6, 's');
+  for (const company of companies) for (const home of others) await removeSpare(programs.at(company, home, 'ledger'));
 }
 
 /** The owner's program verifies the generated blocks on the way. Returns the nodes. */

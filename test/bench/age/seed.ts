@@ -12,7 +12,9 @@ import { paidSales } from './scene.ts';
 export const companies = ['Alder', 'Birch'] as const;
 export const buyers = ['buyer', 'second', 'third'] as const;
 /** Feeds and subscriptions begin this many hours before the real delivery. The default retention keeps them all. */
-export const HOURS_MAX = 2000;
+const KEPT_HOURS = 2000;
+/** The owner keeps a quarter of the generated periods. */
+export const HOURS_MAX = 4 * KEPT_HOURS;
 const SERIES = ['temperature', 'pressure', 'flow', 'power'];
 
 type Creation = typeof import('../../../core/services/node/creation.ts');
@@ -61,7 +63,7 @@ export async function approve(programs: Programs, company: string, id: string): 
 async function admit(programs: Programs, name: string): Promise<string> {
   const { applicationId, phrase } = await programs.run(name, 'join', '--network', programs.at('Alder/network.json'), '--name', name);
   await makeOpeningCheap(programs.at(name), lock.passphrase);
-  for (const company of companies) await programs.run(company, 'pkg', 'approve', applicationId, '--coins', '200');
+  for (const company of companies) await programs.run(company, 'pkg', 'approve', applicationId, '--coins', '500');
   await programs.run(name, 'identity', 'enrol', '--count', '1');
   return phrase;
 }
@@ -77,10 +79,10 @@ async function sellOneHour(programs: Programs, feeds: number): Promise<void> {
     const write = (at: number) => sendLines({ port, token }, hourOfLines(at * HOUR_MS, 60).replaceAll('press ', `m${feed} `));
     await write(hour);
     const columns = ['--columns', ...SERIES.map((title) => `m${feed}.${title}=${title}`), '--between', 'temperature=0..100'];
-    const periods = ['--period', '1h', '--from', timeAt(-HOURS_MAX), '--grace', '1s', '--wait', '24h'];
+    const periods = ['--period', '1h', '--from', timeAt(-KEPT_HOURS), '--grace', '1s', '--wait', '24h'];
     const terms = ['--price', '0.001', '--check-on-delivery'];
     const { link } = await programs.run('owner', 'feed', 'add', `m${feed}`, '--source', 'plant', ...columns, ...periods, ...terms);
-    const wanted = ['--budget', '3', '--from', timeAt(-HOURS_MAX), '--until', timeAt(240)];
+    const wanted = ['--budget', '9', '--from', timeAt(-KEPT_HOURS), '--until', timeAt(240)];
     for (const buyer of buyers) await programs.run(buyer, 'subscription', 'add', link, ...wanted);
     await write(hour + 1);
     console.error(`Subscribed to ${feed + 1} of ${feeds} feeds.`);
