@@ -1,5 +1,6 @@
 /** The lists in which commands look up a shortened id. */
 import type { Call } from '../services/member/member.ts';
+import { warn } from './output.ts';
 import { withOperator } from './network/with-operator.ts';
 import { withStored } from './stored-handlers.ts';
 import { type HomeOptions, withMember } from './unlock.ts';
@@ -37,6 +38,7 @@ export type IdKind = keyof typeof listedIds;
 /** Works offline. Deleted datasets count, so that a repeated deletion cannot hit another dataset. */
 function datasetIds(options: HomeOptions): Promise<string[]> {
   return withStored(options, async (stored) => {
+    if (await stored.hasBacklog()) warn('Until the restore has finished, an older dataset needs its whole id.');
     const all = [...(await stored['dataset.stored']()), ...(await stored['deletion.list']({})).items];
     return all.map(({ datasetId }) => datasetId);
   });

@@ -1,6 +1,7 @@
 /** Gives a command the operations that need only the files of a home. Such a command starts quickly and never uses the network. */
 
 import { HomeFolders } from '../adapters/datasets/home-folders.ts';
+import { hasBacklog } from '../services/member/datasets/backlog.ts';
 import type { RequestOf, ResponseOf } from '../operations/table.ts';
 import { listDeletions } from '../services/member/datasets/deletion-records.ts';
 import { storedHandlers } from '../services/member/handlers/stored.ts';
@@ -12,6 +13,7 @@ import { type HomeOptions, withDocuments } from './unlock.ts';
 
 type Stored = ReturnType<typeof storedHandlers> & {
   'deletion.list'(asked: RequestOf<'deletion.list'>): Promise<ResponseOf<'deletion.list'>>;
+  hasBacklog(): Promise<boolean>;
 };
 
 export function withStored<Result>(options: HomeOptions, work: (handlers: Stored) => Promise<Result>): Promise<Result> {
@@ -21,6 +23,7 @@ export function withStored<Result>(options: HomeOptions, work: (handlers: Stored
         recordsIn(documents, await otherDatasetDocuments(documents), datasetWorkSchema, printError),
       ),
       'deletion.list': (asked) => listDeletions({ records: (prefix, schema) => recordsIn(documents, prefix, schema, printError) }, asked),
+      hasBacklog: () => hasBacklog(documents),
     }),
   );
 }

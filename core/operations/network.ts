@@ -29,6 +29,8 @@ export const freshnessView = z.strictObject({
   checkedAtMs: z.int().nullable(),
   /** The progress of `reading`. */
   fraction: z.number().min(0).max(1).nullable(),
+  /** Set while a restore has datasets left to fetch. */
+  restoredPercent: z.int().exactOptional(),
 });
 export type FreshnessView = z.infer<typeof freshnessView>;
 /** How far the chain's answers are checked. */

@@ -41,6 +41,8 @@ export interface OfferFilter {
   readonly datasetId?: Hex | undefined;
   /** Matches the offers for exclusive requests. */
   readonly isExclusive?: true | undefined;
+  /** Whether the offer delivers a period of a feed. */
+  readonly isDelivery?: boolean | undefined;
   readonly states?: readonly SaleState[] | undefined;
   readonly markets?: readonly Hex[] | undefined;
 }

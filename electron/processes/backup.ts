@@ -91,7 +91,7 @@ runService(async (_, { main }) => ({
       const reportProgress = progressReporter(context);
       const { participant, report } = await restoreHome(
         { home, lock: { key }, artifactFolder },
-        { signal: context.signal, onProgress: (progress) => reportProgress(named('rebuild', progress)) },
+        { inBackground: true, signal: context.signal, onProgress: (progress) => reportProgress(named('rebuild', progress)) },
       );
       await participant.close();
       return { missing: report.missing.map(({ what, why }) => `${what}. ${why}`.slice(0, 1000)) };

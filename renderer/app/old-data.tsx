@@ -1,4 +1,4 @@
-/** Says on every screen if the data from the network is old, how old it is, and why. */
+/** Says on every screen if the data from the network is old or incomplete, and why. */
 import { useEffect, useState } from 'react';
 import { useCall } from '../api/client.ts';
 import { formatDistance, formatTime } from '../ui/format.ts';
@@ -42,6 +42,19 @@ export function OldData() {
       <Notice kind={state === 'reading' ? 'info' : 'warning'}>
         <strong role="status">{t(`old.${state}`)}</strong> {fraction !== null && t('old.progress', { percent: Math.floor(100 * fraction) })}{' '}
         {age}
+      </Notice>
+    </div>
+  );
+}
+
+export function UnfinishedRestore() {
+  const t = useTexts('app');
+  const percent = useCall('network.freshness', {}, { everyMs: 1000 }).data?.restoredPercent;
+  if (percent === undefined) return null;
+  return (
+    <div className={styles.failing}>
+      <Notice kind="info">
+        <strong role="status">{t('restoring')}</strong> {t('old.progress', { percent })} {t('restoring.text')}
       </Notice>
     </div>
   );

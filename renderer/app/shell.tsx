@@ -16,7 +16,7 @@ import { ClockJump } from './clock-jump.tsx';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailingServices } from './failing-services.tsx';
 import { MembershipProblem } from './membership-problem.tsx';
-import { OldData } from './old-data.tsx';
+import { OldData, UnfinishedRestore } from './old-data.tsx';
 import { Palette } from './palette.tsx';
 import { PendingLinks } from './pending-links.tsx';
 import { Rail } from './rail.tsx';
@@ -99,6 +99,7 @@ function Frame() {
         {(path === '/' || path === operatorPath) && <OperatorRestoreNotices />}
         {trader !== null && <RestoreNotice key={`restore ${trader.id}`} />}
         {trader !== null && <OldData />}
+        {trader !== null && <UnfinishedRestore />}
         {trader !== null && <MembershipProblem key={trader.id} />}
         <PendingLinks />
         <Guide>

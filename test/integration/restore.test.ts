@@ -4,11 +4,15 @@
  */
 
 import { spawn } from 'node:child_process';
+import * as selection from '../../core/services/member/restore/selection.ts';
+import { vouchsafe } from '../kit/command-line.ts';
+import { requireFree } from '../../core/services/member/trade/exclusive-offers.ts';
+import { lineageOf } from '../../core/services/member/datasets/lineage.ts';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
@@ -21,7 +25,7 @@ import type { Participant } from '../../core/services/member/home/participant.ts
 import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
 import type { Member, MemberEvents, MemberHost } from '../../core/services/member/member.ts';
 import { openProgram } from '../../core/services/member/program.ts';
-import { type RestoreReport, restoreHome } from '../../core/services/member/restore/restore.ts';
+import { type RestoreProgress, type RestoreReport, restoreHome } from '../../core/services/member/restore/restore.ts';
 import { advanceBuying, askFor, boughtOffers, publishRequest, requests, saveBought } from '../../core/services/member/trade/buying.ts';
 import { writeOriginNote } from '../../core/services/member/trade/origin.ts';
 import { claimOf, levelsSent } from '../../core/services/member/trade/previews.ts';
@@ -32,6 +36,7 @@ import { originalIn } from '../kit/folder-keys.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
 
 const ETHER = 10n ** 18n;
+const onlyNeeded = { newest: 0, inBackground: true };
 const TERMS = 'Do not pass the data on.';
 const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 const warm: Requirement = {
@@ -219,7 +224,7 @@ describe('restoring a lost home', () => {
     await participant.close();
   });
 
-  test('fetches the data of running offers at once, a named dataset on demand, and the rest after a restart', async () => {
+  test('fetches the data of running offers at once, a named dataset on demand, and the rest after a restart and an outage', async () => {
     const owner = await openParticipant({ home: at('ada-again'), lock });
     const older: Hex[] = [];
     for (const rows of [10, 11]) {
@@ -230,34 +235,72 @@ describe('restoring a lost home', () => {
     const [named, last] = older as [Hex, Hex];
     await attachTerms(owner, last, TERMS);
     await listDataset(owner, last, { title: 'Kiln' });
+    const { offerId } = await draftSale(owner, requestId, last);
+    await advanceSale(owner, offerId);
+    await takeBack(owner, offerId);
     await owner.close();
 
     await createFromPhrase('ada-quickly', adasPhrase);
     const config = { home: at('ada-quickly'), lock };
-    const { participant, report } = await restoreHome(config, { newest: 0 });
+    const { participant, report } = await restoreHome(config, onlyNeeded);
     const { host, states } = watchingHost();
     let program = await openProgram(participant, host);
     try {
       expect(report).toMatchObject({ pending: 2, missing: [] });
       expect(await datasets(participant)).toMatchObject([{ datasetId }]);
-      expect(await sales(participant)).toMatchObject([{ offerId: left }]);
-      expect((await program.call('offer.list', { side: 'owner' })).total).toBe(4);
+      expect(await sales(participant)).toHaveLength(5);
+      expect(await program.call('network.freshness', {})).toMatchObject({ restoredPercent: 0 });
       const twice = await Promise.all([named, named].map((id) => program.call('dataset.get', { datasetId: id })));
       expect(twice).toMatchObject([{ name: '10.csv' }, { name: '10.csv' }]);
       expect(await datasets(participant)).toHaveLength(2);
+      const data = { datasetId: named, footprint: await lineageOf(participant, named) };
+      const offerExclusively = () => requireFree(program.member.participant, { exclusiveUntil: 2n ** 40n }, data, true);
+      await expect(offerExclusively()).rejects.toMatchObject({ code: 'RESTORE_UNFINISHED' });
+      await requireFree(participant, { exclusiveUntil: 0n }, data, false);
+      await program.call('watch.begin', { path: net.folder });
 
       await program.close();
+      for (const proxy of net.services.proxies) await net.stop(proxy);
       const reopened = await openParticipant(config);
       program = await openProgram(reopened, host);
       await reopened.index.catchUp();
       await program.begin();
-      await expect.poll(() => states).toEqual(['running', 'done']);
+      await expect.poll(() => states).toContain('waiting-for-network');
+      await expect.poll(() => program.call('watch.get', {})).toMatchObject({ folder: { error: { code: 'RESTORE_UNFINISHED' } } });
+      for (const proxy of net.services.proxies) await net.start(proxy);
+      await expect.poll(() => states.at(-1)).toBe('done');
+      await offerExclusively();
       expect(await datasets(reopened)).toHaveLength(3);
       expect(await termsOfDataset(reopened, last)).toBe(termsHash(TERMS));
       expect(await reopened.documents.list('restore-backlog')).toEqual([]);
     } finally {
       await program.close();
     }
+  });
+
+  test('the command ends when everything is back, and until then lists and backups say that they are short', async () => {
+    const config = { home: at('ada-by-script'), lock: net.lock };
+    const run = (...words: string[]) => vouchsafe([...words, '--home', config.home, '--json'], net.lock);
+    await (await createParticipant({ ...config, networkFile, phrase: adasPhrase })).participant.close();
+    const stop = new AbortController();
+    const onProgress = ({ step }: RestoreProgress) => step === 'older-datasets' && stop.abort(new Error('cut off'));
+    await expect(restoreHome(config, { newest: 0, signal: stop.signal, onProgress })).rejects.toThrow('cut off');
+    writeFileSync(at('secret'), 'another passphrase', { mode: 0o600 });
+    const backup = ['backup', 'save', at('short.backup'), '--backup-passphrase-file', at('secret')];
+    for (const words of [['dataset', 'list'], ['offer', 'list'], backup])
+      expect(await run(...words)).toMatchObject({ code: 0, errors: expect.stringContaining('The restore has not finished') });
+
+    const { firstDatasets } = selection;
+    const few = vi.spyOn(selection, 'firstDatasets').mockImplementation((home, owner) => firstDatasets(home, owner, 0));
+    onTestFinished(() => few.mockRestore());
+    expect(JSON.parse((await run('identity', 'restore', '--background')).output)).toMatchObject({ pending: 2 });
+    const whole = await run('identity', 'restore');
+    expect(whole.errors).toContain('Your home is usable now.');
+    const report: RestoreReport = JSON.parse(whole.output);
+    expect(report).toMatchObject({ pending: 0, missing: [] });
+    expect(report.restored.filter(({ kind }) => kind === 'dataset')).toHaveLength(3);
+    const listed = await run('dataset', 'list');
+    expect([JSON.parse(listed.output).length, listed.errors]).toEqual([3, '']);
   });
 
   test('finds nothing for an unused recovery phrase, and reports a dataset that no proxy can supply', async () => {
@@ -281,7 +324,7 @@ describe('restoring a lost home', () => {
   });
 
   test('names the remaining datasets that no proxy can supply, and stops asking for them', async () => {
-    const { participant } = await restoreHome({ home: at('ada-late'), lock }, { newest: 0 });
+    const { participant } = await restoreHome({ home: at('ada-late'), lock }, onlyNeeded);
     const { host, states, lines } = watchingHost();
     const program = await openProgram(participant, host);
     try {

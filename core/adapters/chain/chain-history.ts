@@ -39,8 +39,9 @@ export interface ChainHistory {
   offersMade(owner: Hex): Promise<bigint[]>;
   /** Returns the ids of the version 1 offers that the consumer has accepted. Accepting an offer locks its price. */
   acceptances(consumer: Hex): Promise<bigint[]>;
-  /** Reads the markets of version 2. */
+  /** The next two methods read the markets of version 2. */
   requests(buyer: Hex): Promise<PublishedRequest[]>;
+  bought(buyer: Hex): Promise<bigint[]>;
   /**
    * Searches a transaction's calldata for 32 consecutive bytes for which `fits` returns true. Returns null if there are no such bytes.
    * Callers use this to recover the salt from which a dataset id or request id was derived. The chain has that salt only in the calldata.
@@ -79,6 +80,7 @@ export function createChainHistory(index: ChainIndex): ChainHistory {
         blockNumber: block.number,
         transactionHash,
       })),
+    bought: async (buyer) => offerIds(await own('Bought', 'buyer', buyer)),
     saltIn: asking(async (transactionHash, fits) => {
       const transaction = await index.provider.getTransaction(transactionHash);
       const calldata = fromHex(transaction?.data.toLowerCase() ?? '0x').subarray(0, CALLDATA_BYTES_MAX);

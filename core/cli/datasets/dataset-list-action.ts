@@ -1,6 +1,7 @@
 /** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
-import { addEntries, print } from '../output.ts';
+import { addEntries, print, warn } from '../output.ts';
+import { backlogWarning } from '../../services/member/datasets/backlog.ts';
 import { withStored } from '../stored-handlers.ts';
 import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';
@@ -12,10 +13,12 @@ const marker = (depth: number) => (depth === 0 ? '' : `${'  '.repeat(depth)}part
 /** Lists the datasets that are stored in this home, with each part under its source. The unfinished deletions follow. */
 export async function listDatasets(options: HomeOptions & { readonly archived?: true; readonly deleted?: true }): Promise<void> {
   const { archived, deleted, home } = options;
-  const { stored, deletions } = await withStored(options, async (handlers) => ({
+  const { stored, deletions, hasBacklog } = await withStored(options, async (handlers) => ({
     stored: deleted ? [] : await handlers['dataset.stored'](),
     deletions: archived ? [] : (await handlers['deletion.list']({ unfinished: !deleted })).items,
+    hasBacklog: await handlers.hasBacklog(),
   }));
+  if (hasBacklog) warn(backlogWarning);
   // After a crash, a dataset that is being deleted may still be stored.
   const going = new Set(deletions.map(({ datasetId }) => datasetId));
   const all = stored.filter((dataset) => dataset.archived === archived && !going.has(dataset.datasetId));

@@ -1,10 +1,14 @@
 /** Implements `vouchsafe backup` and `vouchsafe identity restore`. */
-import { basename, dirname, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { documentFile } from '../../adapters/home/home-store.ts';
+import { backlogDocument, backlogWarning } from '../../services/member/datasets/backlog.ts';
+import type { RestoreProgress } from '../../services/member/restore/restore.ts';
 import { readNewPassphrase, readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../services/backup/backup.ts';
 import { isNode } from '../../services/company/node-folder.ts';
 import { canReplaceValidators } from '../../services/node/restore.ts';
-import { addResult, print, printFields, printMessage } from '../output.ts';
+import { addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { command as commandLine, shellWord } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from '../unlock.ts';
 
@@ -47,6 +51,7 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
 export async function save(file: string, options: HomeOptions & BackupOptions & { readonly ciphertexts: boolean }): Promise<void> {
   const store = await openForBackup(options.home, await lockOf(options));
   const passphrase = await readNewPassphrase(backupSecret(options, 'New passphrase for the backup: '));
+  if (existsSync(join(options.home, documentFile(backlogDocument)))) warn(backlogWarning);
   const { bytes, summary } = await saveBackup(store, file, passphrase, { ciphertexts: options.ciphertexts });
   addResult<'backup save'>({ file, ...summaryView(summary), bytes });
   printFields({ backup: file, bytes, ...contentsOf(summary) });
@@ -83,27 +88,35 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
 }
 
 /** Restores a home's pseudonyms, datasets and trades from the network, using the recovery phrase. */
-export async function restoreIdentity(options: HomeOptions & { readonly all?: boolean }): Promise<void> {
-  const { all = false } = options;
+export async function restoreIdentity(options: HomeOptions & { readonly background?: boolean }): Promise<void> {
+  const { home, background: inBackground = false } = options;
+  const onProgress = progressPrinter(home);
   const { report, hasPseudonyms } = await servedOrAlone(
     options,
-    (running) => running.restore(all),
-    async (lock) => (await import('../../services/member/running/kept-program.ts')).restored({ home: options.home, lock }, all),
+    (running) => running.restore(inBackground, onProgress),
+    async (lock) => (await import('../../services/member/running/kept-program.ts')).restored({ home, lock }, { inBackground, onProgress }),
   );
   addResult<'identity restore'>({ restored: report.restored, missing: report.missing, pending: report.pending ?? 0 });
   for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);
   for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
-  const { shortHistory } = await import('../../services/member/restore/selection.ts');
-  if (!all && report.restored.filter(({ state }) => state === 'ended').length >= shortHistory)
-    print('Older ended trades are in your statements. To see them in `offer list` and `purchase list` too, repeat with --all.');
   if (report.pending !== undefined)
-    print(
-      `You can trade now. Older datasets left to fetch: ${report.pending}. They follow during: ${commandLine('run', options.home)}`,
-      `To wait for them instead, run: ${commandLine('identity restore --all', options.home)}`,
-    );
+    printMessage(`You can trade now. Older datasets left to fetch: ${report.pending}. They follow during: ${commandLine('run', home)}`);
   if (report.restored.some(({ kind }) => kind === 'subscription'))
     print(`To continue your subscriptions, see: ${commandLine('subscription found', options.home)}`);
   if (!hasPseudonyms) print(`This recovery phrase has no pseudonyms. Enrol some with: ${commandLine('identity enrol', options.home)}`);
+}
+
+/** Prints the progress from the moment at which the home is usable. It goes to standard error, because scripts read the report. */
+function progressPrinter(home: string): (progress: RestoreProgress) => void {
+  let last: string | undefined;
+  return ({ step, done, total }) => {
+    if (!step.startsWith('older-') || done === total) return;
+    if (last === undefined)
+      warn(`Your home is usable now. You may interrupt this command, and the rest then follows during: ${commandLine('run', home)}`);
+    const line = `Restoring older ${step === 'older-datasets' ? 'datasets' : 'sales'}: ${5 * Math.floor((20 * done) / total)} %`;
+    if (line !== last) warn(line);
+    last = line;
+  };
 }
 
 function summaryView({ kind, createdAtMs, bytes, documents, datasets, received, ciphertexts }: BackupSummary) {

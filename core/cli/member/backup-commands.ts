@@ -55,6 +55,6 @@ export function identityRestoreCommand(): Command {
     .description('fetch your datasets and trades from the network, after joining with your recovery phrase')
     .requiredOption('--home <folder>', 'your home')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
-    .option('--all', 'also fetch all older datasets and ended trades now; this can take hours')
+    .option('--background', 'end as soon as the home is usable; `run` fetches the older datasets')
     .action(async (options) => (await actions()).restoreIdentity(options));
 }

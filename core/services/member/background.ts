@@ -9,7 +9,7 @@ import { watchChain } from './chain-watch.ts';
 import { unfinishedDeletions } from './datasets/deletion-records.ts';
 import type { Member } from './member.ts';
 import { keepMembership } from './membership-upkeep.ts';
-import { backlogEnd } from './restore/backlog.ts';
+import { hasBacklog } from './datasets/backlog.ts';
 import { fetchRemaining } from './restore/remaining.ts';
 import { keepRoles } from './roles/adding.ts';
 
@@ -28,7 +28,7 @@ export async function beginWork(member: Member): Promise<Task> {
     return null;
   };
   scheduler.add({ name: 'proving keys', run: fetchNewKeys }).start();
-  if ((await backlogEnd(participant)) !== undefined)
+  if (await hasBacklog(participant.documents))
     scheduler.add({ name: 'restore', run: (signal) => fetchRemaining(member, signal) }).start();
   watchClock(member);
   keepMembership(member);

@@ -4,6 +4,7 @@
  */
 
 import { isAppError } from '../../base/app-error.ts';
+import type { ViewerSubject } from '../../operations/viewer.ts';
 import { type Hex, isHex } from '../../base/bytes.ts';
 import { once } from '../../base/once.ts';
 import type { JournalReader } from '../../dataset/readings/readings.ts';
@@ -22,7 +23,7 @@ import { lazyHandlers } from './lazy-handlers.ts';
 import { type Call, type Handlers, type Member, type MemberHost, ownTopics } from './member.ts';
 import { needsLivePseudonym, renewFirst } from './membership-upkeep.ts';
 import type { Caller } from './progress.ts';
-import { backlogEnd } from './restore/backlog.ts';
+import { backlogWarning, hasBacklog } from './datasets/backlog.ts';
 import { openStanding } from './standing.ts';
 
 /** A window's query does not ask the chain if the index is at most this old. */
@@ -115,6 +116,7 @@ export async function prepareForCommand({ participant, host }: Member): Promise<
   const hasCeremony = participant.network.markets.at(-1)?.ceremony !== undefined;
   if (hasCeremony && (await (await import('./ceremony/contribution.ts')).isDroppedFromKeys(participant)))
     host.log("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
+  if (await hasBacklog(participant.documents)) host.log(backlogWarning);
   await participant.membership.reportPseudonyms();
 }
 
@@ -137,12 +139,13 @@ async function ofAllVersions(member: Member, newer: Newer): Promise<Handlers> {
 }
 
 /** These operations take a dataset's id only as a filter. */
-const filtering: readonly OperationName[] = ['offer.list', 'activity.list'];
+const filtering: readonly OperationName[] = ['offer.list', 'activity.list', 'deletion.list', 'listing.mine'];
 
 /** A call for a dataset that a restore has left for later fetches it first. */
 async function fetchIfPostponed(member: Member, name: OperationName, request: unknown, signal: AbortSignal): Promise<void> {
-  const { datasetId } = request as { readonly datasetId?: unknown };
-  if (!isHex(datasetId) || filtering.includes(name) || (await backlogEnd(member.participant)) === undefined) return;
+  const asked = request as { readonly datasetId?: unknown; readonly subject?: ViewerSubject };
+  const datasetId = asked.subject?.kind === 'dataset' ? asked.subject.id : asked.datasetId;
+  if (!isHex(datasetId) || filtering.includes(name) || !(await hasBacklog(member.participant.documents))) return;
   await (await import('./restore/remaining.ts')).fetchNeeded(member, datasetId, signal);
 }
 

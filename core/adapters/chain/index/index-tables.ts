@@ -169,6 +169,12 @@ export class IndexTables {
     return this.#found('offer', this.#offerConditions(filter), page);
   }
 
+  /** Oldest first. Reads no offer's body. */
+  offerIds(filter: OfferFilter): bigint[] {
+    const { where, values } = whereOf(this.#offerConditions(filter));
+    return this.file.rows(`SELECT id FROM offer WHERE ${where} ORDER BY +seq`, ...values).map(({ id }) => BigInt(this.#texts.get(Number(id))));
+  }
+
   offerCounts(filter: OfferFilter): Partial<Record<SaleState, number>> {
     const { where, values } = whereOf(this.#offerConditions(filter));
     const rows = this.file.rows(`SELECT state, COUNT(*) AS total FROM offer WHERE ${where} GROUP BY +state`, ...values);
@@ -423,7 +429,7 @@ export class IndexTables {
     return texts.map((text) => this.#texts.add(text));
   }
 
-  #offerConditions({ owners, buyers, parties, requestId, datasetId, states, markets, isExclusive }: OfferFilter): Condition[] {
+  #offerConditions({ owners, buyers, parties, requestId, datasetId, states, markets, isExclusive, isDelivery }: OfferFilter): Condition[] {
     // The index `offer_state` covers the whole network. Its expression keeps SQLite from preferring it to a narrower index.
     const state = (owners ?? buyers ?? parties ?? requestId ?? datasetId) === undefined ? 'lower(state)' : 'state';
     return [
@@ -432,6 +438,7 @@ export class IndexTables {
       [`(owner ${among} OR buyer ${among})`, this.#keys(parties)],
       ['request = ?', requestId && this.#key(requestId)],
       ['request IN (SELECT id FROM request WHERE exclusive = ?)', isExclusive && 1],
+      ['(period IS NOT NULL) = ?', isDelivery === undefined ? undefined : Number(isDelivery)],
       ['dataset = ?', datasetId && this.#key(datasetId)],
       [`${state} ${among}`, states],
       [`market ${among}`, this.#keys(markets)],

@@ -1,6 +1,7 @@
 /** Handles the operations on the network and the ceremony, and keeps the warnings about authorities. */
 
 import { requireValidators } from '../../../adapters/chain/epoch-reader.ts';
+import { loadBacklog } from '../datasets/backlog.ts';
 import type { Sentence } from '../../../base/sentence.ts';
 import type { ProgressView } from '../../../operations/shapes.ts';
 import { ceremonyWatch } from '../../ceremony/call-watch.ts';
@@ -22,7 +23,10 @@ export function networkHandlers(member: Member): Handlers<'network.' | 'ceremony
   let keysProgress: ProgressView | null = null;
   return {
     'network.status': networkStatusOf(member),
-    'network.freshness': () => freshnessOf(participant.index.status()),
+    'network.freshness': async () => {
+const backlog = await loadBacklog(participant.documents);
+return { ...freshnessOf(participant.index.status()), ...(backlog && { restoredPercent: backlog.percent }) };
+},
     'network.verification': () => verificationOf(participant.index.provider),
     'network.resetAnchor': async ({ dropCheckpoint }) => {
       requireValidators(participant.network);

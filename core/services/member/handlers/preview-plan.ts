@@ -1,6 +1,7 @@
 /** Shows an owner a preview before it is sent, and what it reveals together with earlier previews of the same readings. */
 
 import type { Hex } from '../../../base/bytes.ts';
+import { hasBacklog } from '../datasets/backlog.ts';
 import type { PreviewLevel } from '../../../dataset/table/preview-shape.ts';
 import type { PreviewView } from '../../../operations/previews.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
@@ -51,10 +52,12 @@ interface Sent extends Pick<PlacedPreview, 'sources'> {
 async function sentOver(participant: LocalHome, footprint: Footprint): Promise<Sent[]> {
   const { yes, unknown } = (await overlapFinder(participant, await datasetsPreviewed(participant)))(footprint);
   const known = await lineages(participant);
+  const isRestoring = await hasBacklog(participant.documents);
   const sent: Sent[] = [];
   for (const datasetId of [...yes, ...unknown]) {
     const sources = known.get(datasetId)?.columns ?? [];
-    if (sources.some((title) => title !== null && footprint.columns.includes(title)))
+    const isPending = isRestoring && !known.has(datasetId);
+    if (isPending || sources.some((title) => title !== null && footprint.columns.includes(title)))
       for (const level of await levelsSent(participant, datasetId)) sent.push({ datasetId, level, sources });
   }
   return sent;

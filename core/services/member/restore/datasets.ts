@@ -21,7 +21,7 @@ import { isTransient } from '../../scheduler/retry-policy.ts';
 import { deletionOf, newDeletion, saveDeletion } from '../datasets/deletion-records.ts';
 import { deletionFinder } from '../deletion/nodes.ts';
 import type { Participant } from '../home/participant.ts';
-import { notePreviewSent } from '../trade/previews.ts';
+import { createKeyedQueue } from '../../../base/task-queue.ts';
 
 interface OwnFolder {
   readonly version: 1 | 2;
@@ -36,8 +36,8 @@ interface FetchOptions {
   readonly prepare?: (work: ReadyDataset) => Promise<void>;
 }
 
-/** The last fetch of each dataset that is under way. The background work, a call and a feed can want the same dataset. */
-const running = new WeakMap<Participant, Map<Hex, Restored>>();
+/** The background work, a call and a feed can want the same dataset. */
+const mutexOf = createKeyedQueue<string>();
 
 export class DatasetFetcher {
   readonly #participant: Participant;
@@ -53,16 +53,8 @@ export class DatasetFetcher {
   }
 
   /** @throws AppError if the PKG or the storage nodes cannot provide the dataset */
-  async fetch(keyed: Keyed<RecordedDataset>): Restored {
-    const { datasetId } = keyed.item;
-    const fetches = running.get(this.#participant) ?? new Map<Hex, Restored>();
-    const fetching = Promise.allSettled([fetches.get(datasetId)]).then(() => this.#restore(keyed));
-    running.set(this.#participant, fetches.set(datasetId, fetching));
-    try {
-      return await fetching;
-    } finally {
-      if (fetches.get(datasetId) === fetching) fetches.delete(datasetId);
-    }
+  fetch(keyed: Keyed<RecordedDataset>): Restored {
+    return mutexOf(`${this.#participant.home} ${keyed.item.datasetId}`, () => this.#restore(keyed));
   }
 
   async #restore({ keys, item }: Keyed<RecordedDataset>): Restored {
@@ -115,8 +107,6 @@ export class DatasetFetcher {
       recordedInBlock: blockNumber,
       identityKey: toHex(encodeIdentityKey(engine, identityKey)),
     };
-    for (const { words } of (await this.#participant.index.offers({ datasetId })).items)
-      await notePreviewSent(this.#participant, datasetId, words);
     await this.#options.prepare?.(work);
     await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
     return { state: work.state, known: false };
@@ -179,7 +169,8 @@ export class DatasetFetcher {
       } catch (error) {
         this.#options.signal?.throwIfAborted();
         if (!(error instanceof AppError)) throw error;
-        if (isTransient(error)) outage = error;
+        // A retired node may be switched off for good.
+        if (isTransient(error) && position < this.#participant.network.proxies.length) outage = error;
         reasons.push(say`storage node ${position + 1}: ${error.sentences.what}`);
       }
     const { code, sentences } = notRestorable(say`No storage node could deliver it: ${listed(reasons, ' ')}`);

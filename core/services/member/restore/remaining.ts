@@ -1,22 +1,16 @@
 /** Fetches the datasets that a restore has left for later: in the background, and at once if a call names one (docs/spec/restore.md). */
 import { hash } from 'node:crypto';
-import { createChainHistory, type RecordedDataset } from '../../../adapters/chain/chain-history.ts';
-import { type AppError, isAppError } from '../../../base/app-error.ts';
+import { createChainHistory } from '../../../adapters/chain/chain-history.ts';
+import type { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { mapConcurrently } from '../../../base/task-queue.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
-import { type Keyed, notRestorable } from '../../../sharing/restored.ts';
+import { notRestorable, type Restored } from '../../../sharing/restored.ts';
 import { viewOfError } from '../../hosting/link.ts';
-import { isTransient } from '../../scheduler/retry-policy.ts';
 import { type NextRun, RECHECK_MS } from '../../scheduler/task.ts';
-import type { Participant } from '../home/participant.ts';
 import type { Member, MemberEvents } from '../member.ts';
-import { backlogDocument, backlogEnd, lackingAmong } from './backlog.ts';
-import { DatasetFetcher } from './datasets.ts';
-import { restoreTermsOf } from './terms.ts';
-
-const FETCHES_AT_ONCE = 4;
+import { backlogDocument } from '../datasets/backlog.ts';
+import { fetchBacklog, isOutage, lateFetcher } from './backlog-fetch.ts';
 
 type Work = MemberEvents['work'];
 
@@ -31,7 +25,10 @@ export async function fetchNeeded(member: Member, datasetId: Hex, signal: AbortS
     return pseudonym && item && { keys: keysOf(pseudonym.index), item };
   };
   const keyed = await index.reading(find, { orOld: true, freshMs: Infinity });
-  if (keyed !== undefined && !(await fetcherOf(member, signal)(keyed)).known) member.changed('datasets');
+  if (keyed === undefined) return;
+  const result = await lateFetcher(member.participant, signal)(keyed);
+  resumeDeletion(member, datasetId, result);
+  if (!result.known) member.changed('datasets');
 }
 
 /** A run of the background task. It fails while a service that may have a dataset is away, so the scheduler repeats it. */
@@ -54,7 +51,7 @@ export async function fetchRemaining(member: Member, signal: AbortSignal): Promi
       report({ state: 'failed', error: viewOfError(notRestorable(say`Datasets that could not be fetched: ${lost}. The log names them.`)) });
     return null;
   } catch (error) {
-    report({ state: isAppError(error) && isOutage(error) ? 'waiting-for-network' : 'failed', error: viewOfError(error) });
+    report({ state: isOutage(error) ? 'waiting-for-network' : 'failed', error: viewOfError(error) });
     throw error;
   }
 }
@@ -62,58 +59,28 @@ export async function fetchRemaining(member: Member, signal: AbortSignal): Promi
 /** Returns the number of datasets that cannot be restored. */
 async function fetchAll(member: Member, signal: AbortSignal, onProgress: (fraction: number) => void): Promise<number> {
   const { participant, host } = member;
-  const { remaining, total } = await backlogOf(participant);
-  const fetchOne = fetcherOf(member, signal);
-  let done = total - remaining.length;
-  let shown = -1;
   let lost = 0;
   let failure: AppError | undefined;
-  await mapConcurrently(remaining, FETCHES_AT_ONCE, async (keyed) => {
-    signal.throwIfAborted();
-    const percent = Math.floor((100 * done) / total);
-    if (percent !== shown) onProgress(done / total);
-    shown = percent;
-    try {
-      await fetchOne(keyed);
-      done++;
-    } catch (error) {
-      if (signal.aborted || !isAppError(error) || isTransient(error)) throw error;
-      // One node that is away must not hold up the datasets that the others have.
-      if (isOutage(error) && !(await participant.reachableServices()).proxies.includes(true)) throw error;
-      if (isOutage(error) || error.code !== 'RESTORE_NOT_POSSIBLE') failure = error;
-      else {
+  await fetchBacklog(participant, {
+    signal,
+    onProgress: (done, total) => onProgress(done / total),
+    onRestored: (datasetId, result) => resumeDeletion(member, datasetId, result),
+    async onFailed(datasetId, error) {
+      if (error.code === 'RESTORE_NOT_POSSIBLE' && !isOutage(error)) {
         lost++;
-        host.log(`not restored: dataset ${keyed.item.datasetId}. ${error.text.what}`);
+        host.log(`not restored: dataset ${datasetId}. ${error.text.what}`);
+        return;
       }
-    }
+      failure = error;
+      // One node that is away must not hold up the datasets that the others have.
+      const { pkg, proxies } = await participant.reachableServices();
+      if (!pkg || !proxies.includes(true) || error.code.startsWith('DISK_')) throw error;
+    },
   });
   if (failure !== undefined) throw failure;
   return lost;
 }
 
-function isOutage(error: AppError): boolean {
-  return isTransient(error) || isTransient(error.cause);
-}
-
-/** Lists the remaining datasets, newest first. `total` also counts those that have arrived. */
-async function backlogOf(participant: Participant): Promise<{ remaining: Keyed<RecordedDataset>[]; total: number }> {
-  const lastBlock = (await backlogEnd(participant)) ?? 0;
-  const remaining: Keyed<RecordedDataset>[] = [];
-  let total = 0;
-  for (const { index, address } of participant.pseudonyms) {
-    const records = (await createChainHistory(participant.index).records(address)).filter(({ blockNumber }) => blockNumber <= lastBlock);
-    total += records.length;
-    for (const item of await lackingAmong(participant, records)) remaining.push({ keys: participant.keysOf(index), item });
-  }
-  return { remaining: remaining.sort((left, right) => right.item.blockNumber - left.item.blockNumber), total };
-}
-
-function fetcherOf({ participant, agenda }: Member, signal: AbortSignal): DatasetFetcher['fetch'] {
-  // The program is running, so a dataset could be offered as soon as it appears. Its terms of use must be there first.
-  const fetcher = new DatasetFetcher(participant, { signal, prepare: (work) => restoreTermsOf(participant, work) });
-  return async (keyed) => {
-    const result = await participant.index.reading(() => fetcher.fetch(keyed), { freshMs: Infinity });
-    if (result.state === 'deleted' && !result.known) agenda.resume([{ kind: 'deletion', id: keyed.item.datasetId }]);
-    return result;
-  };
+function resumeDeletion({ agenda }: Member, datasetId: Hex, { state, known }: Awaited<Restored>): void {
+  if (state === 'deleted' && !known) agenda.resume([{ kind: 'deletion', id: datasetId }]);
 }

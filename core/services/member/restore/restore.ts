@@ -15,9 +15,10 @@ import { openParticipant } from '../home/participant-home.ts';
 import { restoreListings } from '../listings/own.ts';
 import { restoreNames } from '../naming/records.ts';
 import { foundViews } from '../subscriptions/found.ts';
-import { postponeDatasets } from './backlog.ts';
+import { backlogDocument, saveBacklog } from '../datasets/backlog.ts';
+import { fetchBacklog, isOutage } from './backlog-fetch.ts';
 import { DatasetFetcher } from './datasets.ts';
-import { firstDatasets, firstPurchases, firstSales, shortHistory } from './selection.ts';
+import { firstDatasets, endedDeliveries, firstSales, shortHistory } from './selection.ts';
 import { restoreTerms } from './terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
 
@@ -25,7 +26,7 @@ import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
 const PSEUDONYM_GAP = 20;
 
 /** The steps of a restore. */
-type RestoreStep = 'pseudonyms' | 'requirements' | 'datasets' | 'offers' | 'purchases';
+type RestoreStep = 'pseudonyms' | 'requirements' | 'datasets' | 'offers' | 'purchases' | 'older-datasets' | 'older-offers';
 type RestoredKind = 'pseudonym' | 'requirement' | 'dataset' | 'offer' | 'purchase' | 'delegate' | 'subscription';
 
 /** An item that is now in the home, with its state. */
@@ -52,12 +53,20 @@ export interface RestoreReport {
   pending?: number;
 }
 
-interface RestoreOptions {
-  /** How many of the newest datasets and ended trades each pseudonym gets at once. `Infinity` leaves nothing out. */
-  readonly newest?: number | undefined;
+/** In the step `pseudonyms`, `total` grows as the search finds pseudonyms. The home is usable during the two `older` steps. */
+export interface RestoreProgress {
+  readonly step: RestoreStep;
+  readonly done: number;
+  readonly total: number;
+}
+
+export interface RestoreOptions {
+  /** Ends as soon as the home is usable, and leaves the older datasets to the background work. */
+  readonly inBackground?: boolean;
+  /** How many of its newest datasets each pseudonym gets before the home is usable. */
+  readonly newest?: number;
   readonly signal?: AbortSignal;
-  /** Reports how many items of a step are finished. In the step `pseudonyms`, `total` grows as the search finds pseudonyms. */
-  readonly onProgress?: (progress: { readonly step: RestoreStep; readonly done: number; readonly total: number }) => void;
+  readonly onProgress?: (progress: RestoreProgress) => void;
 }
 
 /**
@@ -100,7 +109,8 @@ export async function restoreParticipant(participant: Participant, options: Rest
       if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
       report.missing.push({ kind: 'dataset', id: 'listings', what: 'Your listings', why: error.text.what });
     });
-  await new Restoration(participant, report, options).run();
+  const restoration = new Restoration(participant, report, options);
+  await restoration.restoreFirst();
   await restoreNames(participant).catch((error: unknown) => {
     if (!isAppError(error, 'NAMES_UNREACHABLE')) throw error;
     report.missing.push({ kind: 'pseudonym', id: 'names', what: 'Your confirmed names', why: error.text.what });
@@ -108,6 +118,7 @@ export async function restoreParticipant(participant: Participant, options: Rest
   await index.reading(() => restoreTerms(participant, (kind, id, what, why) => report.missing.push({ kind, id, what, why })));
   for (const { subscriptionId } of await foundViews(participant))
     report.restored.push({ kind: 'subscription', id: subscriptionId, state: 'found', known: false });
+  if (!options.inBackground) await restoration.restoreRest();
   return report;
 }
 
@@ -144,12 +155,14 @@ class Restoration {
     this.#options = options;
   }
 
-  async run(): Promise<void> {
+  /** Restores what a usable home needs. */
+  async restoreFirst(): Promise<void> {
     const history = this.#history;
     const { participant, miss } = { participant: this.#participant, miss: this.#miss.bind(this) };
     const { signal, newest = shortHistory } = this.#options;
     const fetcher = new DatasetFetcher(participant, { signal });
     const first = (await participant.version1)?.restore;
+    let lastBlock = 0;
     if (first)
       await this.#each(
         'requirements',
@@ -163,8 +176,10 @@ class Restoration {
       'dataset',
       async (address) => {
         const { now, later } = await firstDatasets(participant, address, newest);
-        await postponeDatasets(participant, later);
-        if (later.length > 0) this.#report.pending = (this.#report.pending ?? 0) + later.length;
+        if (later.length === 0) return now;
+        lastBlock = Math.max(lastBlock, later.at(-1)?.blockNumber ?? 0);
+        await saveBacklog(participant.documents, lastBlock, 0);
+        this.#report.pending = (this.#report.pending ?? 0) + later.length;
         return now;
       },
       ({ datasetId }) => datasetId,
@@ -196,17 +211,44 @@ class Restoration {
     await this.#each(
       'offers',
       'offer',
-      (address) => firstSales(participant, address, newest),
+      (address) => firstSales(participant, address),
       String,
       (keyed) => restoreSale(participant, keyed, miss),
     );
     await this.#each(
       'purchases',
       'purchase',
-      (address) => firstPurchases(participant, address, newest),
+      (address) => history.bought(address),
       String,
       (keyed) => restoreBought(participant, keyed, signal),
     );
+  }
+
+  /** The background work takes over if this method is interrupted, or if a service is away. */
+  async restoreRest(): Promise<void> {
+    const participant = this.#participant;
+    const report = this.#report;
+    const { signal, onProgress } = this.#options;
+    let pending = 0;
+    await fetchBacklog(participant, {
+      signal,
+      except: new Set(report.missing.map(({ id }) => id)),
+      onProgress: (done, total) => onProgress?.({ step: 'older-datasets', done, total }),
+      onRestored: (id, result) => report.restored.push({ kind: 'dataset', id, ...result }),
+      onFailed: (id, error) => {
+        this.#miss('dataset', id, `The dataset ${id}`, error.text.what);
+        if (isOutage(error)) pending++;
+      },
+    });
+    if (pending > 0) report.pending = pending;
+    else {
+      delete report.pending;
+      await participant.documents.remove(backlogDocument);
+    }
+    // A sale may have ended since the first part.
+    const reported = new Set(report.restored.filter(({ kind }) => kind === 'offer').map(({ id }) => id));
+    const find = async (address: Hex) => (await endedDeliveries(participant, address)).filter((id) => !reported.has(String(id)));
+    await this.#each('older-offers', 'offer', find, String, (keyed) => restoreSale(participant, keyed, this.#miss.bind(this)));
   }
 
   /** Restores all items of one kind. If an item fails, the method adds it to the report and continues with the next item. */
@@ -228,7 +270,7 @@ class Restoration {
       onProgress?.({ step, done, total: found.length });
       const id = idOf(keyed.item);
       try {
-        this.#report.restored.push({ kind, id, ...(await chainIndex.reading(() => restore(keyed))) });
+        this.#report.restored.push({ kind, id, ...(await chainIndex.reading(() => restore(keyed), { freshMs: step === 'older-offers' ? Infinity : 0 })) });
       } catch (error) {
         signal?.throwIfAborted();
         // Without the chain, no further item can be restored. Other AppErrors affect only this item.

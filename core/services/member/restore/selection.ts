@@ -2,13 +2,13 @@
 import { createChainHistory, type RecordedDataset } from '../../../adapters/chain/chain-history.ts';
 import { subjectOf } from '../../../adapters/chain/index/row-codec.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import type { IndexedOffer } from '../../../sharing/chain-index.ts';
-import { KEPT_SECONDS, marketOutcomes } from '../../../sharing/trade/market.ts';
+import { marketOutcomes } from '../../../sharing/trade/market.ts';
 import type { TradingHome } from '../home/ports.ts';
 import { keptListings, newestOf } from '../listings/own.ts';
-import { lackingAmong } from './backlog.ts';
+import { deletionDocument, deletionSchema } from '../datasets/deletion-records.ts';
+import { datasetDocument } from '../../../sharing/dataset-record.ts';
 
-/** A pseudonym with at most this many datasets and trades is restored whole. */
+/** A pseudonym with at most this many datasets is restored whole. */
 export const shortHistory = 100;
 /** The newest datasets may have this size on average. */
 const DATASET_BYTES = 1_000_000;
@@ -25,35 +25,37 @@ export async function firstDatasets(home: TradingHome, owner: Hex, newest: numbe
   return { now: all.filter((record) => !later.has(record)), later: [...later] };
 }
 
-/** Background work can need these datasets at any moment. The index does not know which offers of version 1 have ended. */
+/** Returns the datasets that the home neither has nor has deleted. Reads no document. */
+export async function lackingAmong({ documents }: TradingHome, records: readonly RecordedDataset[]): Promise<RecordedDataset[]> {
+  const prefixes = [datasetDocument('0x'), ...deletionSchema.shape.state.options.map((state) => deletionDocument(state, '0x'))];
+  const known = new Set<string>();
+  for (const prefix of prefixes) for (const name of await documents.list(prefix)) known.add(`0x${name.slice(prefix.length)}`);
+  return records.filter(({ datasetId }) => !known.has(datasetId));
+}
+
+/**
+ * Background work can need these datasets at any moment, and each new offer is compared with the exclusive sales.
+ * The index does not know which offers of version 1 have ended.
+ */
 async function datasetsInUse(home: TradingHome, owner: Hex): Promise<Set<unknown>> {
   const { index } = home;
   const listings = (await keptListings(home)).map(newestOf).filter(({ ended }) => !ended);
   const { items } = await index.offers({ owners: [owner], states: ['open', 'sold'] });
+  const exclusive = await index.offers({ owners: [owner], isExclusive: true, states: ['paid'] });
   const olderIds = await createChainHistory(index).offersMade(owner);
   const older = await index.read((tables) => olderIds.flatMap((offerId) => tables.item('firstOffer', subjectOf(offerId)) ?? []));
-  return new Set([...listings, ...items, ...older].map(({ datasetId }) => datasetId));
+  return new Set([...listings, ...items, ...exclusive.items, ...older].map(({ datasetId }) => datasetId));
 }
 
-export async function firstSales({ index }: TradingHome, owner: Hex, newest: number): Promise<bigint[]> {
-  const running = await index.offers({ owners: [owner], states: ['open', 'sold'] });
-  const ended = await index.offers({ owners: [owner], states: marketOutcomes }, pageOf(newest));
-  return idsOf([...running.items, ...ended.items]);
+/** Includes all ended sales of datasets, because they decide what may be offered again. */
+export function firstSales({ index }: TradingHome, owner: Hex): Promise<bigint[]> {
+  return index.read((tables) => [
+    ...tables.offerIds({ owners: [owner], isDelivery: false }),
+    ...tables.offerIds({ owners: [owner], isDelivery: true, states: ['open', 'sold'] }),
+  ]);
 }
 
-/** Includes every purchase that the storage nodes still serve, because its data would otherwise be lost. */
-export async function firstPurchases({ index, trade }: TradingHome, buyer: Hex, newest: number): Promise<bigint[]> {
-  const since = Number((await trade.timeSeconds()) - KEPT_SECONDS);
-  const running = await index.offers({ buyers: [buyer], states: ['sold'] });
-  const served = await index.read((tables) => tables.newestPaid('from', buyer, Infinity, [since, Number.MAX_SAFE_INTEGER]));
-  const ended = await index.offers({ buyers: [buyer], states: ['paid', 'at-fault', 'no-verdict'] }, pageOf(newest));
-  return idsOf([...running.items, ...served, ...ended.items]);
-}
-
-function pageOf(limit: number) {
-  return Number.isFinite(limit) ? { limit } : {};
-}
-
-function idsOf(offers: readonly IndexedOffer[]): bigint[] {
-  return [...new Set(offers.toSorted((left, right) => left.blockNumber - right.blockNumber).map(({ offerId }) => offerId))];
+/** A running program keeps no documents of these sales, so only the command restores them. */
+export function endedDeliveries({ index }: TradingHome, owner: Hex): Promise<bigint[]> {
+  return index.read((tables) => tables.offerIds({ owners: [owner], isDelivery: true, states: marketOutcomes }));
 }

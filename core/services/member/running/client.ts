@@ -8,9 +8,14 @@ import { say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import type { Call } from '../member.ts';
-import type { Caller, Progress } from '../progress.ts';
+import type { RestoreProgress } from '../restore/restore.ts';
 import type { Restored } from './kept-program.ts';
 import { linkOver, type Reply, receivedError, runEnded, type SentError, type Warning } from './messages.ts';
+
+interface Watch<Progress> {
+  readonly signal?: AbortSignal;
+  readonly onProgress?: (progress: Progress) => void;
+}
 
 export interface RunningHome {
   /** Does what a command does before its first call, such as looking for a newer network file. */
@@ -18,7 +23,7 @@ export interface RunningHome {
   readonly call: Call;
   readonly documents: Documents;
   readonly folderKey: HomeStore['folderKey'];
-  restore(all: boolean): Promise<Restored>;
+  restore(inBackground: boolean, onProgress: (progress: RestoreProgress) => void): Promise<Restored>;
   close(): Promise<void>;
 }
 
@@ -40,7 +45,7 @@ export async function reachRunning(home: string, lock: DocumentLock, onWarning: 
   }
   const link = linkOver(channel, {}, (error) => onWarning(String(error)));
   link.listen('warning', (sent) => onWarning(typeof sent === 'string' ? sent : (receivedError(sent as SentError) as AppError)));
-  const ask = async <Value>(method: string, value?: unknown, { signal, onProgress }: Partial<Caller> = {}): Promise<Value> => {
+  const ask = async <Value, Progress>(method: string, value?: unknown, { signal, onProgress }: Watch<Progress> = {}): Promise<Value> => {
     const reply = await link.call<Reply>(method, value, { signal, onProgress: (progress) => onProgress?.(progress as Progress) });
     if ('value' in reply) return reply.value as Value;
     throw signal?.aborted ? signal.reason : receivedError(reply.error);
@@ -56,7 +61,7 @@ export async function reachRunning(home: string, lock: DocumentLock, onWarning: 
       remove: (name) => ask('remove', name),
     }),
     folderKey: store.folderKey,
-    restore: (all) => ask('restore', all),
+    restore: (inBackground, onProgress) => ask('restore', inBackground, { onProgress }),
     async close() {
       channel.close();
       await store.close();

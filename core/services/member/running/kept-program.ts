@@ -7,7 +7,7 @@ import type { ParticipantConfig } from '../home/participant.ts';
 import { type HomeConfig, isRenewed, openParticipant } from '../home/participant-home.ts';
 import type { Member, MemberHost } from '../member.ts';
 import { type MemberProgram, openProgram } from '../program.ts';
-import { type RestoreReport, restoreHome } from '../restore/restore.ts';
+import { type RestoreOptions, type RestoreReport, restoreHome } from '../restore/restore.ts';
 import { runEnded } from './messages.ts';
 
 /** How long a stop waits for calls that do not react to being cancelled. Every step is safe to repeat after it is cut off. */
@@ -18,9 +18,9 @@ export interface Restored {
   readonly hasPseudonyms: boolean;
 }
 
-/** Fetches a home's pseudonyms, datasets and trades from the network. With `all`, it leaves nothing for later. */
-export async function restored(config: ParticipantConfig, all = false, signal?: AbortSignal): Promise<Restored> {
-  const { participant, report } = await restoreHome(config, { newest: all ? Infinity : undefined, ...(signal && { signal }) });
+/** Fetches a home's pseudonyms, datasets and trades from the network. */
+export async function restored(config: ParticipantConfig, options: RestoreOptions): Promise<Restored> {
+  const { participant, report } = await restoreHome(config, options);
   await participant.close();
   return { report, hasPseudonyms: participant.pseudonyms.length > 0 };
 }
@@ -65,8 +65,8 @@ export class KeptProgram {
     if (old !== undefined) await this.open(old);
   }
 
-  restore(all: boolean, signal: AbortSignal): Promise<Restored> {
-    return this.#gate(() => this.#reopenAfter(() => restored(this.#config, all, signal)));
+  restore(options: RestoreOptions): Promise<Restored> {
+    return this.#gate(() => this.#reopenAfter(() => restored(this.#config, options)));
   }
 
   /** Stops the jobs first, so that they stay on the agenda. `cancelCalls` must then cancel all calls. */

@@ -5,6 +5,7 @@
  */
 
 import { readdir, stat } from 'node:fs/promises';
+import { requireNoBacklog } from '../datasets/backlog.ts';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { hashesOfFile } from '../../../adapters/import/file-hashes.ts';
@@ -176,6 +177,7 @@ export class WatchedFolder {
       const signal = AbortSignal.any([this.#watching.signal, this.#closing.signal]);
       if (folder === null || signal.aborted) return;
       try {
+        await requireNoBacklog(this.#ports.participant.documents);
         await this.#resume(folder);
         if (!this.#kept.knowsArchives) await this.#skipArchives(folder);
         const ready = this.#filesReady(await this.#filesChanged(folder, signal));
