@@ -1,7 +1,7 @@
 /** The lists in which commands look up a shortened id. */
 import type { Call } from '../services/member/member.ts';
-import { warn } from './output.ts';
 import { withOperator } from './network/with-operator.ts';
+import { warn } from './output.ts';
 import { withStored } from './stored-handlers.ts';
 import { type HomeOptions, withMember } from './unlock.ts';
 

@@ -1,8 +1,8 @@
 /** Gives a command the operations that need only the files of a home. Such a command starts quickly and never uses the network. */
 
 import { HomeFolders } from '../adapters/datasets/home-folders.ts';
-import { hasBacklog } from '../services/member/datasets/backlog.ts';
 import type { RequestOf, ResponseOf } from '../operations/table.ts';
+import { hasBacklog } from '../services/member/datasets/backlog.ts';
 import { listDeletions } from '../services/member/datasets/deletion-records.ts';
 import { storedHandlers } from '../services/member/handlers/stored.ts';
 import { otherDatasetDocuments } from '../services/member/home/period-names.ts';

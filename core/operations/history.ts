@@ -16,8 +16,7 @@ export const eventView = z.strictObject({
   contract: line(40),
   blockNumber: z.int(),
   atSeconds: seconds,
-  /** `0x` while the chain is away, for an event from before the member joined. */
-  transactionHash: id32.or(z.literal('0x')),
+  transactionHash: id32,
   /** The event's fields. Integers are decimal strings. */
   fields: z.record(z.string(), line(400)),
   offerId: offerIdText.nullable(),

@@ -10,7 +10,7 @@ export interface IndexedEvent extends TimelineEntry {
 }
 
 /** A request of version 2, with the place and time of its publication. */
-export interface IndexedRequest extends TradeRequest, Pick<IndexedEvent, 'blockNumber' | 'transactionHash' | 'atSeconds'> {
+export interface IndexedRequest extends TradeRequest, Pick<IndexedEvent, 'blockNumber' | 'atSeconds'> {
   /** The requirement's JSON as the buyer published it. The caller must check it against `requirementHash`. */
   readonly words: string;
 }

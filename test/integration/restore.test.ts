@@ -4,10 +4,6 @@
  */
 
 import { spawn } from 'node:child_process';
-import * as selection from '../../core/services/member/restore/selection.ts';
-import { vouchsafe } from '../kit/command-line.ts';
-import { requireFree } from '../../core/services/member/trade/exclusive-offers.ts';
-import { lineageOf } from '../../core/services/member/datasets/lineage.ts';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,6 +15,7 @@ import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { listDataset, ownListing, unlistDataset } from '../../core/services/member/catalogue/catalogue.ts';
 import { agreeToTerms, attachTerms, termsOfDataset } from '../../core/services/member/catalogue/terms-of-use.ts';
 import { datasets } from '../../core/services/member/datasets/datasets.ts';
+import { lineageOf } from '../../core/services/member/datasets/lineage.ts';
 import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import { previewHandlers } from '../../core/services/member/handlers/previews.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
@@ -26,12 +23,15 @@ import { createParticipant, openParticipant } from '../../core/services/member/h
 import type { Member, MemberEvents, MemberHost } from '../../core/services/member/member.ts';
 import { openProgram } from '../../core/services/member/program.ts';
 import { type RestoreProgress, type RestoreReport, restoreHome } from '../../core/services/member/restore/restore.ts';
+import * as selection from '../../core/services/member/restore/selection.ts';
 import { advanceBuying, askFor, boughtOffers, publishRequest, requests, saveBought } from '../../core/services/member/trade/buying.ts';
+import { requireFree } from '../../core/services/member/trade/exclusive-offers.ts';
 import { writeOriginNote } from '../../core/services/member/trade/origin.ts';
 import { claimOf, levelsSent } from '../../core/services/member/trade/previews.ts';
 import { advanceSale, draftSale, sales, takeBack } from '../../core/services/member/trade/selling.ts';
 import { claimIn } from '../../core/sharing/trade/preview-claim.ts';
 import { termsHash } from '../../core/sharing/trade/terms-of-use.ts';
+import { vouchsafe } from '../kit/command-line.ts';
 import { originalIn } from '../kit/folder-keys.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
 

@@ -4,23 +4,25 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { id, toBeHex, Wallet } from 'ethers';
+import { getCreateAddress, id, toBeHex, Wallet, ZeroAddress } from 'ethers';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { providerOf } from '../../core/adapters/chain/connect.ts';
+import { abiOf } from '../../core/adapters/chain/contract-artifacts.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { BuildProgress } from '../../core/adapters/chain/index/build-progress.ts';
 import { ChainIndex, indexFileName } from '../../core/adapters/chain/index/chain-index.ts';
 import { packReceipts } from '../../core/adapters/chain/packed-receipts.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
-import { fromHex, type Hex } from '../../core/base/bytes.ts';
+import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
+import { encodeReceipts, type Log } from '../../core/ledger/receipt.ts';
 import { ChainMemory } from '../../core/services/member/home/chain-memory.ts';
 import { start } from '../../core/services/validator/validator.ts';
 import type { TradeMarket } from '../../core/sharing/network-file.ts';
 import { certified, certifiedGenesis, replaceValidator } from '../kit/certified-proposer.ts';
 import { feedNetwork, feedOwner } from '../kit/feed-events.ts';
 import { testWallet } from '../kit/ledger-network.ts';
-import { type Batch, changingBlocks, changingReceipts, skippingBlock } from '../kit/lies.ts';
+import { type Batch, changingBlocks, changingReceipts, releasedValidator, skippingBlock } from '../kit/lies.ts';
 import { askerOf, changing, down, honest, type Lie, type LyingNode, startLyingNode, without } from '../kit/lying-node.ts';
 import { MemoryDocuments } from '../kit/services-scene.ts';
 
@@ -34,31 +36,39 @@ let home: string;
 /** One market in each of the blocks 1, 3 and 4. Block 2 ends an epoch, and the backup ends with block 3. */
 const markets: { address: Hex; transactionHash: string; blockNumber: number }[] = [];
 
-/** The market's constructor emits `Deployed` and `Withdrawn(feedOwner, 0, 0)`. */
-async function addMarket(): Promise<void> {
-  const push = (word: string) => `7f${toBeHex(word, 32).slice(2)}`;
-  const data = `0x${push(id('Deployed()'))}5f5fa1${push(feedOwner)}${push(id('Withdrawn(address,address,uint256)'))}60405fa2`;
-  const provider = new ChainProvider([ledger.rpcUrl], genesis.chainId);
+/** Deploys a contract whose constructor emits these events of a market. */
+async function emit(events: Record<string, unknown[]>, { rpcUrl } = ledger) {
+  const push = (word: string | number) => `7f${toBeHex(word, 32).slice(2)}`;
+  const code = Object.entries(events).flatMap(([name, values]) => {
+    const { topics, data } = abiOf('tradeMarket').encodeEventLog(name, values);
+    const stores = (data.slice(2).match(/.{64}/g) ?? []).map((word, place) => `7f${word}${push(32 * place)}52`);
+    return [...stores, ...topics.toReversed().map(push), push(32 * stores.length), `5fa${topics.length}`];
+  });
+  const provider = new ChainProvider([rpcUrl], genesis.chainId);
   const wallet = new Wallet(testWallet(1).privateKey, provider);
-  const receipt = await sendAndWait(provider, wallet, { data }, 0).finally(() => provider.destroy());
-  markets.push({ address: receipt.contractAddress?.toLowerCase() as Hex, transactionHash: receipt.hash, blockNumber: receipt.blockNumber });
+  const receipt = await sendAndWait(provider, wallet, { data: `0x${code.join('')}` }, 0).finally(() => provider.destroy());
+  return { address: receipt.contractAddress?.toLowerCase() as Hex, transactionHash: receipt.hash, blockNumber: receipt.blockNumber };
+}
+
+async function addMarket(): Promise<void> {
+  markets.push(await emit({ Deployed: [], Withdrawn: [feedOwner, ZeroAddress, 0] }));
 }
 
 const placesOf = (count: number) => markets.slice(0, count).map(({ address: _, ...place }) => place);
 
-function openIndex(count = markets.length, memory?: ChainMemory, hasHistory = false) {
+function openIndex(listed: readonly { address: string }[], memory?: ChainMemory, hasHistory = false) {
   const chain = { ...feedNetwork.chain, genesisHash: ledger.genesisHash, rpcUrls: [node.url] };
   const network = {
     ...feedNetwork,
     chain,
     firstBlock: 0,
-    markets: markets.slice(0, count).map(({ address }) => ({ address }) as TradeMarket),
+    markets: listed.map(({ address }) => ({ address }) as TradeMarket),
   };
   return new ChainIndex(providerOf(network), { network, hasHistory: async () => hasHistory }, home, systemClock, memory);
 }
 
 async function indexedEvents(count = markets.length, memory?: ChainMemory) {
-  const index = openIndex(count, memory);
+  const index = openIndex(markets.slice(0, count), memory);
   try {
     return (await index.events({ about: [feedOwner] })).items.reverse();
   } finally {
@@ -110,8 +120,8 @@ describe('a long first build', () => {
     return () => isLong.mockRestore();
   });
 
-  function opened(hasHistory = false) {
-    const index = openIndex(markets.length, undefined, hasHistory);
+  function opened(hasHistory = false, listed: readonly { address: string }[] = markets) {
+    const index = openIndex(listed, undefined, hasHistory);
     onTestFinished(() => {
       index.close();
       index.provider.destroy();
@@ -130,24 +140,71 @@ describe('a long first build', () => {
     };
   }
 
+  function inBatch(change: (blocks: Batch['blocks']) => Batch['blocks']): Lie {
+    return inReceipts(changing<Batch>('vouchsafe_blocks', (batch) => ({ ...batch, blocks: change(batch.blocks) })));
+  }
+
+  const withOtherData = (log: Log): Log => ({ ...log, data: log.data.map(() => 1) });
+
   test.each([
     ['sends receipts', inReceipts(honest)],
     ['sends only whole blocks', without('vouchsafe_receipts')],
+    ['has only the first methods', releasedValidator],
   ])('finds all events with their transactions at a node that %s', async (_, lie) => {
     node.lie = lie;
     expect(await indexedEvents()).toMatchObject(placesOf(3));
   });
 
-  test.each([false, true])('stores every transaction only if the home has a history: %s', async (hasHistory) => {
-    const { index, events } = opened(hasHistory);
+  test('stores every transaction for a home with a history', async () => {
+    const { index, events } = opened(true);
     await index.catchUp();
     node.lie = () => down;
-    const [first] = await index.reading(events, { orOld: true });
-    expect(first?.transactionHash).toBe(hasHistory ? markets[0]?.transactionHash : '0x');
+    expect(await index.reading(events, { orOld: true })).toMatchObject(placesOf(3));
+  });
+
+  test.each<[string, Lie]>([
+    ['is down', () => down],
+    ['alters it', changingBlocks((block) => ({ ...block, transactions: block.transactions.map((raw) => raw.with(20, 77)) }))],
+  ])('shows no event without its skipped transaction, if the node %s', async (_, lie) => {
+    const { index, events } = opened();
+    await index.catchUp();
+    node.lie = lie;
+    await expect(index.reading(events, { orOld: true })).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+  });
+
+  test('has the whole history of a later offer for an early request, also offline after a restart', async () => {
+    const other = await startLedger('trades');
+    onTestFinished(() => other.stop());
+    node.lie = askerOf(other.rpcUrl);
+    const listed = [0, 2].map((nonce) => ({ address: getCreateAddress({ from: testWallet(1).address, nonce }).toLowerCase() }));
+    const published = await emit({ Published: [id('request'), ZeroAddress, 1, [1, 1, 0, false], '{}'] }, other);
+    await emit({ Deployed: [] }, other);
+    const first = opened(false, listed).index;
+    await first.catchUp();
+    const summaries = new Array(8).fill(0);
+    const offered = await emit({ Offered: [1, id('request'), feedOwner, id('dataset'), id('grant'), 1, summaries, '{}'] }, other);
+    await first.catchUp();
+    first.close();
+    node.lie = () => down;
+    const { index, events } = opened(true, listed);
+    expect(await index.reading(events, { orOld: true })).toMatchObject([published, offered].map(({ address: _, ...place }) => place));
+  });
+
+  test('goes on without transactions after an interruption', async () => {
+    node.lie = (call, ask) => (call.method === 'vouchsafe_receipts' && call.params[0] !== 1 ? down : ask(call));
+    await expect(indexedEvents()).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+    node.lie = (call, ask) => (call.method === 'vouchsafe_blocks' && call.params[1] === 4 ? down : ask(call));
+    expect(await opened().index.catchUp()).toMatchObject({ number: 4 });
   });
 
   test.each([
     ['omits an event', inReceipts(changingReceipts((receipt) => ({ ...receipt, logs: [] })))],
+    ['reorders events', inReceipts(changingReceipts((receipt) => ({ ...receipt, logs: receipt.logs.toReversed() })))],
+    ['alters an event', inReceipts(changingReceipts((receipt) => ({ ...receipt, logs: receipt.logs.map(withOtherData) })))],
+    ['alters the type of a receipt', inReceipts(changingReceipts((receipt) => ({ ...receipt, type: 1 })))],
+    ['omits the receipts', inBatch((blocks) => blocks.map((stored) => ({ ...stored, receipts: toHex(encodeReceipts([])) })))],
+    ['swaps receipts', inBatch((blocks) => blocks.map(({ block }, place) => ({ block, receipts: blocks.at(place - 1)?.receipts as Hex })))],
+    ['reorders blocks', inBatch((blocks) => blocks.toReversed())],
     ['changes a time', inReceipts(changingBlocks((block) => ({ ...block, header: { ...block.header, timestampSeconds: 1 } })))],
     ['omits a block', inReceipts(skippingBlock(3))],
     ['sends damaged bytes', changing('vouchsafe_receipts', (batch: object) => ({ ...batch, earlier: 'AAAA' }))],

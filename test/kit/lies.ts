@@ -18,7 +18,7 @@ export interface StateProof {
 const heightOf = (block: Hex) => decodeBlock(fromHex(block)).header.height;
 export const receiptsIn = (encoded: Hex) => decodeReceipts(new Decoder(fromHex(encoded)));
 
-export const withoutBatches = without('vouchsafe_head', 'vouchsafe_headers', 'vouchsafe_blocks');
+export const withoutBatches = without('vouchsafe_head', 'vouchsafe_headers', 'vouchsafe_blocks', 'vouchsafe_receipts');
 export const releasedValidator = together(withoutBatches, without('vouchsafe_provenCall'));
 
 /** Changes the receipts of blocks, in batches and in the method of released validators. */

@@ -1,7 +1,7 @@
 /** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
-import { addEntries, print, warn } from '../output.ts';
 import { backlogWarning } from '../../services/member/datasets/backlog.ts';
+import { addEntries, print, warn } from '../output.ts';
 import { withStored } from '../stored-handlers.ts';
 import { command } from '../turns.ts';
 import type { HomeOptions } from '../unlock.ts';

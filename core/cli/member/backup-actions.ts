@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { documentFile } from '../../adapters/home/home-store.ts';
-import { backlogDocument, backlogWarning } from '../../services/member/datasets/backlog.ts';
-import type { RestoreProgress } from '../../services/member/restore/restore.ts';
 import { readNewPassphrase, readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../services/backup/backup.ts';
 import { isNode } from '../../services/company/node-folder.ts';
+import { backlogDocument, backlogWarning } from '../../services/member/datasets/backlog.ts';
+import type { RestoreProgress } from '../../services/member/restore/restore.ts';
 import { canReplaceValidators } from '../../services/node/restore.ts';
 import { addResult, print, printFields, printMessage, warn } from '../output.ts';
 import { command as commandLine, shellWord } from '../turns.ts';

@@ -6,10 +6,10 @@ import { checkClock } from '../hosting/clock-jumps.ts';
 import type { Task } from '../scheduler/task.ts';
 import { scheduleNewKeys } from './ceremony/new-keys.ts';
 import { watchChain } from './chain-watch.ts';
+import { hasBacklog } from './datasets/backlog.ts';
 import { unfinishedDeletions } from './datasets/deletion-records.ts';
 import type { Member } from './member.ts';
 import { keepMembership } from './membership-upkeep.ts';
-import { hasBacklog } from './datasets/backlog.ts';
 import { fetchRemaining } from './restore/remaining.ts';
 import { keepRoles } from './roles/adding.ts';
 
@@ -28,8 +28,7 @@ export async function beginWork(member: Member): Promise<Task> {
     return null;
   };
   scheduler.add({ name: 'proving keys', run: fetchNewKeys }).start();
-  if (await hasBacklog(participant.documents))
-    scheduler.add({ name: 'restore', run: (signal) => fetchRemaining(member, signal) }).start();
+  if (await hasBacklog(participant.documents)) scheduler.add({ name: 'restore', run: (signal) => fetchRemaining(member, signal) }).start();
   watchClock(member);
   keepMembership(member);
   keepRoles(member);

@@ -4,16 +4,17 @@
  */
 
 import { isAppError } from '../../base/app-error.ts';
-import type { ViewerSubject } from '../../operations/viewer.ts';
 import { type Hex, isHex } from '../../base/bytes.ts';
 import { once } from '../../base/once.ts';
 import type { JournalReader } from '../../dataset/readings/readings.ts';
 import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
+import type { ViewerSubject } from '../../operations/viewer.ts';
 import { faultText } from '../hosting/link.ts';
 import { Scheduler } from '../scheduler/scheduler.ts';
 import type { Task } from '../scheduler/task.ts';
 import { Agenda } from './agenda/agenda.ts';
+import { backlogWarning, hasBacklog } from './datasets/backlog.ts';
 import type { Newer } from './handlers/version-1-overlay.ts';
 import type { WatchedFiles } from './handlers/watched-folder.ts';
 import { HealthMonitor } from './health/monitor.ts';
@@ -23,7 +24,6 @@ import { lazyHandlers } from './lazy-handlers.ts';
 import { type Call, type Handlers, type Member, type MemberHost, ownTopics } from './member.ts';
 import { needsLivePseudonym, renewFirst } from './membership-upkeep.ts';
 import type { Caller } from './progress.ts';
-import { backlogWarning, hasBacklog } from './datasets/backlog.ts';
 import { openStanding } from './standing.ts';
 
 /** A window's query does not ask the chain if the index is at most this old. */

@@ -168,9 +168,7 @@ function Receipt({ event }: { readonly event: ActivityView }) {
     <KeyValueList
       items={[
         { label: t('step'), value: <Text strong>{title}</Text>, help: effect },
-        ...(event.transactionHash === '0x'
-          ? []
-          : [{ label: t('transaction'), value: <Copyable text={event.transactionHash} label={t('transaction')} /> }]),
+        { label: t('transaction'), value: <Copyable text={event.transactionHash} label={t('transaction')} /> },
         { label: t('block'), value: <Count value={event.blockNumber} /> },
         { label: t('time'), value: <Time seconds={event.atSeconds} /> },
         { label: t('contract'), value: event.contract },

@@ -49,12 +49,10 @@ export function ActivityTimeline({
         <KeyValueList
           items={[
             ...ids,
-            ...[...new Map(newest.map(({ entry }) => [entry.transactionHash, entry.blockNumber]))]
-              .filter(([hash]) => hash !== '0x')
-              .map(([hash, block], place, all) => ({
-                label: t('details.transaction', { number: all.length - place, block: formatCount(block, language) }),
-                value: <Copyable text={hash} />,
-              })),
+            ...[...new Map(newest.map(({ entry }) => [entry.transactionHash, entry.blockNumber]))].map(([hash, block], place, all) => ({
+              label: t('details.transaction', { number: all.length - place, block: formatCount(block, language) }),
+              value: <Copyable text={hash} />,
+            })),
           ]}
         />
       </Disclosure>

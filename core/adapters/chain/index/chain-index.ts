@@ -26,7 +26,6 @@ import type {
 } from '../../../sharing/chain-index.ts';
 import type { TradePayment } from '../../../sharing/settlement.ts';
 import type { SaleState } from '../../../sharing/trade/market.ts';
-import { whileOnline } from '../../../sharing/while-online.ts';
 import { retry } from '../../system/polling.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { chainFailure } from '../chain-failure.ts';
@@ -45,14 +44,13 @@ import {
   type IndexedNetwork,
   NodeBehind,
   type StoredEvent,
-  unreadTransaction,
 } from './final-events.ts';
 import { faultOf } from './index-file.ts';
 import { IndexStore } from './index-store.ts';
 import type { IndexTables } from './index-tables.ts';
 import { QueriedEvents } from './queried-events.ts';
 import { timelineEntry } from './timeline-entry.ts';
-import { TransactionHashes } from './transaction-hashes.ts';
+import { unreadBehind, withHashes } from './transaction-hashes.ts';
 import { VerifiedEvents } from './verified-events.ts';
 
 export const indexFileName = 'chain-index.sqlite';
@@ -88,7 +86,7 @@ export interface ChainDependent {
 
 interface Holder {
   readonly network: IndexedNetwork;
-  /** Whether the home may have sent transactions. If not, the first build skips the transactions of the blocks. */
+  /** Whether a member may have traded. If not, a long first build skips the transactions. Services never need them. */
   hasHistory?(): Promise<boolean>;
 }
 
@@ -112,7 +110,6 @@ export class ChainIndex {
   readonly #readings = new AsyncLocalStorage<Reading | undefined>();
   readonly #listeners = new Set<(changes: ChainChanges) => void>();
   readonly #remembered = new Map<string, { readonly revision: number; readonly response: Promise<unknown> }>();
-  readonly #hashes = new TransactionHashes();
   readonly #mutex = createQueue();
   /** The catch-up that has not begun yet. Callers cannot share a running one, because it may have missed their block. */
   #next: Promise<BlockMark> | undefined;
@@ -276,25 +273,9 @@ export class ChainIndex {
     return (await createEthersChainReader(this.provider, contracts, chain.confirmations).entity(pseudonym)) !== null;
   }
 
-  /** Adds the transaction hashes that the first build has skipped. A reader of old data does without them while the chain is away. */
-  async withTransactions<Event extends StoredEvent>(events: readonly Event[]): Promise<Event[]> {
-    const { follower } = this.provider;
-    const completed = events.map((event) =>
-      event.transactionHash === unreadTransaction ? { ...event, transactionHash: this.#hashes.known(event) ?? unreadTransaction } : event,
-    );
-    if (follower === null) return completed;
-    const fetchAll = async () => {
-      try {
-        for (const [place, event] of completed.entries())
-          if (event.transactionHash === unreadTransaction)
-            completed[place] = { ...event, transactionHash: await this.#hashes.fetch(follower, event) };
-      } catch (error) {
-        throw failureOf(error);
-      }
-    };
-    if (!this.#reading?.orOld) await fetchAll();
-    else if (this.#trouble === null) await whileOnline(fetchAll, undefined);
-    return completed;
+  /** Fetches the hashes that other members' early events lack. Storing them would show what the member looks at. */
+  withTransactions<Event extends StoredEvent>(events: readonly Event[]): Promise<Event[]> {
+    return withHashes(this.provider.follower, events).catch((error: unknown) => Promise.reject(failureOf(error)));
   }
 
   /** Catches up as needed, and then looks into the tables. @throws AppError `CHAIN_UNREACHABLE` */
@@ -451,6 +432,8 @@ export class ChainIndex {
       // The chain can be replaced between two batches.
       if (parentHash !== undefined && parentHash !== (store.progress.cursor?.hash ?? parentHash)) throw new NodeBehind();
       const events = eventsIn(logs, contracts);
+      if (!skipsTransactions) await this.#completeHistories(store, events);
+      if (store !== this.#store) break;
       const subjects = store.append(events, end, network);
       from = end.number + 1;
       this.#building.reach(end.number);
@@ -471,6 +454,13 @@ export class ChainIndex {
     return head;
   }
 
+  /** Keeps the member's own history complete, also offline. It treats all offers alike, so it does not show which are the member's. */
+  async #completeHistories(store: IndexStore, events: readonly StoredEvent[]): Promise<void> {
+    if (!store.progress.hasUnread || this.#held.hasHistory === undefined) return;
+    const completed = await withHashes(this.provider.follower, unreadBehind(store.tables, events));
+    if (store === this.#store) for (const event of completed) store.tables.replaceEvent(event);
+  }
+
   /** Reads each new market's events, from its deployment up to the cursor. */
   async #addMarkets(store: IndexStore, network: IndexedNetwork): Promise<void> {
     for (let market = store.missingMarket(network); market !== undefined; market = store.missingMarket(network)) {
@@ -480,7 +470,10 @@ export class ChainIndex {
       const { logs, end } = from > cursor.number ? { logs: [], end: cursor } : await this.#chain.batch([market], from, cursor);
       if ((await this.#chain.hashAt(cursor.number)) !== cursor.hash) throw new NodeBehind();
       if (store !== this.#store) return;
-      store.backfill(market, eventsIn(logs, contractsOf(network)), end.number + 1);
+      const events = eventsIn(logs, contractsOf(network));
+      await this.#completeHistories(store, events);
+      if (store !== this.#store) return;
+      store.backfill(market, events, end.number + 1);
       this.#building.reach(end.number);
     }
   }
@@ -501,7 +494,7 @@ export class ChainIndex {
     return hash === (known ?? (await this.#chain.hashAt(number)));
   }
 
-  /** Looks back in growing steps for a stored block that the chain still has. */
+  /** Looks back in growing steps for a stored block that the chain still has. A block without its hash counts as lost. */
   async #lastCommonBlock(store: IndexStore, head: Header): Promise<BlockMark | null> {
     for (let upTo = head.number, step = 1; store === this.#store; step *= 2) {
       const block = store.tables.eventUpTo(upTo)?.block;

@@ -19,7 +19,12 @@ type EventOf<Contract> = Extract<StoredEvent, { contract: Contract }>;
 export function applyEvent(tables: IndexTables, event: StoredEvent): Subjects[] {
   const subjects = effectOf(tables, event);
   const { offerId, requestId, datasetId, owner, buyer } = subjects;
-  for (const subject of [offerId, requestId, datasetId, owner, buyer]) if (subject !== undefined) tables.addConcern(subject, event);
+  for (const subject of [offerId, owner, buyer]) if (subject !== undefined) tables.addConcern(subject, event);
+  // A request and a dataset find these events through the table of offers, which saves six rows for each sale.
+  const isOfOffer = offerId !== undefined && event.contract === 'tradeMarket';
+  for (const subject of [requestId, datasetId].filter((id) => id !== undefined))
+    if (isOfOffer) tables.noteChange(subject);
+    else tables.addConcern(subject, event);
   if (event.event !== 'Closed') return [subjects];
   // An open offer has the deadline of its request.
   const open = tables.offers({ requestId, states: ['open'] }).items;
@@ -43,7 +48,7 @@ function effectOf(tables: IndexTables, event: StoredEvent): Subjects {
 }
 
 function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subjects {
-  const { address: market, transactionHash, position } = event;
+  const { address: market, position } = event;
   const { number: blockNumber, seconds: atSeconds } = event.block;
   const changeUse = (datasetId: Hex, change: (use: DatasetUse) => Partial<DatasetUse>) => {
     const use = tables.item('use', datasetId, market) ?? unusedDataset;
@@ -52,7 +57,7 @@ function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subje
   switch (event.event) {
     case 'Published': {
       const { terms, ...published } = event.args;
-      tables.putRequest({ market, ...published, ...terms, blockNumber, transactionHash, atSeconds }, position);
+      tables.putRequest({ market, ...published, ...terms, blockNumber, atSeconds }, position);
       return published;
     }
     case 'Closed': {

@@ -31,7 +31,7 @@ export type StoredEvent = {
       readonly args: ContractEvents[Contract][Name];
       readonly address: Hex;
       readonly block: BlockMark;
-      /** Can be {@link unreadTransaction}. */
+      /** Can be {@link unreadHash}. */
       readonly transactionHash: Hex;
       /** See {@link positionOf}. */
       readonly position: number;
@@ -66,8 +66,8 @@ export interface EventSource {
   batch(addresses: readonly Hex[], from: number, head: BlockMark, skipsTransactions?: boolean): Promise<Batch>;
 }
 
-/** Stands for the hash of a transaction whose block was read without its transactions. */
-export const unreadTransaction: Hex = '0x';
+/** Stands for both hashes of an event whose block was read without its transactions. It never leaves the index. */
+export const unreadHash: Hex = '0x';
 
 /** The node lacks a block that it, or another node, has shown before. */
 export class NodeBehind extends Error {}

@@ -28,8 +28,22 @@ import { IndexDamaged, IndexFile } from './index-file.ts';
 import { decodeRow, encodeRow, subjectOf } from './row-codec.ts';
 import { SharedTexts, sharedTextsSchema } from './shared-texts.ts';
 
-/** Raise this number after any change of the tables or of their content. */
+/** Raise this number after any change of the tables or of their content, and replace or drop the migration. */
 const FORMAT = 5;
+
+const countsSchema = `
+CREATE TABLE pair (owner INT, buyer INT, offers INT, PRIMARY KEY (owner, buyer)) STRICT, WITHOUT ROWID;
+CREATE TABLE paid (
+  request INT, day INT, payer INT, payee INT, wei INT, count INT, PRIMARY KEY (payee, request, day, wei)
+) STRICT, WITHOUT ROWID;
+CREATE INDEX paid_payer ON paid (payer)`;
+
+/** Upgrades the index of release 0.2.0. A rebuild would keep a node's services away, and leave an offline member without lists. */
+const fromFormat4 = `${countsSchema};
+INSERT INTO pair SELECT owner, buyer, COUNT(*) FROM offer GROUP BY owner, buyer;
+INSERT INTO paid SELECT request.id, seconds - seconds % 86400 AS day, payer, payee, wei, COUNT(*)
+  FROM request CROSS JOIN concern ON subject = request.id CROSS JOIN payment ON payment.seq = concern.seq
+  WHERE kind = 'price' GROUP BY payee, request.id, day, wei`;
 
 /**
  * `body` holds the whole item. The other columns serve lookups, and hold the keys of ids, accounts, names and amounts.
@@ -50,11 +64,7 @@ CREATE INDEX offer_dataset ON offer (dataset, state);
 CREATE INDEX offer_owner ON offer (owner, state, request, period);
 CREATE INDEX offer_buyer ON offer (buyer, state);
 CREATE INDEX offer_state ON offer (lower(state));
-CREATE TABLE pair (owner INT, buyer INT, offers INT, PRIMARY KEY (owner, buyer)) STRICT, WITHOUT ROWID;
-CREATE TABLE paid (
-  request INT, day INT, payer INT, payee INT, wei INT, count INT, PRIMARY KEY (payee, request, day, wei)
-) STRICT, WITHOUT ROWID;
-CREATE INDEX paid_payer ON paid (payer);
+${countsSchema};
 CREATE TABLE payment (seq INTEGER PRIMARY KEY, payer INT, payee INT, kind TEXT, seconds INT, wei INT, body BLOB) STRICT;
 CREATE INDEX payment_payer ON payment (payer, seconds, kind, wei);
 CREATE INDEX payment_payee ON payment (payee, seconds, kind, wei);
@@ -74,6 +84,8 @@ export interface Progress {
   /** The index holds all events up to this block. */
   readonly cursor: BlockMark | null;
   readonly checkedAtMs: number | null;
+  /** Whether some events were stored without their hashes. */
+  readonly hasUnread?: true;
 }
 
 /** The request, dataset and parties of an offer of either version. */
@@ -124,7 +136,7 @@ export class IndexTables {
   readonly #revisions = new Map<Hex, number>();
 
   constructor(path: string | null) {
-    this.file = new IndexFile(path, FORMAT, schema);
+    this.file = new IndexFile(path, FORMAT, schema, fromFormat4);
     this.#texts = new SharedTexts(this.file);
     this.#concerns = new Concerns(this.file);
   }
@@ -172,7 +184,9 @@ export class IndexTables {
   /** Oldest first. Reads no offer's body. */
   offerIds(filter: OfferFilter): bigint[] {
     const { where, values } = whereOf(this.#offerConditions(filter));
-    return this.file.rows(`SELECT id FROM offer WHERE ${where} ORDER BY +seq`, ...values).map(({ id }) => BigInt(this.#texts.get(Number(id))));
+    return this.file
+      .rows(`SELECT id FROM offer WHERE ${where} ORDER BY +seq`, ...values)
+      .map(({ id }) => BigInt(this.#texts.get(Number(id))));
   }
 
   offerCounts(filter: OfferFilter): Partial<Record<SaleState, number>> {
@@ -271,13 +285,13 @@ export class IndexTables {
     const names = this.#keys(filter.names);
     const except = this.#keys(filter.except);
     const hasName = (name: number) => (names?.includes(name) ?? true) && !except?.includes(name);
-    const subjects = filter.about.map((subject) => this.#key(subject));
+    const subjects = filter.about.map((subject) => this.#key(subject)).flatMap((key) => [key, ...this.#offersOf(key)]);
     const { positions, total } = this.#concerns.newest({ subjects, hasName }, offset + limit);
     const sql = `SELECT body FROM event WHERE seq ${among} ORDER BY seq DESC`;
     return { items: this.#bodies(sql, JSON.stringify(positions.slice(offset))), total };
   }
 
-  /** Returns the events of one name that concern `subject`, oldest first. */
+  /** Returns the events of one name that concern `subject`, oldest first. A request or dataset lacks its offers' events here. */
   named<Name extends StoredEvent['event']>(name: Name, subject: Hex | bigint, afterBlock = -1): Extract<StoredEvent, { event: Name }>[] {
     const sql = 'SELECT body FROM concern JOIN event USING (seq) WHERE subject = ? AND name = ? AND seq >= ? ORDER BY seq';
     return this.#bodies(sql, this.#key(subject), this.#texts.find(name), positionOf(afterBlock + 1));
@@ -386,15 +400,19 @@ export class IndexTables {
     this.file.rows('INSERT INTO event VALUES (?, ?)', event.position, this.#encoded(event));
   }
 
+  replaceEvent(event: StoredEvent): void {
+    this.file.rows('UPDATE event SET body = ? WHERE seq = ?', this.#encoded(event), event.position);
+  }
+
   addConcern(subject: Hex | bigint, { event, position }: StoredEvent): void {
     const id = subjectOf(subject);
-    this.#noteChange(id);
+    this.noteChange(id);
     this.#concerns.add(this.#texts.add(id), this.#texts.add(event), position);
   }
 
   /** Records that the events of one name that concern `subject` also concern `other`. */
   shareConcern(subject: Hex, name: string, other: Hex): void {
-    this.#noteChange(other);
+    this.noteChange(other);
     const nameKey = this.#texts.add(name);
     for (const position of this.#concerns.named(this.#key(subject), nameKey)) this.#concerns.add(this.#texts.add(other), nameKey, position);
   }
@@ -411,6 +429,11 @@ export class IndexTables {
   /** Runs a query for the column `body`. */
   #bodies<Body>(sql: string, ...values: SQLInputValue[]): Body[] {
     return this.file.rows(sql, ...values).map(({ body }) => decodeRow(body, this.#texts) as Body);
+  }
+
+  /** Returns the keys of the offers of a request or dataset. */
+  #offersOf(key: number): number[] {
+    return this.file.rows('SELECT id FROM offer WHERE request = ? OR dataset = ?', key, key).map(({ id }) => Number(id));
   }
 
   #encoded(body: unknown): Uint8Array {
@@ -455,7 +478,7 @@ export class IndexTables {
     ];
   }
 
-  #noteChange(subject: Hex): void {
+  noteChange(subject: Hex): void {
     if (this.#revisions.has(subject)) this.#revisions.set(subject, this.revisionOf(subject) + 1);
   }
 

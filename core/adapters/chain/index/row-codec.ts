@@ -8,9 +8,11 @@ import { type Hex, isHex } from '../../../base/bytes.ts';
 import { IndexDamaged } from './index-file.ts';
 import type { SharedTexts } from './shared-texts.ts';
 
-const tags = { constant: 0, number: 1, bigint: 2, hash: 3, text: 4, offerId: 5, list: 6, object: 7 };
+const tags = { constant: 0, number: 1, bigint: 2, hash: 3, text: 4, sharedBigint: 5, list: 6, object: 7 };
 const TAGS = 8;
 const constants: readonly unknown[] = [null, false, true];
+/** This constant is followed by a list of numbers as one text. All offers of a dataset have the same summaries. */
+const SHARED_LIST = constants.length;
 /** A row starts with a checksum, because SQLite does not notice changed bytes inside a value. */
 const CHECKSUM_BYTES = 4;
 
@@ -44,11 +46,15 @@ export function encodeRow(row: unknown, texts: SharedTexts): Uint8Array {
   function write(value: unknown, field = ''): void {
     if (constants.includes(value)) writeHead(tags.constant, constants.indexOf(value));
     else if (typeof value === 'number') writeHead(tags.number, value);
-    else if (typeof value === 'bigint' && field === 'offerId') writeHead(tags.offerId, texts.add(subjectOf(value)));
+    else if (typeof value === 'bigint' && (field === 'offerId' || field === 'answer'))
+      writeHead(tags.sharedBigint, texts.add(subjectOf(value)));
     else if (typeof value === 'bigint') writeDigits(tags.bigint, value.toString(16));
     else if ((field === 'hash' || field.endsWith('Hash')) && isHex(value)) writeDigits(tags.hash, value.slice(2));
     else if (typeof value === 'string') writeHead(tags.text, texts.add(value));
-    else if (Array.isArray(value)) {
+    else if (field === 'summaries') {
+      writeHead(tags.constant, SHARED_LIST);
+      write(packed(value as bigint[]));
+    } else if (Array.isArray(value)) {
       writeHead(tags.list, value.length);
       for (const item of value) write(item);
     } else {
@@ -84,17 +90,27 @@ export function decodeRow(stored: unknown, texts: SharedTexts): unknown {
       byte = bytes.readUInt8(offset++);
       number += weight * (byte % 128);
     }
-    if (tag === tags.constant) return constants[number];
+    if (tag === tags.constant) return number === SHARED_LIST ? unpacked(read() as Hex) : constants[number];
     if (tag === tags.number) return number;
     if (tag === tags.bigint) return BigInt(readHex(number));
     if (tag === tags.hash) return readHex(number);
     if (tag === tags.list) return Array.from({ length: number }, read);
     if (tag === tags.text) return texts.get(number);
-    if (tag === tags.offerId) return BigInt(texts.get(number));
+    if (tag === tags.sharedBigint) return BigInt(texts.get(number));
     const object: Record<string, unknown> = {};
     for (const name of texts.fields(number)) object[name] = read();
     return object;
   }
 
   return read();
+}
+
+/** Writes the list's length in one byte, and then 32 bytes for each number. Zeros at the end are left out. */
+function packed(numbers: readonly bigint[]): Hex {
+  const used = numbers.slice(0, numbers.findLastIndex((number) => number !== 0n) + 1);
+  return `0x${numbers.length.toString(16).padStart(2, '0')}${used.map((number) => subjectOf(number).slice(2)).join('')}`;
+}
+
+function unpacked(text: Hex): bigint[] {
+  return Array.from({ length: Number(text.slice(0, 4)) }, (_, place) => BigInt(`0x0${text.slice(4 + 64 * place, 68 + 64 * place)}`));
 }

@@ -7,15 +7,7 @@ import { logsOf } from '../../../ledger/linked-block.ts';
 import { matchesLog } from '../../../ledger/log-filter.ts';
 import type { Log } from '../../../ledger/receipt.ts';
 import type { Follower } from '../verified/follower.ts';
-import {
-  type Batch,
-  type BlockMark,
-  type EventSource,
-  type FinalLog,
-  indexedTopics,
-  NodeBehind,
-  unreadTransaction,
-} from './final-events.ts';
+import { type Batch, type BlockMark, type EventSource, type FinalLog, indexedTopics, NodeBehind, unreadHash } from './final-events.ts';
 
 export class VerifiedEvents implements EventSource {
   readonly #follower: Follower;
@@ -48,7 +40,7 @@ export class VerifiedEvents implements EventSource {
     const logs: FinalLog[] = [];
     for (const linked of earlier)
       for (const { log, logIndex } of numberedLogs(linked.receipts))
-        if (isWanted(log)) logs.push(finalLog(log, markOf(linked.hash, linked), logIndex, unreadTransaction));
+        if (isWanted(log)) logs.push(finalLog(log, markOf(unreadHash, linked), logIndex, unreadHash));
     for (const linked of blocks)
       for (const { log, logIndex, transactionHash } of logsOf(linked, keccak256, isWanted))
         logs.push(finalLog(log, markOf(linked.hash, linked.block), logIndex, transactionHash));

@@ -1,12 +1,12 @@
 /** Handles the operations on the network and the ceremony, and keeps the warnings about authorities. */
 
 import { requireValidators } from '../../../adapters/chain/epoch-reader.ts';
-import { loadBacklog } from '../datasets/backlog.ts';
 import type { Sentence } from '../../../base/sentence.ts';
 import type { ProgressView } from '../../../operations/shapes.ts';
 import { ceremonyWatch } from '../../ceremony/call-watch.ts';
 import { verificationOf } from '../../network/verification-view.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../ceremony/contribution.ts';
+import { loadBacklog } from '../datasets/backlog.ts';
 import type { Handlers, Member, MemberHost } from '../member.ts';
 import { freshnessOf, networkStatusOf } from './network-status.ts';
 
@@ -24,9 +24,9 @@ export function networkHandlers(member: Member): Handlers<'network.' | 'ceremony
   return {
     'network.status': networkStatusOf(member),
     'network.freshness': async () => {
-const backlog = await loadBacklog(participant.documents);
-return { ...freshnessOf(participant.index.status()), ...(backlog && { restoredPercent: backlog.percent }) };
-},
+      const backlog = await loadBacklog(participant.documents);
+      return { ...freshnessOf(participant.index.status()), ...(backlog && { restoredPercent: backlog.percent }) };
+    },
     'network.verification': () => verificationOf(participant.index.provider),
     'network.resetAnchor': async ({ dropCheckpoint }) => {
       requireValidators(participant.network);

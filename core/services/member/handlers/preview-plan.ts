@@ -1,11 +1,11 @@
 /** Shows an owner a preview before it is sent, and what it reveals together with earlier previews of the same readings. */
 
 import type { Hex } from '../../../base/bytes.ts';
-import { hasBacklog } from '../datasets/backlog.ts';
 import type { PreviewLevel } from '../../../dataset/table/preview-shape.ts';
 import type { PreviewView } from '../../../operations/previews.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { Footprint } from '../../../sharing/trade/overlap.ts';
+import { hasBacklog } from '../datasets/backlog.ts';
 import { datasetOverview } from '../datasets/datasets.ts';
 import { lineages } from '../datasets/lineage.ts';
 import { overlapFinder } from '../datasets/overlaps.ts';

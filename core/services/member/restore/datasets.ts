@@ -5,6 +5,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { DecodeError } from '../../../base/codec.ts';
 import { listed, type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import { createKeyedQueue } from '../../../base/task-queue.ts';
 import { decodeSourceContext } from '../../../crypto/context.ts';
 import { fileLabelOf } from '../../../crypto/file-stream.ts';
 import { decapsulate } from '../../../crypto/identity-encryption.ts';
@@ -21,7 +22,6 @@ import { isTransient } from '../../scheduler/retry-policy.ts';
 import { deletionOf, newDeletion, saveDeletion } from '../datasets/deletion-records.ts';
 import { deletionFinder } from '../deletion/nodes.ts';
 import type { Participant } from '../home/participant.ts';
-import { createKeyedQueue } from '../../../base/task-queue.ts';
 
 interface OwnFolder {
   readonly version: 1 | 2;

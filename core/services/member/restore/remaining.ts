@@ -8,8 +8,8 @@ import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import { notRestorable, type Restored } from '../../../sharing/restored.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import { type NextRun, RECHECK_MS } from '../../scheduler/task.ts';
-import type { Member, MemberEvents } from '../member.ts';
 import { backlogDocument } from '../datasets/backlog.ts';
+import type { Member, MemberEvents } from '../member.ts';
 import { fetchBacklog, isOutage, lateFetcher } from './backlog-fetch.ts';
 
 type Work = MemberEvents['work'];

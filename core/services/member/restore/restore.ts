@@ -9,16 +9,16 @@ import { type ChainHistory, createChainHistory } from '../../../adapters/chain/c
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Keyed } from '../../../sharing/restored.ts';
+import { backlogDocument, saveBacklog } from '../datasets/backlog.ts';
 import { findDelegates } from '../delegates/records.ts';
 import type { Participant, ParticipantConfig } from '../home/participant.ts';
 import { openParticipant } from '../home/participant-home.ts';
 import { restoreListings } from '../listings/own.ts';
 import { restoreNames } from '../naming/records.ts';
 import { foundViews } from '../subscriptions/found.ts';
-import { backlogDocument, saveBacklog } from '../datasets/backlog.ts';
 import { fetchBacklog, isOutage } from './backlog-fetch.ts';
 import { DatasetFetcher } from './datasets.ts';
-import { firstDatasets, endedDeliveries, firstSales, shortHistory } from './selection.ts';
+import { endedDeliveries, firstDatasets, firstSales, shortHistory } from './selection.ts';
 import { restoreTerms } from './terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
 
@@ -270,7 +270,11 @@ class Restoration {
       onProgress?.({ step, done, total: found.length });
       const id = idOf(keyed.item);
       try {
-        this.#report.restored.push({ kind, id, ...(await chainIndex.reading(() => restore(keyed), { freshMs: step === 'older-offers' ? Infinity : 0 })) });
+        this.#report.restored.push({
+          kind,
+          id,
+          ...(await chainIndex.reading(() => restore(keyed), { freshMs: step === 'older-offers' ? Infinity : 0 })),
+        });
       } catch (error) {
         signal?.throwIfAborted();
         // Without the chain, no further item can be restored. Other AppErrors affect only this item.

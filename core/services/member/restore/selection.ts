@@ -2,11 +2,11 @@
 import { createChainHistory, type RecordedDataset } from '../../../adapters/chain/chain-history.ts';
 import { subjectOf } from '../../../adapters/chain/index/row-codec.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import { marketOutcomes } from '../../../sharing/trade/market.ts';
+import { deletionDocument, deletionSchema } from '../datasets/deletion-records.ts';
 import type { TradingHome } from '../home/ports.ts';
 import { keptListings, newestOf } from '../listings/own.ts';
-import { deletionDocument, deletionSchema } from '../datasets/deletion-records.ts';
-import { datasetDocument } from '../../../sharing/dataset-record.ts';
 
 /** A pseudonym with at most this many datasets is restored whole. */
 export const shortHistory = 100;

@@ -5,7 +5,6 @@
  */
 
 import { readdir, stat } from 'node:fs/promises';
-import { requireNoBacklog } from '../datasets/backlog.ts';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { hashesOfFile } from '../../../adapters/import/file-hashes.ts';
@@ -16,6 +15,7 @@ import { createQueue } from '../../../base/task-queue.ts';
 import { isNamedAsArchive, isNamedAsData } from '../../../dataset/import/formats/file-names.ts';
 import { isNamedAsMeasurement } from '../../../dataset/import/formats/unread-formats.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { requireNoBacklog } from '../datasets/backlog.ts';
 import { importPresets } from '../datasets/import-presets.ts';
 import { type FileDataset, fileDatasets } from '../datasets/shared-rows.ts';
 import type { Participant } from '../home/participant.ts';

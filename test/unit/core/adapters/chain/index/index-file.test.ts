@@ -7,7 +7,7 @@ import { IndexFile } from '../../../../../../core/adapters/chain/index/index-fil
 
 const source = new URL('../../../../../../core/adapters/chain/index/index-file.ts', import.meta.url);
 
-/** Writes rows of 1 MB in a process that is then killed. Four rows cause a checkpoint. */
+/** Writes rows of 1 MB in a process that is then killed. Five rows cause a checkpoint. */
 function crashedFile(rows: number): string {
   const folder = mkdtempSync(join(tmpdir(), 'index-file-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -32,7 +32,7 @@ function reopen(path: string) {
   return { isChecked, rows };
 }
 
-it.each([1, 5])('opens without a full check after a crash, and has all %i rows', (rows) => {
+it.each([1, 5, 6])('opens without a full check after a crash, and has all %i rows', (rows) => {
   const path = crashedFile(rows);
   expect([reopen(path), reopen(path)]).toEqual(new Array(2).fill({ isChecked: false, rows }));
 });
@@ -40,12 +40,21 @@ it.each([1, 5])('opens without a full check after a crash, and has all %i rows',
 it('checks a copy, and a file that another program has touched since the crash', () => {
   const path = crashedFile(5);
   for (const suffix of ['', '-wal']) cpSync(path + suffix, `${path}-copy${suffix}`, { preserveTimestamps: true });
-  utimesSync(path, 100, 100);
+  const later = new Date(Date.now() + 3_600_000);
+  utimesSync(path, later, later);
   expect([reopen(path), reopen(`${path}-copy`)]).toEqual(new Array(2).fill({ isChecked: true, rows: 5 }));
 });
 
-it('checks a file whose log is cut off, and goes back to the last checkpoint', () => {
-  const path = crashedFile(5);
-  truncateSync(`${path}-wal`, 100);
-  expect(reopen(path)).toEqual({ isChecked: true, rows: 4 });
+it('needs no check if the system has updated the times only at the crash, as Windows may', () => {
+  const path = crashedFile(6);
+  const later = new Date(Date.now() + 3_600_000);
+  for (const suffix of ['', '-wal']) utimesSync(path + suffix, later, later);
+  expect(reopen(path)).toEqual({ isChecked: false, rows: 6 });
+});
+
+it('checks a file whose log is lost, and goes back to the last checkpoint', () => {
+  const path = crashedFile(6);
+  truncateSync(`${path}-wal`);
+  utimesSync(path, 1234, 1234);
+  expect(reopen(path)).toEqual({ isChecked: true, rows: 5 });
 });

@@ -1,5 +1,8 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import fc from 'fast-check';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { StoredEvent } from '../../../../../../core/adapters/chain/index/final-events.ts';
 import { IndexFile } from '../../../../../../core/adapters/chain/index/index-file.ts';
 import { IndexStore } from '../../../../../../core/adapters/chain/index/index-store.ts';
@@ -64,7 +67,11 @@ it('decodes any row as it was', () => {
     fc.string({ unit: 'binary' }),
     fc.uint8Array().map(toHex),
   );
-  const row = fc.record({ offerId: leaf, grantHash: leaf, words: leaf, list: fc.array(fc.array(leaf)) }, { requiredKeys: [] });
+  const summaries = fc.array(fc.oneof(fc.constant(0n), fc.bigInt(0n, 2n ** 256n - 1n)));
+  const row = fc.record(
+    { offerId: leaf, answer: leaf, summaries, grantHash: leaf, words: leaf, list: fc.array(fc.array(leaf)) },
+    { requiredKeys: [] },
+  );
   fc.assert(
     fc.property(row, (value) => {
       const bytes = encodeRow(value, texts);
@@ -118,4 +125,36 @@ it('holds the same state after one batch as after single events', () => {
   });
   expect(whole).toEqual(single);
   expect(whole?.[0]).toEqual({ paid: 4, sold: 1 });
+});
+
+it("finds the events of a dataset's and a request's offers", () => {
+  const [{ datasetId, requestId } = expect.fail()] = tables.offers({}, { limit: 1 }).items;
+  expect(tables.events({ about: [datasetId] }).items.reverse()).toEqual([events[0], ...events.slice(-4)]);
+  expect(tables.events({ about: [requestId] }, { limit: 3 })).toEqual({ items: events.slice(-3).reverse(), total: 1 + 3 * SALES });
+});
+
+it('upgrades format 4 in place', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'index-store-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const open = () => IndexStore.open(join(folder, 'index'), feedNetwork);
+  const contentOf = ({ tables: own, progress }: IndexStore) => [
+    progress,
+    own.tradingPairs([feedOwner]),
+    own.pricesByRequest('to', feedOwner),
+  ];
+  const older = open();
+  older.append(events.slice(0, 120), cursor, feedNetwork);
+  const before = contentOf(older);
+  const toFormat4 = [
+    'INSERT INTO concern SELECT request, name, concern.seq FROM offer JOIN concern ON subject = id',
+    'DROP TABLE pair',
+    'DROP TABLE paid',
+    'PRAGMA user_version = 4',
+  ];
+  for (const sql of toFormat4) older.tables.file.rows(sql);
+  older.tables.file.close();
+  const upgraded = open();
+  const after = contentOf(upgraded);
+  upgraded.tables.file.close();
+  expect(after).toEqual(before);
 });
