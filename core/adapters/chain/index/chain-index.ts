@@ -267,6 +267,17 @@ export class ChainIndex {
     return { items: (await this.withTransactions(items)).map(indexedEvent), total };
   }
 
+  /**
+   * Whether a new member's long first build is under way. That catch-up has already looked for lost blocks.
+   * The member need not wait for its end to enrol and to make a delegate, which the app needs for sources.
+   */
+  async isJoining(): Promise<boolean> {
+    if (this.#held.hasHistory === undefined || this.provider.follower === null || this.#store.progress.checkedAtMs !== null) return false;
+    if (!(await this.#turnsOutLong(this.catchUp()))) return false;
+    const { cursor, skipsUpTo = 0 } = this.#store.progress;
+    return (cursor?.number ?? 0) < skipsUpTo;
+  }
+
   /** Whether a pseudonym was ever enrolled. Asks the registry instead of waiting for the first build. */
   async isEnrolled(pseudonym: Hex): Promise<boolean> {
     const { contracts, chain } = this.network;
@@ -356,15 +367,19 @@ export class ChainIndex {
       Object.assign(shared, { own: this.#own, caughtUp: isFresh ? Promise.resolve() : this.catchUp(), waited: undefined });
     }
     if (!orOld) return shared.caughtUp;
-    if (this.#store.progress.checkedAtMs === null) return reading.skipsBuild ? this.#waitForShortBuild(shared.caughtUp) : shared.caughtUp;
+    if (this.#store.progress.checkedAtMs === null) {
+      if (reading.skipsBuild && (await this.#turnsOutLong(shared.caughtUp))) throw stillBuilding();
+      return shared.caughtUp;
+    }
     shared.waited ??= this.#waitBriefly(shared.caughtUp);
     return shared.waited;
   }
 
-  async #waitForShortBuild(caughtUp: Promise<unknown> | undefined): Promise<unknown> {
-    const ended = Promise.allSettled([caughtUp]);
-    while (!this.#building?.isLong) if ((await Promise.race([ended, delay(BUILD_POLL_MS, 'late')])) !== 'late') return caughtUp;
-    throw stillBuilding();
+  /** Waits only for a short catch-up. */
+  async #turnsOutLong(caughtUp: Promise<unknown> | undefined): Promise<boolean> {
+    caughtUp?.catch(() => undefined); // the status shows the failure of a long one
+    while (!this.#building?.isLong) if ((await Promise.race([caughtUp, delay(BUILD_POLL_MS, 'late')])) !== 'late') return false;
+    return true;
   }
 
   async #waitBriefly(caughtUp: Promise<unknown> | undefined): Promise<void> {
@@ -423,16 +438,20 @@ export class ChainIndex {
     const contracts = contractsOf(network);
     const authorities = network.authorities?.contract;
     const addresses = [...contracts.keys(), ...(authorities ? [authorities] : [])];
-    this.#building = new BuildProgress(isNew ? this.provider.firstBlock : first, head.number, this.#clock);
-    const skipsTransactions = isNew && this.#building.isLong && !(await this.#held.hasHistory?.());
+    const building = new BuildProgress(isNew ? this.provider.firstBlock : first, head.number, this.#clock);
+    const maySkip = kept === null && building.isLong && this.provider.follower !== null && !(await this.#held.hasHistory?.());
+    if (store !== this.#store) return this.#follow(mayGoBack);
+    if (maySkip) store.skipUpTo(head.number);
+    const { skipsUpTo = 0 } = store.progress;
+    this.#building = building;
     const accounts = new Set<Hex>();
     for (let from = first; store.progress.cursor?.hash !== head.hash; ) {
-      const { logs, end, parentHash } = await this.#chain.batch(addresses, from, head, skipsTransactions);
+      const { logs, end, parentHash } = await this.#chain.batch(addresses, from, head, skipsUpTo);
       if (store !== this.#store) break;
       // The chain can be replaced between two batches.
       if (parentHash !== undefined && parentHash !== (store.progress.cursor?.hash ?? parentHash)) throw new NodeBehind();
       const events = eventsIn(logs, contracts);
-      if (!skipsTransactions) await this.#completeHistories(store, events);
+      if (from > skipsUpTo) await this.#completeHistories(store, events);
       if (store !== this.#store) break;
       const subjects = store.append(events, end, network);
       from = end.number + 1;
@@ -456,7 +475,7 @@ export class ChainIndex {
 
   /** Keeps the member's own history complete, also offline. It treats all offers alike, so it does not show which are the member's. */
   async #completeHistories(store: IndexStore, events: readonly StoredEvent[]): Promise<void> {
-    if (!store.progress.hasUnread || this.#held.hasHistory === undefined) return;
+    if (!store.progress.skipsUpTo || this.#held.hasHistory === undefined) return;
     const completed = await withHashes(this.provider.follower, unreadBehind(store.tables, events));
     if (store === this.#store) for (const event of completed) store.tables.replaceEvent(event);
   }

@@ -63,7 +63,7 @@ export interface EventSource {
   head(confirmations: number): Promise<Header>;
   hashAt(block: number): Promise<Hex | null>;
   /** Returns the wanted logs of a bounded number of blocks, in order. They start at `from`, and end at `head` at the latest. */
-  batch(addresses: readonly Hex[], from: number, head: BlockMark, skipsTransactions?: boolean): Promise<Batch>;
+  batch(addresses: readonly Hex[], from: number, head: BlockMark, skipsUpTo?: number): Promise<Batch>;
 }
 
 /** Stands for both hashes of an event whose block was read without its transactions. It never leaves the index. */

@@ -4,7 +4,7 @@
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { applyEvent, type Subjects } from './event-effects.ts';
-import { type BlockMark, contractsOf, type IndexedNetwork, type StoredEvent, unreadHash } from './final-events.ts';
+import { type BlockMark, contractsOf, type IndexedNetwork, type StoredEvent } from './final-events.ts';
 import { faultOf, removeIndexFile } from './index-file.ts';
 import { IndexTables, type Progress } from './index-tables.ts';
 
@@ -64,8 +64,7 @@ export class IndexStore {
   /** Adds the network's events of the blocks up to `cursor`. Returns what they concern. */
   append(events: readonly StoredEvent[], cursor: BlockMark, network: IndexedNetwork): Subjects[] {
     const markets = network.markets.map(({ address }) => address);
-    const hasUnread = events.some(({ transactionHash }) => transactionHash === unreadHash);
-    return this.#save({ cursor, markets, backlog: null, ...(hasUnread && { hasUnread }) }, () => this.#add(events));
+    return this.#save({ cursor, markets, backlog: null }, () => this.#add(events));
   }
 
   /** Adds the events of the missing market below the block `from`. They can come late, because no other contract's state depends on them. */
@@ -77,9 +76,14 @@ export class IndexStore {
 
   /** Drops the blocks above `cursor`, and derives the state again from the remaining events. */
   rewind(cursor: BlockMark | null): void {
-    this.#save({ cursor, checkedAtMs: null }, () => {
+    const skipsUpTo = Math.min(this.#progress.skipsUpTo ?? 0, cursor?.number ?? 0);
+    this.#save({ cursor, skipsUpTo, checkedAtMs: null }, () => {
       for (const event of this.tables.cutAt(cursor?.number ?? -1)) applyEvent(this.tables, event);
     });
+  }
+
+  skipUpTo(block: number): void {
+    this.#save({ skipsUpTo: block }, () => undefined);
   }
 
   /** Records that the cursor is the newest final block. */

@@ -84,8 +84,8 @@ export interface Progress {
   /** The index holds all events up to this block. */
   readonly cursor: BlockMark | null;
   readonly checkedAtMs: number | null;
-  /** Whether some events were stored without their hashes. */
-  readonly hasUnread?: true;
+  /** The blocks up to this one are read without their transactions. */
+  readonly skipsUpTo?: number;
 }
 
 /** The request, dataset and parties of an offer of either version. */

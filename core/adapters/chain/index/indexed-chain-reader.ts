@@ -11,11 +11,12 @@ export function indexedChainReader(index: ChainIndex): ChainReader {
   const isSplit = contracts.earlierRecords !== undefined;
   return {
     ...direct,
-    // The registry of a split PKG has adopted the earlier members without events.
-    entity: (pseudonym) =>
-      isSplit
-        ? index.remembered(pseudonym, 'entity', () => direct.entity(pseudonym))
-        : index.read((tables) => tables.item('entity', subjectOf(pseudonym)) ?? null),
+    async entity(pseudonym) {
+      if (await index.isJoining()) return direct.entity(pseudonym);
+      // The registry of a split PKG has adopted the earlier members without events.
+      if (isSplit) return index.remembered(pseudonym, 'entity', () => direct.entity(pseudonym));
+      return index.read((tables) => tables.item('entity', subjectOf(pseudonym)) ?? null);
+    },
     dataRecord: (datasetId) =>
       index.read((tables) => {
         const recorded = tables.named('DataRecorded', datasetId);

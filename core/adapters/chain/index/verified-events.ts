@@ -24,12 +24,12 @@ export class VerifiedEvents implements EventSource {
     return this.#follower.hashAt(block);
   }
 
-  async batch(addresses: readonly Hex[], from: number, head: BlockMark, skipsTransactions = false): Promise<Batch> {
+  async batch(addresses: readonly Hex[], from: number, head: BlockMark, skipsUpTo = 0): Promise<Batch> {
     // The genesis block has no events.
     const first = Math.max(1, from);
     if (first > head.number) return { logs: [], end: head };
-    const { earlier, blocks } = skipsTransactions
-      ? await this.#follower.receipts(first, head.number)
+    const { earlier, blocks } = first <= skipsUpTo
+      ? await this.#follower.receipts(first, Math.min(head.number, skipsUpTo))
       : { earlier: [], blocks: await this.#follower.blocks(first, head.number) };
     const last = blocks.at(-1) as LinkedBlock;
     const end = markOf(last.hash, last.block);

@@ -14,7 +14,7 @@ export function checkedSender(
   /** A transaction can be the first contact with the chain since a start or an outage. */
   const requireNoLoss = async () => {
     memory.requireNoLoss();
-    if (follower !== null && !index.status().isCurrent) await index.catchUp();
+    if (follower !== null && !index.status().isCurrent && !(await index.isJoining())) await index.catchUp();
   };
   return {
     async nextNonce(account, stored) {
