@@ -1,5 +1,6 @@
 /** Tries a few lies on a member, a storage node and an authority. The long test tries them all. */
 import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { BuildProgress } from '../../core/adapters/chain/index/build-progress.ts';
 import { english } from '../../core/base/sentence.ts';
 import { createDelegateHome, grantDelegate } from '../../core/services/member/delegates/creation.ts';
@@ -7,11 +8,10 @@ import { openProgram } from '../../core/services/member/program.ts';
 import { runMember } from '../../core/services/member/running/server.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { slowWrite } from '../kit/line-protocol.ts';
-import { freePortsInARow } from '../kit/story-network.ts';
-import { writeReadings } from '../kit/trade-network.ts';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { playStory, type Story } from '../kit/lying/story.ts';
 import { tryWithNoHonestNode, tryWithOneHonestNode } from '../kit/lying/trial.ts';
+import { freePortsInARow } from '../kit/story-network.ts';
+import { writeReadings } from '../kit/trade-network.ts';
 
 let story: Story;
 beforeAll(async () => {

@@ -28,9 +28,10 @@ export class VerifiedEvents implements EventSource {
     // The genesis block has no events.
     const first = Math.max(1, from);
     if (first > head.number) return { logs: [], end: head };
-    const { earlier, blocks } = first <= skipsUpTo
-      ? await this.#follower.receipts(first, Math.min(head.number, skipsUpTo))
-      : { earlier: [], blocks: await this.#follower.blocks(first, head.number) };
+    const { earlier, blocks } =
+      first <= skipsUpTo
+        ? await this.#follower.receipts(first, Math.min(head.number, skipsUpTo))
+        : { earlier: [], blocks: await this.#follower.blocks(first, head.number) };
     const last = blocks.at(-1) as LinkedBlock;
     const end = markOf(last.hash, last.block);
     if (end.number === head.number && end.hash !== head.hash) throw new NodeBehind();

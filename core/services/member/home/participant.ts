@@ -174,7 +174,7 @@ export class Participant {
     this.#provider = provider;
     this.#rpcUrl = config.rpcUrl;
     this.memory = new ChainMemory(this.documents, world.clock, (account) => this.pseudonyms.some(({ address }) => address === account));
-    const hasHistory = async (): Promise<boolean> => this.pseudonyms.length > 0 || this.index.isEnrolled(this.keysOf(0).account.address);
+    const hasHistory = () => this.#hasHistory();
     this.index = new ChainIndex(provider, { network, hasHistory }, parts.store.folder, world.clock, this.memory);
     const sender = checkedSender(this.#sender, this.index, this.memory, () => this.checkNetwork());
     this.outbox = new Outbox(this.documents, sender, {
@@ -233,6 +233,13 @@ export class Participant {
     const signal = isNeeded ? undefined : responseTimeout(RENEWAL_MS);
     const next = await renewNetworkFile(this.home, known, { rpcUrl: this.#rpcUrl, signal, onAccepted });
     return next !== undefined || network.serial > this.network.serial;
+  }
+
+  /** A member enrols its delegate, so only the delegate's own transactions count. */
+  async #hasHistory(): Promise<boolean> {
+    const { address } = this.keysOf(0).account;
+    if (this.delegate !== undefined) return (await this.#provider.getTransactionCount(address)) > 0;
+    return this.pseudonyms.length > 0 || this.index.isEnrolled(address);
   }
 
   /** Stores a file that the caller has verified. The home must be reopened afterwards. */

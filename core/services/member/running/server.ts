@@ -91,7 +91,7 @@ function stepsOf(kept: KeptProgram, store: HomeStore, warn: Warn, log: Log): Rec
     },
     write: ({ name, value }: { name: string; value: unknown }) => store.write(name, value),
     remove: (name: string) => store.remove(name),
-    restore: (all: unknown, { signal }) => kept.restore(all === true, signal),
+    restore: (inBackground: unknown, { signal, onProgress }) => kept.restore({ inBackground: inBackground === true, signal, onProgress }),
   };
 }
 

@@ -9,13 +9,13 @@ import type { Hex } from '../../../base/bytes.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { createKeyedQueue } from '../../../base/task-queue.ts';
 import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
-import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import { type ExclusiveConflict, exclusiveConflict } from '../../../sharing/trade/exclusivity.ts';
 import type { RequestTerms } from '../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import type { Footprint } from '../../../sharing/trade/overlap.ts';
 import { endOf, type TradeTools } from '../../../sharing/trade/tools.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
+import { requireNoBacklog } from '../datasets/backlog.ts';
 import { copiedDatasets, copiedOf, saveCopied, sourceOfCopy } from '../datasets/copied.ts';
 import { lineageOf, lineages } from '../datasets/lineage.ts';
 import { type Overlapping, overlapFinder } from '../datasets/overlaps.ts';
@@ -52,7 +52,7 @@ export async function overlapping(participant: ReadingHome, footprint: Footprint
 /** A restored home may not know which copies its delegates have sold. The periods of feeds are no copies. */
 async function offersOfDelegates({ documents, index }: ReadingHome) {
   const owners = (await delegatesIn(documents)).map(({ address }) => address);
-  return (await index.offers({ owners })).items.filter(({ words }) => deliveryIn(words) === null);
+  return (await index.offers({ owners, isDelivery: false })).items;
 }
 
 /** Returns the gravest blocker, or null. Changes nothing, so an expired offer counts as open. @throws AppError `CHAIN_UNREACHABLE` */
@@ -92,6 +92,7 @@ export async function requireFree(
   acceptOverlap: boolean,
 ): Promise<void> {
   const { yes, unknown } = await overlapping(participant, footprint, request);
+  if (request.exclusiveUntil !== 0n && unknown.length > 0) await requireNoBacklog(participant.documents);
   const sure = datasetId === null ? yes : [...new Set([datasetId, ...yes])];
   await requireNoBlocker(participant, request, datasetId, { yes: sure, unknown: acceptOverlap ? [] : unknown });
 }
