@@ -58,7 +58,7 @@ test('a new member joins, imports and collects while the nodes hold back the his
     const port = await freePortsInARow(1);
     const { token } = await delegate.call('source.add', { name: 'press', url: `influx://127.0.0.1:${port}` });
     const finish = await slowWrite({ port, token: token ?? '' });
-    expect(await finish(`press heat=21 ${Math.floor(Date.now() / 1000)}`)).toBe(204);
+    expect(await finish('press heat=21')).toBe(204);
     for (const ask of [call, delegate.call]) expect(await ask('network.freshness', {})).toMatchObject({ checkedAtMs: null });
   } finally {
     history.resolve();
