@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { ChainIndex } from '../../core/adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../core/adapters/chain/index/indexed-trade.ts';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -11,6 +11,7 @@ import type { RequestOf } from '../../core/operations/table.ts';
 import { listOffers } from '../../core/services/member/handlers/offer-list.ts';
 import { listEarnings, listPayments } from '../../core/services/member/handlers/payments.ts';
 import type { Member } from '../../core/services/member/member.ts';
+import * as sellers from '../../core/services/member/trade/large-sellers.ts';
 import { DAY, type MarketChain, startMarketChain } from '../kit/market-chain.ts';
 import { MemoryDocuments } from '../kit/services-scene.ts';
 
@@ -109,6 +110,34 @@ test('sums every payment by month and year, also beyond the page', async () => {
   const [year, ...others] = sums.filter(({ period }) => period.length === 4);
   expect(others).toEqual([]);
   expect(await listPayments(owner, { period: year?.period, limit: 1 })).toMatchObject({ total: year?.count, wei: year?.wei, items: [{}] });
+});
+
+test('gives a large seller the same lists and sums from the index', async () => {
+  const { datasetId, requestId, consumer: person } = (await list(owner, { state: 'paid' })).items[1] ?? expect.fail();
+  const filters = [
+    {},
+    { state: 'paid' },
+    { state: 'running' },
+    { datasetId },
+    { requestId },
+    { person },
+    { offerId: ids[2] },
+    { search: ids[2] },
+  ] as const;
+  const pages = [{}, { limit: 0 }, { offset: 1, limit: 1 }, { offset: 4, limit: 3 }];
+  const everything = (member: Member) =>
+    index.reading(() =>
+      Promise.all([
+        ...filters.flatMap((filter) => pages.map((page) => list(member, { ...filter, ...page }))),
+        ...[undefined, months[1]].flatMap((period) => pages.map((page) => listPayments(member, { period, ...page }))),
+        ...[undefined, ids[2]].map((search) => listEarnings(member, { side: 'owner', search })),
+      ]),
+    );
+  const expected = await everything(owner);
+  const large = vi.spyOn(sellers, 'largeSellers').mockReturnValue([chain.members[0] as Hex]);
+  onTestFinished(() => large.mockRestore());
+  // The first has its sales in memory already.
+  for (const member of [owner, memberAt(0)]) expect(await everything(member)).toEqual(expected);
 });
 
 test('reads only the changed offer after a new block', async () => {

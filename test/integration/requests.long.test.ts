@@ -152,8 +152,7 @@ test("lists a buyer's drafts first, and moves a request to the closed ones when 
 });
 
 test('shows requests offline, from the index or else from the copies of a released version', async () => {
-  const { words, blockNumber, transactionHash, atSeconds, requestId, ...request } =
-    (await net.owner.index.requests({})).items[1] ?? expect.fail();
+  const { words, blockNumber, atSeconds, requestId, ...request } = (await net.owner.index.requests({})).items[1] ?? expect.fail();
   const copy = JSON.parse(
     JSON.stringify({ version: 1, ...request, words }, (_, value) => (typeof value === 'bigint' ? String(value) : value)),
   );

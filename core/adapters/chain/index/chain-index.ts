@@ -5,7 +5,7 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
+import { setImmediate as breathe, setTimeout as delay } from 'node:timers/promises';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/ports.ts';
@@ -61,6 +61,7 @@ const LAG_MS = 3000;
 const OWN_BLOCK_MS = 60_000;
 /** How long a reader that accepts old data waits for the chain. */
 const PATIENCE_MS = 3000;
+const EVENTS_AT_ONCE = 1000;
 const BUILD_POLL_MS = 100;
 
 export interface ReadingOptions {
@@ -265,6 +266,17 @@ export class ChainIndex {
   async events(filter: EventFilter, page?: IndexPage): Promise<Found<IndexedEvent>> {
     const { items, total } = await this.read((tables) => tables.events(filter, page));
     return { items: (await this.withTransactions(items)).map(indexedEvent), total };
+  }
+
+  /** Yields all matching events, newest first. A member can have millions, so other work gets its turn between the pages. */
+  async *eachEvent(filter: EventFilter): AsyncGenerator<IndexedEvent> {
+    let before: number | undefined;
+    do {
+      const { items } = await this.read((tables) => tables.events(filter, { limit: EVENTS_AT_ONCE }, before));
+      yield* (await this.withTransactions(items)).map(indexedEvent);
+      before = items[EVENTS_AT_ONCE - 1]?.position;
+      if (before !== undefined) await breathe();
+    } while (before !== undefined);
   }
 
   /**

@@ -36,19 +36,19 @@ export class Concerns {
   }
 
   /** Returns the positions of the newest events of one name. A `limit` of -1 means all. */
-  named(subject: number, name: number, limit = -1): number[] {
-    const sql = 'SELECT seq FROM concern WHERE subject = ? AND name = ? ORDER BY seq DESC LIMIT +?';
-    return this.#file.rows(sql, subject, name, limit).map(({ seq }) => Number(seq));
+  named(subject: number, name: number, limit = -1, before = Number.MAX_SAFE_INTEGER): number[] {
+    const sql = 'SELECT seq FROM concern WHERE subject = ? AND name = ? AND seq < ? ORDER BY seq DESC LIMIT +?';
+    return this.#file.rows(sql, subject, name, before, limit).map(({ seq }) => Number(seq));
   }
 
   /** Returns the positions of the newest matching events, and the number of all. */
-  newest({ subjects, hasName }: ConcernFilter, limit: number): { positions: number[]; total: number } {
+  newest({ subjects, hasName }: ConcernFilter, limit: number, before?: number): { positions: number[]; total: number } {
     const pairs = [...new Set(subjects)].flatMap((subject) =>
       [...this.#namesOf(subject)].filter(hasName).map((name) => ({ subject, name })),
     );
-    const found = new Set(pairs.flatMap(({ subject, name }) => this.named(subject, name, Number.isFinite(limit) ? limit : -1)));
+    const found = new Set(pairs.flatMap(({ subject, name }) => this.named(subject, name, Number.isFinite(limit) ? limit : -1, before)));
     const positions = [...found].sort((left, right) => right - left).slice(0, limit);
-    if (positions.length < limit) return { positions, total: positions.length };
+    if (before === undefined && positions.length < limit) return { positions, total: positions.length };
     let total = 0;
     for (const [name, group] of Map.groupBy(pairs, (pair) => pair.name)) {
       const concerned = group.map(({ subject }) => subject);

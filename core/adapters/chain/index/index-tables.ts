@@ -281,12 +281,13 @@ export class IndexTables {
     return this.#bodies(`SELECT body FROM daily WHERE ${where} ORDER BY seconds`, ...values);
   }
 
-  events(filter: EventFilter, { offset = 0, limit = Number.POSITIVE_INFINITY }: IndexPage = {}): Found<StoredEvent> {
+  /** With `before`, the page begins below that position. */
+  events(filter: EventFilter, { offset = 0, limit = Number.POSITIVE_INFINITY }: IndexPage = {}, before?: number): Found<StoredEvent> {
     const names = this.#keys(filter.names);
     const except = this.#keys(filter.except);
     const hasName = (name: number) => (names?.includes(name) ?? true) && !except?.includes(name);
     const subjects = filter.about.map((subject) => this.#key(subject)).flatMap((key) => [key, ...this.#offersOf(key)]);
-    const { positions, total } = this.#concerns.newest({ subjects, hasName }, offset + limit);
+    const { positions, total } = this.#concerns.newest({ subjects, hasName }, offset + limit, before);
     const sql = `SELECT body FROM event WHERE seq ${among} ORDER BY seq DESC`;
     return { items: this.#bodies(sql, JSON.stringify(positions.slice(offset))), total };
   }

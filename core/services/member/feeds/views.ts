@@ -82,7 +82,7 @@ export async function periodViews(
   const items = await mapConcurrently(shown, 1, async (period): Promise<FeedPeriodView> => {
     const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
     const known = await closed.get(period);
-    const sales = sold.get(period) ?? 0;
+    const sales = sold(period);
     const { rows, late } = known ?? { rows: 0, late: 0 };
     const { reason: miss, coverage, longestGapMs } = await closed.verdict(period, promised);
     const columns = page.withColumns ? (await closed.check(period, promised)).columns : [];

@@ -2,10 +2,11 @@
 import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
 import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { isFree } from '../../../base/coins.ts';
+import { once } from '../../../base/once.ts';
 import { mapConcurrently } from '../../../base/task-queue.ts';
 import type { ActivityKind, ActivityView, EventView } from '../../../operations/history.ts';
 import type { OfferView } from '../../../operations/offers.ts';
-import { matches, pageOf } from '../../../operations/page.ts';
+import { matches } from '../../../operations/page.ts';
 import { requestTexts } from '../../../operations/requests.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { EventFilter, IndexedEvent } from '../../../sharing/chain-index.ts';
@@ -45,14 +46,17 @@ async function filterOf({ participant }: Member, { kind, offerId, datasetId }: R
 }
 
 async function activityList(member: Member, asked: RequestOf<'activity.list'>): Promise<ResponseOf<'activity.list'>> {
-  const { search, kind, labels = {}, offset, limit } = asked;
+  const { search, kind, labels = {}, offset = 0, limit = Infinity } = asked;
+  const { participant } = member;
+  const filter = await filterOf(member, asked);
+  const older = once(async () => (await (await participant.version1)?.views.trades()) ?? []);
+  const viewOf = async (event: IndexedEvent) =>
+    activityView(member, eventView(event), event.contract === 'sharingMarket' ? await older() : []);
   // The index cannot tell which events match a search, or which ones moved this member's coins.
-  const needsAll = Boolean(search) || kind === 'money';
-  const { items, total } = await member.participant.index.events(await filterOf(member, asked), needsAll ? {} : { offset, limit });
-  const hasOlder = items.some(({ contract }) => contract === 'sharingMarket');
-  const older = (hasOlder && (await (await member.participant.version1)?.views.trades())) || [];
-  const views = await mapConcurrently(items, 1, (event) => activityView(member, eventView(event), older));
-  if (!needsAll) return { items: views, total };
+  if (!search && kind !== 'money') {
+    const { items, total } = await participant.index.events(filter, { offset, limit });
+    return { items: await mapConcurrently(items, 1, viewOf), total };
+  }
   const names = await searchedNames(member);
   const isAsked = ({ step, order, transactionHash, blockNumber, fields, words, datasetName, other, moved, isFree: free }: ActivityView) =>
     (kind !== 'money' || moved !== null || step === 'Withdrawn') &&
@@ -62,7 +66,15 @@ async function activityList(member: Member, asked: RequestOf<'activity.list'>): 
       ...[step, transactionHash, String(blockNumber), ...Object.values(fields), datasetName, ...requestTexts('', words)],
       ...(other === null ? [] : [other.address, names.get(other.address as Hex) ?? labels[other.role]]),
     );
-  return pageOf(views.filter(isAsked), asked);
+  const items: ActivityView[] = [];
+  let total = 0;
+  for await (const event of participant.index.eachEvent(filter)) {
+    const view = await viewOf(event);
+    if (!isAsked(view)) continue;
+    if (total >= offset && items.length < limit) items.push(view);
+    total++;
+  }
+  return { items, total };
 }
 
 function eventView({ event, contract, blockNumber, atSeconds, transactionHash, fields }: IndexedEvent): EventView {

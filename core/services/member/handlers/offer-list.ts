@@ -1,14 +1,17 @@
 /** Lists the member's trades. The parameter `older` takes the complete views of trades from an earlier market. */
 
+import type { IndexTables } from '../../../adapters/chain/index/index-tables.ts';
 import { archiveOf, type DeliveryFilter } from '../../../adapters/home/archive.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { isMyTurn, isOver, offerFilters } from '../../../operations/offer-states.ts';
 import type { OfferView } from '../../../operations/offers.ts';
 import { matches, pageOf, type SearchRequest } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import type { IndexedOffer } from '../../../sharing/chain-index.ts';
 import { partsOf } from '../datasets/lineage.ts';
 import { type Member, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
+import { largeSellers } from '../trade/large-sellers.ts';
 import { archivedTrades, type OwnTrade, ownTrades } from '../trade/own-trades.ts';
 import { briefView, isReceived, listedView } from './offer-views.ts';
 import { searchedNames } from './people.ts';
@@ -58,7 +61,7 @@ async function tradesFor({ isCommand }: Pick<Caller, 'isCommand'>, read: (readsC
   return (await whileOnline(() => read(true), null)) ?? read(false);
 }
 
-/** The beginning of a list. `rest` sums up the archived deliveries that were not read, because they come after the page. */
+/** The beginning of a list. `rest` sums up the paid trades that were not read, because they come after the page. */
 export interface Leading {
   readonly entries: Listed[];
   readonly rest: { readonly count: number; readonly wei: bigint };
@@ -102,6 +105,56 @@ async function archiveFilter({ participant }: Member, asked: TradeRequest): Prom
   return { ...filter, offerIds: offerIds.map(String).filter((id) => id === (offerId ?? id)) };
 }
 
+/** Reads the paid sales of large sellers that a page can need, apart from the `known` trades. The caller filters them. */
+async function leadingSales(
+  member: Member,
+  asked: TradeRequest,
+  datasetIds: readonly string[] | null,
+  known: readonly OwnTrade[],
+): Promise<Leading> {
+  const { participant } = member;
+  const { side, state = 'paid', offset = 0, limit = Infinity } = asked;
+  const none = { entries: [], rest: { count: 0, wei: 0n } };
+  if (side === 'consumer' || (state !== 'paid' && state !== 'ended') || participant.network.markets.length === 0) return none;
+  const read = (tables: IndexTables): Leading => {
+    const owners = largeSellers(participant, tables);
+    if (owners.length === 0) return none;
+    const sold = known.flatMap(({ side: own, offer }) => (own === 'owner' && offer && owners.includes(offer.owner) ? offer : []));
+    const knownIds = new Set(known.filter((trade) => trade.side === 'owner').map(({ offerId }) => BigInt(offerId)));
+    const filtered = filteredSales(tables, owners, asked, datasetIds);
+    const offers = filtered ?? owners.flatMap((owner) => tables.newestPaid('to', owner, offset + limit));
+    const entries = offers.filter(({ offerId }) => !knownIds.has(offerId)).map((offer) => listedOffer(member, 'owner', offer));
+    if (filtered !== undefined) return { ...none, entries };
+    const counted = [...entries, ...sold.filter((offer) => offer.state === 'paid')];
+    const totals = owners.map((owner) => tables.prices('to', owner));
+    const count = totals.reduce((sum, total) => sum + total.count, -counted.length);
+    return { entries, rest: { count, wei: totals.reduce((sum, total) => sum + total.wei, -BigInt(sumOf(counted))) } };
+  };
+  return whileOnline(() => participant.index.read(read), none);
+}
+
+/** Returns undefined if all paid sales match. */
+function filteredSales(
+  tables: IndexTables,
+  owners: readonly Hex[],
+  asked: TradeRequest,
+  datasetIds: readonly string[] | null,
+): IndexedOffer[] | undefined {
+  const { offerId, requestId, person, search } = asked;
+  const own = (offers: readonly (IndexedOffer | undefined)[]) =>
+    offers.flatMap((offer) => (offer?.state === 'paid' && owners.includes(offer.owner) ? offer : []));
+  if (offerId !== undefined) return own([tables.offer(BigInt(offerId))]);
+  if (datasetIds !== null) return own(datasetIds.flatMap((datasetId) => tables.offers({ datasetId: datasetId as Hex }).items));
+  if (requestId !== undefined) return own(tables.offers({ requestId: requestId as Hex }).items);
+  return person !== undefined || search ? own(tables.offers({ owners }).items) : undefined;
+}
+
+/** Lists an ended offer without its record. */
+export function listedOffer(member: Member, side: OwnTrade['side'], offer: IndexedOffer): Listed {
+  const { offerId, requestId, datasetId, price } = offer;
+  return { view: briefView(member, { offerId: String(offerId), side, requestId, datasetId, offer, work: undefined }, 0n, false), price };
+}
+
 /** Returns the chain's time, if one of the trades needs it. */
 async function timeFor({ participant }: Member, trades: readonly OwnTrade[]): Promise<bigint> {
   return trades.some(({ offer }) => offer !== null) ? participant.trade.timeSeconds() : 0n;
@@ -143,12 +196,15 @@ export async function listedTrades(
   older: readonly OfferView[] = [],
 ): Promise<Leading> {
   const { side, state, offerId, datasetId, requestId, person } = asked;
-  const { running, ended } = sortedTrades(member, await tradesFor(caller, (readsChain) => ownTrades(member.participant, readsChain)));
+  const trades = await tradesFor(caller, (readsChain) => ownTrades(member.participant, readsChain));
+  const { running, ended } = sortedTrades(member, trades);
   const filter = await archiveFilter(member, asked);
   const unarchived = filter === null ? ended : stillUnarchived(member, ended);
-  const { entries: archived, rest } = await leadingArchived(member, filter, asked, caller);
+  const archived = await leadingArchived(member, filter, asked, caller);
   const now = await timeFor(member, running);
   const datasetIds = datasetId === undefined ? null : [datasetId, ...(await partsOf(member.participant, datasetId as Hex))];
+  const sales = await leadingSales(member, asked, datasetIds, trades);
+  const rest = { count: archived.rest.count + sales.rest.count, wei: archived.rest.wei + sales.rest.wei };
   const passes = ({ view }: Listed) =>
     (side === undefined || view.side === side) &&
     (state === undefined || offerFilters[state](view)) &&
@@ -160,7 +216,9 @@ export async function listedTrades(
   const earlier = older.map(olderListed).filter(passes);
   const due = ({ view }: Listed) => view.dueAt ?? Number.MAX_SAFE_INTEGER;
   const first = [...running.map((trade) => listed(member, trade, now)).filter(passes), ...earlier.filter(({ view }) => !isOver(view))];
-  const last = [...unarchived.filter(passes), ...archived].sort(newestFirst).concat(earlier.filter(({ view }) => isOver(view)));
+  const last = [...unarchived.filter(passes), ...sales.entries.filter(passes), ...archived.entries]
+    .sort(newestFirst)
+    .concat(earlier.filter(({ view }) => isOver(view)));
   first.sort((left, right) => Number(isMyTurn(right.view)) - Number(isMyTurn(left.view)) || due(left) - due(right));
   // An ended trade is under way only if the buyer has paid and must still receive the data.
   return { entries: state === 'under-way' ? last.concat(first) : first.concat(last), rest };

@@ -2,6 +2,7 @@
 
 import type { PriceTotal } from '../../../adapters/chain/index/index-tables.ts';
 import { archiveOf } from '../../../adapters/home/archive.ts';
+import type { Hex } from '../../../base/bytes.ts';
 import { monthOf } from '../../../operations/offer-states.ts';
 import type { PaymentView } from '../../../operations/offers.ts';
 import { pageOf } from '../../../operations/page.ts';
@@ -9,9 +10,19 @@ import type { RoleName } from '../../../operations/shapes.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { delegatesIn } from '../delegates/records.ts';
 import type { Member } from '../member.ts';
+import { largeSellers } from '../trade/large-sellers.ts';
 import { ownTrades } from '../trade/own-trades.ts';
-import { completeViews, type Listed, leadingArchived, olderListed, searched, sortedTrades, stillUnarchived, sumOf } from './offer-list.ts';
-import { briefView } from './offer-views.ts';
+import {
+  completeViews,
+  type Listed,
+  leadingArchived,
+  listedOffer,
+  olderListed,
+  searched,
+  sortedTrades,
+  stillUnarchived,
+  sumOf,
+} from './offer-list.ts';
 
 interface Payment extends Listed {
   readonly atSeconds: number;
@@ -24,59 +35,65 @@ const paidAmong = new WeakMap<readonly Listed[], readonly Payment[]>();
 const paymentsIn = (entries: readonly Listed[]) =>
   entries.flatMap((entry) => (entry.view.sale?.state === 'paid' ? paidAt(entry, entry.view.sale.atSeconds) : []));
 
-/** Lists the unarchived payments, newest first. The home's records alone could omit a payment. @throws AppError `CHAIN_UNREACHABLE` */
-async function payments(member: Member, older: readonly PaymentView[], delegated: readonly Payment[]): Promise<readonly Payment[]> {
-  const { ended } = sortedTrades(member, await ownTrades(member.participant));
-  const paid = paidAmong.get(ended) ?? paymentsIn(ended);
-  paidAmong.set(ended, paid);
-  if (older.length === 0 && delegated.length === 0) return paid;
-  return [...paid, ...delegated, ...older.map(({ offer, atSeconds }) => paidAt(olderListed(offer), atSeconds))].sort(
-    (left, right) => right.atSeconds - left.atSeconds,
-  );
+/** An account with many trades on one side. The index sums and pages them. */
+interface IndexedSide {
+  readonly address: Hex;
+  readonly side: RoleName;
+}
+
+/**
+ * Lists the unarchived payments of all but the `indexed` accounts, which are the delegates and the large sellers.
+ * The home's records alone could omit a payment. @throws AppError `CHAIN_UNREACHABLE`
+ */
+async function payments(
+  member: Member,
+  side: RoleName | undefined,
+  older: readonly PaymentView[],
+): Promise<{ paid: Payment[]; indexed: IndexedSide[] }> {
+  const { participant } = member;
+  const { ended } = sortedTrades(member, await ownTrades(participant));
+  const own = paidAmong.get(ended) ?? paymentsIn(ended);
+  paidAmong.set(ended, own);
+  const large = await participant.index.read((tables) => largeSellers(participant, tables));
+  const delegates = (await delegatesIn(participant.documents)).map(({ address }) => address);
+  const accounts = { owner: [...large, ...delegates], consumer: delegates };
+  const sides = side === undefined ? (['owner', 'consumer'] as const) : [side];
+  const kept = own.filter(({ view }) => view.side !== 'owner' || !large.includes(view.owner as Hex));
+  return {
+    paid: [...kept, ...older.map(({ offer, atSeconds }) => paidAt(olderListed(offer), atSeconds))],
+    indexed: sides.flatMap((each) => accounts[each].map((address) => ({ address, side: each }))),
+  };
 }
 
 const directions = { owner: 'to', consumer: 'from' } as const;
 
-/** Lists each side of each delegate. A delegate has many trades, so the index sums and pages them. */
-async function delegatedSides({ participant }: Member, side: RoleName | undefined) {
-  const sides = side === undefined ? (['owner', 'consumer'] as const) : [side];
-  return (await delegatesIn(participant.documents)).flatMap(({ address }) => sides.map((each) => ({ address, side: each })));
-}
-
-/** Returns the delegates' payments that can be on the asked page or before it. `older` sums their other ones. */
-async function delegatedPayments(member: Member, asked: RequestOf<'offer.payments'>): Promise<{ newest: Payment[]; older: PriceTotal }> {
+/** Returns these accounts' payments that can be on the asked page or before it. `older` sums their other ones. */
+async function indexedPayments(
+  member: Member,
+  accounts: readonly IndexedSide[],
+  asked: RequestOf<'offer.payments'>,
+): Promise<{ newest: Payment[]; older: PriceTotal }> {
   const { offset = 0, limit = Infinity, period } = asked;
   const within = period ? secondsOf(period) : undefined;
   const newest: Payment[] = [];
   const all = { count: 0, wei: 0n };
-  for (const { address, side } of await delegatedSides(member, asked.side)) {
+  for (const { address, side } of accounts) {
     const { offers, total } = await member.participant.index.read((tables) => ({
       offers: tables.newestPaid(directions[side], address, offset + limit, within),
       total: tables.prices(directions[side], address, within),
     }));
     all.count += total.count;
     all.wei += total.wei;
-    for (const offer of offers) {
-      const trade = {
-        offerId: String(offer.offerId),
-        side,
-        requestId: offer.requestId,
-        datasetId: offer.datasetId,
-        offer,
-        work: undefined,
-      };
-      newest.push(paidAt({ view: briefView(member, trade, 0n, false), price: offer.price }, Number(offer.dueAt)));
-    }
+    for (const offer of offers) newest.push(paidAt(listedOffer(member, side, offer), Number(offer.dueAt)));
   }
   return { newest, older: { count: all.count - newest.length, wei: all.wei - BigInt(sumOf(newest)) } };
 }
 
-async function delegatedMonths(member: Member, side: RoleName): Promise<{ month: string; price: bigint; count: number }[]> {
-  const delegates = await delegatedSides(member, side);
-  if (delegates.length === 0) return [];
+async function indexedMonths(member: Member, accounts: readonly IndexedSide[]): Promise<{ month: string; price: bigint; count: number }[]> {
+  if (accounts.length === 0) return [];
   return member.participant.index.read((tables) => {
     const months = [];
-    for (const { address } of delegates) {
+    for (const { address, side } of accounts) {
       let [newest] = tables.newestPaid(directions[side], address, 1);
       while (newest !== undefined) {
         const month = monthOf(Number(newest.dueAt));
@@ -97,19 +114,19 @@ export async function listPayments(
 ): Promise<ResponseOf<'offer.payments'>> {
   const { side, period = '', limit } = asked;
   const read = async () => {
-    const delegated = await delegatedPayments(member, asked);
-    return { delegated, paid: await payments(member, older, delegated.newest) };
+    const own = await payments(member, side, older);
+    return { paid: own.paid, indexed: await indexedPayments(member, own.indexed, asked) };
   };
   // A statement must not come from an old index.
-  const { paid, delegated } = await (limit === undefined ? member.participant.index.reading(read, { orOld: false }) : read());
+  const { paid, indexed } = await (limit === undefined ? member.participant.index.reading(read, { orOld: false }) : read());
   const filter = side === 'owner' ? null : { within: period ? secondsOf(period) : undefined };
   const unarchived = stillUnarchived(member, paid);
   const { entries, rest } = await leadingArchived(member, filter, asked, { isCommand: true });
-  const all = [...unarchived, ...paymentsIn(entries)]
+  const all = [...unarchived, ...indexed.newest, ...paymentsIn(entries)]
     .filter(({ view, month }) => view.side === (side ?? view.side) && month.startsWith(period))
     .sort((left, right) => right.atSeconds - left.atSeconds);
-  const total = all.length + rest.count + delegated.older.count;
-  const wei = BigInt(sumOf(all)) + rest.wei + delegated.older.wei;
+  const total = all.length + rest.count + indexed.older.count;
+  const wei = BigInt(sumOf(all)) + rest.wei + indexed.older.wei;
   const { items } = pageOf(all, asked);
   const offers = await completeViews(member, items);
   return { items: offers.map((offer, place) => ({ offer, atSeconds: (items[place] as Payment).atSeconds })), total, wei: String(wei) };
@@ -138,14 +155,14 @@ export async function listEarnings(
   { side, search }: RequestOf<'offer.earnings'>,
   older: readonly PaymentView[] = [],
 ): Promise<ResponseOf<'offer.earnings'>> {
-  // Only a search needs each payment of the delegates.
-  const delegated = search ? (await delegatedPayments(member, { side })).newest : [];
-  const all = (await payments(member, older, delegated)).filter(({ view }) => view.side === side);
+  const { paid: own, indexed } = await payments(member, side, older);
+  // Only a search needs each payment.
+  const all = own.concat(search ? (await indexedPayments(member, indexed, {})).newest : []).filter(({ view }) => view.side === side);
   const { entries } = await leadingArchived(member, search && side === 'consumer' ? {} : null, {}, { isCommand: true });
   const found = search ? new Set((await searched(member, [...all, ...paymentsIn(entries)], search)).map(({ month }) => month)) : undefined;
   const sums = stillUnarchived(member, all).map(({ month, price }) => ({ month, price, count: 1 }));
   if (side === 'consumer') sums.push(...archivedMonths(member));
-  if (!search) sums.push(...(await delegatedMonths(member, side)));
+  if (!search) sums.push(...(await indexedMonths(member, indexed)));
   const months = [...Map.groupBy(sums, ({ month }) => month)]
     .map(([period, paid]) => ({
       period,

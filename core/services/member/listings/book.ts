@@ -9,10 +9,30 @@ import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
 import { type Order, orderIn } from '../../../sharing/listings/order.ts';
 import type { Asking } from '../../../sharing/listings/owner-rules.ts';
+import { PeriodSet } from '../../../sharing/listings/period-set.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import type { ReadingHome } from '../home/ports.ts';
 
 export type BookedRequest = Asking & Pick<IndexedRequest, 'market' | 'blockNumber'>;
+
+/** The periods of a feed, or for a dataset the requests under which it was bought. */
+class Goods {
+  readonly #periods = new PeriodSet();
+  readonly #requests = new Set<Hex>();
+
+  get size(): number {
+    return this.#periods.size + this.#requests.size;
+  }
+
+  has(item: number | Hex): boolean {
+    return typeof item === 'number' ? this.#periods.has(item) : this.#requests.has(item);
+  }
+
+  add(item: number | Hex): void {
+    if (typeof item === 'number') this.#periods.add(item);
+    else this.#requests.add(item);
+  }
+}
 
 /** One buyer's dealings with one listing. */
 export interface Account {
@@ -20,8 +40,8 @@ export interface Account {
   requests: BookedRequest[];
   /** All requests of each subscription for each version, also those that have lapsed. The key is {@link historyKey}. */
   readonly history: Map<string, Map<Hex, Asking>>;
-  /** The periods that the buyer has bought, or for a dataset the requests under which it has. The value says whether it was paid. */
-  readonly bought: Map<number | Hex, boolean>;
+  readonly bought: Goods;
+  readonly paidFor: Goods;
   paid: number;
   earned: bigint;
 }
@@ -44,8 +64,7 @@ export interface Running {
 
 interface ListingPage {
   readonly accounts: Map<Hex, Account>;
-  readonly sales: Map<number, number>;
-  /** What was bought under each share, with the keys of {@link Account.bought}. */
+  /** What was bought under each share, with the items of {@link Goods}. */
   readonly shared: Map<Hex, Set<number | Hex>>;
 }
 
@@ -111,7 +130,7 @@ export class Book {
 }
 
 function emptyPages(listingIds: readonly Hex[]): Pages {
-  const listings = new Map(listingIds.map((listingId) => [listingId, { accounts: new Map(), sales: new Map(), shared: new Map() }]));
+  const listings = new Map(listingIds.map((listingId) => [listingId, { accounts: new Map(), shared: new Map() }]));
   return { listings, running: new Map(), highestPaid: new Map(), unsold: new Map(), hasExclusive: false };
 }
 
@@ -123,7 +142,8 @@ function* all<Item>(read: (page: { offset: number; limit: number }) => { items: 
 
 function accountOf({ listings }: Pages, listingId: Hex, buyer: Hex): Account | undefined {
   const accounts = listings.get(listingId)?.accounts;
-  if (accounts?.has(buyer) === false) accounts.set(buyer, { requests: [], history: new Map(), bought: new Map(), paid: 0, earned: 0n });
+  if (accounts?.has(buyer) === false)
+    accounts.set(buyer, { requests: [], history: new Map(), bought: new Goods(), paidFor: new Goods(), paid: 0, earned: 0n });
   return accounts?.get(buyer);
 }
 
@@ -174,15 +194,14 @@ function noteSales(pages: Pages, { request, state, periods }: SaleGroup): void {
   const { listing: listingId, share } = orderIn(request.words) ?? {};
   const account = listingId && accountOf(pages, listingId, buyer);
   if (!listingId || !account) return;
-  const { sales, shared } = pages.listings.get(listingId) ?? {};
+  const { shared } = pages.listings.get(listingId) ?? {};
   for (const period of periods) {
     if (share) shared?.set(share.id, (shared.get(share.id) ?? new Set<number | Hex>()).add(period ?? requestId));
-    if (account.bought.get(period ?? requestId)) continue;
-    account.bought.set(period ?? requestId, state === 'paid');
-    if (state !== 'paid') continue;
+    account.bought.add(period ?? requestId);
+    if (state !== 'paid' || account.paidFor.has(period ?? requestId)) continue;
+    account.paidFor.add(period ?? requestId);
     account.paid++;
     account.earned += price;
-    if (period !== null) sales?.set(period, (sales.get(period) ?? 0) + 1);
   }
 }
 

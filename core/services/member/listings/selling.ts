@@ -166,9 +166,10 @@ export class Selling implements Part<'listing.'> {
       }));
   }
 
-  /** Returns the number of paid sales of each period. */
-  async salesOf(listingId: Hex): Promise<ReadonlyMap<number, number>> {
-    return (await this.pages())?.listings.get(listingId)?.sales ?? new Map();
+  /** Returns a function that counts the paid sales of a period. */
+  async salesOf(listingId: Hex): Promise<(period: number) => number> {
+    const accounts = [...((await this.pages())?.listings.get(listingId)?.accounts.values() ?? [])];
+    return (period) => accounts.filter(({ paidFor }) => paidFor.has(period)).length;
   }
 
   /** Returns the deposits that the offers for all listings hold. */

@@ -19,7 +19,7 @@ export interface Restored {
 }
 
 /** Fetches a home's pseudonyms, datasets and trades from the network. */
-export async function restored(config: ParticipantConfig, options: RestoreOptions): Promise<Restored> {
+export async function restored(config: ParticipantConfig, options: RestoreOptions = {}): Promise<Restored> {
   const { participant, report } = await restoreHome(config, options);
   await participant.close();
   return { report, hasPseudonyms: participant.pseudonyms.length > 0 };

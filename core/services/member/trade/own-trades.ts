@@ -11,12 +11,13 @@ import type { Hex } from '../../../base/bytes.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import type { RoleName } from '../../../operations/shapes.ts';
 import type { IndexedOffer } from '../../../sharing/chain-index.ts';
-import type { TradeOffer } from '../../../sharing/trade/market.ts';
+import { saleStates, type TradeOffer } from '../../../sharing/trade/market.ts';
 import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
 import { type BoughtWork, boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
 import type { LocalHome, ReadingHome } from '../home/ports.ts';
 import { splitOffers } from './archived-offers.ts';
 import { unarchivedPurchases } from './buying.ts';
+import { largeSellers } from './large-sellers.ts';
 import { sales } from './selling.ts';
 
 export interface PricedOffer extends TradeOffer {
@@ -46,6 +47,9 @@ export function sidesIn({ pseudonyms }: LocalHome, { owner, buyer }: TradeOffer)
   return [...(has(owner) ? ['owner' as const] : []), ...(has(buyer) ? ['consumer' as const] : [])];
 }
 
+/** After this many changes the book starts again, so a program that runs for months does not collect its finished trades. */
+const CHANGES_MAX = 10_000;
+
 class TradeBook {
   readonly #participant: ReadingHome;
   readonly #mutex = createQueue();
@@ -53,6 +57,7 @@ class TradeBook {
   #offers: ReadonlyMap<string, PricedOffer> = new Map();
   #pseudonyms = 0;
   #archiveRevision = 0;
+  #changes = 0;
   readonly #changed = new Set<bigint>();
   #joined: { readonly from: readonly unknown[]; readonly trades: readonly OwnTrade[] } | undefined;
 
@@ -60,7 +65,13 @@ class TradeBook {
     this.#participant = participant;
     participant.index.onChange(({ everything, accounts, offers }) => {
       if (everything) this.#pseudonyms = 0;
-      if (participant.pseudonyms.some(({ address }) => accounts.has(address))) for (const offerId of offers) this.#changed.add(offerId);
+      if (!participant.pseudonyms.some(({ address }) => accounts.has(address))) return;
+      for (const offerId of offers) this.#changed.add(offerId);
+      this.#changes += offers.size;
+      if (this.#changes < CHANGES_MAX) return;
+      this.#changes = 0;
+      this.#pseudonyms = 0;
+      this.#changed.clear();
     });
   }
 
@@ -85,7 +96,6 @@ class TradeBook {
   async #readOffers(): Promise<ReadonlyMap<string, PricedOffer>> {
     const { pseudonyms, index } = this.#participant;
     const archive = archiveOf(this.#participant.home);
-    const parties = pseudonyms.map(({ address }) => address);
     if (this.#archiveRevision !== archive.revision) this.#followArchive(archive);
     const isWhole = this.#pseudonyms === pseudonyms.length;
     const changed = [...this.#changed];
@@ -100,9 +110,11 @@ class TradeBook {
           const offer = await pricedOffer(this.#participant, offerId);
           if (offer !== null && sidesIn(this.#participant, offer).length > 0) offers.set(String(offerId), offer);
         }
-      else
-        for (const { words: _, ...offer } of await index.read((tables) => offersOf(tables, archive, parties)))
+      else {
+        const sold = await sales(this.#participant);
+        for (const { words: _, ...offer } of await index.read((tables) => offersOf(this.#participant, tables, sold)))
           offers.set(String(offer.offerId), offer);
+      }
       this.#offers = offers;
       return offers;
     } catch (error) {
@@ -131,10 +143,18 @@ class TradeBook {
   }
 }
 
-function offersOf(tables: IndexTables, archive: Archive, parties: readonly Hex[]): IndexedOffer[] {
-  if (!archive.exists) return tables.offers({ parties }).items;
-  const bought = tables.requests({ buyers: parties }).items.flatMap(({ requestId }) => splitOffers(tables, archive, requestId).offers);
-  return [...tables.offers({ owners: parties }).items, ...bought];
+/** Includes a paid sale of a large seller only if the home has its record. */
+function offersOf(participant: LocalHome, tables: IndexTables, sold: readonly SaleWork[]): IndexedOffer[] {
+  const archive = archiveOf(participant.home);
+  const parties = participant.pseudonyms.map(({ address }) => address);
+  const large = largeSellers(participant, tables);
+  if (!archive.exists && large.length === 0) return tables.offers({ parties }).items;
+  return [
+    ...tables.offers({ owners: parties.filter((address) => !large.includes(address)) }).items,
+    ...tables.offers({ owners: large, states: saleStates.filter((state) => state !== 'paid') }).items,
+    ...sold.flatMap(({ offerId }) => tables.offer(BigInt(offerId)) ?? []),
+    ...tables.requests({ buyers: parties }).items.flatMap(({ requestId }) => splitOffers(tables, archive, requestId).offers),
+  ];
 }
 
 /** An unreadable record is reported, and does not fail a list. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set */
@@ -159,6 +179,7 @@ const books = new WeakMap<LocalHome, TradeBook>();
 
 /**
  * Lists the member's trades, apart from {@link archivedTrades}: first those with a record in the home, in the order of their ids.
+ * It may lack paid sales of {@link largeSellers}.
  * Returns the same array until a trade changes. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set
  */
 export function ownTrades(participant: ReadingHome, readsChain = true): Promise<readonly OwnTrade[]> {

@@ -52,13 +52,13 @@ export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, pa
   const sold = await ports.selling.salesOf(stored.listingId);
   const key = verdictKey(promised);
   const within = keptPeriods(feed, nowMs).filter((period) => overlaps(timeOfPeriod(stored.cadence, period), range));
-  const unsold = within.filter((period) => !sold.has(period));
+  const unsold = within.filter((period) => sold(period) === 0);
   const timings = await closed.timings(stored, unsold);
   const periods = [];
   let deadlineMs: number | undefined;
   for (const period of within) {
     const known = await closed.get(period);
-    const sales = sold.get(period) ?? 0;
+    const sales = sold(period);
     let reason = known?.reason ?? known?.verdicts?.[key]?.reason;
     if (known !== undefined && reason === undefined && sales === 0) {
       deadlineMs ??= performance.now() + patienceMs;

@@ -200,7 +200,7 @@ test('a service gives its reason if neither a block nor the index arrives', asyn
   vi.useFakeTimers();
   const never = () => new Promise(() => undefined);
   world.chain.onBlock = never;
-  const reader = serviceChainReader({ network: paperNetwork, read: never } as unknown as ChainIndex);
+  const reader = serviceChainReader({ network: paperNetwork, isJoining: async () => false, read: never } as unknown as ChainIndex);
   await Promise.all([
     expect(world.chain.freshness.recentBlock()).rejects.toThrow('records nothing'),
     expect(reader.entity(dataset.record.owner)).rejects.toThrow('still reading'),

@@ -133,6 +133,11 @@ it("finds the events of a dataset's and a request's offers", () => {
   expect(tables.events({ about: [requestId] }, { limit: 3 })).toEqual({ items: events.slice(-3).reverse(), total: 1 + 3 * SALES });
 });
 
+it('continues a list of events below a position', () => {
+  const page = tables.events({ about: [feedOwner] }, { limit: 5 }, events[3]?.position);
+  expect(page).toEqual({ items: events.slice(0, 3).reverse(), total: events.length });
+});
+
 it('upgrades format 4 in place', () => {
   const folder = mkdtempSync(join(tmpdir(), 'index-store-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
