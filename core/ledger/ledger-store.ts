@@ -2,12 +2,14 @@
  * Defines the interface of the ledger's durable key-value store, and the layout of the store's keys.
  * The ledger writes each block as one atomic batch and syncs it to disk, so a crash never leaves a partial block.
  */
-import { concatBytes, fromHex, type Hex, toBigEndian, utf8 } from '../base/bytes.ts';
+import { concatBytes, fromHex, type Hex, toBigEndian } from '../base/bytes.ts';
 
 /** A key with its new value. A null value deletes the key. */
 export interface StoreWrite {
   readonly key: Uint8Array;
   readonly value: Uint8Array | null;
+  /** Promises that the store lacks the key, which saves a read. A false promise makes the next check report damage. */
+  readonly isNew?: boolean;
 }
 
 /** A range of keys that includes `from` and excludes `to`. */
@@ -73,7 +75,7 @@ const prefix = {
 } as const;
 
 function key(kind: keyof typeof prefix, ...parts: Uint8Array[]): Uint8Array {
-  return concatBytes(utf8(prefix[kind]), ...parts);
+  return concatBytes(Uint8Array.of(prefix[kind].charCodeAt(0)), ...parts);
 }
 
 function range(kind: keyof typeof prefix): KeyRange {

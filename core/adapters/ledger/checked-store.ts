@@ -135,8 +135,8 @@ class SummedStore {
       const summary = { ...this.#summary };
       const pass = { ...this.#pass, found: { ...this.#pass.found } };
       const changes: StoreWrite[] = [];
-      for (const { key, value } of lastByKey.values()) {
-        const replaced = this.#view.get(key);
+      for (const { key, value, isNew } of lastByKey.values()) {
+        const replaced = isNew ? undefined : this.#view.get(key);
         // LevelDB would keep a deletion mark, which slows each scan of the pending transactions.
         if (value === null && replaced === undefined) continue;
         changes.push({ key, value });
@@ -210,7 +210,7 @@ class SummedStore {
 }
 
 /**
- * Passes all entries of a checked store to `take`, in batches. The store must be frozen or idle.
+ * Passes all entries of a checked store to `take`, in batches for an empty store. The source must be frozen or idle.
  * The head record comes last, and only if the entries add up to the stored sum. A copy of a damaged ledger therefore never opens.
  * @throws AppError `LEDGER_STORE_CORRUPT`
  */
@@ -220,7 +220,7 @@ export async function inBatches(store: StoreView, take: (entries: StoreWrite[]) 
   for await (const { entries } of batches(store, ledgerRange, copiedEntriesMax)) {
     for (const { key, value } of entries) tally(found, key, value);
     head ??= entries.find(({ key }) => equalBytes(key, headKey));
-    await take(entries.filter((entry) => entry !== head));
+    await take(entries.filter((entry) => entry !== head).map((entry) => ({ ...entry, isNew: true })));
   }
   if (found.total !== storedTotal(store)) throw corruptStore(say`Entries of the ledger are missing or outdated.`);
   if (head !== undefined) await take([head]);
