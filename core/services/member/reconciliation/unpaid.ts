@@ -1,8 +1,10 @@
 /** Follows the lost payments: the chain says which of them have been made again. */
 
+import type { Hex } from '../../../base/bytes.ts';
 import type { UnpaidView } from '../../../operations/reconciliation.ts';
 import type { IndexedOffer } from '../../../sharing/chain-index.ts';
 import { deliveryIn } from '../../../sharing/listings/delivery.ts';
+import { orderIn } from '../../../sharing/listings/order.ts';
 import { whileOnline } from '../../../sharing/while-online.ts';
 import type { ReadingHome } from '../home/ports.ts';
 import { remembered, revisionsOf } from '../remembered.ts';
@@ -12,7 +14,7 @@ import { deleteReceived } from '../trade/received-deletion.ts';
 
 const lastRepayments = remembered<(IndexedOffer | undefined)[]>();
 
-/** Windows ask often, and the search reads all paid offers. */
+/** Windows ask often, and the search reads all requests. */
 async function repayments(participant: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
   if (lost.length === 0) return [];
   await participant.trade.blockSeconds();
@@ -20,15 +22,26 @@ async function repayments(participant: ReadingHome, lost: readonly LostPayment[]
 }
 
 /** Returns the paid offer that makes up for each lost payment. An owner that was restored too sells the period as another dataset. */
-async function findRepayments({ index, pseudonyms }: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
+function findRepayments({ index, pseudonyms }: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
   const paid = new Map<string, IndexedOffer>();
   const keyOf = (owner: string | null, delivery: LostPayment['delivery']) => `${owner} ${delivery?.listing} ${delivery?.period}`;
-  for (const offer of (await index.offers({ buyers: pseudonyms.map(({ address }) => address), states: ['paid'] })).items.reverse()) {
-    const delivery = deliveryIn(offer.words);
-    paid.set(offer.datasetId, offer);
-    if (delivery !== null) paid.set(keyOf(offer.owner, delivery), offer);
-  }
-  return lost.map(({ datasetId, owner, delivery }) => paid.get(delivery === null ? datasetId : keyOf(owner, delivery)));
+  const buyers = pseudonyms.map(({ address }) => address);
+  const byListing = Map.groupBy(lost, ({ delivery }) => delivery?.listing);
+  return index.read((tables) => {
+    // A subscriber has many paid offers, so only the requests that have paid for a lost period are read.
+    for (const { requestId, words } of tables.requests({ buyers }).items.reverse()) {
+      const listingId = orderIn(words)?.listing;
+      const ofFeed = (listingId && byListing.get(listingId)) ?? [];
+      const owners = new Set(ofFeed.flatMap(({ owner }) => owner ?? []));
+      const periods = new Set([...owners].flatMap((owner) => tables.paidPeriods(owner, requestId)));
+      if (!ofFeed.some(({ delivery }) => delivery !== null && periods.has(delivery.period))) continue;
+      for (const offer of tables.offers({ requestId, states: ['paid'] }).items.reverse())
+        paid.set(keyOf(offer.owner, deliveryIn(offer.words)), offer);
+    }
+    const sameDataset = (datasetId: Hex) =>
+      tables.offers({ datasetId, states: ['paid'] }).items.find(({ buyer }) => buyers.includes(buyer));
+    return lost.map(({ datasetId, owner, delivery }) => (delivery && paid.get(keyOf(owner, delivery))) ?? sameDataset(datasetId));
+  });
 }
 
 /** Oldest period first. Offline, this is what the home last knew. */
