@@ -26,20 +26,27 @@ export interface StorableBlock extends Pick<ExecutedBlock, 'hash' | 'block' | 'r
  * Returns the writes that save a final block in the store. Do not use this function for the genesis block.
  * The writes also remove the block's transactions from the journal of pending transactions.
  */
-export function blockWrites({ hash, block, transactions, receipts }: StorableBlock, certificate: BlockCertificate): StoreWrite[] {
+export function blockWrites(storable: StorableBlock, certificate: BlockCertificate): StoreWrite[] {
+  const encoded = { block: encodeBlock(storable.block), certificate: encodeCertificate(certificate) };
+  const removals = storable.transactions.map(({ hash }) => ({ key: pendingKey(hash), value: null }));
+  return [...encodedBlockWrites(storable, encoded), ...removals];
+}
+
+/** Returns the writes that save a block whose encoding is known. They leave the pending transactions alone. */
+export function encodedBlockWrites(
+  { hash, block, transactions, receipts }: StorableBlock,
+  encoded: { readonly block: Uint8Array; readonly certificate: Uint8Array },
+): StoreWrite[] {
   const { height } = block.header;
   const heightBytes = toBigEndian(BigInt(height), 8);
   const writes: StoreWrite[] = [
-    { key: blockKey(height), value: encodeBlock(block) },
+    { key: blockKey(height), value: encoded.block },
     { key: receiptsKey(height), value: encodeReceipts(receipts) },
-    { key: certificateKey(height), value: encodeCertificate(certificate) },
+    { key: certificateKey(height), value: encoded.certificate },
     { key: heightKey(hash), value: heightBytes },
   ];
   for (const [index, transaction] of transactions.entries()) {
-    writes.push(
-      { key: transactionKey(transaction.hash), value: concatBytes(heightBytes, toBigEndian(BigInt(index), 2)) },
-      { key: pendingKey(transaction.hash), value: null },
-    );
+    writes.push({ key: transactionKey(transaction.hash), value: concatBytes(heightBytes, toBigEndian(BigInt(index), 2)) });
   }
   const addresses = new Set(receipts.flatMap(({ logs }) => logs.map(({ address }) => address)));
   for (const address of addresses) writes.push({ key: logKey(address, height), value: new Uint8Array(0) });

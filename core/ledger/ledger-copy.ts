@@ -10,7 +10,7 @@ import { pastBlocksMax, snapshotBytesMax, stateEntriesMax } from '../consensus/l
 import type { PastBlock, StateEntry } from '../consensus/rbft/message.ts';
 import type { Verify } from '../consensus/signing.ts';
 import { blockHash, decodeBlockHeader, decodeCertificate } from './block.ts';
-import { blockWrites } from './block-writes.ts';
+import { encodedBlockWrites } from './block-writes.ts';
 import { anchorAfter, ChainVerifier, decoded, type HashedHeader, type LinkedBlock, VerificationError } from './chain-verifier.ts';
 import { finalEntry } from './final-blocks.ts';
 import { type GenesisDocument, genesisAccounts } from './genesis.ts';
@@ -25,6 +25,7 @@ import {
   receiptsKey,
   type StoreView,
   type StoreWrite,
+  topicMarkKey,
 } from './ledger-store.ts';
 import { accountBytesMax, stateByteGasMin } from './limits.ts';
 import { storableBlockOf } from './linked-block.ts';
@@ -36,8 +37,7 @@ import type { TransactionDecoder } from './transaction.ts';
 /** Only an unfinished copy has this entry. */
 const progressKey = utf8('X');
 const progressFormat = fields<{ height: number; stateBytesMax: number }>({ height: uint(8), stateBytesMax: uint(8) });
-/** The certificates of this many blocks are verified at the same time. */
-const certificatesAhead = 32;
+const blocksPerPause = 16;
 
 /** Reads consecutive final blocks, starting at `fromHeight`. Returns only as many as fit into one reply to another validator. */
 export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
@@ -163,14 +163,15 @@ export class LedgerCopy {
     const added: StoreWrite[][] = [];
     let verdicts: Promise<boolean>[] = [];
     for (const [index, block] of blocks.entries()) {
-      verdicts.push(...blocks.slice(index + verdicts.length, index + certificatesAhead).map(isCertified));
+      // Waking the other threads for each block would cost more than giving them all signatures at once.
+      if (verdicts.length === 0) verdicts = blocks.slice(index).map(isCertified);
       const epoch = this.#epoch;
       const writes = (await verdicts.shift()) ? unlessInvalid(() => this.#append(block)) : null;
       if (writes === null) break;
       added.push(writes);
       // The next blocks need the signatures of the new validators.
       if (this.#epoch !== epoch) verdicts = [];
-      await this.#options.pause();
+      if (index % blocksPerPause === 0) await this.#options.pause();
     }
     await this.flush();
     this.#writing = this.#options.store.write([...added.flat(), progressWrite(this.height, this.#stateBytesMax)]);
@@ -194,12 +195,13 @@ export class LedgerCopy {
     const [linked] = this.#verifier.linked(this.height + 1, [past]) as [LinkedBlock];
     const { header } = linked.block;
     if (header.parentHash !== this.#head.hash) return null;
-    const writes = blockWrites(storableBlockOf(linked, decodeTransaction, keccak256), decodeCertificate(past.certificate));
+    // The decoders accept only canonical bytes, so the block and its certificate are stored as they came.
+    const writes = encodedBlockWrites(storableBlockOf(linked, decodeTransaction, keccak256), past);
     this.#epoch = anchorAfter(this.#epoch, linked).epoch;
     this.#head = { header, hash: linked.hash };
     this.#stateBytesMax += Number(header.gasUsed / stateByteGasMin);
-    // A copy has no pending transactions to remove.
-    return writes.filter(({ value }) => value !== null);
+    // The progress is in the same batch, so no block is written twice.
+    return writes.map(({ key, value }) => ({ key, value, isNew: !equalBytes(key, topicMarkKey) }));
   }
 
   /** Expects the state of the last block from its first key on. Stored entries that are still right are not written again. */

@@ -13,9 +13,9 @@ import type { SignedTransaction, TransactionDecoder } from './transaction.ts';
  * Returns the hash of a transaction in a verified block, without recovering its sender.
  * Anyone can pad the chain id of a typed transaction with zeros. The ledger accepts that, and hashes the unpadded encoding.
  */
-export function transactionHashOf(raw: Uint8Array, keccak256: Keccak256): Hex {
+export function transactionHashOf(raw: Uint8Array, keccak256: Keccak256, fields?: Uint8Array[]): Hex {
   if (transactionTypeOf(raw) === 0) return toHex(keccak256(raw));
-  const [chainId, ...rest] = RLP.decode(raw.subarray(1)) as [Uint8Array, ...Uint8Array[]];
+  const [chainId, ...rest] = (fields ?? fieldsOf(raw)) as [Uint8Array, ...Uint8Array[]];
   const unpadded = chainId[0] === 0 ? concatBytes(raw.subarray(0, 1), RLP.encode([fromBigEndian(chainId), ...rest])) : raw;
   return toHex(keccak256(unpadded));
 }
@@ -50,14 +50,17 @@ export function finalBlockOf(linked: LinkedBlock, decodeTransaction: Transaction
 
 /** Adds what the store needs. Senders are recovered only in a block that creates a contract. @throws VerificationError */
 export function storableBlockOf(linked: LinkedBlock, decodeTransaction: TransactionDecoder, keccak256: Keccak256): StorableBlock {
-  const { transactions } = linked.block;
-  if (transactions.some(createsContract)) return finalBlockOf(linked, decodeTransaction, keccak256);
-  return { ...linked, transactions: transactions.map((raw) => ({ hash: transactionHashOf(raw, keccak256) })) };
+  const transactions: { hash: Hex }[] = [];
+  for (const raw of linked.block.transactions) {
+    const fields = fieldsOf(raw);
+    // Each type has one more field before the recipient.
+    const createsContract = fields[3 + transactionTypeOf(raw)]?.length !== 20;
+    if (createsContract) return finalBlockOf(linked, decodeTransaction, keccak256);
+    transactions.push({ hash: transactionHashOf(raw, keccak256, fields) });
+  }
+  return { ...linked, transactions };
 }
 
-function createsContract(raw: Uint8Array): boolean {
-  const type = transactionTypeOf(raw);
-  const fields = RLP.decode(type === 0 ? raw : raw.subarray(1)) as Uint8Array[];
-  // Each type has one more field before the recipient.
-  return fields[3 + type]?.length !== 20;
+function fieldsOf(raw: Uint8Array): Uint8Array[] {
+  return RLP.decode(transactionTypeOf(raw) === 0 ? raw : raw.subarray(1)) as Uint8Array[];
 }

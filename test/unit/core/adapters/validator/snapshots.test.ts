@@ -540,6 +540,7 @@ describe('the folder of a ledger', () => {
     await cp(join(home, 'old'), folder, { recursive: true });
     const place = new CopyFolder(folder, await copyOptions(old));
     expect((await place.begin(store, () => true))?.height).toBe(ledger.head().header.height);
+    expect((await place.begin(old, () => true))?.height).toBe(ledger.head().header.height);
     await place.close();
     const plain = await openLevel(`${folder}-copy`);
     await plain.write([{ key: receiptsKey(3), value: null }]);
