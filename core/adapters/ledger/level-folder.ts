@@ -20,8 +20,7 @@ export async function lacksCurrent(folder: string): Promise<boolean> {
 
 export async function lacksManifest(folder: string): Promise<boolean> {
   const names = await namesIn(folder);
-  // The caller has LevelDB's own error for an unreadable folder.
-  const current = await readFile(join(folder, 'CURRENT'), 'latin1').catch(() => undefined);
+  const current = await readFile(join(folder, 'CURRENT'), 'latin1').catch(() => undefined); // the caller reports LevelDB's own error
   return current !== undefined && names.length > 0 && !names.includes(current.slice(0, -1));
 }
 
