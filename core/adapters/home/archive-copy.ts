@@ -7,14 +7,20 @@ import type { ArchivedCounts } from './backup-manifest.ts';
 
 const ROWS_AT_ONCE = 1000;
 
+export interface CopyOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The files that the backup also takes from the home's folder. The counts leave them out. */
+  readonly loose?: ReadonlySet<string>;
+}
+
 /** Others can read the archive meanwhile. @throws AppError `HOME_UNREADABLE`, `DISK_*` */
-export async function copyArchive(path: string, target: string, signal?: AbortSignal): Promise<ArchivedCounts> {
+export async function copyArchive(path: string, target: string, options: CopyOptions = {}): Promise<ArchivedCounts> {
   try {
     // The copy is one step in another thread. A write between two steps would make it start again.
     await withDatabase(path, (source) => backup(source, target, { rate: -1 }));
-    return await withDatabase(target, (copy) => check(copy, path, signal));
+    return await withDatabase(target, (copy) => check(copy, path, options));
   } catch (cause) {
-    signal?.throwIfAborted();
+    options.signal?.throwIfAborted();
     throw archiveFailure(path, cause, target);
   }
 }
@@ -25,7 +31,7 @@ function withDatabase<Result>(path: string, work: (database: DatabaseSync) => Pr
 }
 
 /** As in the rest of a home, a damaged document prevents the backup, and one damaged table does not. */
-async function check(copy: DatabaseSync, archive: string, signal: AbortSignal | undefined): Promise<ArchivedCounts> {
+async function check(copy: DatabaseSync, archive: string, { signal, loose }: CopyOptions): Promise<ArchivedCounts> {
   for (const table of ['request', 'delivery'])
     if (copy.prepare(`PRAGMA integrity_check(${table})`).get()?.integrity_check !== 'ok')
       throw archiveUnreadable(archive, 'its structure is damaged');
@@ -36,6 +42,7 @@ async function check(copy: DatabaseSync, archive: string, signal: AbortSignal | 
     for (const { rowid, path, checksum, document, found } of rows) {
       const isSound = found === rowid && (document === null || crc32(document as Uint8Array) === checksum);
       if (!isSound) throw archiveUnreadable(archive, `${path} is damaged`);
+      if (loose?.has(String(path))) continue;
       if (document !== null) counts.documents++;
       if (String(path).endsWith('/table')) counts.received++;
     }

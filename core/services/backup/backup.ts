@@ -130,7 +130,7 @@ export async function saveBackup(
     if (network === undefined || !existsSync(network)) throw notWhole();
     readNetworkFile(await textFile(network, say`the file of the network`));
     // The archive comes last, so it holds every file that has left the home's folder since the backup began.
-    const archive = await stageArchive(opened.folder, staging, signal);
+    const archive = await stageArchive(opened.folder, staging, [...documents, ...sources], signal);
     if (archive !== undefined) sources.push({ path: archiveFile, place: archive.place });
     const facts = { createdAtMs, ...(archive && { archived: archive.counts }) };
     const inputs = [...documents, ...(await inputsOf(sources, signal, stepOf('read', options)))];
@@ -155,12 +155,14 @@ export async function saveBackup(
 async function stageArchive(
   home: string,
   staging: Staging,
+  listed: readonly { readonly path: string }[],
   signal?: AbortSignal,
 ): Promise<{ place: string; counts: ArchivedCounts } | undefined> {
   const archive = archiveOf(home);
   if (!archive.exists) return undefined;
   const place = await staging.placeFor(statSync(archive.path).size);
-  return { place, counts: await copyArchive(archive.path, place, signal) };
+  const loose = new Set(listed.map(({ path }) => (documentAt(path) === null ? path : documentFile(basename(path)))));
+  return { place, counts: await copyArchive(archive.path, place, { signal, loose }) };
 }
 
 /** Reads only the manifest of a backup. @throws the errors of {@link readBackup} */

@@ -64,6 +64,8 @@ test('archived deliveries leave no files, and stay readable and encrypted', asyn
   expect(archive.total({ within: [101, 103] })).toEqual({ count: 2, wei: 2n * facts.price });
   expect(archive.newest({ person: facts.owner }, 1)).toMatchObject([{ offerId: '2' }]);
   expect(await copyArchive(archive.path, join(root, 'copy'))).toEqual({ documents: 3, received: 3 });
+  const loose = new Set(['bought-1.sealed', 'received/1/table']);
+  expect(await copyArchive(archive.path, join(root, 'second'), { loose })).toEqual({ documents: 2, received: 2 });
 });
 
 test('a changed document hides its archived copy, and a removed one does not return', async () => {
