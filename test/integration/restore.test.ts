@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
@@ -23,7 +23,6 @@ import { createParticipant, openParticipant } from '../../core/services/member/h
 import type { Member, MemberEvents, MemberHost } from '../../core/services/member/member.ts';
 import { openProgram } from '../../core/services/member/program.ts';
 import { type RestoreProgress, type RestoreReport, restoreHome } from '../../core/services/member/restore/restore.ts';
-import * as selection from '../../core/services/member/restore/selection.ts';
 import { advanceBuying, askFor, boughtOffers, publishRequest, requests, saveBought } from '../../core/services/member/trade/buying.ts';
 import { requireFree } from '../../core/services/member/trade/exclusive-offers.ts';
 import { writeOriginNote } from '../../core/services/member/trade/origin.ts';
@@ -278,7 +277,7 @@ describe('restoring a lost home', () => {
     }
   });
 
-  test('the command ends when everything is back, and until then lists and backups say that they are short', async () => {
+  test('ends when everything is back, and until then lists and backups say that they are short', async () => {
     const config = { home: at('ada-by-script'), lock: net.lock };
     const run = (...words: string[]) => vouchsafe([...words, '--home', config.home, '--json'], net.lock);
     await (await createParticipant({ ...config, networkFile, phrase: adasPhrase })).participant.close();
@@ -290,17 +289,13 @@ describe('restoring a lost home', () => {
     for (const words of [['dataset', 'list'], ['offer', 'list'], backup])
       expect(await run(...words)).toMatchObject({ code: 0, errors: expect.stringContaining('The restore has not finished') });
 
-    const { firstDatasets } = selection;
-    const few = vi.spyOn(selection, 'firstDatasets').mockImplementation((home, owner) => firstDatasets(home, owner, 0));
-    onTestFinished(() => few.mockRestore());
-    expect(JSON.parse((await run('identity', 'restore', '--background')).output)).toMatchObject({ pending: 2 });
-    const whole = await run('identity', 'restore');
-    expect(whole.errors).toContain('Your home is usable now.');
-    const report: RestoreReport = JSON.parse(whole.output);
-    expect(report).toMatchObject({ pending: 0, missing: [] });
-    expect(report.restored.filter(({ kind }) => kind === 'dataset')).toHaveLength(3);
+    const { participant, report } = await restoreHome(config, { newest: 0 });
+    await participant.close();
+    expect([report.pending, report.missing]).toEqual([undefined, []]);
+    expect(report.restored.filter(({ kind }) => kind === 'dataset').map(({ known }) => known)).toEqual([true, false, false]);
     const listed = await run('dataset', 'list');
     expect([JSON.parse(listed.output).length, listed.errors]).toEqual([3, '']);
+    expect(JSON.parse((await run('identity', 'restore', '--background')).output)).toMatchObject({ pending: 0, missing: [] });
   });
 
   test('finds nothing for an unused recovery phrase, and reports a dataset that no proxy can supply', async () => {

@@ -112,7 +112,9 @@ function progressPrinter(home: string): (progress: RestoreProgress) => void {
   return ({ step, done, total }) => {
     if (!step.startsWith('older-') || done === total) return;
     if (last === undefined)
-      warn(`Your home is usable now. You may interrupt this command, and any older datasets then follow during: ${commandLine('run', home)}`);
+      warn(
+        `Your home is usable now. You may interrupt this command, and any older datasets then follow during: ${commandLine('run', home)}`,
+      );
     const line = `Restoring older ${step === 'older-datasets' ? 'datasets' : 'sales'}: ${5 * Math.floor((20 * done) / total)} %`;
     if (line !== last) warn(line);
     last = line;

@@ -119,6 +119,7 @@ export async function restoreParticipant(participant: Participant, options: Rest
   for (const { subscriptionId } of await foundViews(participant))
     report.restored.push({ kind: 'subscription', id: subscriptionId, state: 'found', known: false });
   if (!options.inBackground) await restoration.restoreRest();
+  if (report.pending === undefined) await participant.documents.remove(backlogDocument);
   return report;
 }
 
@@ -241,10 +242,7 @@ class Restoration {
       },
     });
     if (pending > 0) report.pending = pending;
-    else {
-      delete report.pending;
-      await participant.documents.remove(backlogDocument);
-    }
+    else delete report.pending;
     // A sale may have ended since the first part.
     const reported = new Set(report.restored.filter(({ kind }) => kind === 'offer').map(({ id }) => id));
     const find = async (address: Hex) => (await endedDeliveries(participant, address)).filter((id) => !reported.has(String(id)));
