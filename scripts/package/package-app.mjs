@@ -176,7 +176,8 @@ async function requireArchive({ resources }) {
     /^(?:test|scripts|renderer|contracts|docs|\.)|^node_modules\/(?:circom2|vite|vitest|typescript)\//.test(name),
   );
   if (foreign.length > 0) throw failed(`the archive holds development files, such as ${foreign[0]}`);
-  for (const needed of ['build/main/main.js', 'core/cli/main.ts', 'build/app/renderer/index.html', 'build/app/preload/main.cjs'])
+  const programs = ['build/main/main.js', 'build/main/cli/source-process.js', 'core/cli/main.ts'];
+  for (const needed of [...programs, 'build/app/renderer/index.html', 'build/app/preload/main.cjs'])
     if (!names.includes(needed)) throw failed(`the archive has no ${needed}`);
   const manifest = JSON.parse(extractFile(archive, path.join('build', 'artifacts.json')).toString('utf8'));
   for (const [name, { sha256 }] of Object.entries(manifest.files)) {
