@@ -156,6 +156,7 @@ export async function openChain(checkout: string, folder: string, accounts: Read
 
   return {
     offers: realSteps.flatMap(offersIn),
+    height: () => head.height,
     /** Hashes the state once for all these periods. */
     async add(periods: readonly Period[]): Promise<void> {
       const blocks: Step[][] = [];

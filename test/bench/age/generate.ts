@@ -5,7 +5,7 @@ import type { Hex } from '../../../core/base/bytes.ts';
 import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { openChain } from './chain.ts';
 import { copyFolder } from './folders.ts';
-import { backdateSubscriptions, openMemberHome, openStorageHome, withoutDeleted } from './homes.ts';
+import { changeDocuments, openMemberHome, openStorageHome, withoutDeleted } from './homes.ts';
 import { periodBefore, type Template, templatesOf } from './periods.ts';
 import { lock } from './programs.ts';
 import { buyers } from './seed.ts';
@@ -37,7 +37,7 @@ export async function generate(checkout: string, folder: string, sales: number):
 
   const count = Math.ceil(sales / buyers.length);
   const hours = Math.ceil(count / templates.length);
-  const keptHours = hours * (1 - DELETED_SHARE);
+  const keptHours = Math.floor(hours * (1 - DELETED_SHARE));
   const waiting = Array.from({ length: hours }, (_, hour) => templates.map((template) => ({ template, before: hours - hour })))
     .flat()
     .slice(-count);
@@ -49,6 +49,10 @@ export async function generate(checkout: string, folder: string, sales: number):
     console.error(`Generated ${count - waiting.length} of ${count} periods.`);
   }
   for (const opened of [...fillers, ...members]) await opened.close();
-  await backdateSubscriptions(join(folder, 'buyer'), (templates[0] as Template).delivery.period, hours);
+  // Otherwise the buyer would announce each delivery, and the owner would take its deleted periods for lost ones.
+  const { period } = (templates[0] as Template).delivery;
+  const first = period - hours;
+  await changeDocuments(join(folder, 'buyer'), 'subscription-', { first, announced: [[first, hours + 1]] });
+  await changeDocuments(join(folder, 'owner'), 'feed-', { goneBefore: period - keptHours, checkedBlock: chain.height() });
   rmSync(copies, { recursive: true });
 }

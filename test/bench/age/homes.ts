@@ -1,6 +1,6 @@
 /** Gives the homes of members and storage nodes a copy of all that they keep of a real period. No write waits for the disk. */
 import assert from 'node:assert/strict';
-import { globSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 import { z } from 'zod';
@@ -49,15 +49,17 @@ export async function openMemberHome(home: string): Promise<Filler> {
   return filler(find, () => store.close());
 }
 
-/** Lets each subscription begin `hours` before its real delivery. A real home has announced all those deliveries. */
-export async function backdateSubscriptions(home: string, realPeriod: number, hours: number): Promise<void> {
+/** Sets these fields in each document whose name begins with `prefix`. */
+export async function changeDocuments(home: string, prefix: string, fields: object): Promise<void> {
   const store = await HomeStore.openToRead(home, lock);
   const { key } = store.accessForChild();
-  const first = realPeriod - hours;
-  for (const file of globSync('subscription-*.sealed', { cwd: home })) {
+  for (const file of globSync(`${prefix}*.sealed`, { cwd: home })) {
     const name = basename(file, '.sealed');
-    const record = { ...(await store.read(name, z.looseObject({}))), first, announced: [[first, hours + 1]] };
-    writeFileSync(join(home, file), await sealDocument(systemSealing, name, { key }, record));
+    const changed = { ...(await store.read(name, z.looseObject({}))), ...fields };
+    const sealed = await sealDocument(systemSealing, name, { key }, changed);
+    // The file is a hard link to the seed's.
+    rmSync(join(home, file));
+    writeFileSync(join(home, file), sealed, { mode: 0o600 });
   }
   await store.close();
 }

@@ -71,7 +71,7 @@ export async function commands({ programs, note }: Scene): Promise<void> {
     for (const line of lines) {
       const { seconds, calls } = await programs.start(role, line.split(' ')).cost();
       note(`The ${role}'s \`${line}\``, seconds, 's');
-      note(`The ${role}'s \`${line}\``, calls, 'calls', constant);
+      note(`The ${role}'s \`${line}\``, calls, 'calls', fewCalls);
     }
   }
 }
