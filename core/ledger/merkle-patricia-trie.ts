@@ -9,7 +9,6 @@ import { assert } from '../base/assert.ts';
 import { equalBytes, fromHex, toHex } from '../base/bytes.ts';
 import { say } from '../base/sentence.ts';
 import { corruptStore } from './head-record.ts';
-import { encodeRlp, type RlpItem } from './rlp-encoding.ts';
 
 export type Keccak256 = (bytes: Uint8Array) => Uint8Array;
 
@@ -17,7 +16,8 @@ export type Keccak256 = (bytes: Uint8Array) => Uint8Array;
 export const emptyTrieRoot = fromHex('0x56e81f171bcc55a6ff8345e692c0f86e5b48e01b996cadc001622fb5e363b421');
 
 /** A parent refers to a node by the node's hash. If the node's encoding is shorter than a hash, the parent contains the node itself. */
-type Reference = Uint8Array | RlpItem[];
+type Reference = Uint8Array | Raw[];
+type Raw = Uint8Array | Raw[];
 
 interface Leaf {
   readonly kind: 'leaf';
@@ -124,7 +124,7 @@ export class MerklePatriciaTrie {
     if (root.kind === 'stored') return root.hash;
     const reference = this.#refer(root, [], writes);
     if (reference instanceof Uint8Array) return reference;
-    const node = encodeRlp(reference);
+    const node = RLP.encode(reference);
     writes.push({ path: new Uint8Array(0), node });
     return this.#keccak256(node);
   }
@@ -133,7 +133,7 @@ export class MerklePatriciaTrie {
     if (node.kind === 'stored') return node.hash;
     if (node.reference !== null) return node.reference;
     const raw = this.#rawOf(node, path, writes);
-    const encoded = encodeRlp(raw);
+    const encoded = RLP.encode(raw);
     if (encoded.length < 32) {
       node.reference = raw;
     } else {
@@ -143,7 +143,7 @@ export class MerklePatriciaTrie {
     return node.reference;
   }
 
-  #rawOf(node: Loaded, path: number[], writes: NodeWrite[]): RlpItem[] {
+  #rawOf(node: Loaded, path: number[], writes: NodeWrite[]): Raw[] {
     if (node.kind === 'leaf') return [compactPath(node.path, true), node.value];
     if (node.kind === 'extension') {
       path.push(...node.path);
@@ -151,7 +151,7 @@ export class MerklePatriciaTrie {
       path.length -= node.path.length;
       return [compactPath(node.path, false), child];
     }
-    const raw: RlpItem[] = node.children.map((child, nibble) => {
+    const raw: Raw[] = node.children.map((child, nibble) => {
       if (child === null) return empty;
       path.push(nibble);
       const reference = this.#refer(child, path, writes);
@@ -170,7 +170,7 @@ export class MerklePatriciaTrie {
       throw corruptStore(say`A node of the state trie is missing or damaged (path ${toHex(path)}).`);
     }
     this.#loadedCount++;
-    const loaded = fromRaw(RLP.decode(encoded) as RlpItem[]);
+    const loaded = fromRaw(RLP.decode(encoded) as Raw[]);
     loaded.reference = node.hash;
     return loaded;
   }
@@ -333,20 +333,20 @@ function compactPath(path: Uint8Array, isLeaf: boolean): Uint8Array {
   return compact;
 }
 
-function fromRaw(raw: RlpItem[]): Loaded {
+function fromRaw(raw: Raw[]): Loaded {
   if (raw.length === 17) {
     return { kind: 'branch', children: raw.slice(0, 16).map((child) => (child.length === 0 ? null : nodeFrom(child))), reference: null };
   }
   const compact = raw[0] as Uint8Array;
   const flags = (compact[0] as number) >> 4;
   const path = nibbles(compact).subarray((flags & 1) === 1 ? 1 : 2);
-  const content = raw[1] as RlpItem;
+  const content = raw[1] as Raw;
   return (flags & 2) === 2
     ? { kind: 'leaf', path, value: content as Uint8Array, reference: null }
     : { kind: 'extension', path, child: nodeFrom(content), reference: null };
 }
 
-function nodeFrom(raw: RlpItem): Node {
+function nodeFrom(raw: Raw): Node {
   if (raw instanceof Uint8Array) return { kind: 'stored', hash: raw };
   const node = fromRaw(raw);
   node.reference = raw;

@@ -2,11 +2,11 @@
  * Transaction receipts: status, gas and logs.
  * To compute a block's receipts root, the ledger encodes the receipts in Ethereum's format (EIP-2718, EIP-658).
  */
+import { RLP } from '@ethereumjs/rlp';
 import { concatBytes, fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, type Decoder, Encoder } from '../base/codec.ts';
 import { transactionLogsMax } from './limits.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
-import { encodeRlp, rlpInteger } from './rlp-encoding.ts';
 
 /** One event that a contract emitted. */
 export interface Log {
@@ -55,9 +55,9 @@ export function uniteBlooms(blooms: readonly Uint8Array[]): Uint8Array {
 
 /** Encodes a receipt in Ethereum's format. The ledger computes the receipts root from this encoding. */
 export function ethereumReceipt(receipt: Receipt, bloom: Uint8Array): Uint8Array {
-  const fields = encodeRlp([
-    rlpInteger(receipt.succeeded ? 1n : 0n),
-    rlpInteger(receipt.cumulativeGasUsed),
+  const fields = RLP.encode([
+    receipt.succeeded ? 1 : 0,
+    receipt.cumulativeGasUsed,
     bloom,
     receipt.logs.map((log) => [fromHex(log.address), log.topics.map(fromHex), log.data]),
   ]);
