@@ -211,8 +211,10 @@ export class World {
     if (group === undefined) return true;
     // F is the number of faulty groups that the network tolerates. If more than F groups have Byzantine members, a quorum needs every
     // honest member, so no honest member may lose votes.
-    const { byzantine, members } = this.#options;
+    const { byzantine, members, selfishLeaders } = this.#options;
     if (new Set(byzantine.map((key) => Math.floor(key / members))).size > this.committee.unsafeGroupsMax) return false;
+    // A group of one fails while its member recovers. A selfish group never answers it, so the two would be more than F failed groups.
+    if (members === 1 && selfishLeaders.length === this.committee.unsafeGroupsMax && selfishLeaders.length > 0) return false;
     return this.honest.every((other) => other === node || other.group !== group || !(other.needsRecovery || other.isForgetful));
   }
 
