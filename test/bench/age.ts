@@ -105,7 +105,11 @@ async function measureNetworks(): Promise<void> {
   }
   if (now.missesCalls) process.exitCode = 1;
   report('Generated sales', sizes.join(' / '));
-  for (const what of now.names) report(what, now.describe(what));
+  for (const what of now.names) {
+    // The page lists only those screens and commands that grow.
+    if (/ screen |`/.test(what) && !now.hasDoubled(what)) console.log(`${what}: ${now.describe(what)}`);
+    else report(what, now.describe(what));
+  }
   for (const what of older.names) console.log(`The older checkout. ${what}: ${older.describe(what)}`);
 }
 

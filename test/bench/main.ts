@@ -59,9 +59,9 @@ const asked = process.argv.slice(2);
 const firstOption = asked.findIndex((word) => word.startsWith('--'));
 /** The options are passed on to the benchmarks. */
 const options = firstOption === -1 ? [] : asked.splice(firstOption);
-/** `--folder` changes no figure, and names a place on this machine. */
+/** `--resume` and `--folder` change no figure, and a folder is a place on this machine. */
 const shownOptions = options
-  .filter((word, at) => !word.startsWith('--folder') && options[at - 1] !== '--folder')
+  .filter((word, at) => !/^--(folder|resume)/.test(word) && options[at - 1] !== '--folder')
   .map((word, at, all) => (all[at - 1] === '--against' ? 'CHECKOUT' : word));
 const namesOf = (word: string) => Object.keys(benches).filter((name) => name === word || benches[name]?.file === word);
 const unknown = asked.find((word) => namesOf(word).length === 0);

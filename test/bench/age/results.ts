@@ -47,6 +47,11 @@ export class Results {
     return all.some(([unit, series]) => ['calls', 'MB fetched'].includes(unit) && this.#verdict(unit, series).includes(MISSED));
   }
 
+  hasDoubled(what: string): boolean {
+    const all = [...(this.#figures.get(what)?.values() ?? [])];
+    return all.some(({ values }) => Math.max(...values.values()) > 2 * Math.min(...values.values()));
+  }
+
   describe(what: string): string {
     const parts = [...(this.#figures.get(what) ?? [])].map(([unit, series]) => {
       const values = this.#sizes.map((size) => series.values.get(size)).map((value) => (value === undefined ? '–' : shown(value)));

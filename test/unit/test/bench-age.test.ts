@@ -34,3 +34,15 @@ test('compares the largest network with the new one, and gives no verdict on a f
   results.note(1000, 'list', 7, 'calls');
   expect(results.missesCalls).toBe(true);
 });
+
+test('judges growth between the generated sizes, and a fixed limit', () => {
+  const results = new Results([0, 100, 1000]);
+  results.note(100, 'index', 2, 'MB fetched', { order: 'linear' });
+  results.note(1000, 'index', 22, 'MB fetched');
+  results.note(1000, 'list', 10, 'calls', { most: 10 });
+  expect(results.describe('index')).toBe('– / 2 / 22 MB fetched (11 times meets the goal of 12)');
+  expect(results.names.filter((what) => results.hasDoubled(what))).toEqual(['index']);
+  expect(results.missesCalls).toBe(false);
+  results.note(1000, 'list', 11, 'calls');
+  expect(results.missesCalls).toBe(true);
+});
