@@ -3,7 +3,7 @@
  *
  *   --sales 10000,100000   the sizes
  *   --feeds 10             the owner's hourly feeds; each has three subscribers
- *   --rows node,buyer      only these rows; `crowd` is slow, and runs only if it is named
+ *   --rows node,buyer      only these rows; `crowd` and `index` run only if they are named
  *   --resume               reuses the figures of each row that an earlier run has finished
  *   --against CHECKOUT     also measures an older checkout, up to the smallest size; it must be set up
  *   --folder build/age     keeps the networks for later runs
@@ -52,7 +52,7 @@ const { values } = parseArgs({
   options: {
     sales: { type: 'string', default: '10000,100000' },
     feeds: { type: 'string', default: '10' },
-    rows: { type: 'string', default: rowNames.filter((name) => name !== 'crowd').join() },
+    rows: { type: 'string', default: rowNames.filter((name) => !['crowd', 'index'].includes(name)).join() },
     resume: { type: 'boolean' },
     against: { type: 'string' },
     folder: { type: 'string', default: join(projectRoot, 'build/age') },
