@@ -59,14 +59,16 @@ test('roles that see only their own homes found a network', async () => {
   expect(logs().join()).not.toMatch(/service-failed|EROFS/);
 });
 
-test('a node at rest takes under 600 MB, also with six validators', async () => {
-  await expect.poll(() => usageOf(alder).megabytes.reduce((sum, each) => sum + each), patiently).toBeLessThan(600);
-});
-
 test('each role serves its metrics', async () => {
   const urls = alder.transcript().match(/(?<=metrics \{"url":")[^"]+/g) ?? [];
-  const pages = (await Promise.all(urls.map(async (url) => (await fetch(url)).text()))).join();
-  for (const name of ['validator-6', 'pkg', 'proxy-2']) expect(pages).toContain(`vouchsafe_home_bytes{home="${name}"}`);
+  const pages = async () => (await Promise.all(urls.map(async (url) => (await fetch(url)).text()))).join();
+  // The founding ends at Birch, while Alder's storage may still be starting.
+  for (const name of ['validator-6', 'pkg', 'proxy-2'])
+    await expect.poll(pages, patiently).toContain(`vouchsafe_home_bytes{home="${name}"}`);
+});
+
+test('a node at rest takes under 600 MB, also with six validators', async () => {
+  await expect.poll(() => usageOf(alder).megabytes.reduce((sum, each) => sum + each), patiently).toBeLessThan(600);
 });
 
 test('the status and the metrics say when the disk will be full, once the node has some history', async () => {
