@@ -16,7 +16,7 @@ async function restart(scene: Scene, what: string): Promise<void> {
   const { seconds, calls } = await settleServices(scene.nodes.alder);
   scene.note(what, scene.nodes.alder.usage().megabytes, 'MB of memory');
   scene.note(`${what}: its authority and storage nodes until they rest`, seconds, 's', { times: 1.5 });
-  scene.note(`${what}: its authority and storage nodes until they rest`, calls, 'calls', { times: 1.5 });
+  scene.note(`${what}: its authority and storage nodes until they rest`, calls, 'calls');
 }
 
 export async function node(scene: Scene): Promise<void> {
