@@ -21,6 +21,7 @@ import {
   epochKey,
   headKey,
   heightKey,
+  keyAfter,
   type LedgerStore,
   receiptsKey,
   type StoreView,
@@ -30,7 +31,7 @@ import {
 import { accountBytesMax, stateByteGasMin } from './limits.ts';
 import { storableBlockOf } from './linked-block.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
-import { keyAfter, StateCopy, stateRangesIn } from './state-copy.ts';
+import { StateCopy, stateRangesIn } from './state-copy.ts';
 import { type LedgerEpoch, ledgerEpochFormat } from './system-transactions.ts';
 import type { TransactionDecoder } from './transaction.ts';
 

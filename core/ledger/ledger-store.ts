@@ -119,3 +119,6 @@ export const stateRanges = [accountRange, range('code'), range('slot')];
 export const indexRanges = (['epoch', 'height', 'log', 'topic', 'transaction'] as const).map(range);
 /** The key ranges whose entries change, and which no hash covers. They do not grow with the ledger's age. */
 export const openingRanges = (['head', 'topicMark', 'pending'] as const).map(range);
+
+/** Returns the lowest key above this one. */
+export const keyAfter = (previous: Uint8Array): Uint8Array => concatBytes(previous, Uint8Array.of(0));

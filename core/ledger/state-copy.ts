@@ -11,6 +11,7 @@ import {
   accountKey,
   accountRange,
   type KeyRange,
+  keyAfter,
   type LedgerStore,
   nodeKey,
   type StoreView,
@@ -34,7 +35,6 @@ type NodeKey = (path: Uint8Array) => Uint8Array;
 
 const kindOf = (key: Uint8Array): string => String.fromCharCode(key[0] ?? 0);
 const addressIn = (key: Uint8Array): Uint8Array => key.subarray(1, 21);
-export const keyAfter = (key: Uint8Array): Uint8Array => concatBytes(key, Uint8Array.of(0));
 
 /** Returns the parts of the state's key ranges that lie between two keys. */
 export function stateRangesIn(from: Uint8Array, to: Uint8Array = endKey): KeyRange[] {

@@ -2,7 +2,7 @@
 import { crc32 } from 'node:zlib';
 import { concatBytes, equalBytes } from '../../base/bytes.ts';
 import { Decoder, Encoder } from '../../base/codec.ts';
-import { type KeyRange, openingRanges, type StoreView, type StoreWrite } from '../../ledger/ledger-store.ts';
+import { type KeyRange, keyAfter, openingRanges, type StoreView, type StoreWrite } from '../../ledger/ledger-store.ts';
 
 const checksumBytes = 4;
 /** The store's own keys sort after this range. */
@@ -112,8 +112,6 @@ export function readPass(view: StoreView): Pass {
   const pass = { found: decodeSummary(decoder), table: decoder.count(8), next: decoder.bytes(bytes.length) };
   return decoder.count(4) === (storedTotal(view) ?? 0) ? pass : newPass();
 }
-
-export const keyAfter = (key: Uint8Array): Uint8Array => Uint8Array.of(...key, 0);
 
 /** Yields the entries of a range in key order. `next` is the key at which the following batch begins. */
 export async function* batches(store: StoreView, range: KeyRange, limit = 10_000) {
