@@ -16,7 +16,9 @@ export const growingTarget = z.object({
   path,
   bucket: bucketAccess.nullable(),
   listingId: hexOfLength(32),
-  /** Those of the subscribed version. */
+  /** Set for a fleet's table, which belongs to `tableId` instead of one listing. Choosing or maintaining it needs no machine. */
+  fleet: z.object({ tableId: hexOfLength(32), machine: z.string().min(1).max(80).nullable() }).optional(),
+  /** Those of the subscribed version, or of the fleet's template. */
   columns: z.array(seriesShape).max(COLUMNS_MAX),
   cadence: cadenceSchema,
   /** Applies unless the table has a setting of its own. */

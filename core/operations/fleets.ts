@@ -1,0 +1,121 @@
+/** A buyer's operations on fleets: many feeds of one shape in one table (docs/spec/fleets.md). */
+
+import { z } from 'zod';
+import { say } from '../base/sentence.ts';
+import { exportFormats } from '../dataset/table/exported.ts';
+import { TEMPLATE_LENGTH_MAX, templateSchema } from '../sharing/listings/template.ts';
+import { destinationFields, destinationView, windowBucket } from './destination.ts';
+import { healthView } from './health.ts';
+import { acceptedListing } from './listings.ts';
+import { delegate } from './operation.ts';
+import { address, done, id32, line, localizedText, nothing, path, shortName, wei } from './shapes.ts';
+import { subscriptionView } from './subscriptions.ts';
+
+export const MACHINES_MAX = 1000;
+
+export const fleetOnChain = say`Every member can see on the chain how many feeds you buy, from which pseudonyms, and in which periods each has data. This reveals the size of the fleet, and when its machines run. Your names for the machines stay private.`;
+
+const fleetRef = z.strictObject({ name: shortName });
+const machineRef = fleetRef.extend({ machine: shortName });
+const windowDestination = { into: z.enum(['table', 'bucket']).optional(), bucket: windowBucket.optional() };
+const listing = acceptedListing.shape.listing;
+
+export const machineView = z.strictObject({
+  name: line(80),
+  listingId: id32,
+  /** The feed's title, which its owner has chosen. */
+  title: line(120),
+  owner: address,
+  /** The newest subscription of the feed. Null, like `state`, if there is none yet. */
+  subscriptionId: line(66).nullable(),
+  state: subscriptionView.shape.state.nullable(),
+  health: healthView,
+  /** The end of the latest paid period. */
+  lastDeliveryMs: z.int().nullable(),
+  /** The percentage of the due periods of the last 30 days that were delivered. Null if none was due. */
+  coverage: z.number().nullable(),
+  /** These count all subscriptions of the machine. */
+  paid: z.int(),
+  spent: wei,
+  notInTable: z.int(),
+  /** Null for a free feed, and without a subscription that can still buy. */
+  budgetLeft: wei.nullable(),
+  warnings: z.array(localizedText),
+});
+export type MachineView = z.infer<typeof machineView>;
+
+export const fleetSummaryView = z.strictObject({
+  name: line(80),
+  sinceMs: z.int(),
+  into: line(4096),
+  ...destinationView,
+  machineCount: z.int(),
+  /** The machines whose health needs attention, or whose paid periods cannot go into the table. */
+  needAttention: z.int(),
+  /** The machines whose health is `working`. */
+  working: z.int(),
+  paid: z.int(),
+  spent: wei,
+});
+export type FleetSummaryView = z.infer<typeof fleetSummaryView>;
+
+/** The worst machine comes first. */
+export const fleetView = fleetSummaryView.extend({ template: templateSchema, machines: z.array(machineView) });
+export type FleetView = z.infer<typeof fleetView>;
+
+/** With `replaces`, a machine whose subscription is over goes on with another feed. */
+const machineChoice = machineRef.extend({ listing, replaces: z.boolean().optional() });
+
+export const fleetOperations = {
+  /** Takes the shape from the feed `like`, or from the text of a template's file. A new table compacts by default. */
+  'fleet.create': delegate.task(
+    fleetRef.extend({ like: listing.optional(), template: z.string().max(TEMPLATE_LENGTH_MAX).optional(), path, ...destinationFields }),
+    fleetView,
+    {
+      cancellable: false,
+      withoutDelegate: 'create',
+      windowRequest: (request) => request.omit({ path: true }).extend(windowDestination),
+      windowResponse: (response) => response.nullable(),
+    },
+  ),
+  'fleet.list': delegate.query(nothing, z.array(fleetSummaryView), { withoutDelegate: 'empty' }),
+  'fleet.get': delegate.query(fleetRef, fleetView),
+  'fleet.saveTemplate': delegate.action(fleetRef.extend({ path }), z.strictObject({ path }), {
+    saveAs: 'template.json',
+    windowRequest: (request) => request.omit({ path: true }),
+    windowResponse: (response) => response.nullable(),
+  }),
+  /** Refuses what `fleet.add` would refuse, and changes nothing. `subscriptionId` is set if the home buys that feed already. */
+  'fleet.check': delegate.query(machineChoice, z.strictObject({ subscriptionId: line(66).nullable(), warnings: z.array(localizedText) })),
+  /**
+   * Makes a feed a machine. All its subscriptions, also later ones, then write into the fleet's table. Repeating it is harmless.
+   * It buys nothing: call `fleet.check`, then subscribe or accept the invitation, and then call this.
+   */
+  'fleet.add': delegate.task(machineChoice, machineView, { cancellable: false }),
+  /** Stops the machine's subscription. A machine without deliveries is forgotten. Any other stays listed, and keeps its rows. */
+  'fleet.remove': delegate.task(machineRef, fleetView, { cancellable: false, funds: 'subscription' }),
+  /** Changes the table or its settings. The background work then writes what the table lacks. */
+  'fleet.into': delegate.task(fleetRef.extend({ path: path.optional(), ...destinationFields }), fleetView, {
+    windowRequest: (request) => request.omit({ path: true }).extend(windowDestination),
+    windowResponse: (response) => response.nullable(),
+  }),
+  /** Like `subscription.export`, with a column for the machine. The default is all machines. */
+  'fleet.export': delegate.task(
+    fleetRef.extend({
+      machines: z.array(shortName).max(MACHINES_MAX).optional(),
+      fromMs: z.int().optional(),
+      untilMs: z.int().optional(),
+      format: z.enum(exportFormats),
+      path,
+      replaces: z.boolean().optional(),
+    }),
+    z.strictObject({ path, periods: z.int(), rows: z.int(), warnings: z.array(localizedText) }),
+    {
+      saveAs: 'export',
+      windowRequest: (request) => request.omit({ path: true, replaces: true }),
+      windowResponse: (response) => response.nullable(),
+    },
+  ),
+  /** Forgets the fleet. Its table stays, and its subscriptions go on as single ones. */
+  'fleet.dissolve': delegate.task(fleetRef, done, { cancellable: false }),
+} as const;
