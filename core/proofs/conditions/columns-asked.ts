@@ -6,7 +6,7 @@ import { type Requirement, type RequirementSlot, unitAsked } from './words.ts';
 
 type Titled = Pick<Column, 'kind' | 'title' | 'unit'>;
 
-const plain = (text: string) => text.normalize('NFC').trim().toLowerCase();
+export const plain = (text: string) => text.normalize('NFC').trim().toLowerCase();
 const isNamed = ({ asks }: RequirementSlot, { title }: Titled) => plain(titleWithoutUnit(title)) === plain(titleWithoutUnit(asks));
 
 /** The ways in which a column can be the requested one, best first. */

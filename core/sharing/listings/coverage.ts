@@ -35,6 +35,11 @@ export function expectedValues(lengthMs: number, intervalMs: number): number {
   return Math.max(1, Math.floor(lengthMs / intervalMs));
 }
 
+/** Returns the count that a coverage in percent promises. Whole numbers keep a rounding error from adding a value. */
+export function neededValues(coverage: number, lengthMs: number, intervalMs: number): number {
+  return Math.ceil((Math.round(1e4 * coverage) * expectedValues(lengthMs, intervalMs)) / 1e6);
+}
+
 /** The rows follow the fastest series. */
 export function rowInterval(intervalsMs: readonly (number | null)[]): number | null {
   const known = intervalsMs.filter((interval) => interval !== null);
@@ -108,7 +113,7 @@ export function promiseOf({ conditions: { slots }, sampling }: Pick<PeriodPromis
   };
 }
 
-function boundIn(slot: RequirementSlot | undefined, fact: string, side: 'atLeast' | 'atMost'): string | undefined {
+export function boundIn(slot: RequirementSlot | undefined, fact: string, side: 'atLeast' | 'atMost'): string | undefined {
   const claim = slot?.claims.find((each) => each.fact === fact && side in each);
   return claim && boundOf(claim);
 }

@@ -50,6 +50,12 @@ export function periodRange(cadence: Periods, period: number): PeriodRange {
   return { fromMs: startOf(cadence, period), toMs: startOf(cadence, period + 1) };
 }
 
+/** The conditions are the same for all periods, so they must fit the day on which the clocks go forward. */
+export function shortestPeriodMs({ cadence, firstPeriod }: { readonly cadence: Periods; readonly firstPeriod: number }): number {
+  const ranges = Array.from({ length: cadence.zone === null ? 1 : 380 }, (_, day) => periodRange(cadence, firstPeriod + day));
+  return Math.min(...ranges.map(({ fromMs, toMs }) => toMs - fromMs));
+}
+
 /** The last day whose start a `Zone` can look up is in the year 9999. Numbers of periods may come from other parties. */
 const ZONE_DAYS_MAX = 2_900_000;
 

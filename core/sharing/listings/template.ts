@@ -1,24 +1,241 @@
 /** A template is the shape that all feeds of a fleet have (docs/spec/fleets.md). Its file comes from another member, and is untrusted. */
 import { z } from 'zod';
+import { AppError } from '../../base/app-error.ts';
+import { tryParseJson } from '../../base/json.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { visibleLine } from '../../base/visible-text.ts';
+import { compareDecimals, parseDecimal } from '../../dataset/decimal.ts';
+import { TIME_TITLE } from '../../dataset/readings/table-of-readings.ts';
+import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
-import { cadenceSchema } from './periods.ts';
+import { DAY_MS, intervalText } from '../../dataset/table/intervals.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
+import { columnsAsked, plain } from '../../proofs/conditions/columns-asked.ts';
+import { type RequirementSlot, SLOTS_MAX } from '../../proofs/conditions/words.ts';
+import { boundIn, neededValues } from './coverage.ts';
+import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS, recordsWithin } from './deadline.ts';
+import type { ListedFeed, Listing } from './listing.ts';
+import { type Cadence, cadenceSchema, DAY_SECONDS, shortestPeriodMs } from './periods.ts';
 
 export const TEMPLATE_LENGTH_MAX = 65_536;
+const FORMAT = 'vouchsafe-template-1';
+
+const isPlainLine = (text: string) => text === visibleLine(text).trim();
+const label = (lengthMax: number) => z.string().max(lengthMax).refine(isPlainLine);
+const decimal = z.string().regex(/^-?\d{1,49}(\.\d{1,49})?$/);
+
+const columnSchema = z.strictObject({
+  title: label(300).min(1),
+  unit: label(100),
+  kind: z.enum(['number', 'text']),
+  /** Only if the cadence has `every`, which gives the default. */
+  take: z.enum(takes).optional(),
+  /** The sampling rate that the coverage refers to. Without it, an owner could meet any percentage by claiming a slow rate. */
+  intervalMs: z
+    .number()
+    .min(1e-6)
+    .max(30 * DAY_MS)
+    .optional(),
+});
+export type TemplateColumn = z.infer<typeof columnSchema>;
 
 export const templateSchema = z.strictObject({
-  name: z.string().max(80),
-  /** Without the time. `take` is set if the cadence has `every`. */
-  columns: z.array(
-    z.strictObject({ title: z.string().max(300), unit: z.string().max(100), kind: z.enum(['number', 'text']), take: z.enum(takes).optional() }),
-  ),
+  name: label(80).min(1),
+  /** Without the time. */
+  columns: z
+    .array(columnSchema)
+    .min(1)
+    .max(COLUMNS_MAX - 1),
   cadence: cadenceSchema,
   promise: z.strictObject({
-    between: z.array(z.strictObject({ title: z.string().max(300), low: z.string().max(100), high: z.string().max(100) })),
+    between: z.array(z.strictObject({ title: label(300), low: decimal, high: decimal })).max(SLOTS_MAX - 1),
     minRows: z.int().min(1),
     coverage: z.number().min(1).max(100).nullable(),
-    maxGapSeconds: z.int().min(1).nullable(),
+    maxGapSeconds: z.int().min(1).max(DAY_SECONDS).nullable(),
   }),
   everyReading: z.boolean(),
-  recordWithinSeconds: z.int().nullable(),
+  recordWithinSeconds: z.int().min(RECORDING_SECONDS).max(RECORD_WITHIN_SECONDS_MAX).nullable(),
 });
 export type Template = z.infer<typeof templateSchema>;
+
+/** The parts of a listing that a template describes. */
+export interface Shaped extends Pick<Listing, 'columns' | 'conditions' | 'sampling' | 'everyReading'> {
+  readonly feed: Omit<ListedFeed, 'columns' | 'hours'> | null;
+}
+
+const noFeed = say`The listing sells a dataset, not a feed.`;
+
+/** Returns a template that the listing fits. @throws AppError `TEMPLATE_INVALID` */
+export function templateOf(name: string, listing: Shaped): Template {
+  const refusal = (what: Sentence) => invalidTemplate(what, say`Choose another feed as the model.`);
+  const { feed, sampling, everyReading } = listing;
+  if (feed === null) throw refusal(noFeed);
+  const [time, ...slots] = slotsByColumn(listing);
+  const columns = listing.columns.slice(1).map(({ title, unit, kind }, place) => {
+    const take = takeOf({ kind, take: feed.takes?.[place] }, feed.cadence);
+    const intervalMs = boundIn(slots[place], 'values', 'atLeast') && sampling?.intervalsMs[place];
+    return { title, unit, kind, ...(take && { take }), ...(intervalMs && { intervalMs }) };
+  });
+  const between = columns.flatMap(({ title }, place) => {
+    const low = boundIn(slots[place], 'least', 'atLeast');
+    const high = boundIn(slots[place], 'greatest', 'atMost');
+    return low === undefined || high === undefined ? [] : { title, low, high };
+  });
+  const promise = {
+    between,
+    minRows: Number(boundIn(time, 'values', 'atLeast')) || 1,
+    coverage: columns.some(({ intervalMs }) => intervalMs) ? sampling?.coverage : null,
+    maxGapSeconds: Number(boundIn(time, 'longestGap', 'atMost')) || null,
+  };
+  const { cadence, recordWithinSeconds = null } = feed;
+  const template = validated({ name, columns, cadence, promise, everyReading, recordWithinSeconds }, refusal);
+  const misfit = misfitOf(template, listing);
+  if (misfit !== null) throw refusal(misfit);
+  return template;
+}
+
+export function templateText(template: Template): string {
+  return `${JSON.stringify({ format: FORMAT, ...template }, null, 2)}\n`;
+}
+
+/** @throws AppError `TEMPLATE_INVALID` */
+export function readTemplate(text: string): Template {
+  const refusal = (what: Sentence) => invalidTemplate(what, say`Ask the buyer for the template of the fleet.`);
+  const { format, ...fields } = Object(text.length > TEMPLATE_LENGTH_MAX ? undefined : tryParseJson(text.trim()));
+  if (format === FORMAT) return validated(fields, refusal);
+  if (typeof format === 'string' && /^vouchsafe-template-\d+$/.test(format))
+    throw invalidTemplate(say`The template comes from a newer version of Vouchsafe.`, say`Update Vouchsafe.`);
+  throw refusal(say`This file is not a template.`);
+}
+
+function invalidTemplate(what: Sentence, remedy: Sentence): AppError {
+  return new AppError('TEMPLATE_INVALID', { what, consequence: 'Nothing was changed.', remedy });
+}
+
+function validated(fields: object, refusal: (what: Sentence) => AppError): Template {
+  const { data, error } = templateSchema.safeParse(fields);
+  if (error !== undefined) {
+    const [issue] = error.issues;
+    if (issue?.code === 'unrecognized_keys')
+      throw refusal(say`A template cannot set "${visibleLine(String(issue.keys[0]).slice(0, 40))}".`);
+    throw refusal(invalidField(issue?.path.join('.') ?? ''));
+  }
+  const contradiction = contradictionIn(data);
+  if (contradiction !== null) throw refusal(contradiction);
+  return data;
+}
+
+const invalidField = (path: string) => say`The field "${path}" of the template is missing or invalid.`;
+
+function contradictionIn({ columns, cadence, promise }: Template): Sentence | null {
+  const titles = new Set([TIME_TITLE]);
+  for (const [place, column] of columns.entries()) {
+    const { title, unit, kind, take, intervalMs } = column;
+    if (titles.has(plain(title))) return say`The table would have two columns with the title "${title}".`;
+    titles.add(plain(title));
+    if (title !== title.normalize('NFC')) return invalidField(`columns.${place}.title`);
+    if (kind === 'text' && unit !== '') return invalidField(`columns.${place}.unit`);
+    if (take !== undefined && take !== takeOf(column, cadence)) return invalidField(`columns.${place}.take`);
+    if (intervalMs !== undefined && (kind === 'text' || intervalMs < (cadence.every?.ms ?? 0)))
+      return invalidField(`columns.${place}.intervalMs`);
+  }
+  const withoutRange = new Set(columns.filter(({ kind }) => kind === 'number').map(({ title }) => title));
+  for (const [place, { title, low, high }] of promise.between.entries())
+    if (!withoutRange.delete(title) || !isOrdered(low, high)) return invalidField(`promise.between.${place}`);
+  if (promise.coverage !== null && columns.every(({ intervalMs }) => intervalMs === undefined)) return invalidField('columns.0.intervalMs');
+  if ((promise.maxGapSeconds ?? 0) >= cadence.periodSeconds) return invalidField('promise.maxGapSeconds');
+  if (promise.minRows * (cadence.every?.ms ?? 0) > 1000 * cadence.periodSeconds) return invalidField('promise.minRows');
+  return null;
+}
+
+/** Says the first thing in which a listing differs from the template, or promises less. Returns null if the listing fits. */
+export function misfitOf(template: Template, listing: Shaped): Sentence | null {
+  const { feed, columns } = listing;
+  if (feed === null || columns[0]?.kind !== 'time') return noFeed;
+  const misfit =
+    cadenceMisfit(template.cadence, feed.cadence) ??
+    columnMisfit(template, columns.slice(1), feed) ??
+    conditionMisfit(template, slotsByColumn(listing), shortestPeriodMs(feed));
+  if (misfit !== null) return misfit;
+  const { everyReading, recordWithinSeconds } = template;
+  if (everyReading && !listing.everyReading)
+    return say`The template asks for a proof of every reading, but the feed is checked on delivery.`;
+  if (recordWithinSeconds !== null && !recordsWithin(feed, recordWithinSeconds))
+    return say`The feed does not promise to record each period within ${intervalText(1000 * recordWithinSeconds)}.`;
+  return null;
+}
+
+function cadenceMisfit(wanted: Cadence, found: Cadence): Sentence | null {
+  const period = ({ periodSeconds, zone }: Cadence) => `${intervalText(1000 * periodSeconds)}${zone === null ? '' : ` (${zone})`}`;
+  const rows = ({ every }: Cadence) => (every === null ? say`a row for each reading` : say`a row every ${intervalText(every.ms)}`);
+  if (period(found) !== period(wanted)) return say`The feed has periods of ${period(found)}, but the template has ${period(wanted)}.`;
+  if (found.every?.ms !== wanted.every?.ms) return say`The feed has ${rows(found)}, but the template has ${rows(wanted)}.`;
+  return null;
+}
+
+function columnMisfit(template: Template, columns: Listing['columns'], feed: Pick<ListedFeed, 'cadence' | 'takes'>): Sentence | null {
+  for (const [place, wanted] of template.columns.entries()) {
+    const { title } = wanted;
+    const found = columns[place];
+    if (found === undefined) return say`The feed lacks the column "${title}".`;
+    if (found.title !== title) return say`The feed has the column "${visibleLine(found.title)}" where the template has "${title}".`;
+    if (found.kind !== wanted.kind || found.unit !== wanted.unit)
+      return say`The column "${title}" has ${contentOf(found, wanted)}, but the template has ${contentOf(wanted, found)}.`;
+    const take = takeOf({ kind: found.kind, take: feed.takes?.[place] }, feed.cadence) ?? '';
+    const wantedTake = takeOf(wanted, template.cadence) ?? '';
+    if (take !== wantedTake) return say`The column "${title}" has the rule "${take}" for intervals, but the template has "${wantedTake}".`;
+  }
+  return null;
+}
+
+type Content = Pick<Listing['columns'][number], 'kind' | 'unit'>;
+
+/** Says what a column holds. A unit that people write like that of `other` goes by its code. */
+export function contentOf({ kind, unit }: Content, other: Content): Sentence {
+  if (kind === 'text') return say`texts`;
+  if (unit === '') return say`numbers without a unit`;
+  return say`numbers in ${visibleLine(unitForPeople(unit) === unitForPeople(other.unit) ? unit : unitForPeople(unit))}`;
+}
+
+type Slot = RequirementSlot | undefined;
+
+function conditionMisfit({ columns, promise }: Template, [time, ...slots]: readonly Slot[], lengthMs: number): Sentence | null {
+  const atLeast = (slot: Slot, fact: string, bound: string | number) => isOrdered(String(bound), boundIn(slot, fact, 'atLeast'));
+  const atMost = (slot: Slot, fact: string, bound: string | number) => isOrdered(boundIn(slot, fact, 'atMost'), String(bound));
+  const { between, minRows, coverage, maxGapSeconds: gap } = promise;
+  for (const { title, low, high } of between) {
+    const slot = slots[columns.findIndex((column) => column.title === title)];
+    if (!atLeast(slot, 'least', low) || !atMost(slot, 'greatest', high))
+      return say`The feed does not promise that "${title}" stays between ${{ decimal: low }} and ${{ decimal: high }}.`;
+  }
+  for (const [place, { title, intervalMs }] of columns.entries()) {
+    if (coverage === null || intervalMs === undefined) continue;
+    const count = neededValues(coverage, lengthMs, intervalMs);
+    if (!atLeast(slots[place], 'values', count)) return say`The feed does not promise ${count} values of "${title}" in each period.`;
+  }
+  if (minRows > 1 && !atLeast(time, 'values', minRows)) return say`The feed does not promise ${minRows} rows in each period.`;
+  if (gap !== null && !(atMost(time, 'longestGap', gap) && atLeast(time, 'span', lengthMs / 1000 - gap)))
+    return say`The feed does not promise that no gap is longer than ${intervalText(1000 * gap)}.`;
+  return null;
+}
+
+/** Returns the conditions that offers must prove on each column. Bounds in another unit than the column's do not count. */
+function slotsByColumn({ conditions, columns }: Shaped): Slot[] {
+  const positions = columnsAsked(conditions, columns);
+  return columns.map(({ unit }, position) => {
+    const slot = conditions.slots[positions.indexOf(position)];
+    return slot?.kind === 'number' && slot.unit !== unit ? undefined : slot;
+  });
+}
+
+/** Returns the value that a column keeps of an interval. A text always keeps its last one. */
+export function takeOf({ kind, take }: Pick<Content, 'kind'> & Pick<TemplateColumn, 'take'>, { every }: Cadence): TemplateColumn['take'] {
+  if (every === null) return undefined;
+  return kind === 'text' ? 'last' : (take ?? every.take);
+}
+
+function isOrdered(low = '', high = ''): boolean {
+  const least = parseDecimal(low, '.');
+  const greatest = parseDecimal(high, '.');
+  return least !== null && greatest !== null && compareDecimals(least, greatest) <= 0;
+}

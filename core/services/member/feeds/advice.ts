@@ -6,8 +6,8 @@ import { placeOfFact } from '../../../dataset/table/facts.ts';
 import type { FeedPlanView } from '../../../operations/feeds.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import { expectedValues, type FeedPromise, rowInterval } from '../../../sharing/listings/coverage.ts';
-import { isRowLength } from '../../../sharing/listings/periods.ts';
-import { countedColumns, type Layout, onlyChanges, shortestPeriodMs, unknownRate } from './conditions.ts';
+import { isRowLength, shortestPeriodMs } from '../../../sharing/listings/periods.ts';
+import { countedColumns, type Layout, onlyChanges, unknownRate } from './conditions.ts';
 import { cellInterval, type Rate } from './rates.ts';
 
 const COVERAGES = [95, 90, 80, 70, 50];

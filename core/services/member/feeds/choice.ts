@@ -11,6 +11,7 @@ import { intervalText } from '../../../dataset/table/intervals.ts';
 import { readZone } from '../../../dataset/typed/zones.ts';
 import { readUnit } from '../../../dataset/units/spelling.ts';
 import { type FeedChoice, type FeedSettings, feedSettings } from '../../../operations/feeds.ts';
+import { plain } from '../../../proofs/conditions/columns-asked.ts';
 import { deadlineMs, RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from '../../../sharing/listings/deadline.ts';
 import { type Cadence, DAY_SECONDS, isPeriodLength, isRowLength, periodAt, periodRange } from '../../../sharing/listings/periods.ts';
 import type { FeedColumn } from './stored.ts';
@@ -23,7 +24,6 @@ export function invalidChoice(what: LocalizedText, remedy: LocalizedText = say`C
   return new AppError('FEED_INVALID', { what, consequence: 'Nothing was changed.', remedy });
 }
 
-export const plain = (title: string) => title.normalize('NFC').trim().toLowerCase();
 const isStorable = (text: string, bytesMax: number) =>
   text.isWellFormed() && visibleLine(text) === text && utf8(JSON.stringify(text)).length <= bytesMax;
 

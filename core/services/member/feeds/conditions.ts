@@ -2,12 +2,13 @@
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { compareDecimals, parseDecimal } from '../../../dataset/decimal.ts';
 import { TIME_TITLE } from '../../../dataset/readings/table-of-readings.ts';
+import { plain } from '../../../proofs/conditions/columns-asked.ts';
 import { encodeSlots, UnusableClaim } from '../../../proofs/conditions/encoding.ts';
 import { type Claim, type RequirementSlot, SLOTS_MAX } from '../../../proofs/conditions/words.ts';
-import { expectedValues, type FeedPromise, rowInterval } from '../../../sharing/listings/coverage.ts';
+import { type FeedPromise, neededValues, rowInterval } from '../../../sharing/listings/coverage.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
-import { periodRange } from '../../../sharing/listings/periods.ts';
-import { invalidChoice, plain } from './choice.ts';
+import { shortestPeriodMs } from '../../../sharing/listings/periods.ts';
+import { invalidChoice } from './choice.ts';
 import { cellInterval, type Rate } from './rates.ts';
 import type { FeedColumn, StoredFeed } from './stored.ts';
 
@@ -40,8 +41,7 @@ export function conditionsOf(promise: FeedPromise, layout: Layout): Pick<Listing
   if (unknown !== null) throw needsInterval(unknown);
   const intervalsMs = rates.map((rate) => cellInterval(rate, cadence));
   const lengthMs = shortestPeriodMs(layout);
-  // Whole numbers keep a rounding error of the percentage from adding a value.
-  const needed = (intervalMs: number) => Math.ceil((Math.round(1e4 * coverage) * expectedValues(lengthMs, intervalMs)) / 1e6);
+  const needed = (intervalMs: number) => neededValues(coverage, lengthMs, intervalMs);
   const slots = countedColumns(promise, columns).map((column) => {
     const count = countClaim(needed(intervalsMs[columns.indexOf(column)] as number));
     return slotOf(column, [...(ranges.get(column) ?? []), count]);
@@ -74,12 +74,6 @@ export function onlyChanges({ title }: FeedColumn): LocalizedText {
 
 function needsInterval(what: LocalizedText) {
   return invalidChoice(what, say`Leave this promise out, or start a feed with one row for each interval (--every).`);
-}
-
-/** The conditions are the same for all periods, so they must fit the day on which the clocks go forward. */
-export function shortestPeriodMs({ cadence, firstPeriod }: Layout): number {
-  const ranges = Array.from({ length: cadence.zone === null ? 1 : 380 }, (_, day) => periodRange(cadence, firstPeriod + day));
-  return Math.min(...ranges.map(({ fromMs, toMs }) => toMs - fromMs));
 }
 
 /** `longestGap` covers only the time between rows. `span` limits what is missing at the start and the end together. */
