@@ -6,7 +6,7 @@ import { type Task, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, KeyValueList, Notice, Row, Section, Select, Stack, Switch, TaskProgress, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
-import { Fields } from '../listings/fields.tsx';
+import { BucketFields, bucketOf, isFilled } from './bucket-fields.tsx';
 
 interface Shown {
   readonly subscription: SubscriptionView;
@@ -82,23 +82,6 @@ function KeepDialog({ subscription, onClose }: Shown & { readonly onClose: () =>
 
 const kinds = ['table', 'bucket', 'csv'] as const;
 
-/** The secret window asks for the secret key. */
-interface Bucket {
-  readonly address: string;
-  readonly endpoint: string;
-  readonly region: string;
-  readonly accessKeyId: string;
-  readonly virtualHosted: boolean;
-}
-
-function bucketOf({ into, bucket }: SubscriptionView): Bucket {
-  const blank = { address: '', endpoint: '', region: 'us-east-1', accessKeyId: '', virtualHosted: false };
-  return into === null || bucket === null ? blank : { ...blank, ...bucket, address: into };
-}
-
-const SCHEME = 's3://';
-const isFilled = (bucket: Bucket) => bucket.address.startsWith(SCHEME) && !Object.values(bucket).includes('');
-
 export function DestinationDialog({ subscription, onClose }: Shown & { readonly onClose: () => void }) {
   const t = useTexts('subscriptions');
   const saving = useTask('subscription.into');
@@ -131,29 +114,5 @@ export function DestinationDialog({ subscription, onClose }: Shown & { readonly 
         </Checkbox>
       )}
     </DecisionDialog>
-  );
-}
-
-function BucketFields({ bucket, onChange }: { readonly bucket: Bucket; readonly onChange: (bucket: Bucket) => void }) {
-  const t = useTexts('subscriptions');
-  const field = (name: Exclude<keyof Bucket, 'virtualHosted'>) => ({
-    label: t(`bucket.${name}`),
-    value: bucket[name],
-    maxLength: name === 'address' ? 1024 : 300,
-    onChange: (typed: string) => onChange({ ...bucket, [name]: typed.trim() }),
-  });
-  const mayBeBucket = SCHEME.startsWith(bucket.address.slice(0, SCHEME.length));
-  return (
-    <>
-      <Fields>
-        <TextField {...field('address')} placeholder="s3://bucket/path" problem={mayBeBucket ? null : t('bucket.address.other')} />
-        <TextField {...field('endpoint')} placeholder="https://s3.example.com" />
-        <TextField {...field('region')} />
-        <TextField {...field('accessKeyId')} />
-      </Fields>
-      <Checkbox isSelected={bucket.virtualHosted} onChange={(virtualHosted) => onChange({ ...bucket, virtualHosted })}>
-        {t('bucket.virtualHosted')}
-      </Checkbox>
-    </>
   );
 }
