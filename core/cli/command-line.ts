@@ -9,6 +9,7 @@ import { ceremonyCommand } from './authorities/ceremony-commands.ts';
 import { completionCommand } from './completion.ts';
 import { delegateCommand } from './delegates/delegate-commands.ts';
 import { feedCommand } from './feeds/feed-commands.ts';
+import { fleetCommand } from './fleets/fleet-commands.ts';
 import { groupCommands } from './help.ts';
 import { expandHomeFolder } from './home-folder.ts';
 import { clockCommand } from './hosting/clock-commands.ts';
@@ -60,7 +61,7 @@ export function commandLine(): Command {
   program.addCommand(passphraseCommand());
   for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])
     program.addCommand(command);
-  for (const command of [sourceCommand(), feedCommand(), subscriptionCommand(), shareCommand(), delegateCommand()])
+  for (const command of [sourceCommand(), feedCommand(), subscriptionCommand(), fleetCommand(), shareCommand(), delegateCommand()])
     program.addCommand(command);
   const group = (name: string) => program.commands.find((command) => command.name() === name) as Command;
   group('identity').addCommand(identityRestoreCommand());

@@ -16,7 +16,7 @@ export const commandGroups = [
   },
   {
     heading: 'For buyers, who need data:',
-    names: ['catalogue', 'request', 'purchase', 'subscription'],
+    names: ['catalogue', 'request', 'purchase', 'subscription', 'fleet'],
     example: 'catalogue list temperature --home carl',
   },
   {

@@ -10,6 +10,7 @@ import { datasetView, importReport, presetView, watchedFolderView } from '../ope
 import { delegateDeliveryView, delegateView } from '../operations/delegates.ts';
 import { deletionView, nodeDeletionView } from '../operations/deletions.ts';
 import { feedPeriodView, feedPlanView, feedView } from '../operations/feeds.ts';
+import { fleetMachineView, fleetSummaryView, fleetView } from '../operations/fleets.ts';
 import { healthEntryView, healthView } from '../operations/health.ts';
 import { activityView, outboxView, personView } from '../operations/history.ts';
 import { identityOperations, roleRequestView } from '../operations/identity.ts';
@@ -256,6 +257,17 @@ const subscription = object(
   },
   `${withTable} \`periods\` has the latest 10,000 that have ended, oldest first. \`inTable\` is null unless a paid period has been compared with the table. Coverage, gaps and rounding are given for the latest 50 paid periods, and \`columns\` only by \`show\`.`,
 );
+const exportedPeriods = object({ file, periods: int, rows: int, warnings: texts });
+const fleetSummary = { ...omit(fleetSummaryView, 'sinceMs'), since: time, spent: coins };
+const fleetMachine = {
+  ...omit(fleetMachineView, 'lastDeliveryMs'),
+  lastDelivery: time.nullable(),
+  spent: coins,
+  budgetLeft: coins.nullable(),
+  health,
+  warnings: texts,
+};
+const fleet = { ...fleetSummary, ...pick(fleetView, 'template'), machines: list(fleetMachine) };
 const funds = { balance: coins, workingBalance: coins, toppedUp: coins, topUpsLeft: coins, earned: coins, spent: coins };
 const shared = {
   ...pick(shareView, 'shareId', 'kind', 'title', 'periodSeconds', 'delivered'),
@@ -682,7 +694,7 @@ export const jsonFields = {
   'subscription show': subscription,
   'subscription change': subscription,
   'subscription accept': subscription,
-  'subscription export': object({ file: text, periods: int, rows: int, warnings: texts }),
+  'subscription export': exportedPeriods,
   view: object(
     {
       ...pick(viewerOutline, 'axis'),
@@ -716,6 +728,16 @@ export const jsonFields = {
   'subscription continue': subscription,
   'subscription resume': subscription,
   'subscription stop': subscription,
+
+  'fleet create': object({ ...fleet, file }, '`file` comes with `--out`.'),
+  'fleet add': object(fleetMachine, '`code` comes with an invitation. Tell it to the owner by phone.'),
+  'fleet list': list(fleetSummary),
+  'fleet show': object(fleet, '`coverage` is the percentage of the due periods of the last 30 days that were delivered.'),
+  'fleet template': object({ file }),
+  'fleet change': object(fleet),
+  'fleet export': exportedPeriods,
+  'fleet remove': object(fleet),
+  'fleet dissolve': object({ removed: flag }),
 
   'share add': object({ ...savedShare, columns: texts, becomesPublic: texts }, '`until` is the first moment that is not shared.'),
   'share accept': object(

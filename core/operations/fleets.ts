@@ -20,7 +20,7 @@ const machineRef = fleetRef.extend({ machine: shortName });
 const windowDestination = { into: z.enum(['table', 'bucket']).optional(), bucket: windowBucket.optional() };
 const listing = acceptedListing.shape.listing;
 
-export const machineView = z.strictObject({
+export const fleetMachineView = z.strictObject({
   name: line(80),
   listingId: id32,
   /** The feed's title, which its owner has chosen. */
@@ -29,7 +29,11 @@ export const machineView = z.strictObject({
   /** The newest subscription of the feed. Null, like `state`, if there is none yet. */
   subscriptionId: line(66).nullable(),
   state: subscriptionView.shape.state.nullable(),
+  /** For a shared feed, until its first delivery: the code by which the owner confirms the buyer. */
+  code: line(40).nullable(),
   health: healthView,
+  /** Its health needs attention, or paid periods cannot go into the table. */
+  needsAttention: z.boolean(),
   /** The end of the latest paid period. */
   lastDeliveryMs: z.int().nullable(),
   /** The percentage of the due periods of the last 30 days that were delivered. Null if none was due. */
@@ -42,7 +46,7 @@ export const machineView = z.strictObject({
   budgetLeft: wei.nullable(),
   warnings: z.array(localizedText),
 });
-export type MachineView = z.infer<typeof machineView>;
+export type FleetMachineView = z.infer<typeof fleetMachineView>;
 
 export const fleetSummaryView = z.strictObject({
   name: line(80),
@@ -50,7 +54,6 @@ export const fleetSummaryView = z.strictObject({
   into: line(4096),
   ...destinationView,
   machineCount: z.int(),
-  /** The machines whose health needs attention, or whose paid periods cannot go into the table. */
   needAttention: z.int(),
   /** The machines whose health is `working`. */
   working: z.int(),
@@ -60,7 +63,7 @@ export const fleetSummaryView = z.strictObject({
 export type FleetSummaryView = z.infer<typeof fleetSummaryView>;
 
 /** The worst machine comes first. */
-export const fleetView = fleetSummaryView.extend({ template: templateSchema, machines: z.array(machineView) });
+export const fleetView = fleetSummaryView.extend({ template: templateSchema, machines: z.array(fleetMachineView) });
 export type FleetView = z.infer<typeof fleetView>;
 
 /** With `replaces`, a machine whose subscription is over goes on with another feed. */
@@ -91,7 +94,7 @@ export const fleetOperations = {
    * Makes a feed a machine. All its subscriptions, also later ones, then write into the fleet's table. Repeating it is harmless.
    * It buys nothing: call `fleet.check`, then subscribe or accept the invitation, and then call this.
    */
-  'fleet.add': delegate.task(machineChoice, machineView, { cancellable: false }),
+  'fleet.add': delegate.task(machineChoice, fleetMachineView, { cancellable: false }),
   /** Stops the machine's subscription. A machine without deliveries is forgotten. Any other stays listed, and keeps its rows. */
   'fleet.remove': delegate.task(machineRef, fleetView, { cancellable: false, funds: 'subscription' }),
   /** Changes the table or its settings. The background work then writes what the table lacks. */

@@ -9,7 +9,10 @@ import { acceptedListing, cadenceView, columnCoverageView, promiseView } from '.
 import { delegate, noWindow, vault } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
 import { requirementWordsView } from './requests.ts';
-import { address, errorView, id32, line, localizedText, nothing, offerIdText, path, wei } from './shapes.ts';
+import { address, errorView, id32, line, localizedText, offerIdText, path, wei } from './shapes.ts';
+
+/** The end of a subscription for which the user has chosen none. */
+export const OPEN_END_MS = Date.UTC(2100, 0);
 
 /** A command may give the beginning of the id. */
 const subscriptionRef = z.strictObject({ subscriptionId: z.string().max(66) });
@@ -75,6 +78,8 @@ export const subscriptionView = z.strictObject({
   /** The folder or CSV file that the deliveries go into. */
   into: line(4096).nullable(),
   ...destinationView,
+  /** Set if that is the table of a fleet. */
+  fleet: z.strictObject({ name: line(80), machine: line(80) }).nullable(),
   paid: z.int(),
   /** How many paid periods the table lacks, including those that earlier subscriptions paid for. */
   notInTable: z.int(),
@@ -131,7 +136,11 @@ export const subscriptionOperations = {
       windowResponse: (response) => response.nullable(),
     },
   ),
-  'subscription.list': delegate.query(nothing, z.array(subscriptionView), { withoutDelegate: 'empty' }),
+  'subscription.list': delegate.query(
+    z.strictObject({ withoutFleets: z.boolean().optional(), listingId: id32.optional() }),
+    z.array(subscriptionView),
+    { withoutDelegate: 'empty' },
+  ),
   /** `refresh` first asks the storage nodes for a new version. */
   'subscription.get': delegate.query(subscriptionRef.extend({ refresh: z.boolean().optional() }), subscriptionView),
   /** The periods that have ended, newest first, or only the one that holds `atMs`. The first 50 paid ones of a page are measured. */

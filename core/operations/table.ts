@@ -11,6 +11,7 @@ import { delegateOperations } from './delegates.ts';
 import { deletionOperations } from './deletions.ts';
 import { feedOperations } from './feeds.ts';
 import { feeOperations } from './fees.ts';
+import { fleetOperations } from './fleets.ts';
 import { healthOperations } from './health.ts';
 import { historyOperations } from './history.ts';
 import { identityOperations } from './identity.ts';
@@ -44,6 +45,7 @@ export const operations = {
   ...machineOperations,
   ...feedOperations,
   ...subscriptionOperations,
+  ...fleetOperations,
   ...shareOperations,
   ...invitationOperations,
   ...delegateOperations,

@@ -10,12 +10,13 @@ import { exportPieces } from './pieces.ts';
 
 /** The stretch holds `fromMs`, but not `untilMs`. `columns` are those of the subscribed version. */
 export interface FeedStretch {
-  readonly listingId: string;
   readonly columns: readonly Series[];
   readonly fromMs: number;
   readonly untilMs: number;
-  /** A sentence about the owner, for the description beside the file. */
-  readonly recordedBy?: string | undefined;
+  /** For the description beside the file. */
+  readonly source: string;
+  /** For a fleet: the machine of each offer. */
+  readonly machines?: readonly string[] | undefined;
 }
 
 /** `offerIds` must not be empty. @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE` */
@@ -40,8 +41,7 @@ export async function exportDeliveries(
       }
     }
   }
-  const source = `Feed ${stretch.listingId}, received with Vouchsafe`;
-  return exportPieces(pieces, target, stretch.recordedBy === undefined ? source : `${source}. ${stretch.recordedBy}`, options);
+  return exportPieces(pieces, target, stretch.source, options);
 }
 
 function within(block: readonly Cells[], { fromMs, untilMs }: FeedStretch): Cells[] {

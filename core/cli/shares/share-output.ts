@@ -110,7 +110,8 @@ function deliveredWords({ kind, delivered }: ShareView | InvitationView): string
   return kind === 'dataset' ? 'the dataset' : `${delivered} ${delivered === 1 ? 'period' : 'periods'}`;
 }
 
-export function printInvitation(view: InvitationView, home: string): void {
+/** `step` is the command that the user has accepted with. */
+export function printInvitation(view: InvitationView, home: string, step = 'share accept'): void {
   const { shareId, state, owner, code, into, offerId, subscriptionId } = view;
   const subject = subscriptionId === null ? offerId && `purchase ${offerId}` : `subscription ${subscriptionId}`;
   const lines = [
@@ -119,13 +120,13 @@ export function printInvitation(view: InvitationView, home: string): void {
     `Delivered: ${deliveredWords(view)}${into === null || view.delivered === 0 ? '' : `, into ${into}`}`,
     ...(subject === null || view.delivered === 0 ? [] : [`Look at it with: ${command(`view ${subject}`, home)}`]),
     ...obstacleLines(view.obstacle),
-    ...nextSteps(view, home),
+    ...nextSteps(view, home, step),
   ];
   print(`${shareId}  ${state}  from ${partyWords(owner)}`, ...indented(lines));
 }
 
-function nextSteps({ state, kind, price, terms, code }: InvitationView, home: string): string[] {
-  const goOn = `Then repeat share accept, or leave this running: ${command('run', home)}`;
+function nextSteps({ state, kind, price, terms, code }: InvitationView, home: string, step: string): string[] {
+  const goOn = `Then repeat ${step}, or leave this running: ${command('run', home)}`;
   const whileRunning = `Deliveries arrive while this runs: ${command('run', home)}`;
   const priceFlags = price === '0' ? '' : ` --price ${coins(price)}${kind === 'feed' ? ' --budget COINS' : ''}`;
   const steps: Record<InvitationView['state'], string[]> = {
@@ -134,14 +135,14 @@ function nextSteps({ state, kind, price, terms, code }: InvitationView, home: st
     'needs-delegate': ['Repeat share accept with --delegate and --out.'],
     'needs-consent': [
       ...(terms === null ? [] : [termsWords(terms.hash as Hex, home)]),
-      `Nothing is ordered yet. To agree, repeat share accept with:${priceFlags}${terms === null ? '' : ` --terms ${terms.hash}`}`,
+      `Nothing is ordered yet. To agree, repeat ${step} with:${priceFlags}${terms === null ? '' : ` --terms ${terms.hash}`}`,
     ],
     waiting:
       code === null ? [goOn] : ['Tell the owner your code by phone, unless you are confirmed.', kind === 'feed' ? whileRunning : goOn],
     receiving: [whileRunning],
     delivered: [],
     ended: ['The owner has ended this share. You keep what was delivered.'],
-    stopped: ['To ask again, repeat share accept.'],
+    stopped: [`To ask again, repeat ${step}.`],
   };
   return steps[state];
 }

@@ -1,13 +1,12 @@
 /** Implements `vouchsafe subscription ...`. */
 
-import { resolve } from 'node:path';
 import { isAppError } from '../../base/app-error.ts';
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
-import { requireLocalPath } from '../../operations/destination.ts';
 import type { DeliveryView, SubscriptionView } from '../../operations/subscriptions.ts';
+import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/member.ts';
-import { argumentInvalid, endArgument, hexArgument, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
+import { argumentInvalid, hexArgument, parseCoins, timeArgument, timeInWords } from '../arguments.ts';
 import { coverageJson, coverageLines } from '../feeds/coverage-output.ts';
 import { recordWithinOf } from '../feeds/feed-options.ts';
 import { healthJson, healthWords } from '../health-words.ts';
@@ -21,6 +20,7 @@ import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import { type AcceptingOptions, accepted, explainTerms } from './accepting.ts';
 import { type DestinationOptions, destinationIn, keepDaysWarning } from './destination.ts';
+import { type ExportOptions, exportIn, reportExport } from './exporting.ts';
 import { newVersionLines, priceWords } from './version-output.ts';
 
 interface LimitOptions extends DestinationOptions {
@@ -28,29 +28,33 @@ interface LimitOptions extends DestinationOptions {
   readonly until?: string;
 }
 
-const budgetIn = ({ budget }: LimitOptions) => budget !== undefined && { budget: String(parseCoins(budget, '--budget')) };
 const untilMsOf = (until: string) => timeArgument(until, '--until', 'end').atMs;
+
+export function limitsIn({ budget, from, until }: LimitOptions & { from?: string }) {
+  return {
+    ...(budget !== undefined && { budget: String(parseCoins(budget, '--budget')) }),
+    ...(until !== undefined && { untilMs: untilMsOf(until) }),
+    ...(from !== undefined && { fromMs: timeArgument(from, '--from', 'start').atMs }),
+  };
+}
 
 export function add(
   listing: string,
   options: AcceptingOptions & LimitOptions & { until: string; from?: string; payAgain?: boolean; recordWithin?: string },
 ): Promise<void> {
-  const { from, payAgain, home } = options;
-  const chosen = {
-    ...budgetIn(options),
-    untilMs: untilMsOf(options.until),
-    ...(from !== undefined && { fromMs: timeArgument(from, '--from', 'start').atMs }),
-    payAgain,
-    recordWithinSeconds: recordWithinOf(options),
-  };
+  const { until, payAgain, home } = options;
+  const chosen = { ...limitsIn(options), untilMs: untilMsOf(until), payAgain, recordWithinSeconds: recordWithinOf(options) };
   return withMember(options, async (call) => {
     const asked = { ...(await destinationIn(options)), ...(await accepted(call, listing, options)), ...chosen };
-    await printBeforeFirstTrade(call);
-    const view = await call('subscription.add', asked, { onProgress: printProgress }).catch((error: unknown) => {
-      if (isAppError(error, 'PERIODS_BOUGHT_BEFORE')) printMessage('Choose a later start with --from, or add --pay-again.');
-      return explainTerms(error, home);
-    });
-    await report(call, view);
+    await report(call, await subscribe(call, asked, home));
+  });
+}
+
+export async function subscribe(call: Call, asked: RequestOf<'subscription.add'>, home: string): Promise<SubscriptionView> {
+  await printBeforeFirstTrade(call);
+  return call('subscription.add', asked, { onProgress: printProgress }).catch((error: unknown) => {
+    if (isAppError(error, 'PERIODS_BOUGHT_BEFORE')) printMessage('Choose a later start with --from, or add --pay-again.');
+    return explainTerms(error, home);
   });
 }
 
@@ -93,8 +97,7 @@ export function show(subscriptionId: string, options: HomeOptions & { period?: s
 }
 
 export function change(subscriptionId: string, options: HomeOptions & LimitOptions): Promise<void> {
-  const { until } = options;
-  const limits = { ...budgetIn(options), ...(until !== undefined && { untilMs: untilMsOf(until) }) };
+  const limits = limitsIn(options);
   const changesLimits = Object.keys(limits).length > 0;
   return withMember(options, async (call) => {
     const destination = await destinationIn(options);
@@ -115,7 +118,7 @@ export function accept(
   if (!/^\d{1,4}$/.test(version)) throw argumentInvalid(`"${version}" is not the number of a version`);
   const price = options.price === undefined ? undefined : String(parseCoins(options.price, '--price'));
   const terms = options.terms === undefined ? undefined : hexArgument(options.terms, 32, 'the hash of terms of use');
-  const asked = { subscriptionId, version: Number(version), terms, ...budgetIn(options) };
+  const asked = { subscriptionId, version: Number(version), terms, ...limitsIn(options) };
   return withMember(options, async (call) => {
     const view = await call('subscription.get', { subscriptionId, refresh: true });
     for (const line of newVersionLines(view, options.home)) printMessage(line);
@@ -123,28 +126,9 @@ export function accept(
   });
 }
 
-export async function exportStretch(
-  subscriptionId: string,
-  file: string,
-  options: HomeOptions & { from?: string; until?: string; decimalComma?: boolean },
-): Promise<void> {
-  const { from, until, decimalComma = false } = options;
-  const { exportFormatOf } = await import('../../adapters/export/export-table.ts');
-  requireLocalPath(file);
-  const asked = {
-    subscriptionId,
-    path: resolve(file),
-    format: exportFormatOf(file, decimalComma),
-    replaces: false,
-    ...(from !== undefined && { fromMs: timeArgument(from, '--from', 'start').atMs }),
-    ...(until !== undefined && { untilMs: endArgument(until, '--until') }),
-  };
-  return withMember(options, async (call) => {
-    const { periods, rows, warnings } = await call('subscription.export', asked, { onProgress: printProgress });
-    addResult<'subscription export'>({ file, periods, rows, warnings: warnings.map(english) });
-    printFields({ file, periods, rows });
-    warn(...warnings.map(english));
-  });
+export async function exportStretch(subscriptionId: string, file: string, options: ExportOptions): Promise<void> {
+  const asked = { subscriptionId, ...(await exportIn(file, options)) };
+  await withMember(options, async (call) => reportExport(file, await call('subscription.export', asked, { onProgress: printProgress })));
 }
 
 export function act(step: 'resume' | 'stop', subscriptionId: string, options: HomeOptions): Promise<void> {
@@ -194,6 +178,7 @@ async function report(
     'paid periods': paid,
     from: timeInWords(fromMs),
     until: timeInWords(untilMs),
+    ...(view.fleet !== null && { fleet: view.fleet.name, machine: view.fleet.machine }),
     ...(into !== null && { into }),
     ...(view.bucket !== null && { endpoint: view.bucket.endpoint }),
     ...(view.compact && { compact: 'yes' }),
@@ -222,6 +207,7 @@ function summaryJson(view: SubscriptionView, names: PartyNames) {
     from: iso(view.fromMs),
     until: iso(view.untilMs),
     into,
+    fleet: view.fleet,
     compact: view.compact,
     keepDays: view.keepDays,
     bucket: view.bucket,

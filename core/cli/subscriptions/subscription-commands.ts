@@ -11,14 +11,23 @@ const into = [
   'keep all deliveries in a Delta table, also at s3://bucket/path, or in one CSV file if the name ends in .csv',
 ] as const;
 
-/** Adds the argument and the options by which a buyer names and accepts a listing. */
-function accepting(command: Command): Command {
+const accepting = (command: Command) => acceptingOptions(command.argument('<listing>', 'id or link of the listing'));
+
+/** Adds the options by which a buyer accepts a listing. */
+export function acceptingOptions(command: Command): Command {
   return command
-    .argument('<listing>', 'id or link of the listing')
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the listing has any')
     .option('--price <coins>', 'the price that you have seen; nothing is bought if the listing has another')
     .option('--owner-name <name>', 'buy only if the owner has exactly this confirmed name')
     .option('--pseudonym <index>', 'index of the pseudonym that buys', '0');
+}
+
+export function exportOptions(command: Command): Command {
+  return command
+    .argument('<file>', 'a new file that ends in .csv, .xlsx or .parquet')
+    .option('--from <time>', 'only rows from this date or time on')
+    .option('--until <time>', 'only rows before this time, or up to the end of this date')
+    .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them');
 }
 
 export function subscriptionCommand(): Command {
@@ -48,12 +57,9 @@ export function subscriptionCommand(): Command {
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the terms change')
     .option('--budget <coins>', 'the most that all periods together may cost; needed if the feed was free')
     .action(async (id, version, options) => (await actions()).accept(id, version, options));
-  about('export', 'write paid deliveries to one file; the table of the subscription stays as it is')
-    .argument('<file>', 'a new file that ends in .csv, .xlsx or .parquet')
-    .option('--from <time>', 'only rows from this date or time on')
-    .option('--until <time>', 'only rows before this time, or up to the end of this date')
-    .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
-    .action(async (id, file, options) => (await actions()).exportStretch(id, file, options));
+  exportOptions(about('export', 'write paid deliveries to one file; the table of the subscription stays as it is')).action(
+    async (id, file, options) => (await actions()).exportStretch(id, file, options),
+  );
   homeCommand(subscription, 'found', 'after a restore, list your unfinished subscriptions on the chain, and how to continue them')
     .option('--link <link>', 'the link of the feed, if it is unlisted')
     .action(async (options) => (await import('./found-actions.ts')).found(options));

@@ -61,8 +61,8 @@ const exportFile = z.object({ path, format: z.enum(exportFormats), replaces: z.b
 const joinedOffers = z.array(z.object({ offerId: offerIdText, seller: z.string().max(200), positions: z.array(position).max(8) })).min(1);
 const offerIds = z.array(offerIdText).min(1);
 const feedStretch = growingTarget
-  .pick({ listingId: true, columns: true })
-  .extend({ fromMs: z.int(), untilMs: z.int(), recordedBy: z.string().max(400).optional() });
+  .pick({ columns: true })
+  .extend({ fromMs: z.int(), untilMs: z.int(), source: z.string().max(600), machines: z.array(z.string().max(80)).optional() });
 
 type Methods = {
   [Name in keyof TableDatasets as ReturnType<TableDatasets[Name]> extends Promise<unknown> ? Name : never]: TableDatasets[Name];

@@ -41,6 +41,8 @@ export interface MemberEvents {
     readonly rounding: readonly string[];
     readonly into: string | null;
     readonly files: readonly string[];
+    readonly fleet?: string;
+    readonly machine?: string;
   };
   /** The roles that the member has on the chain. */
   readonly roles: readonly RoleName[];

@@ -1,10 +1,11 @@
 /**
- * The standing rules of a member: listings, orders, sources, feeds, subscriptions, shares, delegates and names.
+ * The standing rules of a member: listings, orders, sources, feeds, subscriptions, fleets, shares, delegates and names.
  * Each part is loaded at its first use, so that other commands start no slower.
  */
 
 import { delegateOperations } from '../../operations/delegates.ts';
 import { feedOperations } from '../../operations/feeds.ts';
+import { fleetOperations } from '../../operations/fleets.ts';
 import { listingOperations, orderOperations } from '../../operations/listings.ts';
 import { machineOperations } from '../../operations/machines.ts';
 import { namingOperations } from '../../operations/naming.ts';
@@ -29,6 +30,7 @@ export function openStanding(
     | 'source.'
     | 'feed.'
     | 'subscription.'
+    | 'fleet.'
     | 'share.'
     | 'invitation.'
     | 'delegate.'
@@ -59,6 +61,10 @@ export function openStanding(
   const sources = lazily(async () => (await import('./sources/sources.ts')).openSources(member));
   const feeds = lazily(async () => (await import('./feeds/feeds.ts')).openFeeds(member, await sources(), await selling()));
   const subscriptions = lazily(async () => (await import('./subscriptions/subscriptions.ts')).openSubscriptions(member));
+  const fleets = lazily(
+    async () =>
+      new (await import('./fleets/fleets.ts')).Fleets({ member, subscriptions: await subscriptions(), invitations: await invitations() }),
+  );
   const shares = lazily(async () => (await import('./shares/shares.ts')).openShares(member, await selling(), { sources, feeds }));
   const invitations = lazily(async () =>
     (await import('./shares/invitations.ts')).openInvitations(member, { orders: await orders(), subscriptions: await subscriptions() }),
@@ -74,6 +80,7 @@ export function openStanding(
       ...handledBy(machineOperations, sources),
       ...handledBy(feedOperations, feeds),
       ...handledBy(subscriptionOperations, subscriptions),
+      ...handledBy(fleetOperations, fleets),
       ...handledBy(shareOperations, shares),
       ...handledBy(invitationOperations, invitations),
       ...handledBy(delegateOperations, delegates),

@@ -149,6 +149,12 @@ export class FeedBooks {
     return archived.reduce((sum, { periods }) => sum + periods.size, this.unarchived.filter(counts).length);
   }
 
+  /** The highest paid period, or -1. */
+  get lastPaid(): number {
+    const archived = Math.max(-1, ...this.#archived.map(({ periods }) => periods.last));
+    return this.unarchived.reduce((highest, { period }) => Math.max(highest, period), archived);
+  }
+
   /** Returns the last archived and the last other payment from the period `first` on. Either can be the newer one. */
   lastPayments(first: number): PaidPeriod[] {
     const highest = Math.max(...this.#archived.map(({ periods }) => periods.last));

@@ -8,6 +8,7 @@ import { say } from '../../../base/sentence.ts';
 import { plainFileName } from '../../../base/visible-text.ts';
 import { exportFormats } from '../../../dataset/table/exported.ts';
 import type { InvitationView } from '../../../operations/shares.ts';
+import { OPEN_END_MS } from '../../../operations/subscriptions.ts';
 import { entityRoles } from '../../../sharing/chain-reader.ts';
 import { linkOf } from '../../../sharing/listings/link.ts';
 import { hasShareEnded, partnerCode, principalOf } from '../../../sharing/listings/share-rules.ts';
@@ -33,8 +34,6 @@ export interface Buying {
 type Progress = Pick<InvitationView, 'state'> & Partial<InvitationView>;
 
 const PAUSE_MS = { joining: 3000, running: 60_000, over: 10 * 60_000 };
-/** A subscription needs a last period. */
-const OPEN_END_MS = Date.UTC(2100, 0);
 
 export const isOver = ({ state }: Progress): boolean => ['delivered', 'ended', 'stopped'].includes(state);
 
@@ -62,6 +61,11 @@ export class Invitation {
     return this.#member.participant.keysOf(this.record.pseudonymIndex).account.address;
   }
 
+  get code(): string {
+    const { key, mandate } = this.record.share;
+    return partnerCode(key, principalOf(key, this.buyer, mandate?.signature));
+  }
+
   /** Run it under the task's mutex. */
   async save(change: Partial<InvitationRecord>): Promise<void> {
     const record = { ...this.record, ...change };
@@ -73,7 +77,7 @@ export class Invitation {
   async view(): Promise<InvitationView> {
     const { participant } = this.#member;
     const { share, askedWith, savedAs, destination, isEnded } = this.record;
-    const { shareId, kind, title, price, fromMs, untilMs, key, owner } = share;
+    const { shareId, kind, title, price, fromMs, untilMs, owner } = share;
     const progress = await participant.index.reading(() => this.#progress(), { orOld: true });
     const [name = null] = await confirmedNames(participant, { addresses: [owner] });
     return {
@@ -87,7 +91,7 @@ export class Invitation {
       untilMs,
       owner: { address: owner, name },
       terms: termsView(share.terms),
-      code: askedWith && partnerCode(key, principalOf(key, this.buyer, share.mandate?.signature)),
+      code: askedWith && this.code,
       offerId: null,
       subscriptionId: null,
       delivered: 0,
@@ -206,7 +210,8 @@ export class Invitation {
       return this.save({ askedWith: requestId as Hex });
     }
     const limits = { fromMs: share.fromMs ?? 0, untilMs: Math.min(share.untilMs ?? Infinity, OPEN_END_MS), budget: consent.budget };
-    const asked = { ...accepted, ...limits, ...destination, payAgain: share.price === '0' };
+    const table = subscriptions.fleets.destinationOf(share.listingId) === undefined ? destination : {};
+    const asked = { ...accepted, ...limits, ...table, payAgain: share.price === '0' };
     const { subscriptionId } = await subscriptions.handlers['subscription.add'](asked, caller);
     // From here on, only the subscription says what to delete. A later acceptance must not bring an old limit back.
     await this.save({ askedWith: subscriptionId as Hex, destination: { ...destination, keepDays: undefined } });

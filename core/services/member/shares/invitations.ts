@@ -22,11 +22,16 @@ import { networkTextOf } from './invitation-file.ts';
 type Acceptance = RequestOf<'invitation.accept'>;
 type Consent = InvitationRecord['consent'];
 
-export async function openInvitations(member: Member, buying: Buying): Promise<Part<'invitation.'>> {
+export interface OpenInvitations extends Part<'invitation.'> {
+  /** Returns null unless an invitation has made this subscription. */
+  codeOf(subscriptionId: Hex): string | null;
+}
+
+export async function openInvitations(member: Member, buying: Buying): Promise<OpenInvitations> {
   return new Invitations(member, buying, await invitationRecords(member.participant));
 }
 
-class Invitations implements Part<'invitation.'> {
+class Invitations implements OpenInvitations {
   readonly #member: Member;
   readonly #buying: Buying;
   /** Newest first. */
@@ -61,6 +66,10 @@ class Invitations implements Part<'invitation.'> {
       for (const { buyer, task } of this.#all) if ((everything || accounts.has(buyer)) && task.blockingError === null) task.wake();
     });
     for (const { task } of this.#all) task.start();
+  }
+
+  codeOf(subscriptionId: Hex): string | null {
+    return this.#all.find(({ record }) => record.askedWith === subscriptionId)?.code ?? null;
   }
 
   #named(typed: string): Invitation {

@@ -10,6 +10,7 @@ import type { Caller } from '../progress.ts';
 import { requirementProblem } from '../trade/buying.ts';
 import { budgetOf, lastPeriodOf } from './choices.ts';
 import { requireUnbought } from './earlier-buyers.ts';
+import { requireFit } from './fleet-records.ts';
 import type { SubscriptionRecord } from './record.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
@@ -34,7 +35,7 @@ export async function changeLimits({ participant }: Member, subscription: Subscr
 export async function acceptVersion(member: Member, subscription: Subscription, asked: RequestOf<'subscription.accept'>, caller: Caller) {
   const { participant } = member;
   const snapshot = requireNotStopped(await subscription.adoptVersion());
-  const { listing: current, pseudonymIndex } = subscription.record;
+  const { listing: current, pseudonymIndex, fleet } = subscription.record;
   if (asked.version === current.version && asked.price === current.price) return changeLimits(member, subscription, asked, caller);
   const terms = asked.terms ?? current.terms ?? undefined;
   const { listing } = await readAccepted(member, { ...asked, terms, pseudonymIndex, listing: subscription.versions.link }, caller.signal);
@@ -44,6 +45,7 @@ export async function acceptVersion(member: Member, subscription: Subscription, 
       say`This version has other periods, weakens the deadline, or lacks columns of yours.`,
       say`Keep your version.`,
     );
+  if (fleet !== undefined) requireFit(fleet.template, listing, say`Keep your version.`);
   const problem = await requirementProblem(participant, listing.conditions);
   if (problem !== null) throw problem;
   // A feed that was free needs a budget now.

@@ -16,6 +16,7 @@ import { linkOf } from '../../../sharing/listings/link.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
 import { orderIn } from '../../../sharing/listings/order.ts';
 import { PeriodSet } from '../../../sharing/listings/period-set.ts';
+import { misfitOf, type Template } from '../../../sharing/listings/template.ts';
 import { transientErrors } from '../../../sharing/service-ports.ts';
 import type { Task } from '../../scheduler/task.ts';
 import { readListing } from '../listings/reading.ts';
@@ -237,7 +238,7 @@ export class Collector {
     for (const payment of payments) {
       const { period } = payment;
       if (lacking.has(period)) {
-        this.gaps.set(period, this.gaps.get(period) ?? (await this.whyLeftOut(payment, standing, record)));
+        this.gaps.set(period, this.gaps.get(period) ?? (await this.whyLeftOut(payment, standing, record, record.fleet?.template)));
         this.#held.delete(period);
       } else {
         this.#held.add(period);
@@ -256,8 +257,13 @@ export class Collector {
     this.#isStale = true;
   }
 
-  /** Leaves out absent data, and offers that the user has bought by hand against the rules. */
-  async whyLeftOut({ offerId, subscriptionId }: PaidPeriod, standing: Standing, record: SubscriptionRecord): Promise<LocalizedText | null> {
+  /** Leaves out absent data, offers that the user has bought by hand against the rules, and versions that do not fit `template`. */
+  async whyLeftOut(
+    { offerId, subscriptionId }: PaidPeriod,
+    standing: Standing,
+    record: SubscriptionRecord,
+    template?: Template,
+  ): Promise<LocalizedText | null> {
     const { participant } = this.#member;
     const absence = await whyAbsent(participant, offerId);
     if (absence !== null) return this.failures.get(offerId) ?? absence;
@@ -267,11 +273,12 @@ export class Collector {
       assert(indexed !== undefined && !!order, 'a paid delivery must answer a subscription');
       return { offer: feedOffer(tables, indexed, subscriptionId), version: order.version };
     });
+    const refusalUnder = (listing: Listing) => refusalOfPaid(offer, standing, listing) ?? (template ? misfitOf(template, listing) : null);
     // Most versions differ only in price or terms. Their deliveries need no answer from the storage nodes.
-    const refusal = refusalOfPaid(offer, standing, record.listing);
-    if (refusal === null || version === record.listing.version) return refusal;
+    const refusal = refusalUnder(record.listing);
+    if ((refusal === null && template === undefined) || version === record.listing.version) return refusal;
     const bought = await this.#readVersion(record, version);
-    if (!isAppError(bought)) return refusalOfPaid(offer, standing, bought);
+    if (!isAppError(bought)) return refusalUnder(bought);
     return say`The purchase cannot be checked against version ${version} of the listing. ${sentenceOf(bought.sentences.what)}`;
   }
 

@@ -73,6 +73,7 @@ export class DeliveryEvents {
       subscriptionId: record.subscriptionId,
       listingId: record.listing.listingId,
       title: record.listing.title,
+      ...(record.fleet && { fleet: record.fleet.name, machine: record.fleet.machine }),
       offerId,
       period,
       start: new Date(fromMs).toISOString(),

@@ -1,8 +1,9 @@
 /** Checks the table that a user chooses for a subscription. */
 import { isAbsolute } from 'node:path';
 import { serviceSettings, settingsProblem } from '../../../adapters/blobs/bucket-settings.ts';
-import type { GrowingTarget } from '../../../adapters/export/growing/shapes.ts';
+import type { GrowingTarget, Series } from '../../../adapters/export/growing/shapes.ts';
 import { assert } from '../../../base/assert.ts';
+import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import {
   type BucketAccess,
@@ -13,9 +14,17 @@ import {
   requireLocalPath,
 } from '../../../operations/destination.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
+import type { Template } from '../../../sharing/listings/template.ts';
 import type { Member } from '../member.ts';
 import { cannotBuy } from '../orders/accepted.ts';
 import { withTableLock } from '../trade/delivery-folder.ts';
+
+export interface FleetPlace {
+  readonly name: string;
+  readonly machine: string;
+  readonly tableId: Hex;
+  readonly template: Template;
+}
 
 export interface Destination {
   readonly into: string | null;
@@ -23,6 +32,8 @@ export interface Destination {
   readonly compact?: boolean | undefined;
   readonly bucket?: BucketAccess | null | undefined;
   readonly keepDays?: number | undefined;
+  /** Set if this is the table of a fleet. */
+  readonly fleet?: FleetPlace;
 }
 
 interface Choice {
@@ -32,18 +43,28 @@ interface Choice {
   readonly keepDays?: number | null | undefined;
 }
 
-export function targetOf(
-  { listingId, columns, feed }: Listing,
-  { into, compact = false, bucket = null }: Destination,
-): GrowingTarget | null {
+/** What a table holds, apart from where it is. */
+type TableContent = Omit<GrowingTarget, 'path' | 'compact' | 'bucket'>;
+
+const seriesOf = ({ title, unit, kind }: Series): Series => ({ title, unit, kind });
+
+export function feedTable({ listingId, columns, feed }: Listing): TableContent {
   assert(feed !== null, 'a subscription is for a feed');
+  return { listingId, columns: columns.map(seriesOf), cadence: feed.cadence };
+}
+
+export function fleetTable({ tableId, template }: Pick<FleetPlace, 'tableId' | 'template'>, machine: string | null): TableContent {
+  return { listingId: tableId, fleet: { tableId, machine }, columns: template.columns.map(seriesOf), cadence: template.cadence };
+}
+
+export function targetOf(listing: Listing, { into, compact = false, bucket = null, fleet }: Destination): GrowingTarget | null {
   if (into === null) return null;
-  const series = columns.map(({ title, unit, kind }) => ({ title, unit, kind }));
-  return { path: into, listingId, columns: series, cadence: feed.cadence, compact, bucket };
+  const content = fleet === undefined ? feedTable(listing) : fleetTable(fleet, fleet.machine);
+  return { ...content, listingId: listing.listingId, path: into, compact, bucket };
 }
 
 /** Returns what to store. Without a path, the choice is about the `current` table. @throws AppError if deliveries cannot go there */
-export async function chooseDestination({ participant }: Member, listing: Listing, asked: Choice, current?: Destination) {
+export async function chooseDestination({ participant }: Member, content: TableContent, asked: Choice, current?: Destination) {
   const into = asked.path === undefined ? (current?.into ?? null) : checkedPath(asked.path);
   const kept = into === current?.into ? current : undefined;
   const bucket = checkedAccess(into, asked.bucket ?? kept?.bucket ?? null);
@@ -55,13 +76,13 @@ export async function chooseDestination({ participant }: Member, listing: Listin
       say`Without a table, this computer has the only copy of the deliveries.`,
       say`Choose a folder or a bucket for the deliveries.`,
     );
-  const target = targetOf(listing, { into, bucket, compact: kept?.compact });
-  if (target === null) return { into, compact: false, bucket };
+  if (into === null) return { into, compact: false, bucket };
+  const target = { ...content, path: into, bucket, compact: kept?.compact ?? false };
   const compact = await withTableLock(participant, target, (tables) => tables.chooseTable(target, asked.compact ?? null, {}));
   return { into, compact, bucket, keepDays };
 }
 
-function checkedPath(path: string): string {
+export function checkedPath(path: string): string {
   if (isBucketAddress(path)) return parseBucketAddress(path).address;
   requireLocalPath(path);
   if (!isAbsolute(path)) throw cannotBuy('SUBSCRIPTION_INVALID', say`The folder needs its complete path.`);

@@ -10,12 +10,12 @@ import { type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
 export function subscriptionSubject(member: Member, subscription: Subscription): Subject {
-  const { subscriptionId, listing, isStopped } = subscription.record;
+  const { subscriptionId, isStopped } = subscription.record;
   const read = () => member.participant.index.reading(() => factsOf(member, subscription), { orOld: true, freshMs: Infinity });
   return {
     key: subscriptionId,
     about: { kind: 'subscription', id: subscriptionId, side: 'consumer' },
-    name: listing.title,
+    name: subscription.name,
     examine: async (nowMs) => (isStopped ? endedSubscription : subscriptionHealth(await read(), nowMs)),
   };
 }

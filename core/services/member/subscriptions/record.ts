@@ -11,6 +11,7 @@ import type { Subscribed } from '../../../sharing/listings/buyer-rules.ts';
 import { periodNumber } from '../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../sharing/listings/order.ts';
 import { acceptedShape } from '../trade/order-record.ts';
+import type { Destination } from './destination.ts';
 
 export const recordSchema = z.strictObject({
   version: z.literal(1),
@@ -33,7 +34,9 @@ export const recordSchema = z.strictObject({
   /** The latest warnings of which the user has had a notice. */
   told: z.array(z.string()),
 });
-export type SubscriptionRecord = z.infer<typeof recordSchema>;
+export type StoredSubscription = z.infer<typeof recordSchema>;
+/** With `fleet`, the destination is that fleet's, and not the stored one. */
+export type SubscriptionRecord = StoredSubscription & Pick<Destination, 'fleet'>;
 
 export const recordDocument = (subscriptionId: Hex) => `subscription-${subscriptionId.slice(2)}`;
 

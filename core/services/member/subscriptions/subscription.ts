@@ -42,7 +42,8 @@ import { Bookkeeper } from './bookkeeper.ts';
 import { Collector } from './collector.ts';
 import { Contents } from './contents.ts';
 import { DeliveryEvents } from './delivery-events.ts';
-import { recordDocument, recordSchema, type SubscriptionRecord, subscribedIn } from './record.ts';
+import type { FleetRecords } from './fleet-records.ts';
+import { recordDocument, recordSchema, type StoredSubscription, type SubscriptionRecord, subscribedIn } from './record.ts';
 import { holdsFeed, lastEnded, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
 import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
 
@@ -54,7 +55,7 @@ const HEALTH_WARNINGS = /^(ended|paused|used-up)\b/;
 
 export class Subscription {
   readonly subscriptionId: Hex;
-  record: SubscriptionRecord;
+  readonly listingId: Hex;
   lastSnapshot: Snapshot | undefined;
   readonly task: Task;
   readonly collector: Collector;
@@ -67,11 +68,16 @@ export class Subscription {
   readonly #bookkeeper: Bookkeeper;
   readonly #saving = createQueue();
   readonly #events: DeliveryEvents;
+  readonly #fleets: FleetRecords;
+  #stored: StoredSubscription;
+  #mustRefill = false;
 
-  constructor(member: Member, record: SubscriptionRecord) {
+  constructor(member: Member, record: StoredSubscription, fleets: FleetRecords) {
     this.#member = member;
     this.subscriptionId = record.subscriptionId;
-    this.record = record;
+    this.listingId = record.listing.listingId;
+    this.#stored = record;
+    this.#fleets = fleets;
     this.#account = member.participant.keysOf(record.pseudonymIndex).account;
     this.versions = new Versions(member.participant, record);
     this.contents = new Contents(member.participant, this.versions);
@@ -88,13 +94,30 @@ export class Subscription {
     });
   }
 
-  save(change: Partial<SubscriptionRecord>): Promise<void> {
+  get record(): SubscriptionRecord {
+    const destination = this.#fleets.destinationOf(this.listingId);
+    return destination === undefined ? this.#stored : { ...this.#stored, ...destination };
+  }
+
+  /** The name in notices. Many machines of a fleet can have the same title. */
+  get name(): string {
+    const { fleet, listing } = this.record;
+    return fleet === undefined ? listing.title : `${fleet.name}: ${fleet.machine}`;
+  }
+
+  /** Call it after the destination has changed. The next fill then tries everything again. */
+  refill(): void {
+    this.#mustRefill = true;
+    this.task.wake();
+  }
+
+  save(change: Partial<StoredSubscription>): Promise<void> {
     return this.#saving(async () => {
-      const record = { ...this.record, ...change };
+      const record = { ...this.#stored, ...change };
       // The user may accept a version while an earlier one is being adopted.
       if (record.listing.version < this.record.listing.version) return;
       await this.#member.participant.documents.save(recordDocument(record.subscriptionId), recordSchema, record);
-      this.record = record;
+      this.#stored = record;
       this.#member.changed('subscriptions');
     });
   }
@@ -195,6 +218,8 @@ export class Subscription {
   /** Fetches the paid periods that the home lacks, and writes them into the folder. Run it under the task's mutex. */
   async fillFolder(caller: Caller): Promise<void> {
     const snapshot = await this.snapshot();
+    if (this.#mustRefill) this.collector.reset();
+    this.#mustRefill = false;
     await this.collector.fill(snapshot, this.record, caller).finally(() => this.#events.send(snapshot));
   }
 
@@ -316,8 +341,7 @@ export class Subscription {
   }
 
   get #notice() {
-    const { subscriptionId: id, listing } = this.record;
-    const title = say`Subscription "${listing.title}"`;
-    return { about: { kind: 'subscription', id, side: 'consumer' }, title } as const;
+    const title = say`Subscription "${this.name}"`;
+    return { about: { kind: 'subscription', id: this.subscriptionId, side: 'consumer' }, title } as const;
   }
 }

@@ -15,9 +15,10 @@ import type { Caller } from '../progress.ts';
 import { requirementProblem } from '../trade/buying.ts';
 import { acceptVersion, changeLimits, requireNotStopped } from './changes.ts';
 import { budgetOf, firstPeriodOf, lastPeriodOf, requireDeadline } from './choices.ts';
-import { chooseDestination } from './destination.ts';
+import { chooseDestination, type FleetPlace, feedTable } from './destination.ts';
 import { buyersOf, requireUnbought } from './earlier-buyers.ts';
 import { exportStretch, requireOutsideTables } from './exporting.ts';
+import { FleetRecords, requireFit } from './fleet-records.ts';
 import { findSubscriptions, foundViews, recordOfFound } from './found.ts';
 import { subscriptionSubject } from './health.ts';
 import { housekeeping } from './housekeeping.ts';
@@ -28,13 +29,25 @@ import { periodsOf, refreshedView, viewOf } from './views.ts';
 
 export interface OpenSubscriptions extends Part<'subscription.'> {
   readonly all: readonly Subscription[];
+  readonly fleets: FleetRecords;
+  /** Runs one change of the subscriptions or fleets at a time. */
+  readonly changing: ReturnType<typeof createQueue>;
+  /** Returns the paths and addresses of all tables. */
+  tables(): string[];
   /** @throws AppError `SUBSCRIPTION_UNKNOWN` */
   find(id: string): Subscription;
 }
 
+interface Subscriptions {
+  readonly all: Subscription[];
+  readonly fleets: FleetRecords;
+}
+
 export async function openSubscriptions(member: Member): Promise<OpenSubscriptions> {
   const records = await member.participant.records(recordDocument('0x'), recordSchema);
-  const all = records.sort((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record));
+  const fleets = await FleetRecords.open(member.participant);
+  const all = records.sort((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record, fleets));
+  const tables = () => [...all.map(({ record }) => record), ...fleets.all].flatMap(({ into }) => into ?? []);
   member.health.watch(() => all.map((subscription) => subscriptionSubject(member, subscription)));
   const changing = createQueue();
   const cleaning = housekeeping(member, all);
@@ -52,13 +65,19 @@ export async function openSubscriptions(member: Member): Promise<OpenSubscriptio
   };
   return {
     all,
+    fleets,
+    changing,
+    tables,
     find: (id) => named(all, id),
     handlers: {
-      'subscription.add': (asked, caller) => start(() => add(member, asked, all, caller)),
-      'subscription.continue': (asked, caller) => start(() => continueFound(member, asked, all, caller)),
+      'subscription.add': (asked, caller) => start(() => add(member, asked, { all, fleets }, caller)),
+      'subscription.continue': (asked, caller) => start(() => continueFound(member, asked, { all, fleets }, caller)),
       'subscription.found': ({ listing }) => foundViews(member.participant, listing),
       'subscription.buyers': ({ listing }) => buyersOf(member.participant, listingNameIn(listing)?.listingId),
-      'subscription.list': () => Promise.all(all.map((subscription) => viewOf(member, subscription))),
+      'subscription.list': ({ withoutFleets, listingId }) => {
+        const chosen = all.filter((one) => one.listingId === (listingId ?? one.listingId) && !(withoutFleets && one.record.fleet));
+        return Promise.all(chosen.map((subscription) => viewOf(member, subscription)));
+      },
       'subscription.get': ({ subscriptionId, refresh }) => (refresh ? refreshedView : viewOf)(member, named(all, subscriptionId)),
       'subscription.periods': ({ subscriptionId, ...page }) => periodsOf(member, named(all, subscriptionId), page),
       'subscription.change': (asked, caller) =>
@@ -66,13 +85,14 @@ export async function openSubscriptions(member: Member): Promise<OpenSubscriptio
       'subscription.accept': (asked, caller) =>
         change(asked.subscriptionId, (one) => changing(() => acceptVersion(member, one, asked, caller))),
       'subscription.export': (asked, caller) => {
-        requireOutsideTables(all, asked.path);
+        requireOutsideTables(tables(), asked.path);
         return exportStretch(member, named(all, asked.subscriptionId), asked, caller);
       },
       'subscription.into': ({ subscriptionId, ...asked }, caller) =>
         change(subscriptionId, async (subscription) => {
           const { record } = subscription;
-          await subscription.save(await chooseDestination(member, record.listing, asked, record));
+          if (record.fleet !== undefined) throw usesFleetTable(record.fleet);
+          await subscription.save(await chooseDestination(member, feedTable(record.listing), asked, record));
           await subscription.task.mutex(() => {
             subscription.collector.reset();
             return subscription.fillFolder(caller);
@@ -109,32 +129,39 @@ function named<One extends { readonly subscriptionId: Hex }>(all: readonly One[]
 }
 
 /** A repeated command gets the subscription that it has made. */
-async function add(member: Member, asked: RequestOf<'subscription.add'>, all: Subscription[], caller: Caller): Promise<Subscription> {
+async function add(
+  member: Member,
+  asked: RequestOf<'subscription.add'>,
+  { all, fleets }: Subscriptions,
+  caller: Caller,
+): Promise<Subscription> {
   const record = await newRecord(member, asked, caller);
   const { listing } = record;
-  for (const known of all.filter((one) => one.record.listing.listingId === listing.listingId)) {
+  const fleet = checkFleet(fleets, record);
+  for (const known of all.filter((one) => one.listingId === listing.listingId)) {
     const snapshot = await known.snapshot();
     if (!holdsFeed(snapshot)) continue;
     const { last, budget } = limitsOf(snapshot);
     const isSameTime = last === record.limits.last && (asked.fromMs === undefined || known.record.first === record.first);
-    if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || known.record.into !== record.into)
-      throw subscribedAlready(known);
+    const isSameTable = fleet !== undefined || known.record.into === record.into;
+    if (!isSameTime || (budget === null ? null : String(budget)) !== record.limits.budget || !isSameTable) throw subscribedAlready(known);
     if (!recordsWithin(known.record.listing.feed, asked.recordWithinSeconds)) throw subscribedAlready(known);
-    await known.save({
-      compact: record.compact,
-      bucket: record.bucket,
-      ...(asked.keepDays !== undefined && { keepDays: record.keepDays }),
-    });
+    if (fleet === undefined)
+      await known.save({
+        compact: record.compact,
+        bucket: record.bucket,
+        ...(asked.keepDays !== undefined && { keepDays: record.keepDays }),
+      });
     await known.task.mutex(() => known.reconcileRequests(caller));
     return known;
   }
-  return store(member, record, all, caller);
+  return store(member, record, { all, fleets }, caller);
 }
 
 async function continueFound(
   member: Member,
   asked: RequestOf<'subscription.continue'>,
-  all: Subscription[],
+  { all, fleets }: Subscriptions,
   caller: Caller,
 ): Promise<Subscription> {
   const found = named([...all, ...(await findSubscriptions(member.participant))], asked.subscriptionId);
@@ -143,17 +170,18 @@ async function continueFound(
     throw subscribedAlready(found);
   }
   const record = await recordOfFound(member.participant, found, asked.listing);
-  return store(member, { ...record, ...(await chooseDestination(member, record.listing, asked)) }, all, caller);
+  return store(member, { ...record, ...(await chooseDestination(member, feedTable(record.listing), asked)) }, { all, fleets }, caller);
 }
 
 /** Stores a subscription, and publishes its request if one is due. */
-async function store(member: Member, record: SubscriptionRecord, all: Subscription[], caller: Caller): Promise<Subscription> {
+async function store(member: Member, record: SubscriptionRecord, { all, fleets }: Subscriptions, caller: Caller): Promise<Subscription> {
   const { participant } = member;
   const { listing } = record;
+  checkFleet(fleets, record);
   await requireUnbought(participant, record);
   if (listing.terms !== null) await agreeToTerms(participant, listing.listingId.slice(2), listing.terms);
   await participant.documents.save(recordDocument(record.subscriptionId), recordSchema, record);
-  const subscription = new Subscription(member, record);
+  const subscription = new Subscription(member, record, fleets);
   try {
     await subscription.reconcileRequests(caller);
   } catch (error) {
@@ -187,12 +215,29 @@ async function newRecord(member: Member, asked: RequestOf<'subscription.add'>, {
     first,
     limits,
     isStopped: false,
-    ...(await chooseDestination(member, listing, asked)),
+    ...(await chooseDestination(member, feedTable(listing), asked)),
     ...(asked.otherBuyers && { otherBuyers: asked.otherBuyers as Hex[] }),
     ...(asked.payAgain && { paysAgain: true }),
     acknowledged: [],
     told: [],
   };
+}
+
+/** A machine's feed must fit its fleet, and has no table of its own. Returns that fleet. */
+function checkFleet(fleets: FleetRecords, { listing, into }: SubscriptionRecord): FleetPlace | undefined {
+  const fleet = fleets.destinationOf(listing.listingId)?.fleet;
+  if (fleet === undefined) return undefined;
+  if (into !== null) throw usesFleetTable(fleet);
+  requireFit(fleet.template, listing);
+  return fleet;
+}
+
+function usesFleetTable({ name }: FleetPlace) {
+  return cannotBuy(
+    'SUBSCRIPTION_IN_FLEET',
+    say`This feed writes into the table of the fleet "${name}".`,
+    say`Choose no table here. You can change the table of the fleet.`,
+  );
 }
 
 function subscribedAlready({ subscriptionId }: Subscription) {

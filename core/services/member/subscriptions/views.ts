@@ -37,12 +37,15 @@ const WRITING_MS = 3000;
  * Gives a delivery that has just been paid a moment to reach the folder. A script that sees "paid" then finds its rows.
  * Without background work, it looks up which periods the table lacks.
  */
-async function settled(subscription: Subscription): Promise<{ snapshot: Snapshot; obstacle: ErrorView | null }> {
+export async function settled(
+  subscription: Subscription,
+  { waits = true } = {},
+): Promise<{ snapshot: Snapshot; obstacle: ErrorView | null }> {
   const snapshot = await subscription.snapshot();
   const { task, collector, record } = subscription;
   try {
     if (!task.isActive) await task.mutex(() => collector.inspect(snapshot, record));
-    else if (record.into !== null && task.blockingError === null && collector.isBehind(snapshot.books))
+    else if (waits && record.into !== null && task.blockingError === null && collector.isBehind(snapshot.books))
       await Promise.race([task.mutex.idle(), delay(WRITING_MS, undefined, { ref: false })]);
     return { snapshot, obstacle: task.blockingError };
   } catch (error) {
@@ -56,7 +59,7 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
     const { snapshot, obstacle } = await settled(subscription);
     const { subscribed, books } = snapshot;
     const { subscriptionId, cadence, first } = subscribed;
-    const { listing, owner, into } = subscription.record;
+    const { listing, owner, into, fleet } = subscription.record;
     const { listingId, feed } = listing;
     const next = subscription.newVersion(snapshot);
     const uncounted = uncountedWei(snapshot);
@@ -76,6 +79,7 @@ export function viewOf(member: Member, subscription: Subscription): Promise<Subs
       owner,
       state,
       into,
+      fleet: fleet === undefined ? null : { name: fleet.name, machine: fleet.machine },
       ...subscription.collector.destinationView(subscription.record),
       budget: subscribed.isFree ? '0' : String(budget ?? 0n),
       spent: String(books.paidWei(subscriptionId) - uncounted),

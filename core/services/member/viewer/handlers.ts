@@ -72,7 +72,7 @@ export function openViewer(member: Member, parts: Parts): Part<'viewer.'> {
       'viewer.read': handlerOf('read'),
       'viewer.rows': handlerOf('rows'),
       'viewer.export': async (request, caller) => {
-        requireOutsideTables((await parts.subscriptions()).all, request.path);
+        requireOutsideTables((await parts.subscriptions()).tables(), request.path);
         return handlerOf('export')(request, caller);
       },
       'viewer.periods': ({ subject: { kind, id }, ...range }, caller) =>

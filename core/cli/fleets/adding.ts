@@ -1,0 +1,59 @@
+/** Implements `vouchsafe fleet add`. It checks the feed, subscribes or accepts the invitation, and then names the machine. */
+
+import { textFile } from '../../adapters/system/text-file.ts';
+import { english, verbatim } from '../../base/sentence.ts';
+import { OPEN_END_MS } from '../../operations/subscriptions.ts';
+import type { Call } from '../../services/member/member.ts';
+import { readInvitation } from '../../sharing/listings/invitation.ts';
+import { linkOf, listingNameIn } from '../../sharing/listings/link.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { nameOf } from '../feeds/feed-options.ts';
+import { addResult, setExitCode, warn, warnIgnored } from '../output.ts';
+import { printInvitation } from '../shares/share-output.ts';
+import { type AcceptingOptions, accepted } from '../subscriptions/accepting.ts';
+import { limitsIn, subscribe } from '../subscriptions/subscription-actions.ts';
+import { withMember } from '../unlock.ts';
+import { machineJson, printMachines } from './fleet-output.ts';
+
+interface AddOptions extends AcceptingOptions, Partial<Record<'budget' | 'from' | 'until', string>> {
+  readonly as: string;
+  readonly payAgain?: boolean;
+  readonly replace?: boolean;
+}
+
+/** Reads a feed's id or link, or the file of its invitation. A broken link is no file name, because an error would show its secret. */
+export async function feedArgument(typed: string): Promise<{ listing: string; invitation?: string }> {
+  if (listingNameIn(typed) !== null || /^\s*vouchsafe:/i.test(typed)) return { listing: typed };
+  const invitation = await textFile(typed, verbatim('the invitation'));
+  return { listing: linkOf(readInvitation(invitation).share), invitation };
+}
+
+export async function add(name: string, feed: string, options: AddOptions): Promise<void> {
+  const { listing, invitation } = await feedArgument(feed);
+  const { from, until, payAgain, ownerName } = options;
+  if (invitation !== undefined && (from ?? until ?? payAgain ?? ownerName) !== undefined)
+    throw argumentInvalid('--from, --until, --pay-again and --owner-name are only for a link; an invitation has its own times and owner');
+  const limits = limitsIn(options);
+  const choice = { name: nameOf(name), machine: nameOf(options.as), listing, replaces: options.replace };
+  await withMember(options, async (call) => {
+    const { subscriptionId, warnings } = await call('fleet.check', choice);
+    warn(...warnings.map(english));
+    if (subscriptionId !== null)
+      for (const flag of ['budget', 'from', 'until'] as const)
+        warnIgnored(`--${flag}`, options[flag], `you buy this feed already; see: vouchsafe subscription show ${subscriptionId}`);
+    if (invitation !== undefined) await acceptInvitation(call, invitation, options);
+    else if (subscriptionId === null)
+      await subscribe(call, { ...(await accepted(call, listing, options)), untilMs: OPEN_END_MS, ...limits, payAgain }, options.home);
+    const machine = await call('fleet.add', choice);
+    addResult<'fleet add'>(machineJson(machine));
+    printMachines([machine]);
+    if (machine.subscriptionId === null) setExitCode(1);
+  });
+}
+
+/** As for a link, the price is accepted by giving a budget, unless the user names one. */
+async function acceptInvitation(call: Call, invitation: string, options: AddOptions): Promise<void> {
+  const { price, terms, pseudonymIndex } = await accepted(call, linkOf(readInvitation(invitation).share), options);
+  const view = await call('invitation.accept', { invitation, pseudonymIndex, price, terms, budget: limitsIn(options).budget });
+  printInvitation(view, options.home, 'fleet add');
+}

@@ -1,0 +1,99 @@
+/** Implements `vouchsafe fleet ...`, apart from `add`. */
+
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { roundedCoins } from '../../base/coins.ts';
+import { tryParseJson } from '../../base/json.ts';
+import { english, verbatim } from '../../base/sentence.ts';
+import { requireLocalPath } from '../../operations/destination.ts';
+import { fleetOnChain } from '../../operations/fleets.ts';
+import type { Call } from '../../services/member/member.ts';
+import { readTemplate, templateText } from '../../sharing/listings/template.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { nameOf } from '../feeds/feed-options.ts';
+import { addEntries, addResult, print, printMessage } from '../output.ts';
+import { printProgress } from '../progress.ts';
+import { type DestinationOptions, destinationIn } from '../subscriptions/destination.ts';
+import { type ExportOptions, exportIn, reportExport } from '../subscriptions/exporting.ts';
+import { command, shellWord } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { feedArgument } from './adding.ts';
+import { countWords, reportFleet, summaryJson } from './fleet-output.ts';
+
+type CreateOptions = HomeOptions & DestinationOptions & { into: string; like?: string; template?: string; out?: string };
+
+export async function create(typed: string, options: CreateOptions): Promise<void> {
+  const name = nameOf(typed);
+  const shape = await shapeIn(options);
+  const out = options.out === undefined ? undefined : await templatePath(options.out, name);
+  await withMember(options, async (call) => {
+    reportFleet(await call('fleet.create', { name, ...shape, path: options.into, ...(await destinationIn(options)) }));
+    printMessage('', english(fleetOnChain), '');
+    if (out !== undefined) await writeTemplate(call, name, out);
+    print(`Add each machine with: ${command(`fleet add ${shellWord(name)} LINK --as MACHINE --budget COINS`, options.home)}`);
+  });
+}
+
+async function shapeIn({ like, template }: CreateOptions) {
+  if (like !== undefined) return { like: (await feedArgument(like)).listing };
+  if (template === undefined) throw argumentInvalid('give --like with the link of a feed, or --template with a file');
+  return { template: templateText(readTemplate(await textFile(template, verbatim('the template')))) };
+}
+
+/** Only an earlier template of this fleet is replaced. */
+async function templatePath(out: string, name: string): Promise<string> {
+  requireLocalPath(out);
+  if (!existsSync(out)) return resolve(out);
+  const found = Object(tryParseJson(await textFile(out, verbatim('the file for --out'))));
+  if (/^vouchsafe-template-/.test(found.format) && found.name === name) return resolve(out);
+  throw argumentInvalid(`the file ${out} exists, and is no template of this fleet; choose another name for --out`);
+}
+
+async function writeTemplate(call: Call, name: string, path: string): Promise<void> {
+  await call('fleet.saveTemplate', { name, path });
+  addResult<'fleet template'>({ file: path });
+  print(`Send ${path} to each owner, who runs: vouchsafe feed add NAME --template FILE --source SOURCE`);
+}
+
+export async function saveTemplate(typed: string, options: HomeOptions & { out: string }): Promise<void> {
+  const name = nameOf(typed);
+  const path = await templatePath(options.out, name);
+  await withMember(options, (call) => writeTemplate(call, name, path));
+}
+
+export function list(options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    const views = await call('fleet.list', {});
+    if (views.length === 0) print(`No fleet yet. Create one with: ${command('fleet create NAME --like LINK --into FOLDER', options.home)}`);
+    for (const view of views) print(`${view.name}  machines: ${countWords(view)}  ${roundedCoins(view.spent)} coins  ${view.into}`);
+    addEntries<'fleet list'>(views.map(summaryJson));
+  });
+}
+
+export function show(name: string, options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => reportFleet(await call('fleet.get', { name: nameOf(name) })));
+}
+
+export function change(name: string, options: HomeOptions & DestinationOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    const destination = await destinationIn(options);
+    if (Object.keys(destination).length === 0) throw argumentInvalid('give --into, --compact or --keep-days');
+    reportFleet(await call('fleet.into', { name: nameOf(name), ...destination }));
+  });
+}
+
+export async function exportMachines(name: string, file: string, options: ExportOptions & { machines?: string[] }): Promise<void> {
+  const asked = { name: nameOf(name), machines: options.machines?.map((machine) => nameOf(machine)), ...(await exportIn(file, options)) };
+  await withMember(options, async (call) => reportExport(file, await call('fleet.export', asked, { onProgress: printProgress })));
+}
+
+export function remove(name: string, machine: string, options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => reportFleet(await call('fleet.remove', { name: nameOf(name), machine: nameOf(machine) })));
+}
+
+export async function dissolve(name: string, options: HomeOptions): Promise<void> {
+  await withMember(options, (call) => call('fleet.dissolve', { name: nameOf(name) }));
+  addResult<'fleet dissolve'>({ removed: true });
+  print(`The table stays as it is. The subscriptions go on buying: ${command('subscription list', options.home)}`);
+}

@@ -1,0 +1,51 @@
+/** Defines `vouchsafe fleet ...`. */
+
+import { Command, Option } from 'commander';
+import { homeCommand } from '../home-command.ts';
+import { destinationOptions } from '../subscriptions/destination-options.ts';
+import { acceptingOptions, exportOptions } from '../subscriptions/subscription-commands.ts';
+
+const actions = () => import('./fleet-actions.ts');
+const into = ['--into <folder>', 'the Delta table for all machines, also at s3://bucket/path'] as const;
+const out = ['--out <file>', 'write the template, from which each owner makes its feed'] as const;
+
+export function fleetCommand(): Command {
+  const fleet = new Command('fleet').description('collect the feeds of many machines in one table');
+  const about = (name: string, description: string) => homeCommand(fleet, name, description).argument('<name>', 'name of the fleet');
+  const create = about('create', 'create a fleet with the columns, units, period and conditions of a feed or template')
+    .addOption(new Option('--like <listing>', 'id or link of a feed, or the file of its invitation').conflicts('template'))
+    .option('--template <file>', 'a template that you have saved or written')
+    .requiredOption(...into)
+    .option(...out)
+    .action(async (name, options) => (await actions()).create(name, options));
+  const add = about('add', "subscribe to a machine's feed, or take over your subscription; `vouchsafe run` then fills the table")
+    .argument('<listing>', 'id or link of the feed, or the file of an invitation')
+    .requiredOption('--as <machine>', 'your name for the machine in the table, such as its serial number; you cannot change it later')
+    .option('--budget <coins>', 'the most that this machine may cost; a free feed needs none')
+    .option('--from <time>', 'for a link: begin with the period that holds this time (default: the current period)')
+    .option('--until <time>', 'for a link: buy the periods that have ended by this date or time (default: no end)')
+    .option('--pay-again', 'for a link: also buy the periods that another delegate of yours has bought')
+    .option('--replace', 'this is the new feed of a machine that you have removed');
+  acceptingOptions(add).action(async (name, feed, options) => (await import('./adding.ts')).add(name, feed, options));
+  homeCommand(fleet, 'list', 'list your fleets').action(async (options) => (await actions()).list(options));
+  about('show', 'list the machines with health, last delivery, coverage and cost, worst first').action(async (name, options) =>
+    (await actions()).show(name, options),
+  );
+  about('template', 'write the template again')
+    .requiredOption(...out)
+    .action(async (name, options) => (await actions()).saveTemplate(name, options));
+  const change = about('change', 'change the table of a fleet, or its settings')
+    .option(...into)
+    .action(async (name, options) => (await actions()).change(name, options));
+  for (const command of [create, change]) destinationOptions(command);
+  exportOptions(about('export', 'write paid deliveries to one file, with a column for the machine'))
+    .option('--machines <names...>', 'only these machines')
+    .action(async (name, file, options) => (await actions()).exportMachines(name, file, options));
+  about('remove', "stop a machine's subscription for good; its rows stay in the table")
+    .argument('<machine>', 'name of the machine')
+    .action(async (name, machine, options) => (await actions()).remove(name, machine, options));
+  about('dissolve', 'forget a fleet; its table stays, and its subscriptions go on as single ones').action(async (name, options) =>
+    (await actions()).dissolve(name, options),
+  );
+  return fleet;
+}

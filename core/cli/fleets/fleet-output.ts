@@ -1,0 +1,79 @@
+/** Prints fleets and their machines, and converts them to JSON. */
+
+import { roundedCoins } from '../../base/coins.ts';
+import { english } from '../../base/sentence.ts';
+import { intervalText } from '../../dataset/table/intervals.ts';
+import type { FleetMachineView, FleetSummaryView, FleetView } from '../../operations/fleets.ts';
+import { healthJson } from '../health-words.ts';
+import { coins, iso } from '../json-views.ts';
+import { addResult, alignedRows, formatSeconds, print, printFields, warn } from '../output.ts';
+import { keepDaysWarning } from '../subscriptions/destination.ts';
+
+const NAMES_SHOWN = 5;
+const ID_LENGTH_SHOWN = 12;
+
+export function summaryJson({ sinceMs, spent, ...summary }: FleetSummaryView) {
+  return { ...summary, since: iso(sinceMs), spent: coins(spent) };
+}
+
+export function machineJson({ lastDeliveryMs, spent, budgetLeft, health, warnings, ...machine }: FleetMachineView) {
+  return {
+    ...machine,
+    lastDelivery: lastDeliveryMs === null ? null : iso(lastDeliveryMs),
+    spent: coins(spent),
+    budgetLeft: budgetLeft === null ? null : coins(budgetLeft),
+    health: healthJson(health),
+    warnings: warnings.map(english),
+  };
+}
+
+export function countWords({ machineCount, working, needAttention }: FleetSummaryView): string {
+  return `${machineCount} (working: ${working}, needing attention: ${needAttention})`;
+}
+
+export function reportFleet({ template, machines, ...summary }: FleetView): void {
+  addResult<'fleet show'>({ ...summaryJson(summary), template, machines: machines.map(machineJson) });
+  printFields({
+    fleet: summary.name,
+    columns: template.columns.map(({ title, unit }) => (unit === '' ? title : `${title} (${unit})`)).join(', '),
+    period: intervalText(1000 * template.cadence.periodSeconds),
+    into: summary.into,
+    ...(summary.bucket !== null && { endpoint: summary.bucket.endpoint }),
+    compact: summary.compact ? 'yes' : 'no',
+    ...(summary.keepDays !== null && { 'days kept in the home': summary.keepDays }),
+    machines: countWords(summary),
+    'paid periods': summary.paid,
+    spent: `${roundedCoins(summary.spent)} coins`,
+  });
+  if (machines.length > 0) printMachines(machines);
+  if (summary.keepDays !== null) warn(keepDaysWarning);
+}
+
+/** A message that several machines share is printed once. */
+export function printMachines(machines: readonly FleetMachineView[]): void {
+  const header = ['machine', 'health', 'last delivery', 'coverage', 'spent', 'budget left', 'subscription'];
+  print('', ...alignedRows([header, ...machines.map(rowOf)]));
+  const messages = machines.flatMap((machine) => messagesOf(machine).map((text) => ({ text, name: machine.name })));
+  for (const [text, same] of Map.groupBy(messages, (message) => message.text)) {
+    const names = same.slice(0, NAMES_SHOWN).map(({ name }) => name);
+    print(`${names.join(', ')}${same.length > NAMES_SHOWN ? ` and ${same.length - NAMES_SHOWN} more` : ''}: ${text}`);
+  }
+}
+
+function rowOf({ name, health, lastDeliveryMs, coverage, spent, budgetLeft, subscriptionId }: FleetMachineView): string[] {
+  return [
+    name,
+    ['waiting', 'ended'].includes(health.cause) ? health.cause : health.state,
+    lastDeliveryMs === null ? 'none' : formatSeconds(BigInt(lastDeliveryMs / 1000)),
+    coverage === null ? '-' : `${coverage} %`,
+    roundedCoins(spent),
+    budgetLeft === null ? '-' : roundedCoins(budgetLeft),
+    subscriptionId?.slice(0, ID_LENGTH_SHOWN) ?? '-',
+  ];
+}
+
+function messagesOf({ health: { needsAttention, why, remedy }, warnings, code }: FleetMachineView): string[] {
+  const trouble = needsAttention ? [`${english(why)}${remedy === null ? '' : ` ${english(remedy)}`}`] : [];
+  const confirmation = code === null ? [] : [`Tell the owner this code by phone, unless you are confirmed: ${code}`];
+  return [...confirmation, ...trouble, ...warnings.map(english).filter((warning) => !warning.startsWith(english(why)))];
+}

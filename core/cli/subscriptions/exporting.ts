@@ -1,0 +1,28 @@
+/** What `subscription export` and `fleet export` have in common. */
+import { resolve } from 'node:path';
+import { english } from '../../base/sentence.ts';
+import { requireLocalPath } from '../../operations/destination.ts';
+import type { ResponseOf } from '../../operations/table.ts';
+import { endArgument, timeArgument } from '../arguments.ts';
+import { addResult, printFields, warn } from '../output.ts';
+import type { HomeOptions } from '../unlock.ts';
+
+export type ExportOptions = HomeOptions & { from?: string; until?: string; decimalComma?: boolean };
+
+export async function exportIn(file: string, { from, until, decimalComma = false }: ExportOptions) {
+  const { exportFormatOf } = await import('../../adapters/export/export-table.ts');
+  requireLocalPath(file);
+  return {
+    path: resolve(file),
+    format: exportFormatOf(file, decimalComma),
+    replaces: false,
+    ...(from !== undefined && { fromMs: timeArgument(from, '--from', 'start').atMs }),
+    ...(until !== undefined && { untilMs: endArgument(until, '--until') }),
+  };
+}
+
+export function reportExport(file: string, { periods, rows, warnings }: ResponseOf<'subscription.export'>): void {
+  addResult<'subscription export'>({ file, periods, rows, warnings: warnings.map(english) });
+  printFields({ file, periods, rows });
+  warn(...warnings.map(english));
+}
