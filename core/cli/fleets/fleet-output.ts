@@ -3,6 +3,7 @@
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../operations/fleets.ts';
 import { healthJson } from '../health-words.ts';
 import { coins, iso } from '../json-views.ts';
@@ -35,7 +36,7 @@ export function reportFleet({ template, machines, ...summary }: FleetView): void
   addResult<'fleet show'>({ ...summaryJson(summary), template, machines: machines.map(machineJson) });
   printFields({
     fleet: summary.name,
-    columns: template.columns.map(({ title, unit }) => (unit === '' ? title : `${title} (${unit})`)).join(', '),
+    columns: template.columns.map(({ title, unit }) => (unit === '' ? title : `${title} (${unitForPeople(unit)})`)).join(', '),
     period: intervalText(1000 * template.cadence.periodSeconds),
     into: summary.into,
     ...(summary.bucket !== null && { endpoint: summary.bucket.endpoint }),

@@ -11,7 +11,7 @@ import { storedDestination } from '../../../operations/destination.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { Listing } from '../../../sharing/listings/listing.ts';
-import { misfitOf, type Template, templateSchema } from '../../../sharing/listings/template.ts';
+import { misfitOf, type Template, takeOf, templateSchema } from '../../../sharing/listings/template.ts';
 import type { LocalHome } from '../home/ports.ts';
 import { cannotBuy } from '../orders/accepted.ts';
 import type { Destination, FleetPlace } from './destination.ts';
@@ -43,8 +43,9 @@ const fleetDocument = (tableId: Hex) => `fleet-${tableId.slice(2)}`;
 export const listingsOf = ({ earlier, listingId }: Machine): Hex[] => [...earlier, listingId];
 
 /** A fleet that is created again with the same name and shape continues its table. */
-export function tableIdOf({ name, columns, cadence: { periodSeconds, zone, every } }: Template): Hex {
-  const shape = columns.map(({ title, unit, kind, take }) => [title, unit, kind, take]);
+export function tableIdOf({ name, columns, cadence }: Template): Hex {
+  const { periodSeconds, zone, every } = cadence;
+  const shape = columns.map(({ title, unit, kind, take }) => [title, unit, kind, takeOf({ kind, take }, cadence)]);
   return toHex(sha256(utf8(JSON.stringify(['vouchsafe fleet', name, shape, periodSeconds, zone, every?.ms]))));
 }
 
