@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { say } from '../base/sentence.ts';
+import { visibleLine } from '../base/visible-text.ts';
 import { exportFormats } from '../dataset/table/exported.ts';
 import { TEMPLATE_LENGTH_MAX, templateSchema } from '../sharing/listings/template.ts';
 import { destinationFields, destinationView, windowBucket } from './destination.ts';
@@ -15,8 +16,9 @@ export const MACHINES_MAX = 1000;
 
 export const fleetOnChain = say`Every member can see on the chain how many feeds you buy, from which pseudonyms, and in which periods each has data. This reveals the size of the fleet, and when its machines run. Your names for the machines stay private.`;
 
-const fleetRef = z.strictObject({ name: shortName });
-const machineRef = fleetRef.extend({ machine: shortName });
+const name = shortName.overwrite(visibleLine);
+const fleetRef = z.strictObject({ name });
+const machineRef = fleetRef.extend({ machine: name });
 const windowDestination = { into: z.enum(['table', 'bucket']).optional(), bucket: windowBucket.optional() };
 const listing = acceptedListing.shape.listing;
 

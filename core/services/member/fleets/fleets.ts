@@ -100,6 +100,7 @@ export class Fleets implements Part<'fleet.'> {
     const fleet = this.#named(asked.name);
     const compact = asked.compact ?? (fleet.compact ? 'if-new' : undefined);
     await this.#save({ ...fleet, ...(await this.#chooseTable(fleet, { ...asked, compact }, fleet)) }, fleet.machines);
+    this.#subscriptions.cleaning.wake();
   }
 
   async #chooseTable(shape: Pick<FleetRecord, 'template' | 'tableId'>, asked: RequestOf<'fleet.into'>, current?: FleetRecord) {

@@ -7,6 +7,7 @@ import type { RequestOf } from '../../../operations/table.ts';
 import { limitsOf } from '../../../sharing/listings/buyer-rules.ts';
 import { recordsWithin } from '../../../sharing/listings/deadline.ts';
 import { listingNameIn } from '../../../sharing/listings/link.ts';
+import type { Task } from '../../scheduler/task.ts';
 import { agreeToTerms } from '../catalogue/terms-of-use.ts';
 import type { Member } from '../member.ts';
 import { cannotBuy, readAccepted } from '../orders/accepted.ts';
@@ -32,6 +33,8 @@ export interface OpenSubscriptions extends Part<'subscription.'> {
   readonly fleets: FleetRecords;
   /** Runs one change of the subscriptions or fleets at a time. */
   readonly changing: ReturnType<typeof createQueue>;
+  /** Archives and deletes old deliveries. */
+  readonly cleaning: Task;
   /** Returns the paths and addresses of all tables. */
   tables(): string[];
   /** @throws AppError `SUBSCRIPTION_UNKNOWN` */
@@ -67,6 +70,7 @@ export async function openSubscriptions(member: Member): Promise<OpenSubscriptio
     all,
     fleets,
     changing,
+    cleaning,
     tables,
     find: (id) => named(all, id),
     handlers: {

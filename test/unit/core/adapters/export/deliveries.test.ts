@@ -6,7 +6,7 @@ import { afterAll, expect, test } from 'vitest';
 import { exportDeliveries } from '../../../../../core/adapters/export/deliveries.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { ExportFormat } from '../../../../../core/dataset/table/exported.ts';
-import { id, numbers, texts, times } from '../../../../kit/delivered-tables.ts';
+import { numbers, texts, times } from '../../../../kit/delivered-tables.ts';
 import { type FilledColumn, tableOf } from '../../../../kit/small-table.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'stretch-'));
@@ -15,7 +15,7 @@ afterAll(() => rmSync(root, { recursive: true }));
 async function exported(deliveries: FilledColumn[][], fromMs: number, untilMs: number, format: ExportFormat = 'csv') {
   const path = join(mkdtempSync(join(root, 'case-')), `stretch.${format}`);
   const open = async (offerId: string) => ({ ...tableOf(deliveries[Number(offerId)] ?? []), close: async () => undefined });
-  const stretch = { listingId: id('11'), columns: [numbers('heat', 'K', 0)], fromMs, untilMs };
+  const stretch = { source: 'A feed', columns: [numbers('heat', 'K', 0)], fromMs, untilMs };
   const { rows, notes } = await exportDeliveries(Object.keys(deliveries), stretch, { path, format, replaces: false }, open, {});
   const values = readFileSync(path, 'utf8')
     .trim()
